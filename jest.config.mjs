@@ -14,8 +14,8 @@ const shared = {
 };
 
 /**
- * Project for `npm test` and `npm run check`: the same unit tests in fewer Jest environments, split
- * into two groups.
+ * Jest project for `npm test` and `npm run check`. It runs the same tests as the `unit` project,
+ * but in fewer Jest environments. The tests are split into two groups.
  */
 const together = (group) => ({
   ...shared,

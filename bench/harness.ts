@@ -9,19 +9,19 @@ import { endWithReader } from '../common/system/endWithReader.ts';
 import { type FlagType, SWITCH } from '../common/system/flagTypes.ts';
 
 interface Benchmark<Table extends FlagTable, Figures> {
-  /** The npm script without `bench:`. */
+  /** Name of the npm script, without the `bench:` prefix. */
   readonly name: string;
   readonly description: string;
   readonly flags: Table;
-  /** Returns one record of figures, or a list of records that are printed one after another. */
+  /** Returns one record of results, or a list of records that are printed one after another. */
   readonly measure: (flags: FlagValues<Table>) => Figures | Promise<Figures>;
-  /** Whether the figures show a failure, which makes the exit code 1. */
+  /** Whether the results show a failure. If so, the exit code is 1. */
   readonly hasFailed?: (figures: Figures) => boolean;
 }
 
 const JSON_FLAG = { json: { type: SWITCH, help: 'Print the figures as JSON.' } } as const;
 
-/** Parses the command line, measures, prints the figures and ends the process. */
+/** Parses the command line, runs the measurement, prints the results and exits the process. */
 export async function runBenchmark<const Table extends FlagTable, Figures extends object>(
   benchmark: Benchmark<Table, Figures>,
 ): Promise<never> {
@@ -45,11 +45,14 @@ export async function runBenchmark<const Table extends FlagTable, Figures extend
       return benchmark.hasFailed?.(figures) ? 1 : 0;
     },
   });
-  // The timers of an operator in memory would keep the process running.
+  // Otherwise the timers of an in-memory operator would keep the process running.
   process.exit(code);
 }
 
-/** One line per figure. Nested figures have dotted names; absent figures are left out. */
+/**
+ * Formats the results, one value per line. Nested values have dotted names; absent values are
+ * omitted.
+ */
 function tableOf(figures: object): string {
   const rows = rowsOf(figures, '');
   const width = Math.max(...rows.map(([name]) => name.length));
@@ -64,7 +67,7 @@ const rowsOf = (figures: object, prefix: string): (readonly [string, string])[] 
     return [[`${prefix}${name}`, JSON.stringify(value)]];
   });
 
-/** Prints progress to stderr, because stdout is for the figures. */
+/** Prints progress to stderr, because stdout is reserved for the results. */
 export function report(line: string | undefined): void {
   if (line !== undefined) process.stderr.write(`${line}\n`);
 }

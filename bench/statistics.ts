@@ -1,7 +1,10 @@
 export const round = (value: number, decimals = 2): number =>
   Math.round(value * 10 ** decimals) / 10 ** decimals;
 
-/** The sample that has the given part (0 to 1) of all samples below it. NaN without samples. */
+/**
+ * Returns a quantile: the sample that is above the fraction `part` (0 to 1) of all samples. Returns
+ * NaN if there are no samples.
+ */
 export function quantile(samples: readonly number[], part: number): number {
   const sorted = samples.toSorted((left, right) => left - right);
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * part))] ?? Number.NaN;

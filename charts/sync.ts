@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /**
- * The text that the chart's CRD template replaces to add labels and annotations; each CRD must
+ * The chart's CRD template replaces this text in order to add labels and annotations. Each CRD must
  * contain it exactly once.
  */
 export const CRD_ANCHOR = '\n  labels:\n    app.kubernetes.io/part-of: mezzo\nspec:\n';
@@ -19,8 +19,9 @@ export interface CrdFolders {
 const DEFAULT_FOLDERS: CrdFolders = { source: CRDS, chart: CHART_CRDS };
 
 /**
- * Returns one message per problem with the chart's copies of the CRDs. A packaged chart cannot read
- * files outside its folder, so the copies are committed and compared with their source here.
+ * Checks the chart's copies of the CRDs, and returns one message per problem. A packaged chart
+ * cannot read files outside its folder. The copies are therefore committed, and this function
+ * compares them with their sources.
  */
 export async function staleCrds(folders: CrdFolders = DEFAULT_FOLDERS): Promise<string[]> {
   const [source, copies] = await Promise.all([readYaml(folders.source), readYaml(folders.chart)]);

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Starts the command: from its sources in a checkout, from compiled files in an installed package.
+// Starts the command. A checkout runs the sources; an installed package runs the compiled files.
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
@@ -13,8 +13,8 @@ const [minMajor, minMinor] = oldest.split('.').map(Number);
 const isTooOld = major < minMajor || (major === minMajor && minor < minMinor);
 
 if (isCheckout && (isTooOld || !existsSync(near('../node_modules')))) {
-  // As for `npm run up`, install the dependencies and rerun this file with the Node version that
-  // they include.
+  // Install the dependencies, which include a Node binary, and rerun this file with that binary.
+  // `npm run up` does the same.
   process.argv.splice(2, 0, fileURLToPath(import.meta.url));
   await import(near('../local-cluster/bootstrap.mjs').href);
 } else if (isTooOld) {

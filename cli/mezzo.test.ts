@@ -7,7 +7,9 @@ import { type CheckoutManifest, publishedManifest } from '../package/manifest.mj
 
 const MEZZO = join(import.meta.dirname, 'mezzo.mjs');
 
-/** Runs `mezzo --version` with `process.version` faked as `version`, and these flags of Node. */
+/**
+ * Runs `mezzo --version` with the given Node flags, and with `process.version` faked as `version`.
+ */
 function runWith(version: string, mezzo = MEZZO, flags: string[] = []): Promise<ExecResult> {
   const pretend = `Object.defineProperty(process, 'version', { value: '${version}' })`;
   const preload = `data:text/javascript,${encodeURIComponent(pretend)}`;
@@ -19,8 +21,9 @@ test('a checkout runs with Node 22.19', async () => {
   expect(await runWith('v22.19.0')).toEqual({ code: 0, stdout, stderr: '' });
 });
 
-test('a checkout switches to the packaged Node if the running one cannot strip types', async () => {
-  // A small checkout, so that the test never reinstalls the dependencies of the real one.
+test('a checkout switches to the packaged Node if the current Node cannot strip types', async () => {
+  // Use a small copy of the checkout, so that the test never reinstalls the real checkout's
+  // dependencies.
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-checkout-'));
   const bin = join(folder, 'node_modules', `node-${process.platform}-${process.arch}`, 'bin');
   const files = {

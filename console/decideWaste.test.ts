@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { decideWaste } from './decideWaste.ts';
 
-test('sorts rows by unused resources, largest first, and omits rows with none', () => {
+test('sorts rows by unused amount, largest first, and omits rows that have nothing unused', () => {
   const rows = [
     { name: 'b', allocated: 10, used: 8 },
     { name: 'borrows', allocated: 10, used: 30 },

@@ -12,7 +12,7 @@ export const usedOf = (
 ): number | undefined =>
   used === undefined || !MEASURED.has(resource) ? undefined : (used[resource] ?? 0);
 
-/** The sum over several rows; undefined if none of them is measured. */
+/** Returns the total usage of several rows, or undefined if no row has measurements. */
 export function usedTogether(
   rows: readonly { readonly used?: Resources | undefined }[],
 ): Resources | undefined {

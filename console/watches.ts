@@ -1,5 +1,5 @@
 /**
- * Age above which the data of a watch are stale: bookmarks come every minute. The alert
- * MezzoWatchStale has the same limit.
+ * Age above which a watch's data counts as stale. A healthy watch gets a bookmark every minute. The
+ * alert MezzoWatchStale uses the same limit.
  */
 export const STALE_SECONDS = 120;

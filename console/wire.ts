@@ -8,8 +8,8 @@ import type { OperatorHealth } from '../common/schema/http/operatorHealth.ts';
  */
 
 /**
- * Body of every error of the console itself. Below `api/kube/`, errors of the API server are its
- * unchanged `Status` objects.
+ * Body of every error response that the console itself produces. Under `api/kube/`, API server
+ * errors are passed on unchanged as `Status` objects.
  */
 export interface Refusal {
   /** Error message: what is wrong, where, and what to do. */
@@ -17,8 +17,8 @@ export interface Refusal {
 }
 
 /**
- * Reply of `GET api/session` (401 without one) and `POST api/session`; `DELETE api/session` replies
- * 204.
+ * Response of `GET api/session` and `POST api/session`. `GET` returns 401 if there is no session.
+ * `DELETE api/session` returns 204.
  */
 export interface Session {
   readonly user: string;
@@ -46,7 +46,7 @@ export interface Snapshot {
   readonly tables: { readonly [Table in FeedTable]?: TableRows };
   /**
    * For each table with hidden rows, the permission that the user lacks, such as
-   * `list roles.mezzo.dev`. Complete tables have no entry.
+   * `list roles.mezzo.dev`. Tables with no hidden rows have no entry.
    */
   readonly missing: { readonly [Table in FeedTable]?: string };
 }
@@ -59,9 +59,9 @@ export interface TableRows {
 export type Row = readonly unknown[];
 
 /**
- * `GET api/live?of=TABLE,TABLE&since=POSITION`: server-sent events. With `of=tasks` also
- * `&q=FILTER`: a task that no longer matches counts as gone. A browser that reconnects sends
- * `Last-Event-ID`, which takes precedence over `since`.
+ * Server-sent events of `GET api/live?of=TABLE,TABLE&since=POSITION`. With `of=tasks`, the request
+ * may add `&q=FILTER`; a task that no longer matches the filter is reported as gone. A browser that
+ * reconnects sends `Last-Event-ID`, which takes precedence over `since`.
  */
 export interface LiveEvents {
   /**
@@ -70,8 +70,8 @@ export interface LiveEvents {
    */
   readonly change: readonly TableChange[];
   /**
-   * The data of the page are too old, or the permissions have changed: fetch a new snapshot, then
-   * reconnect.
+   * Sent when the page's data is too old or the user's permissions have changed. The page must
+   * fetch a new snapshot, then reconnect.
    */
   readonly reset: Record<string, never>;
   /** State of the operator; sent first, and whenever it changes. */
@@ -81,18 +81,23 @@ export interface TableChange {
   readonly table: FeedTable;
   /** New or changed rows. */
   readonly rows: readonly Row[];
-  /** Keys of deleted rows; the page may not have all of them. */
+  /** Keys of deleted rows. The list may include rows that the page never had. */
   readonly gone: readonly string[];
 }
 export interface OperatorState {
-  /** `away`: the operator has not answered since `since`, and rows are from that time. */
+  /**
+   * `away` means that the operator has stopped answering. `since` is then the time at which it
+   * stopped, and the rows date from that time.
+   */
   readonly operator: 'live' | 'away';
   readonly since: number;
   /** Human-readable reason why the operator does not respond. */
   readonly cause?: string;
 }
 
-/** Names a shape and a colour; pages always show a label too. */
+/**
+ * Name of a status icon, which has a shape and a colour. Pages always show a text label next to it.
+ */
 export type Mark =
   | 'running'
   | 'starting'
@@ -103,7 +108,10 @@ export type Mark =
   | 'stopping'
   | 'finished';
 
-/** A link below `/console/`, without a slash in front: `jobs/ServiceJob/shop/checkout`. */
+/**
+ * A link to a console page. The path is relative to `/console/` and has no leading slash:
+ * `jobs/ServiceJob/shop/checkout`.
+ */
 export interface Link {
   readonly text: string;
   readonly path: string;
@@ -175,16 +183,16 @@ export interface RoleShare {
   readonly limit: number | null;
 }
 /**
- * Object counts for the navigation. A count is null if the user sees no objects and lacks
- * permission to see all of them.
+ * Object counts for the navigation. A count is null if the user sees no such objects and lacks the
+ * permission to list them everywhere.
  */
 export type Counts = {
   readonly [Table in Exclude<FeedTable, 'offers'>]: number | null;
 };
 
 /**
- * `GET api/tasks?q=FILTER&after=NEXT`: newest first; filtered before it is cut into pages of 5,000
- * rows.
+ * Response of `GET api/tasks?q=FILTER&after=NEXT`. Tasks are filtered, sorted newest first, and
+ * then split into pages of 5,000 rows.
  */
 export interface TasksPage {
   /** Position to pass to `api/live?of=tasks&q=FILTER&since=`. */
@@ -197,13 +205,16 @@ export interface TasksPage {
   /** Cursor to pass as `after=`; null on the last page, and after 100,000 rows. */
   readonly next: string | null;
   /**
-   * The permission that the user lacks to see all tasks, such as `list pods`; null if all are
-   * shown.
+   * The missing permission that hides some tasks from the user, such as `list pods`. Null if all
+   * tasks are shown.
    */
   readonly missing: string | null;
 }
 
-/** `GET api/task/NAMESPACE/POD`; 404 if neither the feed nor the journal has it. */
+/**
+ * Response of `GET api/task/NAMESPACE/POD`. The status is 404 if neither the feed nor the journal
+ * has the task.
+ */
 export interface TaskDetails {
   /** Null once the task's Pod has been deleted. */
   readonly row: FeedRows['tasks'] | null;
@@ -242,15 +253,16 @@ export interface OfferReasons {
 }
 
 /**
- * `GET api/logs?pod=NAMESPACE/NAME[/CONTAINER]&pod=…&since=MS&tail=LINES&follow=false`: server-sent
- * events, at most 20 Pods.
- * The stream stays open after all logs have ended, as the browser would reconnect otherwise: the
- * page must close it.
+ * Server-sent events of `GET
+ * api/logs?pod=NAMESPACE/NAME[/CONTAINER]&pod=…&since=MS&tail=LINES&follow=false`, for at most 20
+ * Pods.
+ * The page must close the stream after all logs have ended. The server leaves it open, because the
+ * browser would otherwise reconnect.
  */
 export interface LogEvents {
   /**
-   * Lines in the order of arrival; those above 16 KiB are cut and marked. A browser that reconnects
-   * continues with the next line.
+   * Lines in order of arrival. Lines longer than 16 KiB are truncated and marked with `cut`. A
+   * browser that reconnects continues with the next line.
    */
   readonly lines: readonly LogLine[];
   /** Number of lines that were dropped because the browser had too much unread data. */
@@ -274,7 +286,8 @@ export interface LogPod {
 
 /**
  * Body of `POST api/exec`, which runs a command with `sh` in a task, with the user's permissions.
- * The response is a stream of server-sent events; closing the stream stops the command.
+ * The response is a stream of server-sent events. Closing the stream disconnects from the command,
+ * which may keep running in its container.
  */
 export interface RunRequest {
   /** `namespace/name`. */
@@ -329,8 +342,10 @@ export const RANGE_MS: { readonly [Range in HistoryRange]: number } = {
   '30d': 30 * 24 * HOUR,
 };
 /**
- * `GET
- * api/history?of=cluster|role:eng/web|job:ServiceJob/shop/checkout|agent:node-7&range=1h|24h|7d|30d`. Series are named `used.cpus`, `allocated.mem` and the like; in `lastHour` of the overview `used` and `allocated`.
+ * Response of `GET api/history?of=OBJECT&range=1h|24h|7d|30d`. OBJECT is `cluster`, or a key such
+ * as `role:eng/web`, `job:ServiceJob/shop/checkout` or `agent:node-7`.
+ * Series have names such as `used.cpus` and `allocated.mem`. In the overview's `lastHour`, they are
+ * named just `used` and `allocated`.
  */
 export interface History {
   /** Time of the first value. */
@@ -340,7 +355,7 @@ export interface History {
   readonly series: { readonly [name: string]: readonly (number | null)[] };
   /** When the measurements began. */
   readonly knownSince: number;
-  /** Why earlier values are missing, if Prometheus should have them. */
+  /** The error that prevented reading earlier values from Prometheus, if any. */
   readonly fault?: string;
 }
 
@@ -353,8 +368,8 @@ export interface About {
 }
 
 /**
- * `GET api/usage?pod=UID`, as Kubernetes quantities; without `used` if the Pod is not measured or
- * is hidden.
+ * Response of `GET api/usage?pod=UID`, as Kubernetes quantities. `used` is absent if the Pod is not
+ * measured or the user may not see it.
  */
 export interface PodUsage {
   readonly used?: { readonly [resource: string]: string };
@@ -390,8 +405,9 @@ export interface WasteRow {
 
 /**
  * `api/kube/PATH` proxies `/PATH` of the API server, using the user's token. Only these calls are
- * allowed: objects of `mezzo.dev` and their `scale`; previous templates of jobs; Pods (`GET`,
- * `DELETE` with a uid); `POST` of a SelfSubjectAccessReview. Writes must be JSON from the console's
- * own pages. Other requests are rejected with 403.
+ * allowed: calls on `mezzo.dev` objects and their `scale` subresource; reading the previous
+ * templates of jobs; `GET` of Pods, and `DELETE` of a Pod with a uid; `POST` of a
+ * SelfSubjectAccessReview. Writes must be JSON and must come from the console's own pages. Other
+ * requests are rejected with 403.
  */
 export const KUBE_PREFIX = 'api/kube/';

@@ -833,8 +833,8 @@ spec:
                                         x-kubernetes-int-or-string: true
                                       medium:
                                         description: >-
-                                          Memory keeps the files in memory, which counts as memory of the
-                                          task.
+                                          If set to Memory, the files are stored in RAM and count toward the
+                                          memory usage of the task.
                                         type: string
                                         enum:
                                           - Memory
@@ -885,8 +885,8 @@ spec:
                                   message: each volume needs a mountPath of its own
                             fsGroup:
                               description: >-
-                                Group that gets access to the files of the volumes; their groups stay as they
-                                are when omitted.
+                                Group that gets access to the files in the volumes. If omitted, the group
+                                ownership of the files is not changed.
                               type: integer
                               minimum: 0
                               maximum: 2147483647
@@ -1345,8 +1345,8 @@ spec:
                             properties:
                               attribute:
                                 description: >-
-                                  Attribute of the agent or label of its node, such as
-                                  topology.kubernetes.io/zone; hostname is its name.
+                                  Agent attribute or node label, such as topology.kubernetes.io/zone. The
+                                  attribute hostname is the name of the agent.
                                 type: string
                                 minLength: 1
                                 maxLength: 317
@@ -1553,7 +1553,9 @@ spec:
                     maxLength: 64
                   x-kubernetes-list-type: atomic
                 madeUpUntil:
-                  description: Missed starts up to this time are being started; later ones wait behind them.
+                  description: >-
+                    Runs that were missed up to this time are being started late. Later runs wait until these
+                    have started.
                   type: string
                   maxLength: 64
                 nextScheduleTime:
@@ -1602,7 +1604,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     peaks:
-                      description: One entry per measured day, the newest first; that day is not over yet.
+                      description: One entry per measured day, newest first. The newest day is still incomplete.
                       type: array
                       maxItems: 8
                       items:

@@ -337,8 +337,8 @@ spec:
                 force:
                   description: >-
                     If true, the quota is accepted even if its limit is below what the role consumes, or its
-                    guarantees exceed what the agents or the parent role have; the condition OverCommitted has
-                    the figures.
+                    guarantees exceed what the agents or the parent role have; the OverCommitted condition
+                    shows the amounts.
                   type: boolean
                   default: false
               x-kubernetes-validations:
@@ -441,14 +441,14 @@ spec:
                     - type
                 inEffect:
                   description: >-
-                    Amounts in effect. They differ from the spec while it is refused; the condition Ready says
-                    why.
+                    Amounts in effect. If the spec is refused, these amounts differ from it and the Ready
+                    condition gives the reason.
                   type: object
                   required:
                     - generation
                   properties:
                     generation:
-                      description: Generation of the spec these amounts are from; 0 until one was accepted.
+                      description: Generation of the spec that these amounts come from; 0 until a spec has been accepted.
                       type: integer
                       minimum: 0
                       maximum: 2147483647

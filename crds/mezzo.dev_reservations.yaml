@@ -110,7 +110,7 @@ spec:
                 - resources
               properties:
                 role:
-                  description: Role the resources are kept for; roles below it are offered them too.
+                  description: Role for which the resources are reserved. Its sub-roles are also offered these resources.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -421,8 +421,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 resources:
                   description: >-
-                    Amounts bound on each agent. They differ from the spec while a change does not fit; the
-                    condition Ready says why.
+                    Amounts bound on each agent. If a change to the spec does not fit, these amounts differ
+                    from the spec and the Ready condition gives the reason.
                   type: object
                   maxProperties: 32
                   additionalProperties:

@@ -10,7 +10,10 @@ export interface Settings {
   readonly values: { readonly [flag: string]: string | undefined };
 }
 
-/** Reads `--url`, `--role`, `--token-file` and the flags of the example, each with its default. */
+/**
+ * Parses `--url`, `--role`, `--token-file` and the example's own flags. `more` maps each of the
+ * example's flags to its default.
+ */
 export function readSettings(
   usage: string,
   more: { readonly [flag: string]: string } = {},

@@ -7,7 +7,7 @@ import { REPOSITORY } from '../local-cluster/support/paths.ts';
 import { type Bundle, bundle, PROGRAMS, writePages } from './bundle.ts';
 import type { NpmPackage } from './npmPackages.mjs';
 
-/** The image of operator and agent in local clusters. */
+/** Name of the image that runs the operator and the node agent in local clusters. */
 export const MEZZO_IMAGE = { repository: 'mezzo.local/mezzo', tag: 'dev' } as const;
 
 /** How a container of the image starts. */
@@ -31,9 +31,9 @@ export interface BuiltImage {
 }
 
 /**
- * Builds the image from files of this machine, without a container engine or a registry: the
- * running Node with its libraries, certificates, the programs, and the pages of the console. All
- * other builds use the Dockerfile.
+ * Builds the image from files on this machine, without a container engine or a registry. The image
+ * contains the running Node binary with its libraries, certificates, the programs, and the console
+ * pages. All other builds use the Dockerfile.
  *
  * Guarantees: the same sources on the same machine give the same bytes.
  */
@@ -56,8 +56,8 @@ export async function buildMezzoImage(
 }
 
 /**
- * Writes Mezzo's own files in the image (`/app` and `/licenses`), and returns the npm packages they
- * contain.
+ * Writes Mezzo's own files (`/app` and `/licenses`) into the image, and returns the npm packages
+ * that these files contain.
  */
 export async function writeProduct(
   rootfs: string,

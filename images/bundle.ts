@@ -48,8 +48,8 @@ export async function bundle(
 }
 
 /**
- * Writes the console pages into `app`, and the licences of all third-party code in the pages and
- * programs into `licences`.
+ * Writes the console pages into the folder `app`. Also writes the licences of all third-party code
+ * that the pages and programs use into the folder `licences`.
  */
 export async function writePages(
   app: string,

@@ -2,7 +2,8 @@ import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
-// JavaScript, since the Node that installs Mezzo from a git URL may be too old for TypeScript.
+// This file is JavaScript, because the Node version that installs Mezzo from a git URL may be too
+// old to run TypeScript.
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -53,8 +54,9 @@ export async function writeBundles(outDir, programs) {
     mainFields: ['module', 'main'],
     banner: { js: BANNER },
     legalComments: 'linked',
-    // Not minifying preserves names in stack traces, at the cost of about a third more size.
-    // `keepNames` would add a call for each closure created.
+    // The bundle is not minified, so that stack traces keep their names. That makes it about a
+    // third larger. Minifying with `keepNames` would instead add a call each time a closure is
+    // created.
     minify: false,
     logLevel: 'warning',
     metafile: true,

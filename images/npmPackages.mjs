@@ -1,13 +1,17 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-// JavaScript, since the Node that installs Mezzo from a git URL may be too old for TypeScript.
+// This file is JavaScript, because the Node version that installs Mezzo from a git URL may be too
+// old to run TypeScript.
 
 const PACKAGE = /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/;
 const LICENCE_FILE = /^(un)?licen[cs]e|^copying|^notice/i;
 const LICENCE_HEADING = /^#+ *licen[cs]e.*\n/im;
 
-/** The npm packages that these source files (absolute paths) belong to, each version once. */
+/**
+ * Returns the npm packages that contain the given source files (absolute paths). Each package
+ * version is listed once.
+ */
 export function packagesOf(sources) {
   const folders = new Set(sources.map((path) => PACKAGE.exec(path)?.[1]));
   folders.delete(undefined);

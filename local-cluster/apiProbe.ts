@@ -11,7 +11,7 @@ export interface ApiCall {
   readonly method?: 'GET' | 'POST';
   readonly path: string;
   readonly body?: string;
-  /** Reused for many calls, so that they share connections. */
+  /** HTTP agent to reuse across calls, so that the calls share connections. */
   readonly agent?: Agent;
 }
 
@@ -61,7 +61,7 @@ export function apiCall(access: ApiAccess, call: ApiCall): Promise<ApiAnswer> {
 export const apiGet = (access: ApiAccess, path: string): Promise<ApiAnswer> =>
   apiCall(access, { path });
 
-/** Creates many objects over a few connections; throws on the first refusal. */
+/** Creates many objects over a few connections. Throws on the first rejected request. */
 export async function createAll(
   access: ApiAccess,
   path: string,

@@ -38,7 +38,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Managed
   return process;
 }
 
-/** The features that depend on the versions of the API server and of etcd. */
+/** Returns the feature flags that depend on the API server version and the etcd version. */
 async function featureFlags({ binary, etcdUrl }: ApiServerOptions): Promise<readonly string[]> {
   const minor = minorVersion(await exec(binary, ['--version']));
   // MutatingAdmissionPolicy, which lets users write `cpus: 0.5`, is beta and off in 1.34 and 1.35.
@@ -68,7 +68,7 @@ async function waitReady(options: ApiServerOptions, process: ManagedProcess): Pr
   };
   const processes = [process];
   await waitForStart('kube-apiserver', ready, { processes });
-  // A start-up hook of the server creates the namespace, which tests and `apply` need.
+  // Tests and `apply` need the default namespace. The API server creates it in a start-up hook.
   const namespace = async () =>
     (await apiGet(access, '/api/v1/namespaces/default')).status === 200 ? true : undefined;
   await waitForStart('namespace default', namespace, { processes });

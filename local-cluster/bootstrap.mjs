@@ -1,8 +1,8 @@
 // Runs a TypeScript entry point of this repository on a fresh clone:
 // `node bootstrap.mjs <script.ts> [args…]`.
-// Works on Node >= 18 with nothing installed: it installs the dependencies when they are missing or
-// stale, and re-executes the script with the Node that the dependencies bring when the system's
-// Node is too old.
+//
+// Needs only Node >= 18. It installs the dependencies if they are missing or stale. The
+// dependencies include a Node binary, which runs the script if the system's Node is too old.
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -24,7 +24,8 @@ import { fileURLToPath } from 'node:url';
 const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const MODULES = join(ROOT, 'node_modules');
 const STAMP = join(MODULES, '.mezzo-lock-hash');
-// Outside the tree: `npm ci` empties node_modules, and the tree stays free of files git would show.
+// The lock file is outside the repository, because `npm ci` empties node_modules and a file
+// elsewhere would show in `git status`.
 const LOCK = join(
   tmpdir(),
   `mezzo-npm-ci-${createHash('sha256').update(ROOT).digest('hex').slice(0, 12)}.lock`,
@@ -149,8 +150,8 @@ function run(command, args, options) {
 
 /** Runs `npm ci` with its progress shown; resolves to its exit code. */
 async function npmCi() {
-  // Development and optional packages are needed here whatever the caller's environment says:
-  // they are the tools of `npm test` and the Node binary itself.
+  // Install development and optional packages even if the caller's environment omits them. They
+  // include the tools for `npm test` and the Node binary.
   const flags = ['--include=dev', '--include=optional', '--no-fund', '--no-audit'];
   const startedAt = Date.now();
   const seconds = () => Math.round((Date.now() - startedAt) / 1000);
@@ -215,7 +216,8 @@ function atLeast(version, [requiredMajor, requiredMinor]) {
 }
 
 /**
- * The Node to run with: the packaged Node 24 when it is there, else this one when it is new enough.
+ * Returns the Node binary to use: the packaged Node 24 if it is installed, otherwise the running
+ * Node if it is new enough.
  */
 function chooseNode() {
   const packaged = join(MODULES, `node-${process.platform}-${process.arch}`, 'bin', 'node');

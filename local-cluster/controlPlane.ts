@@ -31,7 +31,10 @@ export interface ControlPlaneOptions {
   readonly scheduler?: boolean;
   /** With `parent` (the default), all processes exit when this process does. */
   readonly lifetime?: Lifetime;
-  /** Creates the network for real nodes (Linux, root), in which the API server then listens. */
+  /**
+   * Whether to create the network for real nodes. The API server then listens on that network.
+   * Requires Linux and root.
+   */
   readonly network?: boolean;
   readonly assets?: AssetOptions;
   /** Further flags of kube-apiserver, e.g. `--max-requests-inflight=5`. */
@@ -51,7 +54,7 @@ export interface ControlPlane {
   readonly pki: ClusterPki;
   readonly lifetime: Lifetime;
   readonly network: NodeNetwork | undefined;
-  /** The process ids of running parts, by name. */
+  /** Returns the process ids of the running components, by name. */
   pids(): Readonly<Record<string, number>>;
   /** Kills the API server with SIGKILL; its port stays reserved for the restart. */
   killApiServer(): Promise<void>;
@@ -187,8 +190,8 @@ function apiHosts(advertiseAddress: string, serviceCidr: string): readonly strin
 }
 
 /**
- * Starts kube-scheduler. Mezzo creates tasks with their node already set, except tasks whose volume
- * claims kube-scheduler must bind.
+ * Starts kube-scheduler. Mezzo normally sets a task's node itself. It leaves placement to
+ * kube-scheduler only if kube-scheduler must bind the task's volume claims.
  */
 async function startScheduler({
   dir,

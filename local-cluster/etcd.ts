@@ -100,7 +100,8 @@ async function compact(url: string): Promise<void> {
 async function deleteUnder(url: string, prefix: string): Promise<void> {
   const key = Buffer.from(prefix);
   const end = Buffer.from(prefix);
-  // In etcd, the range of a prefix ends at the first key after the prefix.
+  // In etcd, the key range for a prefix ends at the first key that sorts after all keys with that
+  // prefix.
   end[end.length - 1] = (end[end.length - 1] ?? 0) + 1;
   const range = { key: key.toString('base64'), range_end: end.toString('base64') };
   await post(url, '/v3/kv/deleterange', range);

@@ -20,8 +20,8 @@ export async function kubectlFor(kubeconfigPath: string, assets?: AssetOptions):
 }
 
 /**
- * Flags for `applyText` that skip the check for unknown fields, which makes kubectl read the whole
- * OpenAPI document.
+ * Flags for `applyText` that skip the check for unknown fields. That check makes kubectl read the
+ * whole OpenAPI document.
  */
 export const UNCHECKED = ['--validate=ignore'];
 

@@ -26,8 +26,8 @@ const AS_NOBODY: readonly string[] = [
 ];
 
 /**
- * Starts a PostgreSQL on loopback that ends with this process, with its data in `dir`. It does not
- * sync to disk.
+ * Starts PostgreSQL on loopback, with its data in `dir`. The server exits when this process does,
+ * and does not sync to disk.
  */
 export async function startPostgres(dir: string): Promise<Postgres> {
   const isRoot = process.getuid?.() === 0;

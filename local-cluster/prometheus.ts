@@ -24,8 +24,8 @@ type Point = readonly [number, string];
 const REQUEST_TIMEOUT_MS = 10_000;
 
 /**
- * A Prometheus on loopback that scrapes and evaluates its rules every second. It ends with this
- * process; its files are in `dir`.
+ * A Prometheus server on loopback that scrapes its targets and evaluates its rules every second. It
+ * exits with this process and stores its files in `dir`.
  */
 export class Prometheus {
   readonly #dir: string;
@@ -116,7 +116,7 @@ export class Prometheus {
     return result.flatMap(({ values }) => values.map(([, value]) => Number(value)));
   }
 
-  /** Every value that a label has in the series of this selector. */
+  /** Returns every value of `label` among the series that match `selector`. */
   labelValues(label: string, selector: string): Promise<readonly string[]> {
     return this.#ask(`label/${label}/values`, { 'match[]': selector });
   }

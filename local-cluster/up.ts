@@ -23,7 +23,8 @@ const write = (text: string): void => void process.stdout.write(text);
 
 /**
  * Resolves on the first Ctrl-C; a second Ctrl-C exits immediately. Also resolves when the output
- * pipe closes (`npm run up | head`), unless the cluster is detached, in which case it still starts.
+ * pipe closes (`npm run up | head`). With `--detach`, a closed pipe is ignored and the cluster
+ * continues to start.
  */
 function interrupted({ detach }: UpOptions): Promise<void> {
   return new Promise((done) => {
@@ -77,9 +78,9 @@ function nextStepsHint({ detach, name }: UpOptions): string {
 }
 
 /**
- * Handles an existing cluster with this name. A running cluster keeps its objects, and its exited
- * processes are restarted. A crashed cluster is cleaned up. Returns the exit code, or undefined if
- * no cluster is running.
+ * Handles an existing cluster with this name. If the cluster is running, keeps its objects and
+ * restarts any exited processes. If it has crashed, removes it. Returns the exit code, or undefined
+ * if no cluster is running.
  */
 async function handleExistingCluster(
   { name, kubernetes }: UpOptions,
@@ -122,8 +123,8 @@ async function handleExistingCluster(
 }
 
 /**
- * Keeps a detached cluster for inspection after a failure. Other clusters stop with this process
- * anyway.
+ * After a failed start, leaves a detached cluster running for inspection. A cluster that is not
+ * detached stops with this process.
  */
 async function explainFailure(options: UpOptions, dir: string): Promise<'failed'> {
   if (options.detach && existsSync(dir)) {
@@ -149,7 +150,8 @@ async function stayUntil(stop: Promise<void>, state: ClusterState): Promise<numb
 
 async function finish(dir: string, code: number): Promise<number> {
   write('\ntaking everything down …\n');
-  // A start in progress may have added something during the removal, so repeat it.
+  // A start that is still in progress may create something during the removal, so repeat the
+  // removal.
   for (let pass = 0; pass < 3; pass++) {
     const removed = await endCluster(dir);
     for (const line of removed) write(`   ${line}\n`);

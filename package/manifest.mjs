@@ -1,7 +1,10 @@
 /** Folder of the compiled JavaScript in the package. */
 export const COMPILED = 'lib';
 
-/** Folder of the programs of a local cluster, each with its dependencies in one file. */
+/**
+ * Folder with a local cluster's programs. Each program is bundled with its dependencies into one
+ * file.
+ */
 export const PROGRAMS = 'local-cluster/programs';
 
 /** Data files of the local cluster's programs, copied to the same paths in the package. */
@@ -14,8 +17,8 @@ export const CLUSTER_FILES = [
 ];
 
 /**
- * Derives the published package.json from the checkout's. Its exports point to compiled files
- * instead of sources, because Node does not run TypeScript inside node_modules.
+ * Derives the published package.json from the checkout's package.json. The published exports point
+ * to compiled files instead of sources, because Node does not run TypeScript inside node_modules.
  */
 export function publishedManifest(checkout) {
   const { name, version, description, license, type, bin, dependencies } = checkout;

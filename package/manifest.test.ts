@@ -45,7 +45,7 @@ interface Manifest {
 const manifestIn = (folder: string): Manifest =>
   JSON.parse(readFileSync(`${folder}/package.json`, 'utf8')) as Manifest;
 
-test("the root package has only the CLI's dependencies, because npm installs them for a git URL", () => {
+test("the root package has only the CLI's dependencies, because npm installs them when the package is installed from a git URL", () => {
   const root = manifestIn('.');
   expect(Object.keys(root.dependencies ?? {})).toEqual(['commander', 'js-yaml']);
   expect(root).not.toHaveProperty('optionalDependencies');

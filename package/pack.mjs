@@ -1,5 +1,6 @@
-// `npm run package` writes dist/mezzo-VERSION.tgz. Plain `npm pack` would pack the sources, because
-// .npmrc disables all scripts, mainly to block the scripts of dependencies.
+// `npm run package` writes dist/mezzo-VERSION.tgz. Plain `npm pack` would pack the uncompiled
+// sources, because .npmrc disables all scripts. That setting mainly exists to block the scripts of
+// dependencies.
 import { spawnSync } from 'node:child_process';
 import { stage } from './stage.mjs';
 

@@ -7,7 +7,8 @@ import { manifestsOf, packagesOf, writeLicences } from '../images/npmPackages.mj
 import { CLUSTER_FILES, COMPILED, PROGRAMS, publishedManifest } from './manifest.mjs';
 
 /**
- * Entry points for a local cluster: its commands and the processes that they start on this machine.
+ * Entry points for a local cluster: its commands, and the processes that those commands start on
+ * this machine.
  */
 const SOURCES = {
   up: 'local-cluster/up.ts',
@@ -52,7 +53,10 @@ export async function stage(folder) {
   return packagesOf([...sources, ...needed]);
 }
 
-/** TypeScript rewrites the names of imported files in JavaScript, but not in declarations. */
+/**
+ * Rewrites imported file names in declaration files. TypeScript does this only in the emitted
+ * JavaScript.
+ */
 function nameCompiledFiles(lib) {
   for (const file of readdirSync(lib, { recursive: true })) {
     if (!file.endsWith('.d.ts')) continue;

@@ -12,10 +12,11 @@ import { runSteps } from './gates/runSteps.ts';
 import { STEPS, type Step, TIERS, type Tier } from './gates/steps.ts';
 
 /**
- * `npm test` runs every tier, `npm test -- unit` or `npm run test:unit` one of them,
- * `npm run check` the cheap ones.
- * With `--versions` the steps that use Kubernetes run on its oldest and its newest version.
- * Exit code 0 only when nothing failed and something ran.
+ * `npm test` runs every tier. `npm test -- unit` or `npm run test:unit` runs one tier, and
+ * `npm run check` runs the cheap tiers.
+ * With `--versions`, the steps that use Kubernetes run on the oldest and the newest supported
+ * version.
+ * Exits with code 0 only if at least one test ran and none failed.
  */
 async function main(argv: readonly string[]): Promise<number> {
   const { positionals, values } = parseArgs({

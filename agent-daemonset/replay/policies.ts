@@ -6,7 +6,7 @@ import {
 } from '../src/estimator/types.ts';
 import type { Interval } from './readTrace.ts';
 
-/** Called with each interval in turn; returns the CPU that is lent until the next. */
+/** Called with each interval in turn. Returns the CPU to lend until the next interval. */
 export type Lender = (interval: Interval) => number;
 
 export interface LenderOptions {

@@ -159,7 +159,7 @@ function longRows(
   const use = columnOf(columns, COLUMNS.use, [time, request]);
   const pod = columnOf(columns, COLUMNS.pod, [time, request, use]);
   if (pod < 0 || use < 0) return undefined;
-  // In a wide export every column is named after a Pod, so the supposed Pod column holds only
+  // In an export with one column per Pod, the column that was taken for the Pod name holds only
   // numbers.
   if (rows.every((row) => row[pod] === undefined || isAmount(row[pod]))) return undefined;
   const amount = (row: readonly string[], column: number): Amount =>
@@ -229,7 +229,9 @@ function separatorOf(header: string): string {
   );
 }
 
-/** Splits a line into cells. A quoted cell may contain the separator, and `""` for a quote. */
+/**
+ * Splits a line into cells. A quoted cell may contain the separator. Inside it, `""` means a quote.
+ */
 function cellsOf(line: string, separator: string): readonly string[] {
   if (!line.includes('"')) return line.split(separator);
   const cells = [''];

@@ -141,7 +141,7 @@ describe('readTrace reads', () => {
     { text: 'pod,usage\na,1\n', refusal: /column with the time/ },
     { text: 'time,pod,usage\n1,a,1\n', refusal: /at least two timestamps/ },
     { text: 'time,pod,CPU %\n1,a,1\n2,a,1\n', refusal: /percent/ },
-  ])('no trace from the invalid input $text, and reports why', ({ text, refusal }) => {
+  ])('no trace from the invalid input $text, and reports the reason', ({ text, refusal }) => {
     expect(readTrace(text, CPUS)).toMatchObject({ refusal: expect.stringMatching(refusal) });
   });
 });
@@ -151,8 +151,8 @@ describe('replay', () => {
   const options = { capacityMillis: 4000, stepMs: 10_000 };
 
   test('compares the lent CPU with the usage in the next interval', () => {
-    // 3 + 3 + 1 + 3 CPUs are idle. From the second interval on 2 CPUs are lent, which is too much
-    // in one interval.
+    // In the four intervals, 3, 3, 1 and 3 CPUs are idle. From the second interval on, 2 CPUs are
+    // lent, which is too much in one interval.
     expect(replay(trace, options, () => 2000)).toEqual({
       intervals: 4,
       reclaimedPercent: 50,

@@ -3,7 +3,9 @@ import type { Trace } from './readTrace.ts';
 
 export interface Outcome {
   readonly intervals: number;
-  /** Lent CPU that the owners did not use, as a percentage of all their unused CPU. */
+  /**
+   * Lent CPU that the owners did not need, as a percentage of all the CPU that they left unused.
+   */
   readonly reclaimedPercent: number;
   /** Intervals in which the owners needed CPU that was lent. */
   readonly violations: number;

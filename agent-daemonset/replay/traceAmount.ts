@@ -24,7 +24,7 @@ export const isAmount = (text: string): boolean => text.trim() === '' || AMOUNT.
 
 /**
  * Parses a number with a decimal point or a decimal comma. If the text has a comma but no point,
- * `isComma` specifies that the comma is the decimal mark.
+ * the comma is the decimal mark only if `isComma` is true.
  */
 export function numberIn(text: string, isComma: boolean): number {
   const [comma, point] = [text.lastIndexOf(','), text.lastIndexOf('.')];
@@ -36,8 +36,8 @@ export function numberIn(text: string, isComma: boolean): number {
 
 /**
  * Returns a converter to millicores. An amount without a unit uses the unit in the column header.
- * If the header has none, the converter picks the largest unit (cores, millicores, and so on) in
- * which no Pod uses more CPU than the node has.
+ * If the header has no unit either, the converter tries cores, then millicores, and so on. It picks
+ * the first unit with which no Pod uses more CPU than the node has.
  */
 export function scaleOf(amounts: readonly Amount[], cpus: number, isComma: boolean): ToMillis {
   const parse = ({

@@ -205,7 +205,7 @@ export const parseConfig = parserOf(AGENT_COMMAND, (flags, env): Result<AgentCon
   return conflict === undefined ? ok(configOf(flags)) : refuse(conflict);
 });
 
-/** Explains the first combination of flags that is not allowed. */
+/** Returns an error message for the first combination of flags that is not allowed. */
 function conflictIn(flags: Values): string | undefined {
   const servesExecutors = flags.executorPort !== undefined;
   if (flags.reportUrl === undefined) {

@@ -67,8 +67,8 @@ async function runAgent(config: AgentConfig): Promise<number> {
 }
 
 /**
- * Starts the Mesos API servers. Their code is loaded only if they are enabled, because it needs as
- * much memory as the rest of the agent's code.
+ * Starts the Mesos API servers. Their code is loaded only if they are enabled, because that code
+ * alone takes as much memory as the rest of the agent's code.
  */
 async function startOptionalServers(
   config: AgentConfig,

@@ -171,7 +171,7 @@ describe('NodeAgent', () => {
     expect(await lent('ok')).toBeGreaterThan(1000);
   });
 
-  test('lends memory while the operator reports its owners, and stops when memory is short', async () => {
+  test('lends memory while the operator reports which Pods own memory, and stops when memory is low', async () => {
     const scene = new Scene('/run/lending');
     void scene.agent.run(scene.stop.signal);
     let count = 0;
@@ -203,8 +203,8 @@ describe('NodeAgent', () => {
     const scene = new Scene();
     void scene.agent.run(scene.stop.signal);
     await scene.live(12, 100);
-    // Requests are 2000m + 250m (26m less because weights are rounded). Subtract usage of 3 × 100m
-    // and a margin for increases.
+    // The requests are 2000m + 250m, less 26m because cgroup weights are rounded. Subtract the
+    // usage of 3 × 100m, and a margin for increases.
     const { revocable, hardware, agentHeartbeat } = scene.status;
     expect(revocable?.cpuMillis).toBeGreaterThan(1400);
     expect(revocable?.cpuMillis).toBeLessThanOrEqual(2250 - 300);

@@ -64,8 +64,8 @@ export class NodeAgent implements AgentViews {
   #sampledMs: number;
   #newest: LatestReading | undefined;
   /**
-   * CPU that was lent one sample earlier. Needed to detect violations: a burst that starts
-   * mid-interval ends the loan before a sample shows its full size.
+   * CPU that was lent one sample earlier. It is needed to detect violations. If a burst starts in
+   * the middle of an interval, the loan ends before any sample shows the full burst.
    */
   #lentBeforeMillis = 0;
   #podsWereRead = true;
@@ -163,8 +163,8 @@ export class NodeAgent implements AgentViews {
     const newest = sample ?? this.#newest?.sample;
     if (newest === undefined) return;
     this.#newest = { sample: newest, estimate, memory };
-    // Not awaited, so that a slow receiver does not delay the next sample. Both have deadlines and
-    // never reject.
+    // These calls are not awaited, so that a slow receiver does not delay the next sample. Both
+    // calls have deadlines and never reject.
     void this.#options.publisher.offer(
       {
         hardware: this.#hardware,

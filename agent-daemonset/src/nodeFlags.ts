@@ -6,7 +6,7 @@ const NODE_NAME = matching('NAME', 'the name of a Node: a-z, 0-9, "-" and "."', 
   /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(given),
 );
 
-/** How the node agent and the actuator read their command lines. */
+/** Command-line parsing options shared by the node agent and the actuator. */
 export const NODE_COMMAND = {
   synopsis: ['--node NAME [flags]'],
   variablePrefix: 'MEZZO_',

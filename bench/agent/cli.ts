@@ -28,7 +28,7 @@ const CHART = fileURLToPath(
   new URL('../../charts/mezzo/templates/agent/daemonset.yaml', import.meta.url),
 );
 
-/** The flags that the chart gives to Node. */
+/** Returns the Node.js flags with which the chart starts a program. */
 function chartFlags(program: string): readonly string[] {
   const command = new RegExp(`command: \\[node, (.*)/app/${program}\\.mjs\\]`);
   const [, flags] = command.exec(readFileSync(CHART, 'utf8')) ?? [];
@@ -63,8 +63,8 @@ async function nodeOf(pods: number, folder: string): Promise<readonly string[]> 
 }
 
 /**
- * Starts a server that counts requests. It responds with the entry of `answers` for the path, or
- * echoes the request body as the API server does.
+ * Starts a server that counts requests. If `answers` has an entry for the path, the server responds
+ * with that entry. Otherwise it echoes the request body, as the API server does.
  */
 async function startServer(
   answers: { readonly [path: string]: string } = {},

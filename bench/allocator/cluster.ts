@@ -29,8 +29,8 @@ const OPTIONS: Omit<AllocateOptions, 'nowMs' | 'seed'> = {
 };
 
 /**
- * Clock for measuring durations, in milliseconds. It uses wall time or this thread's CPU time,
- * which is less affected by other programs on a shared machine.
+ * Clock for measuring durations, in milliseconds. It uses either wall time or this thread's CPU
+ * time. CPU time is less affected by other programs on a shared machine.
  */
 export const stopwatch = {
   kind: 'wall' as 'wall' | 'cpu',
@@ -49,8 +49,8 @@ export class BenchCluster {
   nowMs = 0;
   offers: readonly PlannedOffer[] = [];
   /**
-   * The tasks on each agent, excluding offers. No recipe responds to just one of an agent's two
-   * offers.
+   * The tasks on each agent, excluding offers. When an agent has two offers, the recipes always
+   * respond to both or to neither.
    */
   readonly #tasks = new Map<AgentId, AgentFacts>();
   #seed = 0;

@@ -7,11 +7,13 @@ import { type BenchResult, emptyResult, rssMb, spread } from './result.ts';
 /** Filter duration that outlasts any run, as in the Mesos benchmark. */
 const FOREVER_MS = 31_536_000_000;
 /**
- * Above this number of agent-framework pairs, the round in which everything is declined is skipped.
+ * The round in which every offer is already declined is skipped if there are more agent-framework
+ * pairs than this.
  */
 const MAX_REFUSED_PAIRS = 1_000_000;
 /**
- * Maximum number of declines, and so of filters, in the timed rounds. Matches the table in issue 4.
+ * Maximum number of declines in the timed rounds. Each decline creates a filter. Matches the table
+ * in issue 4.
  */
 const MAX_DECLINES = 400_000;
 /** Events that arrive within this time are handled in one run, as in the operator. */
@@ -27,10 +29,12 @@ interface Size {
 }
 
 /**
- * DeclineOffers: all frameworks in `*`; agents of 24 cpus, 4096 MB and 4096 MB disk, of which 16
- * cpus, 2014 MB and 1024 MB are in use, round-robin over the frameworks; every offer is declined
- * for ever. `suppressed` > 0 makes it SuppressOffers.
- * The ports of the original are left out: the operator gives them out when a task starts.
+ * Runs the DeclineOffers benchmark, or SuppressOffers if `suppressed` > 0. All frameworks are in
+ * role `*`. Each agent has 24 cpus, 4096 MB of memory and 4096 MB of disk. Of these, 16 cpus, 2014
+ * MB and 1024 MB are in use, assigned to the frameworks round-robin. Every offer is declined
+ * permanently.
+ * Unlike the Mesos benchmark, this one has no ports, because the operator assigns ports when a task
+ * starts.
  * Source: Mesos `src/tests/hierarchical_allocator_tests.cpp`.
  */
 export function runDecline(
@@ -74,9 +78,7 @@ export function runDecline(
   };
 }
 
-/**
- * Adds agents in 10 ms batches, and runs the allocator after each batch to make their first offers.
- */
+/** Adds agents in 10 ms batches. After each batch, runs the allocator to offer the new agents. */
 function addAgents(cluster: BenchCluster, size: Size): number {
   const startedMs = stopwatch.now();
   const first: (typeof cluster.offers)[number][] = [];
@@ -111,7 +113,9 @@ function declineAll(cluster: BenchCluster, refuseMs: number): number {
   });
 }
 
-/** Runs rounds until nothing is offered any more, then times such rounds. */
+/**
+ * Runs rounds until there are no more offers. Then measures how long a round without offers takes.
+ */
 function refusedRounds(cluster: BenchCluster, size: Size): number {
   for (let at = 0; at < 3 * size.frameworks; at++) {
     round_(cluster);
@@ -125,8 +129,8 @@ function refusedRounds(cluster: BenchCluster, size: Size): number {
 }
 
 /**
- * Measures the time from freeing one agent's resources to the new offer, in an otherwise full
- * cluster. Excludes the operator's batching delay (at most 10 ms).
+ * Measures how long it takes until an agent's freed resources are offered again, in an otherwise
+ * full cluster. Excludes the operator's batching delay (at most 10 ms).
  */
 export function runRelease(size: Omit<Size, 'suppressed'>): BenchResult {
   const cluster = new BenchCluster();

@@ -7,7 +7,8 @@ import { type ExplainCost } from './result.ts';
  * Measures the cost of `whyNot` explanations. Rounds with and without explanations alternate, so
  * that other load on the machine affects both equally.
  *
- * Before every second round, it requests an explanation for one in `every` frameworks.
+ * Before every second round, the meter requests explanations for a fraction (1 / `every`) of the
+ * frameworks.
  */
 export class ExplainMeter {
   readonly #every: number;

@@ -56,7 +56,8 @@ await runBenchmark({
   },
   measure({ recipe, clock, agents, frameworks, roles = frameworks, explain }) {
     stopwatch.kind = clock;
-    // The operator runs for weeks, so a small run warms up and compiled code is measured.
+    // Warm up with a small run first. The operator runs for weeks, so the benchmark should measure
+    // JIT-compiled code.
     RECIPES[recipe](WARM_UP);
     return RECIPES[recipe]({ agents, frameworks, roles, explain });
   },

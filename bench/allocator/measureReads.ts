@@ -21,12 +21,15 @@ export interface ReadTimes {
 
 const SAMPLES = 3;
 /**
- * Pause between samples. It exceeds the time for which status values are cached, so that every
- * sample recomputes them.
+ * Pause between samples. It is longer than the lifetime of cached status values, so every sample
+ * recomputes those values.
  */
 const PAUSE_MS = 600;
 
-/** Gives `role` a Quota, then measures the refresh of its status and a scrape of the metrics. */
+/**
+ * Gives `role` a Quota. Then measures how long a refresh of the Quota's status takes, and how long
+ * a metrics scrape takes.
+ */
 export async function measureReads(
   all: OperatorWorld,
   clock: Clock,
@@ -44,7 +47,8 @@ export async function measureReads(
 }
 
 /**
- * The views of the cluster as in the operator. The process has no watches, queues or lease here.
+ * Builds the same cluster views that the operator's metrics use. Unlike the operator, this process
+ * has no watches, queues or lease.
  */
 function scrapedViews({ set }: ControllersByHand, clock: Clock): ScrapedViews {
   const { world } = set.viewInput();

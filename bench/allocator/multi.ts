@@ -11,18 +11,19 @@ interface Demand {
   readonly perOffer: number;
 }
 
-/** The operator batches events for this long; a simulated round takes no less. */
+/** The operator batches events for this long, so a simulated round takes at least as long. */
 const BATCH_MS = 10;
 const LIMIT_MS = 30_000;
 
 /**
- * MultiFrameworkAllocations: 80 agents of 64 cpus and 488,000 MB; 4 roles "Marathon" of 4,000 tasks
- * of 0.07 cpus and 400 MB, at most 100 per offer; 500 "Jenkins" frameworks in one role, each 5
- * tasks of 0.1 cpus and 4,000 MB, one per offer; 50 roles "Spark" of 20 tasks of 1 cpu and 1,000
- * MB, 5 per offer. Everything left of an offer goes back without a filter, also by frameworks that
- * want nothing more. Ends when all 19,500 tasks run, or after 30 s.
- * Source: Mesos `src/tests/hierarchical_allocator_benchmarks.cpp`; its bug (one offer swallowed per
- * round) is not copied.
+ * Runs the MultiFrameworkAllocations benchmark on 80 agents, each with 64 cpus and 488,000 MB.
+ * Marathon: 4 roles, each with 4,000 tasks (0.07 cpus, 400 MB), at most 100 per offer.
+ * Jenkins: 500 frameworks in one role, each with 5 tasks (0.1 cpus, 4,000 MB), one per offer.
+ * Spark: 50 roles, each with 20 tasks (1 cpu, 1,000 MB), 5 per offer.
+ * Every framework returns the unused part of an offer without a filter, even if it has no tasks
+ * left. The run ends when all 19,500 tasks are running, or after 30 s.
+ * Source: Mesos `src/tests/hierarchical_allocator_benchmarks.cpp`. The original loses one offer per
+ * round; that bug is not copied.
  */
 export function runMulti(): BenchResult {
   const cluster = new BenchCluster();
@@ -75,8 +76,8 @@ function addFrameworks(cluster: BenchCluster, demands: Map<FrameworkId, Demand>)
 }
 
 /**
- * Launches as many wanted tasks as fit in the offer, and declines the rest. Returns the number of
- * tasks launched.
+ * Launches as many of the framework's remaining tasks as fit in the offer, and declines the unused
+ * resources. Returns the number of tasks launched.
  */
 function answer(
   cluster: BenchCluster,

@@ -41,8 +41,8 @@ const TASK_CPUS = 4;
 const TASK_GIB = 16;
 
 /**
- * Duration of a block of the event loop, in milliseconds of wall time (affected by other programs)
- * and of CPU time.
+ * How long the event loop was blocked, in milliseconds. Measured as wall time, which other programs
+ * affect, and as CPU time.
  */
 interface Block {
   readonly wall: number;
@@ -89,8 +89,8 @@ interface Result {
   readonly firstCycleMs: number;
   readonly cycleMs: { readonly median: number; readonly p95: number };
   /**
-   * The longest time the event loop was blocked: while all agents were first offered, and in the
-   * rounds after that.
+   * The longest time that the event loop was blocked. `start` covers the first offers of all
+   * agents, and `rounds` covers the rounds after that.
    */
   readonly longestBlockMs: { readonly start: Block; readonly rounds: Block };
   readonly nextOfferMs: { readonly median: number; readonly p99: number };
@@ -164,8 +164,8 @@ class Bench {
   }
 
   /**
-   * Runs the same rounds without a journal, and with a journal that receives `entriesPerMinute`
-   * entries.
+   * Runs the same rounds twice: without a journal, and with a journal that receives
+   * `entriesPerMinute` entries a minute.
    */
   async compare(
     rounds: number,

@@ -4,9 +4,10 @@ import { amounts, BenchCluster, timed } from './cluster.ts';
 import { type BenchResult, emptyResult, rssMb, spread } from './result.ts';
 
 /**
- * LargeAndSmallQuota: one framework per role; five roles of six have quota 1 cpu, 1024 MB, 1024 MB
- * disk, the sixth four times that; agents of 2 cpus, 2048 MB, 2048 MB. A full run, then runs in
- * which nothing is left to give.
+ * Runs the LargeAndSmallQuota benchmark, with one framework per role. Five in six roles have a
+ * quota of 1 cpu, 1024 MB of memory and 1024 MB of disk. The other roles have four times as much.
+ * Each agent has 2 cpus, 2048 MB of memory and 2048 MB of disk. Measures one full allocation run,
+ * and then runs with nothing left to offer.
  * Source: Mesos `src/tests/hierarchical_allocator_benchmarks.cpp`.
  */
 export function runQuota(size: { readonly agents: number; readonly roles: number }): BenchResult {

@@ -2,10 +2,10 @@ import { median, quantile, round } from '../statistics.ts';
 
 /** The cost of explanations: see `ExplainMeter` in `explain.ts`. */
 export interface ExplainCost {
-  /** One in this many frameworks was explained. */
+  /** Sampling interval: with a value of N, every N-th framework got an explanation. */
   readonly every: number;
   /**
-   * Median duration of the runs that follow explanations, divided by the median of the other runs.
+   * Ratio of two median run durations: runs that follow explanations, divided by all other runs.
    */
   readonly runRatio: number;
   /** Like `runRatio`, but including the time spent on the explanations. */

@@ -3,10 +3,10 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import type { FromServer } from './server.ts';
 
-// Baseline for `bench:api`: a Node server with the same calls and events, which does no validation
-// or allocation and creates no Pods. Every offer is identical, and a task moves to its next state
-// as soon as its last update is acknowledged. This is the upper bound for any Node-based operator
-// on this machine.
+// Baseline for `bench:api`: a Node server with the same calls and events as the operator. It does
+// no validation or allocation, and creates no Pods. Every offer is identical, and a task moves to
+// its next state as soon as its last update is acknowledged. Its throughput is the upper bound for
+// any Node-based operator on this machine.
 
 interface Stream {
   readonly id: string;

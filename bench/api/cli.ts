@@ -93,8 +93,8 @@ async function measureBare({ frameworks, seconds }: Flags): Promise<number> {
 const maxInFlightFor = (frameworks: number): number => Math.max(400, 5 * frameworks);
 
 /**
- * Measures peak throughput, then latency at `--rate` (default: half the peak), without and with a
- * subscriber that never reads.
+ * Measures peak throughput, and then latency at `--rate` (default: half the peak). Latency is
+ * measured twice: the second time with an extra subscriber that never reads.
  */
 async function measureBusy(flags: Flags) {
   const server = await startServer(flags.agents);
@@ -147,8 +147,8 @@ async function measureBusy(flags: Flags) {
 }
 
 /**
- * Warms up the JIT compiler. The operator runs for weeks, so compiled code is what matters, and a
- * few hundred calls are too few to trigger compilation.
+ * Warms up the JIT compiler. The operator runs for weeks, so the benchmark should measure compiled
+ * code. A few hundred calls are too few to trigger compilation.
  */
 async function warm(load: Load): Promise<void> {
   const untilMs = performance.now() + MAX_WARMING_MS;

@@ -12,13 +12,13 @@ interface Subscriber {
 }
 
 /**
- * Frameworks that use every offer for one small task and acknowledge its updates. Counts and times
- * their calls.
+ * Simulated frameworks that launch one small task on every offer and acknowledge the task's
+ * updates. This class counts and times their calls.
  */
 export class Load {
   /** Latencies of calls since the last `reset`, in ms. */
   latenciesMs: number[] = [];
-  /** Tasks whose RUNNING was acknowledged since the last `reset`. */
+  /** Number of tasks whose RUNNING update was acknowledged since the last `reset`. */
   cycles = 0;
   failures = 0;
   /** Description of the first failure, for the error message. */
@@ -27,7 +27,7 @@ export class Load {
   readonly #streams: Stream[] = [];
   readonly #calls: CallPool;
   readonly #offers: { readonly owner: Subscriber; readonly offer: Offer }[] = [];
-  /** Tasks that may be started now; grows with the rate. */
+  /** Number of tasks that may be started now. It grows over time at the configured rate. */
   #due = 0;
   #inFlight = 0;
   #maxInFlight = 0;
@@ -50,8 +50,8 @@ export class Load {
   }
 
   /**
-   * Sends SUBSCRIBE, and retries on 503. The operator creates a Kubernetes object for each new
-   * framework.
+   * Sends SUBSCRIBE, and retries on 503. A 503 is possible because the operator must create a
+   * Kubernetes object for each new framework.
    */
   async #opened(name: string, suppressed: boolean): Promise<Stream> {
     const body = JSON.stringify({

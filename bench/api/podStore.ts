@@ -20,8 +20,9 @@ const HISTORY = 2_000;
 
 /**
  * A fast in-memory Pod store for benchmarking API server clients. It supports the same creates,
- * patches, deletes and watch events as the tests' fake API server, including preconditions and
- * finalizers, but does not copy, freeze or revalidate objects. Other kinds are delegated to `rest`.
+ * patches, deletes and watch events as the fake API server in the tests, including preconditions
+ * and finalizers. Unlike that server, it does not copy, freeze or revalidate objects. Other kinds
+ * are delegated to `rest`.
  *
  * Does not: patch anything but metadata, select by labels, or count generations.
  */

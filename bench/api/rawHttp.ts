@@ -1,8 +1,8 @@
 import { connect, type Socket } from 'node:net';
 
 /**
- * HTTP/1.1 over plain sockets, as far as the load needs it: a client library would use too much of
- * the second core. One request at a time on each connection, which stays open.
+ * A minimal HTTP/1.1 client over plain sockets, for generating load. A client library would use too
+ * much of the second core. Connections stay open, and each carries one request at a time.
  */
 
 interface PendingRequest {

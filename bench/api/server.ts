@@ -11,9 +11,9 @@ import { createTestOperator } from '../../test/support/testOperator.ts';
 import { serveOperator } from '../../test/support/wholeOperator.ts';
 import { PodStore } from './podStore.ts';
 
-// Runs the whole operator with a real listener against an in-memory API server, whose nodes run and
-// finish Pods immediately. It is a separate process, so its resource usage is the operator's plus
-// the small overhead of that API server.
+// Runs the whole operator, with a real listener, against an in-memory API server. The simulated
+// nodes run and finish Pods immediately. This is a separate process, so its resource usage covers
+// only the operator and the small overhead of that API server.
 
 export interface ServerStats {
   readonly rssMb: number;
@@ -48,8 +48,8 @@ async function main(agents: number): Promise<void> {
   await operator.start();
   while (operator.hub() === undefined) await new Promise((resolve) => setTimeout(resolve, 20));
   await agentsReady(api);
-  // All frameworks share one principal here, so lift the rate limit. With a principal each, they
-  // would stay far below it.
+  // All frameworks share one principal here, so lift the rate limit. If each framework had its own
+  // principal, none would come near the limit.
   const limits = { callsPerSecond: 1e9, burst: 1e9 };
   const server = await serveOperator(operator, clock, { anonymousPrincipal: 'bench', limits });
   process.send?.({ kind: 'listening', port: server.port } satisfies FromServer);

@@ -11,19 +11,22 @@ import { BusyFeed, type BusySize } from '../feed/busyFeed.ts';
 import { NODE_FLAGS } from '../harness.ts';
 
 /**
- * The heap size that Node picks in the chart's 768 MiB container. On a large machine it would pick
- * more.
+ * The heap limit that Node picks in the chart's 768 MiB container. On a large machine, Node would
+ * pick a higher limit.
  */
 const CONTAINER_HEAP = '--max-old-space-size=384';
 /** The Node flags from the chart's command. */
 const CHART_FLAGS = ['--max-semi-space-size=4', '--heap-growing-percent=30'];
 
-/** The headers of a user who was logged in by a proxy and may see everything. */
+/** Returns the request headers of a user with full access who has logged in through a proxy. */
 export const loginOf = (person: string): { readonly authorization: string } => ({
   authorization: `Bearer ${person}`,
 });
 
-/** The console as the image runs it, in its own process, with a busy cluster in this one. */
+/**
+ * Runs the console in a separate process, as the image does. The busy cluster runs in the current
+ * process.
+ */
 export class BusyConsole {
   /** URL of the overview page. */
   readonly url: string;
@@ -105,7 +108,7 @@ export class BusyConsole {
 async function writeKubeconfig(folder: string, server: string): Promise<string> {
   const path = join(folder, 'kubeconfig');
   const config = {
-    // Without this, no credentials are sent over plain HTTP.
+    // Without `insecure-skip-tls-verify`, no credentials are sent over plain HTTP.
     clusters: [{ name: 'bench', cluster: { server, 'insecure-skip-tls-verify': true } }],
     contexts: [{ name: 'bench', context: { cluster: 'bench', user: 'nobody' } }],
     'current-context': 'bench',

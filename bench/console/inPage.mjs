@@ -1,4 +1,5 @@
-// Runs in each page that is measured, before its own scripts; called by `evaluate('bench.…')`.
+// This script runs in each measured page, before the page's own scripts. The benchmark calls it
+// with `evaluate('bench.…')`.
 
 const CAPACITY = 'table.capacity tbody tr';
 /** Minimum cell size that `layoutMap` produces. Smaller squares are marks inside cells. */
@@ -7,7 +8,8 @@ const MIN_CELL_SIZE = 5;
 const nextFrame = () => new Promise((resolve) => requestAnimationFrame(resolve));
 
 /**
- * Milliseconds from the request until the cluster's capacity was on screen; undefined until then.
+ * Milliseconds from the page request until the cluster's capacity appeared on screen. Undefined
+ * until it appears.
  */
 let usefulMs;
 const watcher = new MutationObserver(() => {
@@ -16,7 +18,7 @@ const watcher = new MutationObserver(() => {
   const note = () => {
     usefulMs = performance.now();
   };
-  // A frame is drawn after its callbacks.
+  // The browser draws a frame after it runs the frame's callbacks.
   void nextFrame().then(() => setTimeout(note));
 });
 watcher.observe(document, { childList: true, subtree: true });

@@ -11,8 +11,8 @@ const CPU_SLOWDOWN = 4;
 const VISITS = 5;
 const FRAMES = 300;
 /**
- * Fraction of the tasks that counts as fully loaded, because tasks come and go while the list
- * loads.
+ * The list counts as fully loaded when it has this fraction of the tasks. An exact count is
+ * impossible because tasks come and go during loading.
  */
 const NEARLY_ALL = 0.98;
 const TIMEOUT_MS = 120_000;

@@ -3,8 +3,8 @@ import type { Snapshot, TasksPage } from '../../console/wire.ts';
 import { loginOf } from './busyConsole.ts';
 
 /**
- * The tables on each open page, assigned to viewers round-robin. An empty string means the
- * overview, which polls.
+ * The tables that each page shows. Pages are assigned to viewers round-robin. An empty string means
+ * the overview page, which polls for its data.
  */
 const PAGES = ['jobs', 'agents', 'jobs,roles', 'tasks', ''];
 const OVERVIEW_MS = 5_000;
@@ -58,8 +58,8 @@ async function readTasks(person: Person): Promise<string> {
 }
 
 /**
- * Reads the live stream until the console ends it or disconnects this reader for being slow. The
- * page then reloads all its data.
+ * Reads the live stream until the console ends the stream, or disconnects this reader for being
+ * slow. The page then reloads all its data.
  */
 async function follow({ url, ...init }: Person, path: string): Promise<void> {
   const { body } = await fetch(`${url}api/${path}`, init);

@@ -12,8 +12,8 @@ import { BenchCluster, type ClusterSize } from './cluster.ts';
 const REPORT_SECONDS = 5;
 const TICK_MS = 5;
 /**
- * Interval for compacting the in-memory API server's history, which would otherwise exhaust memory
- * within an hour.
+ * Interval for compacting the in-memory API server's history. Without compaction, the history would
+ * exhaust memory within an hour.
  */
 const FORGET_MS = 10_000;
 
@@ -29,7 +29,7 @@ export interface BusySize extends ClusterSize {
   readonly changes: number;
 }
 
-/** The operator's feed of a cluster in memory that changes all the time. */
+/** Serves the operator's feed for an in-memory cluster that changes constantly. */
 export class BusyFeed {
   readonly cluster: BenchCluster;
   readonly readers: FeedReaders;
@@ -57,7 +57,7 @@ export class BusyFeed {
       this.#reader = request.socket;
       const principal = { name: 'console', groups: [] };
       const since = searchParams.get('since') ?? undefined;
-      // Return 503 as the operator does when there are too many concurrent changes. Readers then
+      // When there are too many concurrent changes, return 503, as the operator does. Readers then
       // retry.
       this.readers.add(response, principal, since).catch((error: unknown) => {
         response.writeHead(503).end(String(error));

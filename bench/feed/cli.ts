@@ -11,7 +11,7 @@ import { BusyFeed, type BusySize, SIZE_FLAGS } from './busyFeed.ts';
 // Measures the feed's cost to the operator. Runs the same changes without a reader, and then with a
 // reader in a separate process.
 
-/** Warm-up: the operator runs for weeks, so compiled code is measured. */
+/** Warm-up time. The operator runs for weeks, so the benchmark should measure JIT-compiled code. */
 const WARM_UP_MS = 10_000;
 
 interface LoadMeasurement {

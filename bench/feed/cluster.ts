@@ -22,8 +22,8 @@ const ANSWER_MS = 500;
 const REFUSE_MS = 5_000;
 
 /**
- * A cluster in memory that is full of tasks and changes all the time, with the operator's
- * allocation loop.
+ * An in-memory cluster that runs the operator's allocation loop. It is full of tasks and changes
+ * constantly.
  */
 export class BenchCluster {
   readonly operator: ControllersByHand;
@@ -58,7 +58,10 @@ export class BenchCluster {
     for (let task = 0; task < tasks; task += 1) this.#start(task, 0);
   }
 
-  /** Registers a framework that declines the offers for resources freed by ended tasks. */
+  /**
+   * Registers a framework that declines every offer. The offers contain the resources freed by
+   * ended tasks.
+   */
   #declineOffers(): void {
     const { scheduling } = this.operator.set;
     const id = frameworkId('picky');
@@ -81,8 +84,8 @@ export class BenchCluster {
   }
 
   /**
-   * Makes one change. Four consecutive changes end a task and replace it; the fourth also updates
-   * its job's status.
+   * Makes one change. It takes four consecutive changes to end a task and replace it. The fourth
+   * change also updates the job's status.
    */
   change(): void {
     const at = Math.floor(this.#step / 4);

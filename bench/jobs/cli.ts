@@ -20,8 +20,9 @@ const FLAGS = {
 type Flags = FlagValues<typeof FLAGS>;
 
 /**
- * Kubelets renew their leases every 10 s, which for 1,000 nodes is 100 writes a second. The API
- * server shares its cores with everything else here, so these nodes do so a tenth as often.
+ * Kubelets normally renew their leases every 10 s, which is 100 writes a second for 1,000 nodes.
+ * Here the API server shares its cores with all other processes, so these nodes renew a tenth as
+ * often.
  */
 const NODE_LEASE_SECONDS = 400;
 const QUIET_NODES = {
@@ -29,7 +30,10 @@ const QUIET_NODES = {
   controllerManagerArgs: [`--node-monitor-grace-period=${2 * NODE_LEASE_SECONDS}s`],
 };
 
-/** Long enough that the operator keeps its lease on a machine that is busy with the load. */
+/**
+ * Lease duration. It is long enough for the operator to keep its lease while the benchmark loads
+ * the machine.
+ */
 const LEASE_SECONDS = '60';
 
 async function measure(flags: Flags): Promise<object> {

@@ -35,9 +35,9 @@ const SMALL = { resources: { cpus: '10m', mem: '16Mi' } };
  */
 const MAX_RESTS_AT_FIRST = 100;
 /**
- * Size of the warm-up job, which makes the API server's watch buffers grow. A new API server has
- * small buffers and closes watches that fall behind. kwok then relists all Pods and reports starts
- * twice, which would slow down the first measurement.
+ * Size of the warm-up job. This job makes the API server's watch buffers grow. A new API server has
+ * small buffers, and closes watches that fall behind. kwok then relists all Pods and reports each
+ * start twice, which would slow down the first measurement.
  */
 const WARM_UP = { jobs: 1, instances: 1_500 };
 /**
@@ -46,7 +46,7 @@ const WARM_UP = { jobs: 1, instances: 1_500 };
  */
 const POLL_MS = 5_000;
 
-/** ServiceJobs that are all alike, and the operator that runs them. */
+/** A set of identical ServiceJobs, and the operator that runs them. */
 export class JobFleet {
   readonly instances: number;
   readonly asking: ApiConnection;
@@ -71,7 +71,8 @@ export class JobFleet {
   }
 
   /**
-   * Starts the operator, waits until it knows its nodes, and starts and deletes one job to warm up.
+   * Starts the operator and waits until it knows all nodes. Then starts and deletes one job as a
+   * warm-up.
    */
   static async on(
     all: OperatorCluster,
@@ -108,7 +109,7 @@ export class JobFleet {
     await this.#untilRunning();
   }
 
-  /** Changes the template of every job; resolves when every instance runs the new one. */
+  /** Changes the template of every job. Resolves when every instance runs the new template. */
   async update(): Promise<void> {
     const pod = await firstPod(this.asking, NAMESPACE);
     const labels = pod?.metadata['labels'] as { readonly [name: string]: string } | undefined;

@@ -9,8 +9,8 @@ import { measured, memoryOf } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
 
 /**
- * Starts the jobs, replaces their Pods, restarts the operator, deletes the jobs; then creates and
- * deletes the same Pods directly.
+ * Starts the jobs, replaces their Pods, restarts the operator and deletes the jobs. Then creates
+ * and deletes the same Pods directly, for comparison.
  */
 export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
   const { dir } = all.cluster;
@@ -49,7 +49,7 @@ export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
   };
 }
 
-/** Restarts the operator and measures it. Throws if the new operator writes to any Pod. */
+/** Restarts the operator and measures the restart. Throws if the new operator writes to any Pod. */
 async function restarted(fleet: JobFleet, rested: () => Promise<unknown>) {
   const readyMs = await fleet.restart();
   report(`restart: ready after ${round(readyMs / 1_000)} s`);

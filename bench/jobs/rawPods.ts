@@ -28,8 +28,9 @@ export async function prepareRaw(all: OperatorCluster): Promise<void> {
 }
 
 /**
- * Measures how long Kubernetes alone takes to start and to delete the same Pods, without operator,
- * owner or finalizer. Uses the same request concurrency as the operator.
+ * Measures how long Kubernetes alone takes to start and delete the same Pods. The Pods have no
+ * owner or finalizer, and the operator is not involved. Uses the same request concurrency as the
+ * operator.
  */
 export async function measureRaw(
   { asking, operator }: JobFleet,
@@ -63,7 +64,10 @@ export async function measureRaw(
   return { start, deletion };
 }
 
-/** Label selectors that cover all Pods, each up to `MAX_DELETE_BATCH` of one job. */
+/**
+ * Returns label selectors that together cover all Pods. Each selector matches up to
+ * `MAX_DELETE_BATCH` Pods from a single job.
+ */
 function selectorsOf(pods: readonly PodObject[]): readonly string[] {
   const labelOf = ({ metadata }: PodObject, name: string): string =>
     (metadata['labels'] as { readonly [name: string]: string })[name] ?? '';

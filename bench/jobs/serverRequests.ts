@@ -7,8 +7,8 @@ const LABEL = /(\w+)="(.*?)"/g;
 const COUNTED = new Set(['pods', 'events']);
 
 /**
- * Reads the API server's counts of Pod and event requests from all clients. Failed requests are
- * keyed with their status code.
+ * Reads from the API server how many Pod and event requests all clients have made. For failed
+ * requests, the key includes the status code.
  */
 export async function readServerRequests({ access, agent }: ApiConnection): Promise<Requests> {
   const { status, body } = await apiCall(access, { path: '/metrics', agent });

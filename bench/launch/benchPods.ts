@@ -82,8 +82,8 @@ export async function podsOf(
 }
 
 /**
- * Copies a Pod to another namespace, without its owner. Unless `isPlaced`, the node is omitted so
- * that kube-scheduler picks it.
+ * Copies a Pod to another namespace, without its owner. If `isPlaced` is false, the copy has no
+ * node, so kube-scheduler picks a node.
  */
 export function copyOf(pod: PodObject, namespace: string, isPlaced: boolean): object {
   const { name, labels, annotations, finalizers } = pod.metadata;

@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { round } from '../statistics.ts';
 
-/** Ticks of /proc/<pid>/stat per second; 100 on every Linux that Node runs on. */
+/** Ticks per second in /proc/<pid>/stat. It is 100 on every Linux that Node runs on. */
 const TICKS_PER_SECOND = 100;
 
-/** Milliseconds of processor time, user and system, by the name of the process. */
+/** User plus system CPU time in milliseconds, keyed by process name. */
 export type CpuMs = Readonly<Record<string, number>>;
 
 /**

@@ -19,8 +19,8 @@ const SUBSCRIBE_TRIES = 60;
 
 /**
  * A framework that launches the requested number of tasks on any offer, and acknowledges their
- * updates. It shares the machine with the processes being measured, so it is kept as lightweight as
- * the client that creates Pods directly.
+ * updates. It shares the machine with the measured processes, so it must be as lightweight as the
+ * client that creates Pods directly.
  */
 export class LaunchingFramework {
   readonly #offers: Offer[] = [];

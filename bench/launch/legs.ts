@@ -43,13 +43,14 @@ export interface Leg {
  */
 const MAX_RESTS_AT_FIRST = 100;
 /**
- * Maximum number of waits for the operator to become idle. It is small because unused offers are
- * rescinded after a minute, and the framework then gets none for a while.
+ * Maximum number of waits for the operator to become idle. It is small because the operator
+ * rescinds unused offers after a minute, and the framework then gets no offers for a while.
  */
 const MAX_RESTS = 8;
 
 /**
- * The three measurements (legs) of a run, which create the same Pods in three ways on one cluster.
+ * The three measurements (legs) in a run. Each leg creates the same Pods on the same cluster, but
+ * in a different way.
  */
 export class Legs {
   readonly #all: OperatorCluster;
@@ -115,8 +116,8 @@ export class Legs {
   }
 
   /**
-   * Measures creating the Pods without a node, to be placed by kube-scheduler with its client rate
-   * limits lifted.
+   * Measures creating the Pods without a node, so that kube-scheduler places them. kube-scheduler
+   * runs with its client rate limits lifted.
    */
   async throughScheduler(namespace: string, pods: readonly PodObject[]): Promise<Leg> {
     const scheduler = await startScheduler(this.#all);
@@ -129,7 +130,8 @@ export class Legs {
   }
 
   /**
-   * Deletes the Pods in etcd: with finalizers, deletion through the API takes longer than creation.
+   * Deletes the Pods directly in etcd. The Pods have finalizers, so deleting them through the API
+   * would take longer than creating them.
    */
   async empty(namespace: string): Promise<void> {
     await this.#all.cluster.emptyEtcd(`/registry/pods/${namespace}/`);

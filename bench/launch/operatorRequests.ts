@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { round } from '../statistics.ts';
 
-/** Watches and status writes of earlier Pods end within this time. */
+/** Time within which the watch events and status writes for earlier Pods are finished. */
 export const REST_MS = 3_000;
 
 /**
- * Counts of the operator's API server requests, by verb and resource. Failed requests are keyed
- * with their error code.
+ * Counts of the operator's API server requests, by verb and resource. For failed requests, the key
+ * includes the error code.
  */
 export type Requests = ReadonlyMap<string, number>;
 

@@ -12,7 +12,7 @@ test('a long wait is reported every ten seconds', () => {
   ]);
 });
 
-test('a wait fails after five minutes without progress, however long it progressed before', () => {
+test('a wait fails after five minutes without progress, regardless of earlier progress', () => {
   const progress = new Progress('update', 0);
   for (let minute = 1; minute < 100; minute++) progress.note(`${minute} of 100`, minute * 60_000);
   progress.note('99 of 100', 104 * 60_000);

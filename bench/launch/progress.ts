@@ -2,7 +2,7 @@
 const STALLED_MS = 300_000;
 const PRINT_MS = 10_000;
 
-/** Tracks a long wait: reports its progress, and fails it when it stalls. */
+/** Tracks a long wait. Reports progress, and throws if progress stalls. */
 export class Progress {
   readonly #what: string;
   readonly #startedMs: number;

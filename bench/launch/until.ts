@@ -8,8 +8,8 @@ const MAX_POLL_MS = 1_000;
 const BLIND_POLL_MS = 200;
 
 /**
- * Polls until `first`, which names a remaining item, returns undefined. Throws if it returns the
- * same name for minutes.
+ * Polls `first` until it returns undefined. `first` returns the name of a remaining item. Throws if
+ * the name stays the same for minutes.
  */
 export async function untilNone(
   what: string,
@@ -23,8 +23,8 @@ export async function untilNone(
 }
 
 /**
- * Polls until `count` reaches `wanted`. Polls slowly at first and faster near the end, which is
- * cheap and still detects completion promptly. Throws if the count stays the same for minutes.
+ * Polls until `count` reaches `wanted`. Polling is slow at first, to save work, and faster near the
+ * end, to detect completion promptly. Throws if the count stays the same for minutes.
  */
 export async function until(
   what: string,

@@ -16,13 +16,13 @@ const FLAGS = {
 } as const;
 
 /**
- * Added to a run's length to get the eviction delay, so that the borrowers survive until the next
- * run.
+ * The eviction delay is a run's duration plus this margin, so that the borrowers survive until the
+ * next run.
  */
 const EVICTION_MARGIN_SECONDS = 5;
 
 async function measure({ runs, seconds, operatorDown }: FlagValues<typeof FLAGS>): Promise<object> {
-  // The worker process measures and prints; this process only cleans up after it.
+  // The worker process measures and prints. This process only cleans up after the worker.
   if (!isWorker()) process.exit(await supervise(process.argv.slice(2)));
   const plan = { runs, seconds, isOperatorDown: operatorDown };
   const node = await LendingNode.start({ evictAfterSeconds: seconds + EVICTION_MARGIN_SECONDS });

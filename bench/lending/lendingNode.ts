@@ -107,8 +107,8 @@ export class LendingNode {
   }
 
   /**
-   * Starts the next operator at the same address. Does not wait until the lease of the killed one
-   * has expired.
+   * Starts a new operator at the same address. Does not wait for the killed operator's lease to
+   * expire.
    */
   async reviveOperator(): Promise<void> {
     await this.cluster.kubectl(['delete', 'lease', '--all', '-n', OPERATOR_NAMESPACE]);

@@ -7,7 +7,7 @@ import { type Eviction, type Loan, Tenants } from './tenants.ts';
 export interface LendingPlan {
   /** Duration of each run of the shop (the production Pod). */
   readonly seconds: number;
-  /** Number of runs without borrowers. The same number is run with borrowers. */
+  /** Number of runs without borrowers. There are equally many runs with borrowers. */
   readonly runs: number;
   /** The operator is killed before each run, and started again after it. */
   readonly isOperatorDown: boolean;
@@ -15,15 +15,15 @@ export interface LendingPlan {
 
 export interface LendingFigures extends Loan {
   /**
-   * Thousands of steps that the production Pod completed in the median run, without (`alone`) and
-   * with (`beside`) borrowers.
+   * Work that the production Pod completed in the median run, in thousands of steps. `alone` is
+   * without borrowers, and `beside` is with borrowers.
    */
   readonly alone: number;
   readonly beside: number;
   readonly ratio: number;
   /**
-   * For each run with borrowers, the time from the production Pod's first CPU use until all
-   * borrowers had a CPU quota; null if that never happened.
+   * Reaction time of each run with borrowers: the time from the production Pod's first CPU use
+   * until all borrowers had a CPU quota. Null if they never all had a quota.
    */
   readonly reactionMs: readonly (number | null)[];
   /** Null if no borrower was evicted. */

@@ -75,8 +75,9 @@ const BORROWER = {
 };
 
 /**
- * Counts for `$1` seconds in more loops than there are CPUs, so that one always waits, and prints
- * each count. The clock is read after every thousand steps.
+ * A shell script that counts for `$1` seconds in parallel loops, and prints each loop's count.
+ * There are more loops than CPUs, so one loop is always waiting. The clock is read after every
+ * thousand steps.
  */
 const COUNT = `
 clock() { IFS='. ' read seconds hundredths rest </proc/uptime; now=$((seconds * 100 + 1$hundredths - 100)); }
@@ -95,8 +96,8 @@ wait`;
 
 export interface Loan {
   /**
-   * Seconds from the start of the production Pod until its idle CPU was lent, and until all
-   * borrowers were running.
+   * Seconds since the production Pod started. `lentAfterSeconds` is when its idle CPU was lent.
+   * `borrowedAfterSeconds` is when all borrowers were running.
    */
   readonly lentAfterSeconds: number;
   readonly borrowedAfterSeconds: number;
@@ -206,7 +207,10 @@ export class Tenants {
     );
   }
 
-  /** The last eviction in the status of the borrowers' job; undefined while all run. */
+  /**
+   * Returns the last eviction recorded in the borrower job's status. Returns undefined while all
+   * borrowers are running.
+   */
   async evicted(): Promise<Eviction | undefined> {
     const key = { name: 'borrower', namespace: NAMESPACE };
     const { status } = await this.#node.kube.get<AdhocJobObject>(ADHOC_JOBS, key);

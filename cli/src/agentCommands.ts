@@ -10,7 +10,7 @@ const AGENTS = 'agents.mezzo.dev';
 const WINDOWS = 'maintenancewindows.mezzo.dev';
 
 /**
- * The maximum duration that a MaintenanceWindow accepts, so that a drain lasts until
+ * The maximum duration that a MaintenanceWindow accepts. A drain uses it in order to last until
  * `agent activate`.
  */
 const DRAIN_SECONDS = 31_536_000;
@@ -30,7 +30,7 @@ const columns = (windows: readonly WindowObject[]): readonly Column<AgentObject>
 
 /**
  * Whether a window applies to an agent. Agents that match a selector appear in the window's status
- * once the operator has observed it.
+ * once the operator has observed the window.
  */
 const isFor = ({ spec, status }: WindowObject, agent: string): boolean =>
   spec.agents?.includes(agent) === true ||

@@ -36,7 +36,7 @@ test.each<[string, Annotations, string | undefined, object | undefined]>([
   });
 });
 
-test('adds the change cause to a new object without losing its name', () => {
+test("adds the change cause to a new object and preserves the object's name", () => {
   const run = { kind: 'AdhocJob', metadata: { name: 'tick-1' } };
   expect(madeWithCause(run, { options: { message: 'by hand' }, now })).toEqual({
     kind: 'AdhocJob',

@@ -3,14 +3,14 @@ import type { Cluster, Manifest } from './cluster.ts';
 import type { Call, OptionEntry } from './command.ts';
 import type { KubeObject } from './objects.ts';
 
-/** Option of every command that writes objects. */
+/** The `--message` option, which every command that writes objects accepts. */
 export const MESSAGE_OPTION: OptionEntry = ['--message <text>', 'reason, recorded in the journal'];
 
 type CauseInput = Pick<Call, 'options' | 'now'>;
 
 /**
- * Returns the change-cause annotations, or undefined without --message. The timestamp distinguishes
- * repeated identical messages.
+ * Returns the change-cause annotations, or undefined if --message was not given. They include a
+ * timestamp, so that two changes with the same message can be told apart.
  */
 function annotationsOf({
   options,

@@ -13,7 +13,10 @@ export type Scope = {
   readonly [name in 'namespace' | 'context' | 'kubeconfig' | 'as']?: string | undefined;
 };
 
-/** A file, folder or URL for `kubectl apply`. For `-`, `text` is the standard input. */
+/**
+ * A file, folder or URL for `kubectl apply`. If `file` is `-`, `text` is passed as the standard
+ * input.
+ */
 export interface Manifest {
   readonly file: string;
   readonly text?: string;
@@ -48,12 +51,15 @@ export class Cluster {
     return known.trim() || 'default';
   }
 
-  /** Arguments of a call to kubectl; exposed for calls whose output is streamed. */
+  /**
+   * Builds the arguments for a kubectl call. It is public so that callers can run kubectl
+   * themselves and stream the output.
+   */
   argsOf(...args: readonly string[]): readonly string[] {
     return [...args, ...this.#flags];
   }
 
-  /** All objects of `kinds`, which are separated by commas. */
+  /** Lists all objects of the given kinds. `kinds` is a comma-separated list. */
   async list<T extends KubeObject>(
     kinds: string,
     ...more: readonly string[]
@@ -82,7 +88,7 @@ export class Cluster {
     return JSON.parse(await kubectl(args, JSON.stringify(object))) as KubeObject;
   }
 
-  /** The objects as they would be after applying a manifest; nothing is written. */
+  /** Applies a manifest as a dry run, and returns the resulting objects. Nothing is written. */
   async tryOut(manifest: Manifest): Promise<readonly KubeObject[]> {
     return this.#apply(manifest, '--dry-run=server');
   }
@@ -91,7 +97,9 @@ export class Cluster {
     return this.#apply(manifest);
   }
 
-  /** The manifest with these annotations on each of its objects. Works without the API server. */
+  /**
+   * Returns the manifest with these annotations added to each object. Does not call the API server.
+   */
   async annotated(
     { file, text }: Manifest,
     annotations: { readonly [name: string]: string },

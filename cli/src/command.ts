@@ -10,7 +10,7 @@ export interface Answer {
   readonly exitCode?: number;
 }
 
-/** Values of the options of one command, by their long names. */
+/** A command's option values, keyed by long option name. */
 export type Options = { readonly [name: string]: string | boolean | readonly string[] | undefined };
 
 export interface Call {
@@ -20,7 +20,7 @@ export interface Call {
   readonly now: Date;
 }
 
-/** An option; the value of a repeatable one is a list. */
+/** A command-line option. The value of a repeatable option is a list. */
 export type OptionEntry = readonly [flags: string, does: string, how?: 'repeatable'];
 
 /** The output option that every command accepts, in addition to the kubectl options. */
@@ -32,21 +32,27 @@ export interface CommandEntry {
   readonly usage: string;
   readonly does: string;
   readonly options?: readonly OptionEntry[];
-  /** Whether the command runs when only its group is given, as `role` runs `role tree`. */
+  /**
+   * Whether this command runs when the user types only the group name. For example, `role` runs
+   * `role tree`.
+   */
   readonly isDefault?: boolean;
   /**
    * Whether the command parses its own options, including `--help`. It then accepts none of the
    * common options.
    */
   readonly readsOwnOptions?: boolean;
-  /** Returns undefined if it has written its output itself, as for logs. */
+  /**
+   * Runs the command. Returns undefined if the command has already printed its own output, as the
+   * logs command does.
+   */
   readonly run: (call: Call) => Promise<Answer | undefined>;
 }
 
 /** The command line is wrong; no request was sent. */
 export class UsageError extends Error {}
 
-/** Several objects in the form that `kubectl apply` accepts. */
+/** Wraps several objects in a List that `kubectl apply` accepts. */
 export const listOf = (items: readonly unknown[]): object => ({
   apiVersion: 'v1',
   kind: 'List',

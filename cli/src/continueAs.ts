@@ -3,7 +3,10 @@ import { fileURLToPath } from 'node:url';
 import { type CommandEntry, UsageError } from './command.ts';
 import { packageFile } from './packageFile.ts';
 
-/** Minimum Node version of the operator, which all of these programs need. */
+/**
+ * Minimum Node version for the programs that `continueAs` starts. It is the version that the
+ * operator needs.
+ */
 const MIN_NODE = { major: 22, minor: 19 } as const;
 
 /** Returns an error message if this Node version is too old to run `what`; otherwise undefined. */

@@ -43,7 +43,8 @@ let folder: string;
 let operator: Server;
 
 /**
- * Sets up a local fake operator, and a fake kubectl that returns its address and three frameworks.
+ * Sets up a local fake operator and a fake kubectl. The fake kubectl returns the operator's address
+ * and three frameworks.
  */
 beforeAll(async () => {
   operator = createServer(({ url = '' }, response) => {

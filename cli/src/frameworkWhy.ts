@@ -2,7 +2,7 @@ import type { Answer, Call, CommandEntry } from './command.ts';
 import type { FrameworkObject } from './objects.ts';
 import { OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from './operator/askOperator.ts';
 
-/** Reply of the operator; see `RoleReasons` there. */
+/** The operator's reply. See `RoleReasons` in the operator's source. */
 interface OfferReasons {
   readonly connected: boolean;
   readonly roles: readonly { readonly role: string; readonly why: string }[];
@@ -10,7 +10,7 @@ interface OfferReasons {
 
 /**
  * Ways to match a framework, most specific first. A restarted framework often has the same name as
- * a completed one.
+ * a completed framework.
  */
 const NAMES: readonly ((framework: FrameworkObject, name: string) => boolean)[] = [
   ({ metadata }, name) => metadata.name === name,

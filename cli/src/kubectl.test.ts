@@ -18,7 +18,7 @@ test.each([
   expect(more).toEqual([]);
 });
 
-test('reports the error of a kubectl that exits before reading a large manifest', async () => {
+test("reports kubectl's error if kubectl exits before it has read a large manifest", async () => {
   const input = 'a'.repeat(8 * 1024 * 1024);
   const args = ['job', 'diff', '-f', '-'];
   expect(await mezzoWith("echo 'error: no way' >&2; exit 1", { args, input })).toEqual({

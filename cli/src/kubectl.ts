@@ -20,7 +20,7 @@ const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
   ],
   [
     /serviceaccounts\/token|serviceaccounts "[^"]*" not found/,
-    'the operator needs the token of a service account: name one that you may use with --service-account, or set MEZZO_TOKEN to a token',
+    'the operator needs the token of a service account: use --service-account to name an account that you may use, or set MEZZO_TOKEN to a token',
   ],
   [
     /cannot \w+ resource "(roles|quotas|reservations|agents|maintenancewindows)" in API group "mezzo\.dev"/,
@@ -28,11 +28,11 @@ const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
   ],
   [
     /cannot (get|list) resource "\w+" in API group "mezzo\.dev"/,
-    'the ClusterRole view has this permission; choose a namespace in which you have it with -n',
+    'the ClusterRole view has this permission; use -n to choose a namespace in which you have it',
   ],
   [
     /cannot \w+ resource "[\w/]+" in API group "mezzo\.dev"/,
-    'the ClusterRole edit has this permission; choose a namespace in which you have it with -n',
+    'the ClusterRole edit has this permission; use -n to choose a namespace in which you have it',
   ],
   [/must be logged in|Unauthorized/, 'log in to the cluster again'],
 ];
@@ -63,7 +63,7 @@ export function explain(error: unknown): string {
 }
 
 /**
- * The message without the log lines that client-go writes before it, such as
+ * Returns kubectl's message without the preceding client-go log lines, such as
  * `E1223 10:00:00.000000 …`.
  */
 function lastSentences(stderr: string): string {

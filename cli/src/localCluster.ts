@@ -10,7 +10,10 @@ export const obstacleOf = (machine: {
     ? 'a local cluster needs Linux or macOS; on Windows, run mezzo in WSL'
     : tooOldFor('a local cluster', machine.version);
 
-/** Creates a command that delegates to the local-cluster program, which `npm run up` also runs. */
+/**
+ * Creates a command that delegates to the local-cluster program. `npm run up` runs the same
+ * program.
+ */
 const entry = (command: string, does: string): CommandEntry => ({
   usage: `${command} [options...]`,
   does,

@@ -53,7 +53,7 @@ export interface JobObject extends KubeObject {
   };
   readonly status?: {
     readonly observedGeneration?: number;
-    /** Numbers of its instances, as ranges: `0-3,5`. */
+    /** The job's instance numbers, as ranges: `0-3,5`. */
     readonly numbers?: string;
     readonly conditions?: readonly Condition[];
     readonly counts?: { readonly running?: number; readonly pending?: number };

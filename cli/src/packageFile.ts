@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 
 /**
- * The nearest package.json in a parent folder: sources and compiled files are at different depths.
+ * Finds the nearest package.json in a parent folder. A search is needed because sources and
+ * compiled files are at different depths.
  */
 function manifest(): URL {
   let file = new URL('../package.json', import.meta.url);

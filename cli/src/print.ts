@@ -3,7 +3,10 @@ import type { Answer } from './command.ts';
 
 export const yamlOf = (data: unknown): string => dump(data, { noRefs: true, lineWidth: -1 });
 
-/** Formats the result of any command. Without data the text is the same in every format. */
+/**
+ * Formats the result of any command. If the result has no data, its text is printed regardless of
+ * the format.
+ */
 export function written({ text, data }: Answer, format: 'json' | 'yaml' | undefined): string {
   if (data === undefined || format === undefined) return text === '' ? '' : `${text.trimEnd()}\n`;
   return format === 'json' ? `${JSON.stringify(data, null, 2)}\n` : yamlOf(data);

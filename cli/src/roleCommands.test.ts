@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { mezzoWith } from '../../test/support/fakeKubectl.ts';
 import { roleTree } from './roleCommands.ts';
 
-test('lists child roles indented under their parent, before its next sibling', () => {
+test("indents child roles under their parent, and lists them before the parent's next sibling", () => {
   const roles = ['eng-ops', 'eng/web', 'ads', 'eng', 'eng/web/shop', 'eng/api'].map((path) => ({
     kind: 'Role',
     metadata: { name: path.replaceAll('/', '.') },

@@ -1,4 +1,4 @@
-/** A column: its title, and its cell for one object. */
+/** A table column: a title, and a function that returns the cell for one object. */
 export type Column<T> = readonly [title: string, cell: (object: T) => string | number | undefined];
 
 /**

@@ -69,7 +69,7 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
   expect(describeAnswer('web', given)).toBe(lines.join('\n  '));
 });
 
-test('asks one question per job in a manifest, and evaluates a CronJob as a run that starts immediately', () => {
+test('sends one what-if request per job in a manifest, and evaluates a CronJob as a run that starts immediately', () => {
   const metadata = { name: 'nightly', namespace: 'shop' };
   const of = (kind: string, more: object = {}): KubeObject => ({
     apiVersion: 'mezzo.dev/v1alpha1',

@@ -5,7 +5,7 @@ import { FILE_OPTION, manifestOf } from './job/manifest.ts';
 import type { CronObject, KubeObject } from './objects.ts';
 import { type Ask, OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from './operator/askOperator.ts';
 
-/** Response of the operator; see its `WhatIf` type. */
+/** The operator's response. See the `WhatIf` type in the operator's source. */
 export interface WhatIfAnswer {
   readonly running: number;
   readonly wanted: number;
@@ -17,7 +17,7 @@ export interface WhatIfAnswer {
     readonly agent: string;
     readonly afterSeconds: number;
     readonly victims: readonly { readonly pod: string; readonly job: string }[];
-    /** Further victims, which the account may not list. */
+    /** Number of further victims that the service account is not allowed to list. */
     readonly hiddenVictims?: number;
     readonly offers: number;
   };
@@ -73,8 +73,8 @@ const isCron = (object: KubeObject): object is CronObject =>
   object.kind === 'CronJob' && object.apiVersion?.startsWith('mezzo.dev/') === true;
 
 /**
- * Returns the jobs to evaluate for a manifest: each job, and for each CronJob a run that starts at
- * `now`. Exposed for tests.
+ * Returns the jobs to evaluate for a manifest. A job is evaluated as it is. A CronJob is evaluated
+ * as a run that starts at `now`. Exposed for tests.
  */
 export const questionsOf = (objects: readonly KubeObject[], now: Date): readonly Question[] =>
   objects.flatMap((object): readonly Question[] => {

@@ -1,7 +1,10 @@
 import { SchedulerError } from './schedulerError.ts';
 import type { SchedulerEvent } from './wire.ts';
 
-/** The encoding of messages. Users see the same JSON form with both encodings. */
+/**
+ * The encoding of messages on the wire. The framework sees messages in the same JSON form, whether
+ * JSON or protobuf is used.
+ */
 export interface Codec {
   readonly contentType: string;
   encodeCall(call: object): string | Uint8Array<ArrayBuffer>;

@@ -9,9 +9,9 @@ import type {
 } from './wire.ts';
 
 /**
- * The framework's event handlers. Called one at a time, in the order of the stream. The client
- * awaits a returned promise, so a handler must not wait for a later event. Errors go to `onFault`,
- * and the update is then not acknowledged.
+ * The framework's event handlers. They are called one at a time, in stream order. The client awaits
+ * a returned promise, so a handler must not wait for a later event. A handler's error goes to
+ * `onFault`. An update whose handler fails is not acknowledged.
  */
 export interface SchedulerHandlers {
   /**
@@ -25,13 +25,13 @@ export interface SchedulerHandlers {
   onInverseOffers?(offers: readonly InverseOffer[]): unknown;
   onRescindInverseOffer?(inverseOfferId: string): unknown;
   /**
-   * The update is acknowledged when this returns, so store its data first. The same update may come
-   * twice.
+   * The update is acknowledged when this handler returns, so store the update's data before
+   * returning. The same update may arrive twice.
    */
   onUpdate?(status: TaskStatus): unknown;
   onOperationUpdate?(status: OperationStatus): unknown;
   onMessage?(message: EventOf<'MESSAGE'>['message']): unknown;
-  /** An agent or, with `executor_id`, an executor was lost. */
+  /** An agent was lost. If `executor_id` is set, only that executor was lost. */
   onFailure?(failure: EventOf<'FAILURE'>['failure']): unknown;
   /** A handler threw, or an acknowledgement could not be sent. */
   onFault?(error: unknown): unknown;
@@ -41,14 +41,15 @@ interface EventHandlingOptions {
   readonly handlers: SchedulerHandlers;
   /** Aborted when the client has stopped. */
   readonly stopped: AbortSignal;
-  /** Called with each status before its handler. */
+  /** Called with each task status, before the framework's handler runs. */
   readonly onStatus: (status: TaskStatus) => void;
-  /** Sends a call of the framework. */
+  /** Sends a call on behalf of the framework. */
   readonly call: (type: string, body: object) => Promise<void>;
 }
 
 /**
- * Passes events to the framework's handlers, and acknowledges the updates that they have processed.
+ * Passes events to the framework's handlers. Acknowledges each update after its handler has
+ * processed it.
  */
 export class EventHandling {
   readonly #options: EventHandlingOptions;
@@ -119,7 +120,9 @@ export class EventHandling {
     await this.guarded(work);
   }
 
-  /** Runs a handler; true when it succeeded. An error in it does not end the stream. */
+  /**
+   * Runs a handler, and returns true if it succeeded. A handler's error does not end the stream.
+   */
   async guarded(work: () => unknown): Promise<boolean> {
     try {
       await work();

@@ -8,8 +8,8 @@ export interface FrameworkIdStore {
 }
 
 /**
- * Stores the id in a file and replaces it atomically: after a crash it contains the old or the new
- * id.
+ * Stores the id in a file. The file is replaced atomically, so after a crash it contains either the
+ * old id or the new id.
  */
 export function createFileIdStore(path: string): FrameworkIdStore {
   return {

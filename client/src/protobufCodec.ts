@@ -10,7 +10,8 @@ import type { SchedulerEvent, Unavailability } from './wire.ts';
 export const protobufCodec: Codec = {
   contentType: 'application/x-protobuf',
   encodeCall(call) {
-    // Validated by the JSON reader, which reports an unknown field instead of ignoring it.
+    // Validate the call with the JSON reader, because that reader reports unknown fields instead of
+    // ignoring them.
     const read = CALL_CODEC.fromJson(call);
     if (!read.ok)
       throw new SchedulerError('badCall', `the call cannot be written (${read.refusal})`);
@@ -25,8 +26,8 @@ export const protobufCodec: Codec = {
 };
 
 /**
- * Converts timestamps to numbers, as in JSON. The codec returns them as strings because current
- * times in nanoseconds exceed the safe integer range.
+ * Converts timestamps to numbers, as in the JSON encoding. The protobuf codec returns timestamps as
+ * strings, because current times in nanoseconds exceed the safe integer range.
  */
 function withNumbers(event: SchedulerEvent): SchedulerEvent {
   switch (event.type) {

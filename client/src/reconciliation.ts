@@ -16,8 +16,8 @@ interface Question {
 }
 
 /**
- * Reconciles tasks: repeats the call with growing delays until each task has an answer, since the
- * master may not answer for some.
+ * Reconciles tasks. The master may not answer for every task, so the call is repeated with growing
+ * delays until each task has an answer.
  */
 export class Reconciliation {
   readonly #clock: ClientClock;
@@ -35,7 +35,7 @@ export class Reconciliation {
     this.#ask = options.ask;
   }
 
-  /** Any update of a task counts as the answer for it. */
+  /** Any status update counts as the reconciliation answer for its task. */
   onStatus(status: TaskStatus): void {
     for (const { pending, answered, done } of this.#questions) {
       if (!pending.delete(status.task_id.value)) continue;
@@ -68,7 +68,10 @@ export class Reconciliation {
     return question.answered;
   }
 
-  /** Ignores a lost connection: the next attempt uses the new one. */
+  /**
+   * Sends one RECONCILE call. A lost connection is ignored, because the next attempt uses the new
+   * connection.
+   */
   async #askOnce(tasks: readonly TaskRef[]): Promise<void> {
     try {
       await this.#ask(tasks);

@@ -6,7 +6,8 @@ export function scalar(name: string, value: number): Resource {
 }
 
 /**
- * The same resource, reserved for a role (the newer, stacked form: needs RESERVATION_REFINEMENT).
+ * Returns the same resource, reserved for a role. Uses the newer format with stacked reservations,
+ * which needs the RESERVATION_REFINEMENT capability.
  */
 export function reserved(resource: Resource, reservation: ReservationInfo): Resource {
   return { ...resource, reservations: [...(resource.reservations ?? []), reservation] };
@@ -17,8 +18,8 @@ const isReserved = (resource: Resource): boolean =>
   (resource.role !== undefined && resource.role !== '*');
 
 /**
- * Sum of a scalar over resources that a task may use: by default neither revocable ones nor
- * volumes.
+ * Sums a scalar over the resources that a task may use. By default, revocable resources and volumes
+ * are excluded.
  */
 export function scalarOf(
   of: readonly Resource[] | undefined,
@@ -53,9 +54,9 @@ export function fits(wanted: Wanted, offer: Pick<Offer, 'resources'>): boolean {
 }
 
 /**
- * Takes a task's resources from the remainder of an offer, reserved ones first, preserving the
- * fields they were offered with. Returns the taken and the remaining resources, or undefined if
- * there are not enough.
+ * Takes a task's resources from the remainder of an offer. Reserved resources are taken first. Each
+ * taken resource retains the fields that it had in the offer. Returns the taken and the remaining
+ * resources, or undefined if there are not enough.
  */
 export function take(
   wanted: Wanted,

@@ -178,7 +178,7 @@ describe('a framework on the real API', () => {
     expect([...answers.keys()].toSorted()).toEqual(['gone', 't1']);
   });
 
-  test('ends with failedOver when another instance subscribes with its id', async () => {
+  test('ends with failedOver when another scheduler subscribes with the same framework id', async () => {
     const api = await harness();
     const ids = createMemoryIdStore();
     const first = new Probe(api.url, { idStore: ids });
@@ -240,7 +240,7 @@ describe('a framework on the real API', () => {
     );
   });
 
-  test('decline and kill reach the allocator and the Pod', async () => {
+  test('a decline reaches the allocator, and a kill reaches the Pod', async () => {
     const api = await harness();
     const probe = new Probe(api.url);
     await until('an offer', () => probe.offers.length > 0);
@@ -259,7 +259,7 @@ describe('a framework on the real API', () => {
 });
 
 describe('a framework on an unreliable network', () => {
-  test('follows a 307 to the leader with its credentials, and returns to the configured URL when the leader is gone', async () => {
+  test('sends its credentials when it follows a 307 to the leader, and falls back to the configured URL when the leader is gone', async () => {
     const api = await harness();
     let asked = 0;
     const standby = await serverOf((request, response) => {

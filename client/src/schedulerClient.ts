@@ -96,7 +96,8 @@ export class SchedulerClient {
 
   /**
    * Subscribes and stays subscribed. Resolves after `stop` or `teardown`.
-   * Errors: a `SchedulerError` that is not retryable; all others are retried without limit.
+   * Errors: rejects with a `SchedulerError` that is not retryable. Retryable errors are retried
+   * without limit.
    */
   async run(): Promise<void> {
     const backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS, this.#random);
@@ -122,7 +123,8 @@ export class SchedulerClient {
   }
 
   /**
-   * Accepts offers of one agent and role. Unused resources are offered again, by default after 5 s.
+   * Accepts offers, which must all be for the same agent and role. Unused resources are offered
+   * again, by default after 5 s.
    */
   async accept(
     offers: readonly (Offer | Id)[],
@@ -159,7 +161,7 @@ export class SchedulerClient {
     });
   }
 
-  /** Reserves resources of an offer; they are then offered again as reserved ones. */
+  /** Reserves resources from an offer. They are then offered again as reserved resources. */
   async reserve(offer: Offer | Id, resources: readonly Resource[], id?: string): Promise<void> {
     await this.accept([offer], [{ ...operationId(id), type: 'RESERVE', reserve: { resources } }]);
   }
@@ -183,27 +185,28 @@ export class SchedulerClient {
     });
   }
 
-  /** Clears filters and requests offers; for all roles when none is named. */
+  /** Clears filters and requests offers. Applies to all roles if `roles` is empty. */
   async revive(roles: readonly string[] = []): Promise<void> {
     await this.#call('REVIVE', { roles });
   }
 
-  /** Stops offers until `revive`; for all roles when none is named. */
+  /** Stops offers until `revive` is called. Applies to all roles if `roles` is empty. */
   async suppress(roles: readonly string[] = []): Promise<void> {
     await this.#call('SUPPRESS', { roles });
   }
 
   /**
-   * Requests the state of these tasks once, or of all tasks when none is named. The answers are
-   * updates.
+   * Requests the state of these tasks once. If `tasks` is empty, requests the state of all tasks.
+   * The answers arrive as status updates.
    */
   async reconcile(tasks: readonly TaskRef[] = []): Promise<void> {
     await this.#call('RECONCILE', { tasks });
   }
 
   /**
-   * Repeats the request until every task has an answer, or `signal` aborts. Do not await it inside
-   * a handler: answers are events.
+   * Repeats the reconciliation request until every task has an answer, or `signal` aborts. Do not
+   * await this inside a handler: the answers arrive as events, which are not delivered while a
+   * handler runs.
    */
   async reconcileUntilAnswered(
     tasks: Iterable<TaskRef>,
@@ -231,7 +234,10 @@ export class SchedulerClient {
     });
   }
 
-  /** Updates the FrameworkInfo. Errors: `badCall` names fields that cannot change. */
+  /**
+   * Updates the FrameworkInfo. Rejects with `badCall` if the update changes immutable fields; the
+   * message names those fields.
+   */
   async updateFramework(
     framework: FrameworkInfo,
     suppressedRoles: readonly string[] = [],
@@ -261,14 +267,17 @@ export class SchedulerClient {
     try {
       await this.#transport.call(call, session.streamId);
     } catch (error) {
-      // The master does not know this stream, so it is dead, even if the socket is still open.
+      // The master does not know this stream. The stream is therefore dead, even if the socket is
+      // still open.
       if (error instanceof SchedulerError && error.code === 'notSubscribed')
         session.broken.abort(error);
       throw error;
     }
   }
 
-  /** One connection from SUBSCRIBE to its end; returns why it ended. */
+  /**
+   * Runs one connection, from SUBSCRIBE until the connection ends. Returns the reason why it ended.
+   */
   async #connectOnce(backoff: Backoff): Promise<SchedulerError> {
     const broken = new AbortController();
     const signal = AbortSignal.any([broken.signal, this.#stopped.signal]);
@@ -346,7 +355,8 @@ export class SchedulerClient {
     await this.#events.guarded(() => this.#options.handlers.onSubscribed?.(frameworkId));
     const tasks = [...(this.#options.knownTasks?.() ?? [])];
     if (tasks.length === 0) return;
-    // Runs concurrently, since the answers come on the stream, and ends with this connection.
+    // Reconciliation is not awaited, because its answers arrive on the stream. It stops when this
+    // connection ends.
     void this.#events.guarded(() => this.reconcileUntilAnswered(tasks, broken.signal));
   }
 }

@@ -10,7 +10,10 @@ export type SchedulerErrorCode =
    * 400, 405, 406, 409, 413, 415, 501: the call itself is wrong; sending it again changes nothing.
    */
   | 'badCall'
-  /** The call needs an open stream, but there is none or the master has another one. */
+  /**
+   * The call needs an open stream. Either no stream is open, or the master has a different stream
+   * for this framework.
+   */
   | 'notSubscribed'
   /** ERROR event: another scheduler subscribed with this framework's id. */
   | 'failedOver'
@@ -67,7 +70,9 @@ export class SchedulerError extends Error {
   }
 }
 
-/** The error for a response other than 2xx. `subscribing`: the call was SUBSCRIBE. */
+/**
+ * Builds the error for a response other than 2xx. `subscribing` is true if the call was SUBSCRIBE.
+ */
 export function errorOfStatus(status: number, said: string, subscribing: boolean): SchedulerError {
   return new SchedulerError(codeOfStatus(status, said, subscribing), said, { status });
 }

@@ -20,7 +20,7 @@ const IS_TERMINAL = {
   TASK_UNREACHABLE: false,
   TASK_GONE: true,
   TASK_GONE_BY_OPERATOR: true,
-  // The master does not know the task, whose agent may not have reregistered yet.
+  // The master does not know the task. The task's agent may not have reregistered yet.
   TASK_UNKNOWN: false,
 } as const satisfies Record<MesosTaskState, boolean>;
 

@@ -26,7 +26,7 @@ const PATH = '/api/v1/scheduler';
 const MAX_REDIRECTS = 9;
 const CALL_TIMEOUT_MS = 30_000;
 
-/** Sends calls to the leader, and caches its address until it stops responding. */
+/** Sends calls to the leader. The leader's address is cached until the leader stops responding. */
 export class Transport {
   readonly #options: TransportOptions;
   readonly #home: URL;

@@ -1,7 +1,7 @@
 import type { MesosCapability, MesosTaskState } from '../../common/schema/mesos/words.ts';
 
 /**
- * Types of the messages: the JSON form of the protos, for both encodings.
+ * Message types. Both encodings use these types, which are the JSON form of the protos.
  * Source: Mesos `include/mesos/v1/mesos.proto` and `scheduler/scheduler.proto`.
  */
 
@@ -13,7 +13,7 @@ export interface FrameworkInfo {
   readonly user: string;
   readonly name: string;
   /**
-   * Seconds for which a disconnected framework keeps its tasks. With 0 (the default) they are
+   * Seconds for which a disconnected framework keeps its tasks. With 0 (the default), the tasks are
    * killed immediately.
    */
   readonly failover_timeout?: number;
@@ -126,8 +126,8 @@ export interface KillPolicy {
 }
 
 /**
- * One operation of an ACCEPT. With `id`, UPDATE_OPERATION_STATUS reports its outcome, if the agent
- * supports that.
+ * One operation in an ACCEPT call. If `id` is set and the agent supports it, an
+ * UPDATE_OPERATION_STATUS event reports the outcome.
  */
 export type Operation = { readonly id?: Id } & (
   | { readonly type: 'LAUNCH'; readonly launch: { readonly task_infos: readonly TaskInfo[] } }

@@ -19,8 +19,8 @@ export interface EntryScope {
 }
 
 /**
- * Maps an entry's `kind` to its Kubernetes resource. Preemption and job entries use the kind of
- * their job instead.
+ * Maps an entry's `kind` to a Kubernetes resource. Preemption entries and job entries are not
+ * listed; they use the resource of their job.
  */
 const KINDS = new Map<string, ResourceRef>([
   ['task', PODS],
@@ -33,8 +33,8 @@ export const JOB_KINDS: ReadonlyMap<string, ResourceRef> = new Map(
 );
 
 /**
- * Returns the resource that a caller must be allowed to list in order to see the entry, or
- * undefined if all callers may see it.
+ * Returns the resource that guards an entry: a caller must be allowed to list that resource to see
+ * the entry. Returns undefined if all callers may see the entry.
  */
 export function kindOfEntry({ kind, job }: EntryScope): ResourceRef | undefined {
   if (kind === 'gap') return undefined;

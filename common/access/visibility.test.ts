@@ -10,7 +10,10 @@ const OF_ALICE: AccessScope = { ref: FRAMEWORKS, namespace: 'ml', owner: 'alice'
 const ROLE: AccessScope = { ref: ROLES };
 const SCOPES = [SHOP, ML, OF_ALICE, ROLE];
 
-/** Allows `resource namespace`, or `resource *` for the whole cluster. */
+/**
+ * Builds a permission check from grants. Each grant has the form `resource namespace`, or
+ * `resource *` for the whole cluster.
+ */
 const granting =
   (...permissions: readonly string[]): PermissionCheck =>
   (question) =>

@@ -10,7 +10,10 @@ export interface VisibleScopes {
   readonly isWhole: boolean;
 }
 
-/** The differences between APIs. Without options, callers see only what they may list. */
+/**
+ * Options that cover the differences between the APIs. Without options, callers see only the
+ * objects that they may list.
+ */
 export interface ReviewOptions {
   /** The caller also sees the objects of this owner. */
   readonly owner?: string;
@@ -24,7 +27,10 @@ const MAX_NAMESPACES = 256;
 
 export class ReviewUnavailable extends Error {}
 
-/** Answers for one caller. Rejects with `ReviewUnavailable` if permissions cannot be reviewed. */
+/**
+ * Checks a permission for one caller. Rejects with `ReviewUnavailable` if permissions cannot be
+ * reviewed.
+ */
 export type PermissionCheck = (question: AccessQuestion) => Promise<boolean>;
 
 export const permissionCheckFor =
@@ -36,9 +42,9 @@ export const permissionCheckFor =
   };
 
 /**
- * Reviews which of `scopes` a caller may see. This is the only rule of visibility: the operator's
- * API, the Mesos API and the console differ only in their options.
- * Guarantees: a kind or namespace that was not reviewed is never taken as listable.
+ * Reviews which of `scopes` a caller may see. This is the only visibility rule. The operator's API,
+ * the Mesos API and the console all use it, with different options.
+ * Guarantees: a kind or namespace that was not reviewed is never treated as listable.
  */
 export async function reviewScopes(
   scopes: readonly AccessScope[],
@@ -52,7 +58,8 @@ export async function reviewScopes(
     ),
   );
   const byPlural = new Map(reviews);
-  // Callers who own nothing share a key, so they must not see what they come to own later.
+  // Callers who own nothing share a key. The result must therefore not include objects that such a
+  // caller comes to own later.
   const self = scopes.some((scope) => scope.owner === owner) ? owner : undefined;
   const listed = reviews.map(
     ([plural, namespaces]) =>
@@ -71,7 +78,10 @@ export async function reviewScopes(
   };
 }
 
-/** The namespaces of one kind's scopes in which the caller may list that kind; `*` for all. */
+/**
+ * Given the scopes of one kind, returns the namespaces in which the caller may list that kind.
+ * Returns `*` for all namespaces.
+ */
 async function listable(
   scopes: readonly AccessScope[],
   may: PermissionCheck,

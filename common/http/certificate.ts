@@ -19,14 +19,14 @@ export interface CertificateOptions {
 }
 
 /**
- * How often to check the files for changes. A mounted Secret can lag behind its object by up to a
+ * How often to check the files for changes. The mounted files can lag behind the Secret by up to a
  * minute.
  */
 const CHECK_MS = 10_000;
 
 /**
- * Reads a certificate. Rejects with the folder in the message if a file is missing or key and
- * certificate do not match.
+ * Reads a certificate and its key. Rejects if a file is missing, or if the key and certificate do
+ * not match. The error message names the folder.
  */
 export async function readCertificate(dir: string): Promise<KeyPair> {
   try {

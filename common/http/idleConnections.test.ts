@@ -83,7 +83,7 @@ test('returns 408 for a request that is started but not finished', async () => {
   expect(client.text).toMatch(/^HTTP\/1\.1 408/);
 });
 
-test('closes the longest idle connection when there are too many connections', async () => {
+test('closes the connection that has been idle longest when there are too many connections', async () => {
   await start(2);
   const [first, second] = [await open(), await open()];
   first.socket.write(GET);

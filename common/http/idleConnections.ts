@@ -9,7 +9,8 @@ const REQUEST_MS = 60_000;
 /** Time without data after which TCP keep-alive probes start. */
 const PROBE_MS = 60_000;
 /**
- * Extra connections accepted above the maximum while the longest idle connections are being closed.
+ * Number of extra connections accepted above the maximum, while old idle connections are being
+ * closed.
  */
 const SPARE_CONNECTIONS = 100;
 
@@ -24,8 +25,9 @@ export const IDLE_OPTIONS = {
 
 /**
  * Keeps idle connections open, even before their first request. Mesos's client library opens a
- * connection for later calls, and treats its closing as a master failure. To protect the server,
- * the number of connections is limited by closing the longest idle one.
+ * connection for later calls. If that connection closes, the library assumes that the master has
+ * failed. To protect the server, the number of connections is limited: the connection that has been
+ * idle longest is closed.
  *
  * Assumes that the server uses `IDLE_OPTIONS` and has no other connection listeners.
  * Returns a function that closes all idle connections.

@@ -16,14 +16,14 @@ const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 
 /**
- * Maximum number of opening brackets in a body. Without it, a body could create millions of objects
- * at a few bytes each.
+ * Maximum number of opening brackets in a body. Without this limit, a body could create millions of
+ * objects, using only a few bytes for each.
  */
 const MAX_JSON_BRACKETS = 400_000;
 
 /**
- * True when the brackets in `bytes` are neither nested deeper than `limit` nor too many. The bytes
- * need not be valid JSON.
+ * Checks the brackets in `bytes`. Returns true if the nesting depth is at most `limit` and the
+ * number of brackets is within `MAX_JSON_BRACKETS`. The bytes need not be valid JSON.
  */
 export function isShallow(bytes: Uint8Array, limit = MAX_JSON_DEPTH): boolean {
   let depth = 0;
@@ -47,7 +47,7 @@ export function isShallow(bytes: Uint8Array, limit = MAX_JSON_DEPTH): boolean {
 /**
  * Reads a request body of at most `limitBytes`. Compressed bodies are refused, since their real
  * size is unknown.
- * Bodies that are complete in the same turn of the event loop are returned together.
+ * If several bodies arrive in the same event loop turn, their promises resolve together.
  */
 export async function readBody(
   request: IncomingMessage,
@@ -63,13 +63,14 @@ export async function readBody(
 let turn: Promise<void> | undefined;
 
 /**
- * Resolves when all sockets of this turn of the event loop have been read. All calls of a turn are
- * then parsed together, processed together, and so on, which is faster: the processor's caches are
- * not emptied by system calls in between.
+ * Resolves after all sockets have been read in the current event loop turn. The calls from that
+ * turn are then parsed as a batch, processed as a batch, and so on. Batching is faster, because no
+ * system calls evict the CPU caches between calls.
  */
 function endOfTurn(): Promise<void> {
   turn ??= new Promise((resolve) =>
-    // Not a timer, so `Clock` is not needed: it waits for sockets, which are real in tests too.
+    // This is not a timer, so `Clock` is not needed. It waits for sockets, and tests use real
+    // sockets too.
     // oxlint-disable-next-line no-restricted-globals
     setImmediate(() => {
       turn = undefined;

@@ -25,7 +25,7 @@ afterEach(async () => {
   }
 });
 
-/** Starts a server that redirects to `location`, or responds itself without one. */
+/** Starts a server that redirects to `location`. Without `location`, the server responds itself. */
 async function serve(hosts: readonly string[], location?: string): Promise<number> {
   const pair = issue(authority, { commonName: 'operator', hosts });
   const server = createServer({ cert: pair.certificate, key: pair.key }, (_request, response) =>

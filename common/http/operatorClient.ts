@@ -25,7 +25,10 @@ const DEFAULTS = {
   timeoutMs: 15_000,
   /** Maximum size of a body that `text` reads. */
   maxReplyBytes: 16 * 1024 * 1024,
-  /** Whether later requests go directly to the target of a redirect, until one of them fails. */
+  /**
+   * Whether later requests go directly to the target of a redirect. The cached target is dropped
+   * when a request fails.
+   */
   cachesLeader: false,
   /** If false, a redirect is an error, so the token goes only to the configured address. */
   followsRedirects: true,
@@ -63,8 +66,9 @@ export class OperatorRefusal extends Error {
 
 /**
  * Calls the operator over persistent connections, and follows a standby's redirect to the leader.
- * The redirect names the IP address of the leader's Pod, which is in no certificate. All replicas
- * have the same certificate, so the configured host name is verified there too.
+ * The redirect names the IP address of the leader's Pod, and no certificate contains that address.
+ * All replicas have the same certificate, so the leader's certificate is verified against the
+ * configured host name.
  */
 export class OperatorClient {
   readonly #options: OperatorAccess & typeof DEFAULTS;
@@ -78,7 +82,7 @@ export class OperatorClient {
 
   /**
    * Resolves when the headers of a 2xx response arrive. The caller must read the body. Throws
-   * `OperatorRefusal` for another status, and `OperatorAway` without a response.
+   * `OperatorRefusal` for any other status, and `OperatorAway` if there is no response.
    */
   async open(path: string, request: OperatorRequest = {}): Promise<IncomingMessage> {
     try {
@@ -100,7 +104,7 @@ export class OperatorClient {
     }
   }
 
-  /** Requests in progress fail. */
+  /** Closes the connections. Requests in progress fail. */
   close(): void {
     this.#current?.http.close();
     this.#current = undefined;
@@ -166,7 +170,8 @@ export class OperatorClient {
 }
 
 /**
- * Throws for an invalid URL, and for a redirect from https to http, which would expose the token.
+ * Returns the target of a redirect. Throws if the URL is invalid. Also throws for a redirect from
+ * https to http, because that would expose the token.
  */
 function redirectTarget(location: string, from: URL): URL {
   const to = URL.parse(location, from.href);

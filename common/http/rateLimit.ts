@@ -48,7 +48,8 @@ export class RateLimit {
     const bucket = known ?? { tokens: burst, atMs: nowMs };
     bucket.tokens = Math.min(burst, bucket.tokens + ((nowMs - bucket.atMs) / 1000) * perSecond);
     bucket.atMs = nowMs;
-    // The order of use matters only when the table gets full.
+    // Recency of use matters only when the table fills up, so it is not updated while the table is
+    // under half full.
     if (known === undefined || this.#buckets.size >= maxKeys / 2) this.#buckets.set(key, bucket);
     return bucket;
   }
@@ -56,7 +57,7 @@ export class RateLimit {
 
 const MAX_CLIENTS = 10_000;
 
-/** A limit of `perSecond` per key, by default with a burst of twice that. */
+/** Creates a rate limit of `perSecond` calls per key. The default burst is twice that number. */
 export function limitOf(clock: Clock, perSecond: number, burst = 2 * perSecond): RateLimit {
   return new RateLimit({ clock, perSecond, burst, maxKeys: MAX_CLIENTS });
 }

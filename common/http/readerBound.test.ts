@@ -15,7 +15,7 @@ describe('slow reader detection', () => {
     expect(isTooSlow(801)).toBe(true);
   });
 
-  test('a reader that exceeds the buffer size for over ten seconds is too slow', async () => {
+  test('a reader is too slow if its unread data exceeds the buffer size for over ten seconds', async () => {
     const { clock, isTooSlow } = bound();
     expect(isTooSlow(101)).toBe(false);
     await clock.advance(10_000);

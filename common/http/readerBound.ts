@@ -1,8 +1,8 @@
 import type { Clock } from '../ports/clock.ts';
 
 /**
- * Maximum time for which more than `bufferBytes` may be unread, and the factor by which a burst may
- * exceed `bufferBytes`.
+ * `SLOW_MS` is how long more than `bufferBytes` may remain unread. `BURST_FACTOR` is the factor by
+ * which a burst may exceed `bufferBytes`.
  */
 const SLOW_MS = 10_000;
 const BURST_FACTOR = 8;
@@ -16,8 +16,8 @@ const BURST_FACTOR = 8;
  */
 export function createReaderBound(clock: Clock, bufferBytes: number): ReaderBound {
   /**
-   * Undefined while the reader keeps up, so that idle time before a burst does not count as slow
-   * time.
+   * When the reader fell behind. Undefined while the reader keeps up, so that idle time before a
+   * burst does not count as slow time.
    */
   let slowSinceMs: number | undefined;
   return {

@@ -7,8 +7,9 @@
 const BEYOND_ASCII = /[^\u0000-\u007f]/g;
 
 /**
- * One record of JSON, in ASCII and without line feeds in the JSON: some old clients count
- * characters instead of bytes, and treat any line feed as the end of the length.
+ * Encodes a value as one JSON record. The JSON is ASCII, because some old clients count characters
+ * instead of bytes. It has no line feeds, because those clients treat any line feed as the end of a
+ * length prefix.
  */
 export function encodeJsonRecord(value: unknown): string {
   const ascii = asciiJson(value);

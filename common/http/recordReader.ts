@@ -9,9 +9,9 @@ const LINE_FEED = 0x0a;
 export class RecordIoError extends Error {}
 
 /**
- * Parses RecordIO: for each record its length in bytes as a decimal number, a line feed, and the
- * bytes.
- * Input: chunks of any size. Errors: `RecordIoError` when it is not RecordIO.
+ * Parses RecordIO. Each record consists of its length in bytes as a decimal number, a line feed,
+ * and the bytes.
+ * Input: chunks of any size. Errors: `RecordIoError` if the input is not RecordIO.
  * Source: Mesos `docs/recordio.md`.
  */
 export class RecordReader {
@@ -24,8 +24,8 @@ export class RecordReader {
     this.#chunks.push(bytes);
     this.#heldBytes += bytes.length;
     const records: Uint8Array[] = [];
-    // Chunks are joined only when a record is complete, so that a record in many chunks takes
-    // linear time.
+    // Chunks are joined only when a record is complete. Parsing therefore takes linear time, even
+    // if a record arrives in many chunks.
     while (this.#heldBytes >= (this.#awaited ?? 1)) {
       const held = this.#join();
       if (this.#awaited === undefined) {

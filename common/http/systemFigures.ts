@@ -1,8 +1,8 @@
 import { cpus, freemem, loadavg, totalmem } from 'node:os';
 
 /**
- * Load and memory of the machine of this process. Source: Mesos
- * `3rdparty/libprocess/include/process/system.hpp`.
+ * Returns the load and memory of the machine that this process runs on.
+ * Source: Mesos `3rdparty/libprocess/include/process/system.hpp`.
  */
 export function systemFigures(): { readonly [key: string]: number } {
   const [oneMinute = 0, fiveMinutes = 0, fifteenMinutes = 0] = loadavg();

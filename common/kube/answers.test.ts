@@ -7,7 +7,7 @@ const internal = 'Internal error occurred: ';
 const etcd = 'etcdserver: ';
 const CPU = 'requested: cpu=1, used: cpu=2, limited: cpu=2';
 
-/** The messages are those of Kubernetes 1.36. */
+/** The messages are taken from Kubernetes 1.36. */
 test.each<[string, RequestKind, number, string, KubeErrorCode]>([
   [
     'a webhook that is down',

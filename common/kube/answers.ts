@@ -18,28 +18,28 @@ interface AnswerRule {
 }
 
 /**
- * Responses to writes whose status code is misleading. The first match applies. The server sends
- * all of them before it stores anything.
+ * Rules for write responses that have a misleading status code. The first match applies. The server
+ * sends each of these responses before it stores anything.
  * Source: the Kubernetes files named below.
  */
 const ANSWERS: readonly AnswerRule[] = [
-  // pkg/registry/core/pod/storage/eviction.go: 429 for one budget, 500 for two budgets, 403 for a
-  // budget in an invalid state.
+  // pkg/registry/core/pod/storage/eviction.go. The status is 429 if one budget refuses, 500 if the
+  // Pod matches two budgets, and 403 if a budget is in an invalid state.
   { to: 'eviction', says: /disruption ?budget|disrupted ?pods/i, means: 'disruptionForbidden' },
   // apiserver/pkg/util/webhook/error.go, admission/plugin/webhook/validating/dispatcher.go
   { status: 500, says: /failed calling webhook|Webhook\/\S* has panicked/, means: 'undecided' },
   // apiserver/pkg/admission/plugin/webhook/errors/statuserror.go
   { status: 400, says: /admission webhook ".*" does not support dry run/, means: 'undecided' },
-  // Also from statuserror.go. A webhook chooses the status code of its denial, so 404 does not mean
-  // that the object is missing, and 429 does not mean that the server is overloaded.
+  // Also from statuserror.go. A webhook may deny a request with any status code. So 404 does not
+  // mean that the object is missing, and 429 does not mean that the server is overloaded.
   { says: /admission webhook ".*" denied the request/, means: 'forbidden' },
   // apiserver/pkg/admission/plugin/resourcequota/controller.go
   { status: 500, says: /resource quota evaluation timed out/, means: 'undecided' },
   { status: 403, says: /status unknown for quota/, means: 'undecided' },
   { status: 403, says: /exceeded quota: /, means: 'quotaExceeded' },
   { status: 403, says: /failed quota: /, means: 'invalid' },
-  // apiserver/pkg/admission/initializer and plugin/pkg/admission/serviceaccount: caches that are
-  // not up to date yet.
+  // apiserver/pkg/admission/initializer and plugin/pkg/admission/serviceaccount. These errors mean
+  // that the server's caches are not up to date yet.
   { status: 403, says: /not yet ready to handle request/, means: 'undecided' },
   { status: 403, says: /error looking up service account/, means: 'undecided' },
   // etcd, server/etcdserver/api/v3rpc/rpctypes/error.go
@@ -83,8 +83,8 @@ export function meaningOf(asked: RequestKind, answer: Answer): KubeErrorCode {
       candidate.says.test(message),
   );
   if (rule !== undefined) return rule.means;
-  // After a server error the outcome of a write is unknown, except for 503, which is sent before
-  // the request is handled.
+  // After a server error, the outcome of a write is unknown. The exception is 503, which the server
+  // sends before it handles the request.
   if (status >= 500) return isWrite && status !== 503 ? 'unknownOutcome' : 'unavailable';
   return BY_REASON[reason] ?? BY_STATUS[status] ?? 'badRequest';
 }

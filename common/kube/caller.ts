@@ -56,8 +56,8 @@ const READ_RETRIES = 3;
 export class Caller {
   readonly #options: CallerOptions;
   /**
-   * One rate limiter per verb. A runaway loop repeats a single verb, whereas a task normally needs
-   * one call to start and two to delete.
+   * One rate limiter per verb. A runaway loop repeats a single verb, so it is limited. Normal work
+   * uses several verbs: a task needs one call to start and two calls to be deleted.
    */
   readonly #rateLimiters = new Map<Verb, TokenBucket>();
   readonly #writePermits: Semaphore;
@@ -82,8 +82,8 @@ export class Caller {
   }
 
   /**
-   * Streams a 2xx response to `onData` until it is complete. The deadline covers the time until the
-   * headers arrive; after that only `call.signal` ends it.
+   * Streams a 2xx response to `onData` until the response is complete. The deadline applies only
+   * until the headers arrive. After that, only `call.signal` can abort the stream.
    */
   async stream(call: Call, onData: (chunk: Buffer) => void): Promise<void> {
     await this.#measured(call, async () => {
@@ -228,7 +228,7 @@ const describe = (call: Call): string => `${call.method} ${call.path}`;
 
 function transportError(call: Call, error: unknown): KubeApiError {
   if (error instanceof KubeApiError) return error;
-  // An error thrown by the reader (an ERROR event of a watch) is the server's response.
+  // If the reader threw the error, the error is the server's response (an ERROR event in a watch).
   if (error instanceof ExchangeError && error.cause instanceof KubeApiError) return error.cause;
   const mayHaveHappened = isWrite(call) && (!(error instanceof ExchangeError) || error.sent);
   return new KubeApiError(mayHaveHappened ? 'unknownOutcome' : 'unavailable', errorMessage(error), {
@@ -267,7 +267,7 @@ async function waitOrThrow(
   });
 }
 
-/** Aborts at the deadline or with the caller's signal. */
+/** Aborts when the deadline expires or when the caller's signal aborts. */
 class Deadline {
   readonly #controller = new AbortController();
   readonly #callerSignal: AbortSignal | undefined;

@@ -65,7 +65,10 @@ function createAgent(tls: TlsMaterial, connections: number | undefined): Agent {
   });
 }
 
-/** Waits for calls in progress; watches end by their own time-out, after at most ten minutes. */
+/**
+ * Closes the pools after their calls in progress have finished. A watch ends at its own timeout,
+ * after at most ten minutes.
+ */
 async function closeInOrder(byPurpose: Record<Purpose, Agent>): Promise<void> {
   await Promise.allSettled(Object.values(byPurpose).map((agent) => agent.close()));
 }

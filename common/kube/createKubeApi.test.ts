@@ -239,7 +239,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('reduces managedFields to the last writer of the spec, stored as a non-enumerable property', async () => {
+  test("reduces managedFields to the spec's last writer, and stores that writer in a non-enumerable property", async () => {
     const by = (manager: string, time: string, fields: string) => ({
       manager,
       time,
@@ -308,8 +308,8 @@ describe('requests', () => {
 
 describe('a kubeconfig', () => {
   /**
-   * Returns a client for a kubeconfig file, and the credentials that it has sent. The server
-   * rejects the token `revoked`.
+   * Creates a client from a kubeconfig file. Also returns the credentials that the client has sent.
+   * The server rejects the token `revoked`.
    */
   const clientOf = async (user: object) => {
     const server = new HandServer((request, response) =>
@@ -342,14 +342,14 @@ describe('a kubeconfig', () => {
     return { api, sent: () => server.seen.map(({ headers }) => headers.authorization) };
   };
 
-  test('with a relative tokenFile uses that file in preference to an inline token', async () => {
+  test('with both a relative tokenFile and an inline token uses the file', async () => {
     writeFileSync(join(folder, 'token'), 'of-the-file\n');
     const { api, sent } = await clientOf({ tokenFile: 'token', token: 'old' });
     await api.get(NODES, { name: 'n' });
     expect(sent()).toEqual(['Bearer of-the-file']);
   });
 
-  test('with an exec plug-in runs the plug-in again only after a 401', async () => {
+  test('with an exec plug-in reruns the plug-in only after a 401', async () => {
     const token = join(folder, 'plugin-token');
     writeFileSync(token, 'revoked');
     const script = `printf '{"status":{"token":"%s"}}' "$(cat ${token})"; printf fresh > ${token}`;
@@ -482,7 +482,7 @@ describe('error responses', () => {
     expect(error.message).toContain('<h1>Bad Gateway</h1>');
   });
 
-  test('rejects an object with a missing namespace or a missing or unexpected resourceVersion without sending a request', async () => {
+  test('sends no request if an object lacks its namespace, or if its resourceVersion is missing or unexpected', async () => {
     const { api, server } = await setUp((_request, response) => json(response, 200, pod('a')));
     expect((await failure(api.create(PODS, { metadata: { name: 'a' } }))).message).toContain(
       'metadata.namespace',
@@ -502,7 +502,7 @@ describe('lost replies', () => {
     expect((await failure(api.get(NODES, { name: 'n' }))).code).toBe('unavailable');
   });
 
-  test('a connection that breaks after the request gives unknownOutcome for a write and unavailable for a read', async () => {
+  test('a connection that breaks after the request was sent gives unknownOutcome for a write, and unavailable for a read', async () => {
     const { api } = await setUp((_request, response) => response.socket?.destroy());
     expect((await failure(api.create(PODS, newPod('a')))).code).toBe('unknownOutcome');
     expect((await failure(api.get(NODES, { name: 'n' }))).code).toBe('unavailable');
@@ -518,8 +518,8 @@ describe('lost replies', () => {
   });
 
   test('aborts the call and its connection if no response arrives before the deadline', async () => {
-    // The deadline must let a busy machine connect. If it expired earlier, nothing would be sent
-    // and the outcome would be known.
+    // The deadline must be long enough for a busy machine to connect. If it expired before that,
+    // nothing would be sent, and the outcome would be known.
     const { api } = await setUp(() => undefined, { deadlineMs: 1_000 });
     const error = await failure(api.create(PODS, newPod('a')));
     expect(error.code).toBe('unknownOutcome');
@@ -677,7 +677,7 @@ describe('watch', () => {
       signal ?? new AbortController().signal,
     );
 
-  test('delivers events in order however the bytes are split, and resolves when the watch closes normally', async () => {
+  test('delivers events in order regardless of chunk boundaries, and resolves when the watch closes normally', async () => {
     const text = [
       line('ADDED', { ...pod('é-1'), spec: { a: 'x\\ny' } }),
       line('MODIFIED', pod('b')),
@@ -794,8 +794,8 @@ describe('watch', () => {
     expect((await ended).code).toBe('unavailable');
     await new Promise((resolve) => setTimeout(resolve, 50));
     expect(events).toBe(3);
-    // Poll, because a busy machine may be slow. If a socket stays open, the test's own timeout
-    // fails it.
+    // Poll, because a busy machine may be slow. If a socket stays open, the test fails by timing
+    // out.
     while (server.sockets.size > 0) await new Promise((resolve) => setTimeout(resolve, 5));
   });
 

@@ -49,16 +49,16 @@ export interface KubeApiClient extends KubeApi {
 
 const DEADLINE_MS = 30_000;
 /**
- * The rate limit only stops runaway loops: it is far above the capacity of a two-core API server.
- * Fairness is left to the server.
+ * The rate limit exists only to stop runaway loops. It is far above the capacity of a two-core API
+ * server. Fairness is left to the server.
  */
 const QPS = 400;
 const BURST = 800;
 const CONCURRENT_WRITES = 32;
 const MAX_REPLY_BYTES = 64 * 1024 * 1024;
 /**
- * Extra connections for lease writes, which are exempt from the concurrency limit and must always
- * find a free connection.
+ * Extra connections for lease writes. Those writes are exempt from the concurrency limit, and must
+ * always find a free connection.
  */
 const LEASE_CONNECTIONS = 2;
 /** A watch that exceeds its own time-out by this much is stuck. */
@@ -201,7 +201,7 @@ function podActions(caller: Caller): Pick<KubeApi, 'evict' | 'bind'> {
 
 /**
  * Accept header that minimises the response. The server returns every object that it deletes, and
- * metadata only is the smallest available form.
+ * the metadata-only form is the smallest available.
  */
 const METADATA_ONLY =
   'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
@@ -211,7 +211,8 @@ function writes(
 ): Pick<KubeApi, 'create' | 'update' | 'patch' | 'delete' | 'deleteAll'> {
   return {
     async create<T extends KubeObject>(ref: ResourceRef, object: T, options: WriteOptions = {}) {
-      // The server would answer this mistake with 500, after which the outcome counts as unknown.
+      // The server would answer this mistake with 500, and the write's outcome would then count as
+      // unknown.
       if (object.metadata.resourceVersion !== undefined)
         throw new KubeApiError(
           'badRequest',
@@ -322,8 +323,8 @@ function writeCall(
 }
 
 /**
- * Impersonating a group needs a permission for it, so groups that the server adds by itself are not
- * sent.
+ * Builds the impersonation headers. Impersonating a group needs a separate permission, so the
+ * headers omit groups that the server adds by itself.
  * Source: Kubernetes `endpoints/filters/impersonation.go`.
  */
 function impersonation({

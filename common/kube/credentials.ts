@@ -3,7 +3,7 @@ import type { Clock } from '../ports/clock.ts';
 import { KubeApiError } from '../ports/kubeApi.ts';
 import { type AuthProviders, type Credential, KubeConfig } from './kubeConfig.ts';
 
-/** The source of the API server's address and of the credentials. */
+/** Where the API server's address and the credentials come from. */
 export type KubeConfigSource =
   | { readonly kind: 'kubeConfig'; readonly kubeConfig: KubeConfig }
   | { readonly kind: 'file'; readonly path: string }
@@ -13,8 +13,8 @@ export type KubeConfigSource =
   | { readonly kind: 'default' };
 
 /**
- * How long a credential is used before files and exec plug-ins are read again. client-go does so
- * within a minute.
+ * How long a credential is cached before files are reread and exec plug-ins are asked again. For
+ * comparison, client-go refreshes within a minute.
  */
 const FRESH_MS = 30_000;
 
@@ -73,8 +73,8 @@ export class Credentials {
   }
 
   /**
-   * Errors: `unauthorized` when a file cannot be read or a plug-in fails, and there is no earlier
-   * credential.
+   * Returns the current credential. Rejects with `unauthorized` if a file cannot be read or a
+   * plug-in fails, unless an earlier credential is available.
    */
   async current(): Promise<Credential> {
     const held = this.#held;

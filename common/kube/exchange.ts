@@ -13,7 +13,7 @@ export interface ExchangeRequest {
   readonly stillWanted?: (() => boolean) | undefined;
 }
 
-/** Receives the response as it arrives. An error it throws ends the exchange. */
+/** Receives the response as it arrives. If the reader throws, the exchange ends. */
 export interface ReplyReader {
   onHead(
     httpStatus: number,

@@ -6,13 +6,13 @@ const userWith = (script: string) => ({
   exec: { command: '/bin/sh', args: ['-c', script] },
 });
 
-test('stops a plug-in at the timeout, even if its child keeps the output open', async () => {
+test("stops a plug-in at the timeout, even if the plug-in's child process keeps the output open", async () => {
   await expect(new ExecPlugins(50).statusFor(userWith('sleep 2; true'))).rejects.toThrow(
     'the exec plug-in /bin/sh did not finish within 50 ms',
   );
 }, 1_500);
 
-test('reports the error output of a plug-in without its arguments, which may be secret', async () => {
+test("reports a plug-in's error output, but not its arguments, which may be secret", async () => {
   await expect(new ExecPlugins().statusFor(userWith('echo denied >&2; exit 1'))).rejects.toThrow(
     /^the exec plug-in \/bin\/sh failed: denied$/,
   );

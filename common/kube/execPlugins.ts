@@ -28,7 +28,9 @@ export class ExecPlugins {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** The result is empty for a user without a plug-in. */
+  /**
+   * Returns the credentials from the user's plug-in, or an empty object if the user has no plug-in.
+   */
   async statusFor(user: User): Promise<ExecStatus> {
     const provider = user.authProvider as { config?: { exec?: ExecPlugin } } | undefined;
     const plugin = (user.exec as ExecPlugin | undefined) ?? provider?.config?.exec;

@@ -26,7 +26,7 @@ const configOf = (name: string, cluster: object, user: object): string =>
   });
 
 describe('a kubeconfig', () => {
-  test('resolves file paths relative to itself, and prefers files over inline data', async () => {
+  test('resolves file paths relative to its own folder, and prefers files over inline data', async () => {
     for (const name of ['ca.crt', 'tls.crt', 'tls.key']) write(name, `of ${name}`);
     const cluster = {
       'certificate-authority': 'ca.crt',
@@ -73,7 +73,7 @@ describe('a kubeconfig', () => {
     }
   });
 
-  test('may contain contexts without a cluster if they are not in use', () => {
+  test('may contain unused contexts that have no cluster', () => {
     const whole = JSON.parse(configOf('whole', {}, {})) as { contexts: object[] };
     const contexts = [{ name: 'torso', context: { namespace: 'apps' } }, ...whole.contexts];
     const config = new KubeConfig();
@@ -81,7 +81,7 @@ describe('a kubeconfig', () => {
     expect(config.getCurrentCluster()?.name).toBe('whole');
   });
 
-  test('without a user still uses the CA certificate of the cluster', async () => {
+  test("uses the cluster's CA certificate even if it has no user", async () => {
     const cluster = { server: 'https://api.test', 'certificate-authority-data': 'b3du' };
     const config = new KubeConfig();
     config.loadFromString(
@@ -102,7 +102,7 @@ describe('a kubeconfig', () => {
     );
   });
 
-  test('describes the request to an exec plug-in in KUBERNETES_EXEC_INFO', async () => {
+  test('passes the request details to an exec plug-in in KUBERNETES_EXEC_INFO', async () => {
     const apiVersion = 'client.authentication.k8s.io/v1';
     const script = 'JSON.stringify({ status: { token: process.env.KUBERNETES_EXEC_INFO } })';
     const exec = { apiVersion, command: process.execPath, args: ['-p', script] };

@@ -27,8 +27,7 @@ export interface Credential {
   readonly headers: Readonly<Record<string, string>>;
   readonly tls: TlsMaterial;
   /**
-   * Changes when new calls must not use existing connections, which were made with other
-   * certificates.
+   * Changes whenever the certificates change. New calls must then not reuse existing connections.
    */
   readonly tlsFingerprint: string;
 }
@@ -56,7 +55,7 @@ interface WrittenConfig {
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 /**
- * Ignores invalid contexts and clusters. Only the current ones must be complete, and
+ * Ignores invalid contexts and clusters. Only the current context and cluster must be complete.
  * `kubectl config` can create contexts without a cluster, and clusters without a server.
  */
 const LENIENT = { onInvalidEntry: 'filter' } as const;
@@ -74,8 +73,9 @@ function defaultFiles(): readonly string[] {
 }
 
 /**
- * Clusters, users and contexts, parsed with functions from client-node. Its own `KubeConfig` class
- * is avoided because it would make every process load ten megabytes of generated code at start-up.
+ * Clusters, users and contexts, parsed with functions from client-node. client-node's own
+ * `KubeConfig` class is avoided, because it would make every process load ten megabytes of
+ * generated code at start-up.
  */
 export class KubeConfig {
   #contents: Contents = { clusters: [], users: [], contexts: [], currentContext: '' };
@@ -200,7 +200,10 @@ export class KubeConfig {
     return options;
   }
 
-  /** The request options as headers and TLS settings, with the content of the token file. */
+  /**
+   * Returns the request options as headers and TLS settings. If the user has a token file, the
+   * token is read from that file.
+   */
   async credential(providers?: AuthProviders): Promise<Credential> {
     const applied = await this.requestOptions(providers);
     const tls: TlsMaterial = {
@@ -220,7 +223,10 @@ export class KubeConfig {
     return { headers, tls, tlsFingerprint: fingerprint(tls) };
   }
 
-  /** The URL of the current cluster, without a trailing slash. Throws if it cannot be used. */
+  /**
+   * Returns the current cluster's URL, without a trailing slash. Throws if the cluster cannot be
+   * used.
+   */
   server(): string {
     const cluster = this.getCurrentCluster();
     if (cluster === null)

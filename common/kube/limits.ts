@@ -2,8 +2,8 @@ import type { CancelTimer, Clock } from '../ports/clock.ts';
 import { Turns } from '../system/semaphore.ts';
 
 /**
- * Maximum number of queued callers. Exceeding it means that a caller sends requests without waiting
- * for responses.
+ * Maximum number of queued callers. A longer queue means that some code is sending requests without
+ * waiting for responses.
  */
 export const MAX_WAITING = 10_000;
 
@@ -29,7 +29,10 @@ export class TokenBucket {
     this.#filledAtMs = clock.monotonicMs();
   }
 
-  /** Resolves when it is the caller's turn; rejects with the signal's reason when aborted first. */
+  /**
+   * Resolves when it is the caller's turn. If the signal aborts first, rejects with the signal's
+   * reason.
+   */
   take(signal: AbortSignal): Promise<void> {
     this.#fill();
     if (this.#queue.length === 0 && this.#tokens >= 1) {

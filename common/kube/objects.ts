@@ -14,9 +14,9 @@ export const apiVersionOf = (ref: ResourceRef): string =>
   ref.group === '' ? ref.version : `${ref.group}/${ref.version}`;
 
 /**
- * Prepares a parsed object for the cache, in place. It removes `managedFields` (two thirds of a
- * Pod's memory), keeping only the spec's last writer as `WRITTEN_BY`. It adds `apiVersion` and
- * `kind`, which list items lack.
+ * Prepares a parsed object for the cache, in place. Removes `managedFields`, which takes two thirds
+ * of a cached Pod's memory, and stores only the spec's last writer, as `WRITTEN_BY`. Adds
+ * `apiVersion` and `kind`, which list items lack.
  * Errors: `unavailable` if the value is not an object with metadata.
  */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names what it asked the server for
@@ -51,7 +51,10 @@ function specWriterOf(managedFields: unknown): SpecWriter | undefined {
   return last;
 }
 
-/** Kinds whose objects are large and written by the server as Go structs, metadata before spec. */
+/**
+ * Kinds that have large objects. The server serializes them as Go structs, so metadata comes before
+ * spec.
+ */
 const TRIMMED = new Set(['pods', 'nodes']);
 const FIELDS_BEGIN = ',"managedFields":[';
 const FIELDS_END = '}]},"spec":';
@@ -59,10 +62,10 @@ const FIELDS_END = '}]},"spec":';
 const FIELDS_CLOSE = '}]';
 
 /**
- * Parses an object or a watch event. For Pods and Nodes, where `managedFields` is half of the text,
- * it cuts that field out before parsing. This is safe because it is the last metadata field, and
- * quotes inside strings are escaped, so neither marker can occur in a value. If a marker is
- * missing, the whole text is parsed.
+ * Parses an object or a watch event. For Pods and Nodes, `managedFields` is half of the text, so
+ * that field is cut out before parsing. Cutting is safe because `managedFields` is the last
+ * metadata field. Also, quotes inside strings are escaped, so neither `FIELDS_BEGIN` nor
+ * `FIELDS_END` can occur in a value. If either marker is missing, the whole text is parsed.
  */
 export function parseObject(ref: Pick<ResourceRef, 'group' | 'plural'>, text: string): unknown {
   if (ref.group !== '' || !TRIMMED.has(ref.plural)) return JSON.parse(text);
@@ -91,8 +94,8 @@ export function pageOf<T extends KubeObject>(ref: ResourceRef, parsed: unknown):
 }
 
 /**
- * The namespace of an object's collection. Errors: `badRequest` when a namespaced object names
- * none.
+ * Returns an object's namespace, or undefined for a cluster-scoped kind. Throws `badRequest` if a
+ * namespaced object has no namespace.
  */
 export function namespaceOf(ref: ResourceRef, metadata: Partial<ObjectMeta>): string | undefined {
   if (!ref.namespaced) return undefined;
@@ -111,8 +114,8 @@ export function deleteBody(options: DeleteOptions): unknown {
     apiVersion: 'v1',
     ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }),
     ...(propagationPolicy !== undefined && { propagationPolicy }),
-    // The server ignores query parameters when there is a body, so a dry run given only in the
-    // query would really delete the object.
+    // The server ignores query parameters when there is a body. If the dry run were requested only
+    // in the query, the object would really be deleted.
     ...(dryRun === true && { dryRun: ['All'] }),
     ...((uid !== undefined || resourceVersion !== undefined) && {
       preconditions: {

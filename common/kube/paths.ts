@@ -2,7 +2,10 @@ import type { ObjectKey, ResourceRef } from '../ports/kubeApi.ts';
 
 export type Query = { readonly [name: string]: string | number | boolean | undefined };
 
-/** Path of a kind's collection: of one namespace, or of all when `namespace` is absent. */
+/**
+ * Returns the path of a kind's collection in one namespace. Without `namespace`, the path covers
+ * all namespaces.
+ */
 export function collectionPath(ref: ResourceRef, namespace: string | undefined): string {
   const root = ref.group === '' ? `/api/${ref.version}` : `/apis/${ref.group}/${ref.version}`;
   const scope =

@@ -22,7 +22,10 @@ function readStatus(body: unknown): StatusBody {
   };
 }
 
-/** `Retry-After` in seconds; the HTTP-date form is not used by Kubernetes and is read as absent. */
+/**
+ * Parses `Retry-After` as seconds. Kubernetes does not use the HTTP-date form, so a date is treated
+ * as absent.
+ */
 function headerSeconds(retryAfter: string | undefined): number | undefined {
   return retryAfter !== undefined && /^\d{1,6}$/.test(retryAfter) ? Number(retryAfter) : undefined;
 }

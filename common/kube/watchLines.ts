@@ -1,9 +1,9 @@
 import { StringDecoder } from 'node:string_decoder';
 
 /**
- * Splits a byte stream into lines as it arrives; chunks may end anywhere, even inside a character.
+ * Splits a byte stream into lines as it arrives. Chunks may end anywhere, even inside a character.
  *
- * Guarantees: holds at most `maxLineChars` characters; a longer line throws instead of growing.
+ * Guarantees: buffers at most `maxLineChars` characters, and throws on a longer line.
  */
 export class LineSplitter {
   readonly #decoder = new StringDecoder('utf8');
@@ -34,8 +34,8 @@ export class LineSplitter {
   }
 
   /**
-   * Characters of an unfinished line; more than zero at the end of a stream means that it was cut
-   * off.
+   * Number of buffered characters in the unfinished line. If it is above zero when the stream ends,
+   * the stream was cut off.
    */
   get pendingChars(): number {
     return this.#held;

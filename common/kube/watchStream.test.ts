@@ -75,7 +75,7 @@ describe('WatchStream', () => {
   const event = (type: string, object = pod(plainFields)): string =>
     `{"type":"${type}","object":${object}}`;
 
-  test('reports an already cached version as a bookmark, and any other version with its object', () => {
+  test('reports an event as a bookmark if its version is already cached, and otherwise includes the object', () => {
     expect(read([event('ADDED'), event('MODIFIED')], true)).toEqual(['bookmark 7', 'bookmark 7']);
     expect(asked).toEqual(['a p u-1 7', 'a p u-1 7']);
     expect(read([event('ADDED'), event('MODIFIED')], false)).toEqual(['added 7', 'modified 7']);

@@ -16,18 +16,18 @@ import { LineSplitter } from './watchLines.ts';
 const MAX_LINE_CHARS = 16 * 1024 * 1024;
 
 /**
- * The start of an event for an object that the server writes as a Go struct: event type, name and
- * version.
+ * Matches the start of a watch event, and captures the object's name, namespace, UID and version.
+ * Works only for objects that the server serializes as Go structs.
  */
 const HEAD =
   /^\{"type":"(?:ADDED|MODIFIED)","object":\{"kind":"\w+","apiVersion":"[^"\\]+","metadata":\{"name":"([^"\\]+)",(?:"generateName":"[^"\\]*",)?(?:"namespace":"([^"\\]+)",)?"uid":"([^"\\]+)","resourceVersion":"(\d+)"/;
 
 /**
- * Converts the bytes of a watch to events. An event whose version the caller already has (`isHeld`)
- * is not parsed and becomes a bookmark.
+ * Converts the bytes of a watch to events. If the caller already has an event's version (`isHeld`),
+ * the event is not parsed and becomes a bookmark.
  *
- * Errors: `gone` and the other codes of an ERROR event, and `unavailable` for a line that is not a
- * watch event. They are thrown from `push` so that they end the exchange.
+ * Errors: an ERROR event gives its own code, such as `gone`. A line that is not a watch event gives
+ * `unavailable`. Errors are thrown from `push`, so that they end the exchange.
  */
 export class WatchStream<T extends KubeObject> {
   readonly #lines: LineSplitter;
@@ -89,7 +89,10 @@ export class WatchStream<T extends KubeObject> {
     }
   }
 
-  /** The version of the event, if the caller already has it. */
+  /**
+   * Returns the event's resource version if the caller already has that version; otherwise
+   * undefined.
+   */
   #heldVersion(line: string): string | undefined {
     const [, name, namespace, uid, version] =
       this.#isHeld === undefined ? [] : (HEAD.exec(line) ?? []);

@@ -25,15 +25,15 @@ const SHORTHANDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * One item of a list: a value or a range, with or without a step. cron-parser reads more (`H`, `?`,
- * `5L`, `1#2`), which `CronFields` cannot express.
+ * Matches one list item: a value or a range, with an optional step. cron-parser also accepts `H`,
+ * `?`, `5L` and `1#2`, but `CronFields` cannot express them.
  */
 const itemPattern = (value: string): RegExp =>
   new RegExp(`^(\\*|(${value})(-(${value}))?)(/[0-9]{1,4})?$`, 'i');
 const NUMBERS = itemPattern('[0-9]{1,2}');
 const NUMBERS_OR_NAMES = itemPattern('[0-9]{1,2}|[a-z]{3}');
 
-/** The fields in the order of a schedule, by their names in cron-parser. */
+/** The five fields in schedule order, keyed by their cron-parser names. */
 const FIELDS = {
   minute: { name: 'minute', values: '0 to 59', pattern: NUMBERS },
   hour: { name: 'hour', values: '0 to 23', pattern: NUMBERS },
@@ -114,7 +114,8 @@ const SUNDAY_AT_END = /(?<=^(?!sun|0+-)\w+-)sun/i;
 
 /** The values of one item; undefined when cron-parser refuses it. */
 function readItem(item: string, field: Field): readonly number[] | undefined {
-  // 1 is valid in every field, and January has every day of the month.
+  // Fill the other fields with 1: it is valid in every field, and month 1 (January) has all 31
+  // days.
   const text = field === 'dayOfWeek' ? item.replace(SUNDAY_AT_END, '7') : item;
   const expression = Object.keys(FIELDS).map((other) => (other === field ? text : '1'));
   try {

@@ -1,6 +1,6 @@
 import { amountOf, type Resources } from './resources.ts';
 
-/** The resource of which the largest fraction is allocated, and that fraction (1 is all). */
+/** The resource with the largest allocated fraction, and that fraction (1 means 100%). */
 export interface DominantShare {
   readonly resource: string;
   readonly share: number;

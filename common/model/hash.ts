@@ -30,8 +30,8 @@ export function stableJson(value: unknown): string {
 }
 
 /**
- * True exactly when `stableJson` of both is the same, but faster. Ignores the order of keys and
- * undefined fields.
+ * Returns true if both values have the same `stableJson`, but is faster than comparing that text.
+ * Ignores key order and undefined fields.
  */
 export function equalJson(left: unknown, right: unknown): boolean {
   if (left === right) return true;

@@ -32,7 +32,7 @@ test('a quantile is never below the value, and at most a tenth above', () => {
   expect(quantileOf(seen([0, -500, 9]), 1000)).toBe(0);
 });
 
-test('a rare value counts in the highest quantile only', () => {
+test('a rare high value affects only the highest quantile', () => {
   const histogram = seen([...rounds(0, 9), 1000]);
   expect(quantileOf(histogram, 500)).toBe(0);
   expect(quantileOf(histogram, 990)).toBeGreaterThanOrEqual(1000);
@@ -44,7 +44,7 @@ test('old values decay until they no longer count', () => {
   expect(deviationOf(histogram)).toBeLessThan(1);
 });
 
-test('the deviation of equal values is that value', () => {
+test('the deviation from zero of a constant series is about that constant', () => {
   expect(deviationOf(seen(rounds(500, 9)))).toBeGreaterThanOrEqual(500);
   expect(deviationOf(seen(rounds(500, 9)))).toBeLessThan(551);
   expect(deviationOf(EMPTY_HISTOGRAM)).toBe(0);

@@ -6,8 +6,8 @@ export interface Histogram {
   /** Weight of each bucket. Trailing empty buckets are omitted. */
   readonly weights: readonly number[];
   /**
-   * The time at which a value weighs 1; older ones weigh less, newer ones more. 0 until the first
-   * value.
+   * The time at which a new value gets weight 1. Earlier values weigh less and later values weigh
+   * more. It is 0 until the first value is added.
    */
   readonly referenceMs: number;
 }
@@ -38,8 +38,8 @@ export function withValue(
 }
 
 /**
- * The value that `permille` of the weight does not exceed, rounded up to the end of its bucket; 0
- * without values.
+ * Returns the weighted quantile at `permille` (990 is the 99th percentile), rounded up to the end
+ * of its bucket. Returns 0 for an empty histogram.
  */
 export function quantileOf({ weights }: Histogram, permille: number): number {
   const total = weights.reduce((sum, weight) => sum + weight, 0);
@@ -52,7 +52,9 @@ export function quantileOf({ weights }: Histogram, permille: number): number {
   return 0;
 }
 
-/** The standard deviation from 0; 0 without values. */
+/**
+ * Returns the standard deviation around zero (the root mean square), or 0 for an empty histogram.
+ */
 export function deviationOf({ weights }: Histogram): number {
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const squares = weights.reduce((sum, weight, bucket) => sum + weight * sizeOf(bucket) ** 2, 0);

@@ -26,9 +26,8 @@ export function encodeIndexRanges(indices: Iterable<number>): string {
 }
 
 /**
- * Parses `0-3,5` to a set. Ranges may overlap or be out of order. Invalid parts are skipped,
- * because other clients can write to the status that holds the text, and that must not stop the
- * job.
+ * Parses `0-3,5` to a set. Ranges may overlap or be out of order. Invalid parts are skipped: other
+ * clients can write to the status that holds the text, and a bad value must not stop the job.
  */
 export function decodeIndexRanges(text: string): ReadonlySet<number> {
   const indices = new Set<number>();

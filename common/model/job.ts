@@ -16,9 +16,9 @@ export interface PlacementConstraint {
   readonly operator: 'In' | 'NotIn' | 'Exists' | 'DoesNotExist' | 'MaxPerValue';
   readonly values?: readonly string[] | undefined;
   readonly limit?: number | undefined;
-  /** The PersistentVolumeClaim that causes the rule. */
+  /** The PersistentVolumeClaim from which this rule is derived. */
   readonly claim?: string;
-  /** The claims for devices that cause the rule. */
+  /** The device claims from which this rule is derived. */
   readonly devices?: string;
 }
 
@@ -82,8 +82,8 @@ export interface PendingSlot {
 }
 
 /**
- * Rank of each tier. A victim is always strictly lower in (tier rank, priority), so preemptions
- * cannot loop.
+ * Rank of each tier. A victim is always strictly lower than its preemptor by (tier rank, priority),
+ * so preemptions cannot loop.
  */
 export const TIER_RANK = {
   production: 2,

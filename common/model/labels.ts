@@ -5,8 +5,8 @@
 export const LABEL = {
   framework: 'mezzo.dev/framework',
   /**
-   * Role path with `/` as `.`, since label values hold no slash; the exact path is in
-   * `ANNOTATION.rolePath`.
+   * Role path with each `/` replaced by `.`, because label values cannot contain a slash. The exact
+   * path is in `ANNOTATION.rolePath`.
    */
   role: 'mezzo.dev/role',
   job: 'mezzo.dev/job',
@@ -29,8 +29,8 @@ export const ANNOTATION = {
   frameworkId: 'mezzo.dev/framework-id',
   taskId: 'mezzo.dev/task-id',
   /**
-   * The launch that created an external framework's Pod, since a task id may be reused after its
-   * task has ended.
+   * Identifies the launch that created an external framework's Pod. The task id is not enough,
+   * because it may be reused after its task has ended.
    */
   launch: 'mezzo.dev/launch',
   /** `TaskInfo.name` of an external framework's task. */
@@ -49,18 +49,18 @@ export const ANNOTATION = {
   /** `ExecutorInfo` of a custom executor's Pod, as JSON; the Pod has no task of its own. */
   executorInfo: 'mezzo.dev/executor-info',
   /**
-   * The part of an executor's initial resources that is charged to reservations; set once its tasks
-   * changed.
+   * The part of an executor's initial resources that is charged to reservations. It is set once the
+   * executor's tasks have changed.
    */
   executorReserved: 'mezzo.dev/executor-reserved',
   /**
-   * Disk of the persistent volumes in an executor's Pod, as a JSON object of quantities. The Pod
-   * keeps them until it ends, whichever task added them.
+   * Disk space of the persistent volumes in an executor's Pod, as a JSON object of quantities. The
+   * volumes stay with the Pod until the Pod ends, no matter which task added them.
    */
   executorVolumes: 'mezzo.dev/executor-volumes',
   /** The last acknowledged state of an external framework's task. */
   acknowledged: 'mezzo.dev/acknowledged',
-  /** The last acknowledged result of its health check or check. */
+  /** The last acknowledged result of the task's health check or general check. */
   acknowledgedHealth: 'mezzo.dev/acknowledged-health',
   /**
    * Containers of an external framework's Pod that were still running when the operator decided to
@@ -83,25 +83,29 @@ export const ANNOTATION = {
   reserved: 'mezzo.dev/reserved',
   /** Names of the persistent volumes that the task uses, as a JSON list. */
   volumes: 'mezzo.dev/volumes',
-  /** Numbers of consecutive short runs and failed runs of the instance before this task. */
+  /**
+   * How many consecutive short runs (`flaps`) and failed runs (`failures`) the instance had before
+   * this task.
+   */
   flaps: 'mezzo.dev/flaps',
   failures: 'mezzo.dev/failures',
   /** Why the Pod is being deleted: kill, preempt, restart, drain; written before the deletion. */
   intent: 'mezzo.dev/intent',
   /**
-   * Set before the deletion that evicts the task: id of the preemption record in the preemptor's
-   * status.
+   * Id of the preemption record in the preemptor's status. It is set before the task's Pod is
+   * deleted.
    */
   preemptedBy: 'mezzo.dev/preempted-by',
   /**
-   * When the deletion was requested, since the end of a deletion overwrites the Pod's timestamps.
+   * When the deletion was requested. It is stored here because the Pod's own timestamps are
+   * overwritten when the deletion completes.
    */
   killedAt: 'mezzo.dev/killed-at',
   /** Why the task is being killed; written before its deletion. */
   killReason: 'mezzo.dev/kill-reason',
   /**
-   * When the CPU of a revocable task was first limited in favour of its owners. The limit may make
-   * the task's health check fail.
+   * When a revocable task's CPU was first limited in favour of the tasks that own that CPU. The
+   * limit may make the revocable task's health check fail.
    */
   cpuLimited: 'mezzo.dev/cpu-limited',
   /** The task was declared lost (its node is unreachable); it no longer holds its instance. */

@@ -318,7 +318,10 @@ function emit(program: Instruction[], node: Node): void {
   }
 }
 
-/** A fork to each alternative; each ends with a jump past the last one. */
+/**
+ * Emits a fork to all alternatives. Each alternative ends with a jump to the instruction after the
+ * last alternative.
+ */
 function emitEither(program: Instruction[], parts: readonly Node[]): void {
   const fork = push(program, { kind: 'split', targets: [] });
   const starts: number[] = [];

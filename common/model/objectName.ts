@@ -3,8 +3,8 @@ import { shortHash } from './hash.ts';
 const PLAIN_NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
 /**
- * An object name derived from any text: the text itself if it is a valid name, else a readable part
- * and a hash.
+ * Derives an object name from any text. A valid name is returned unchanged; any other text becomes
+ * a readable part plus a hash.
  */
 export function objectNameFor(text: string): string {
   if (PLAIN_NAME.test(text)) return text;

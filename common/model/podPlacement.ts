@@ -33,11 +33,14 @@ export interface PodTerm {
   /** If absent, no Pod is selected. */
   readonly selector?: LabelSelector | undefined;
   readonly namespaces: readonly string[];
-  /** Adds the namespaces whose labels it selects. */
+  /** Selects additional namespaces by their labels. */
   readonly namespaceSelector?: LabelSelector | undefined;
 }
 
-/** Spreads the Pods of one namespace that `selector` selects over the domains of a topology. */
+/**
+ * Spreads Pods over the domains of a topology. It applies to the Pods in one namespace that match
+ * `selector`.
+ */
 export interface SpreadRule {
   readonly topologyKey: string;
   /** Maximum difference between a domain's Pod count and the lowest count. */

@@ -16,13 +16,13 @@ export function revisionBefore<One extends Revision>(
   hash: string | undefined,
 ): One | undefined {
   const current = revisions.findIndex((revision) => revision.hash === hash);
-  // A rollback does not restore earlier config.
+  // Skip revisions that differ only in config, because a rollback cannot restore earlier config.
   const earlier = revisions
     .slice(current + 1)
     .filter((revision) => !isSameButConfig(hash, revision.hash));
   return earlier.find(({ good }) => good) ?? earlier[0];
 }
 
-/** Whether an update is under way, or paused, by the state in `status.update`. */
+/** Whether `state`, from `status.update`, means that an update is running or paused. */
 export const isUnderWay = (state: string | undefined): boolean =>
   state !== undefined && /^ROLL(ING|_FORWARD_P|_BACK_P)/.test(state);

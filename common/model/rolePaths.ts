@@ -17,8 +17,8 @@ export function isWithin(role: string, ancestor: string): boolean {
 }
 
 /**
- * True when resources reserved to `owner` may be offered to `role`, which is the owner or one of
- * its sub-roles. A sub-role's reservation is not for its parent.
+ * True if resources reserved for `owner` may be offered to `role`, that is, if `role` is the owner
+ * or one of its sub-roles. A parent role cannot use a sub-role's reservation.
  * Source: Mesos `docs/reservation.md`.
  */
 export function isAllocatableTo(owner: string, role: string): boolean {

@@ -4,7 +4,10 @@
  */
 const MARK = '.';
 
-/** Appends the config marker to a template hash. `mark` is undefined until the config changes. */
+/**
+ * Appends the config marker to a template hash. `mark` is undefined until the job's config first
+ * changes.
+ */
 export const hashWithConfig = (template: string, mark: string | undefined): string =>
   mark === undefined ? template : `${template}${MARK}${mark}`;
 

@@ -8,8 +8,8 @@ import type { ClockStretch } from './cronSchedule.ts';
 export type ZoneClock = (atMin: number) => ClockStretch;
 
 /**
- * The clock changes of a time zone, from the database of the runtime; undefined for an unknown
- * zone.
+ * Returns the clock changes of a time zone, from the runtime's time zone database. Returns
+ * undefined for an unknown zone.
  */
 export function zoneClockOf(timeZone: string): ZoneClock | undefined {
   const known = clocks.get(timeZone);
@@ -22,8 +22,8 @@ export function zoneClockOf(timeZone: string): ZoneClock | undefined {
 }
 
 /**
- * Size limit of the cache. It exceeds the number of time zones, but names that differ only in case
- * get separate entries.
+ * Size limit of the cache. The limit exceeds the number of time zones, but is needed because names
+ * that differ only in case get separate entries.
  */
 const MAX_CLOCKS = 1_000;
 const clocks = new BoundedMap<string, ZoneClock>(MAX_CLOCKS);
@@ -48,7 +48,8 @@ const DAY_MIN = 24 * 60;
 const YEAR_MIN = 366 * DAY_MIN;
 
 /**
- * Finds changes day by day, a year at a time, and caches them: computing an offset is expensive.
+ * Creates a clock that finds offset changes by scanning one year at a time, day by day. The results
+ * are cached, because computing an offset is expensive.
  */
 function createClock(offsetAtMin: (atMin: number) => number): ZoneClock {
   const years = new Map<number, readonly ClockStretch[]>();
@@ -61,8 +62,8 @@ function createClock(offsetAtMin: (atMin: number) => number): ZoneClock {
 }
 
 /**
- * Returns the periods of one year. It starts two days early, because a clock change shortly before
- * the year still affects it.
+ * Returns the constant-offset periods of one year. The scan starts two days early, because a clock
+ * change shortly before the year still affects its first hours.
  */
 function stretchesOf(
   offsetAtMin: (atMin: number) => number,

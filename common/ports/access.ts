@@ -31,7 +31,10 @@ export type AccessVerdict =
   | { readonly kind: 'denied'; readonly missing: string }
   | { readonly kind: 'unavailable'; readonly message: string };
 
-/** Who may see an object: callers who may list its kind in its namespace, and its owner. */
+/**
+ * Defines who may see an object: its owner, and any caller who may list that kind in the object's
+ * namespace.
+ */
 export interface AccessScope {
   readonly ref: Pick<ResourceRef, 'group' | 'plural'>;
   /** Without a namespace, the caller needs the permission for the whole cluster. */

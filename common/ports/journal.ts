@@ -74,9 +74,10 @@ export interface RefusedEntry {
  */
 export interface Journal {
   /**
-   * Stores entries, skipping ids that are stored already. Resolves with the entries whose content
-   * the database refuses.
-   * *Errors*: some may not be stored; repeating the call stores the rest.
+   * Stores entries, skipping ids that are already stored. Resolves with the entries that the
+   * database refused because of their content.
+   * *Errors*: if the call fails, some entries may not be stored; repeating the call stores the
+   * rest.
    */
   append(entries: readonly JournalEntry[]): Promise<readonly RefusedEntry[]>;
   read(query: JournalQuery): Promise<JournalPage>;

@@ -1,6 +1,6 @@
 /**
- * The Kubernetes API as the operator uses it. It is implemented by the real HTTP transport
- * (`store/kube`) and by the simulation's fake API server (`test/support`); both must pass the same
+ * The Kubernetes API as the operator uses it. It has two implementations: the real HTTP transport
+ * (`common/kube`) and the simulation's fake API server (`test/support`). Both must pass the same
  * contract suite (`test/contract`).
  */
 
@@ -27,7 +27,7 @@ export interface OwnerReference {
 
 /** The last writer of a spec, from `metadata.managedFields`. */
 export interface SpecWriter {
-  /** The client, not the user: `kubectl-edit`. */
+  /** Name of the client program, such as `kubectl-edit`. It is not the user. */
   readonly manager: string;
   readonly time?: string;
 }
@@ -69,7 +69,8 @@ export interface ListOptions {
   readonly limit?: number;
   readonly continueToken?: string;
   /**
-   * Absent: the newest state (quorum read). `'0'`: whatever the server has cached, possibly old.
+   * If absent, the newest state is read (a quorum read). With `'0'`, the server returns its cached
+   * state, which may be old.
    */
   readonly resourceVersion?: string;
   readonly labelSelector?: string;
@@ -94,8 +95,9 @@ export interface WatchOptions {
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
   /**
-   * Whether the caller has this version of an object already, from the reply to a write: then a
-   * bookmark of that version may replace the event, which saves parsing the object again.
+   * Returns true if the caller already has this version of an object, from the reply to a write.
+   * The event may then be replaced by a bookmark of that version, which avoids parsing the object
+   * again.
    */
   readonly isHeld?: (key: ObjectKey, uid: string, resourceVersion: string) => boolean;
 }
@@ -111,9 +113,9 @@ export interface WriteOptions {
    */
   readonly signal?: AbortSignal;
   /**
-   * Checked just before the request is sent, after any wait for a turn or a connection. False: it
-   * is not sent and the call fails with `unavailable`. An earlier check could be stale after a
-   * pause of the process.
+   * Called just before the request is sent, after any wait in the queue or for a connection. If it
+   * returns false, the request is not sent and the call fails with `unavailable`. An earlier check
+   * could be stale if the process was paused.
    */
   readonly stillWanted?: () => boolean;
   readonly dryRun?: boolean;
@@ -194,11 +196,15 @@ export interface KubeApi {
    */
   deleteAll(ref: ResourceRef, which: CollectionKey, options?: WriteOptions): Promise<void>;
   /**
-   * Deletes a Pod if its PodDisruptionBudget allows it, and marks it as disrupted.
-   * Errors: `disruptionForbidden` while a budget forbids it, and when more than one covers the Pod.
+   * Deletes a Pod if its PodDisruptionBudget allows it, and marks the Pod as disrupted.
+   * Errors: `disruptionForbidden` if a budget forbids the eviction, or if more than one budget
+   * covers the Pod.
    */
   evict(pod: ObjectKey, options?: DeleteOptions): Promise<void>;
-  /** Places a Pod that has no node yet. Errors: `conflict` when it has one or is being deleted. */
+  /**
+   * Binds an unscheduled Pod to a node.
+   * Errors: `conflict` if the Pod already has a node or is being deleted.
+   */
   bind(pod: ObjectKey, nodeName: string, options?: BindOptions): Promise<void>;
 }
 

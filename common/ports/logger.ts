@@ -1,8 +1,6 @@
 export type LogFields = { readonly [key: string]: unknown };
 
-/**
- * Structured log: a short constant message and fields (`telemetry/logFields.ts` lists their names).
- */
+/** Structured log. Each entry has a short constant message and a set of fields. */
 export interface Logger {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;

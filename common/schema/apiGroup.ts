@@ -1,6 +1,6 @@
 /**
- * API group and version of every Mezzo kind. Imports no schema library, as the `mezzo` command is
- * installed without one.
+ * API group and version of every Mezzo kind. This file imports no schema library, because the
+ * `mezzo` command is installed without that dependency.
  */
 export const GROUP = 'mezzo.dev';
 export const VERSION = 'v1alpha1';

@@ -17,8 +17,8 @@ interface Cron<Spec> {
 }
 
 /**
- * Builds the AdhocJob for a run. The CronJob owns it, and counts it for its collisionPolicy and
- * history.
+ * Builds the AdhocJob for a run. The CronJob owns this job, so the job counts toward the CronJob's
+ * collisionPolicy and history.
  */
 function runOf<Spec>({ metadata, spec: { jobTemplate } }: Cron<Spec>, stamp: number) {
   const { name, namespace, uid = '' } = metadata;

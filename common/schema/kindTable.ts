@@ -34,7 +34,8 @@ export interface PrinterColumn {
 export interface KindEntry {
   readonly ref: ResourceRef;
   /**
-   * Explicit, so that `kubectl get role`, `quota` and `cronjob` keep meaning the built-in kinds.
+   * The singular name. It is set explicitly so that `kubectl get role`, `quota` and `cronjob` still
+   * refer to the built-in kinds.
    */
   readonly singular: string;
   readonly shortName: string;

@@ -200,8 +200,8 @@ export interface Pod extends KubeObject {
     /** Guaranteed, Burstable or BestEffort. */
     readonly qosClass?: string;
     /**
-     * The node that kube-scheduler tries first: it preempts Pods there, or another component set
-     * it.
+     * The node that kube-scheduler tries first. Either kube-scheduler is preempting Pods on that
+     * node, or another component set this field.
      */
     readonly nominatedNodeName?: string;
     readonly podIP?: string;

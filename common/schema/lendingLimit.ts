@@ -1,6 +1,6 @@
 /**
- * Reason codes, reported by the node agent and its actuator, for why a node's CPU lending is
- * limited or off.
+ * Reason codes that explain why a node's CPU lending is limited or off. The node agent and its
+ * actuator report them.
  */
 const LENDING_LIMITS = [
   // Reported by the node agent's estimator.
@@ -33,5 +33,5 @@ export type LendingLimit = (typeof LENDING_LIMITS)[number];
 
 const KNOWN: ReadonlySet<string> = new Set(LENDING_LIMITS);
 
-/** Returns false for a reason code that only a newer version knows. */
+/** Whether this version knows the reason code. A newer version may report other codes. */
 export const isLendingLimit = (text: string): text is LendingLimit => KNOWN.has(text);

@@ -106,7 +106,10 @@ const TO_KUBE: { readonly [name: string]: string } = Object.fromEntries(
   Object.entries(FROM_KUBE).map(([kube, mezzo]) => [mezzo, kube]),
 );
 
-/** Cache of parsed amounts. They belong to immutable objects, which every cycle reads again. */
+/**
+ * Cache of parsed amounts, keyed by the original map. The maps are immutable, and every cycle reads
+ * them again.
+ */
 const readFromKube = new WeakMap<object, Resources>();
 
 export function resourcesFromKube(

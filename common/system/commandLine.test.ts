@@ -43,7 +43,7 @@ test('takes a value from the flag, then the variable, then the default', () => {
   expect(parse(NAMED)).toMatchObject(ok({ httpPort: 80 }));
 });
 
-test('an empty value turns a flag off only if the command asks for that', () => {
+test('an empty value unsets a flag only if the command sets emptyIsUnset', () => {
   const args = [...NAMED, '--tls-dir='];
   expect(parse(args)).toMatchObject(ok({ tlsDir: '' }));
   const parseLeniently = parserOf({ ...COMMAND, emptyIsUnset: true }, ok);
@@ -78,11 +78,14 @@ describe('runCommand', () => {
       stream: 'stderr',
       text: 'serve: --name is missing\n--help lists the flags.\n',
     },
-  ] as const)('answers $args on $stream with code $code', async ({ args, code, stream, text }) => {
-    const write = jest.spyOn(process[stream], 'write').mockReturnValue(true);
-    expect(await runCommand(COMMAND, args, steps)).toBe(code);
-    expect(write.mock.calls).toEqual([[text]]);
-  });
+  ] as const)(
+    'given $args, writes to $stream and exits with code $code',
+    async ({ args, code, stream, text }) => {
+      const write = jest.spyOn(process[stream], 'write').mockReturnValue(true);
+      expect(await runCommand(COMMAND, args, steps)).toBe(code);
+      expect(write.mock.calls).toEqual([[text]]);
+    },
+  );
 
   test("returns the command's exit code", async () => {
     expect(await runCommand(COMMAND, NAMED, steps)).toBe(7);

@@ -12,9 +12,12 @@ export interface Flag {
   readonly help: string;
   /** Environment variable that is read if the flag is not given. */
   readonly variable?: string;
-  /** Applies without the flag and its variable, and is parsed like them. */
+  /**
+   * Value to use if neither the flag nor its environment variable is set. It is parsed in the same
+   * way as a given value.
+   */
   readonly default?: string | number | boolean;
-  /** Describes what applies instead, for a flag without a fixed default. */
+  /** Help text that describes the default behaviour of a flag that has no fixed default value. */
   readonly fallback?: string;
   readonly required?: true;
 }
@@ -24,12 +27,15 @@ export type FlagTable = { readonly [name: string]: Flag };
 
 export interface Command<Table extends FlagTable = FlagTable> {
   readonly name: string;
-  /** The ways to call the command, each without its name. */
+  /** Usage lines, without the command's name. */
   readonly synopsis: readonly string[];
   readonly description: string;
   readonly flags: Table;
   readonly takesOperands?: true;
-  /** Gives every flag a variable: with `MEZZO_`, `--report-url` is also MEZZO_REPORT_URL. */
+  /**
+   * Prefix that gives every flag an environment variable. With `MEZZO_`, `--report-url` can also be
+   * set as MEZZO_REPORT_URL.
+   */
   readonly variablePrefix?: string;
   /** Whether an empty value turns off a flag that has no default. */
   readonly emptyIsUnset?: true;
@@ -49,15 +55,18 @@ export type FlagValues<Table extends FlagTable> = {
     : ReturnType<Table[Name]['type']['parse']>;
 };
 
-/** Parses a command line. An error names the flag and its allowed values, and has no password. */
+/**
+ * Parses a command line. An error message names the flag and its allowed values, and never contains
+ * a password.
+ */
 export type Parser<Settings> = (
   args: readonly string[],
   environment?: Environment,
 ) => Result<Settings, string>;
 
 /**
- * Makes the parser of a command. A flag takes precedence over its variable, and that over the
- * default. `toSettings` checks the rules that concern several flags.
+ * Creates the parser of a command. The order of precedence is flag, environment variable, default.
+ * `toSettings` checks the rules that involve several flags.
  */
 export function parserOf<Table extends FlagTable, Settings>(
   command: Command<Table>,
@@ -81,7 +90,10 @@ export function parserOf<Table extends FlagTable, Settings>(
   };
 }
 
-/** The flags of a command by name, each with the variable that `variablePrefix` gives it. */
+/**
+ * Returns a command's flags as name and flag pairs, adding the environment variable names derived
+ * from `variablePrefix`.
+ */
 export const flagsOf = ({ flags, variablePrefix }: Command): (readonly [string, Flag])[] =>
   Object.entries(flags).map(([name, flag]) => [
     name,
@@ -127,7 +139,10 @@ function readFlag(
   return refuse(`--${name}${source} must be ${type.expected}${found}`);
 }
 
-/** Errors quote the command line, where a URL with a password may stand in the wrong place. */
+/**
+ * Removes passwords from URLs. Error messages quote the command line, which may contain a misplaced
+ * URL with a password.
+ */
 const withoutPasswords = (text: string): string =>
   text.replaceAll(/(:\/\/[^\s:@/]*):[^\s@]*@/g, '$1@');
 
@@ -157,8 +172,8 @@ export function usageOf(command: Command): string {
 }
 
 /**
- * Runs a command with the settings from its command line, and returns its exit code. Answers
- * `--help` and `--version` with code 0 and invalid flags with code 2, without running it.
+ * Runs a command with the settings from its command line, and returns its exit code. The command is
+ * not run for `--help` and `--version` (code 0) or for invalid flags (code 2).
  */
 export async function runCommand<Settings>(
   command: Command,

@@ -1,7 +1,7 @@
 /**
- * Ends the program quietly when the reader of its output closes the pipe, as in
- * `mezzo job list | head -1`; otherwise Node prints a stack trace. A later call replaces `end`,
- * since `mezzo up` continues as another program.
+ * Ends the program quietly when its output pipe is closed, as in `mezzo job list | head -1`.
+ * Without this, Node prints a stack trace. Calling this function again replaces the `end` callback;
+ * `mezzo up` needs that, because it continues as another program.
  */
 export function endWithReader(end: () => void = () => process.exit()): void {
   let hasEnded = false;

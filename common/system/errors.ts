@@ -1,11 +1,11 @@
 import { KubeApiError, type KubeErrorCode } from '../ports/kubeApi.ts';
 
 /**
- * Every kind of error in the operator's work: answers of the API server, and refusals by the
- * operator itself.
- * `notLeader`: this process may not write. `invalidObject`: only a change of an object in the
- * cluster helps. `overloaded`:
- * one of our own limits was reached. `bug`: any other error.
+ * All error codes of the operator: errors from the API server, plus the operator's own.
+ * `notLeader`: this process may not write.
+ * `invalidObject`: an object in the cluster must be changed to fix the error.
+ * `overloaded`: one of the operator's own limits was reached.
+ * `bug`: any other error.
  */
 export type OperatorErrorCode =
   | KubeErrorCode
@@ -15,8 +15,8 @@ export type OperatorErrorCode =
   | 'bug';
 
 /**
- * The error type outside of pure functions. `retryable`: the same attempt may succeed later without
- * a change by a user.
+ * The error type used everywhere except in pure functions. `retryable` means that the same attempt
+ * may succeed later without any user action.
  */
 export class OperatorError extends Error {
   readonly code: OperatorErrorCode;
@@ -43,9 +43,12 @@ export class OperatorError extends Error {
 export type RequeueRule =
   /** Retry after the key's exponential back-off. */
   | { readonly kind: 'backOff' }
-  /** Retry immediately: the cache was stale. Becomes a back-off when it repeats. */
+  /** Retry immediately, because the cache was stale. If the error repeats, back-off applies. */
   | { readonly kind: 'soon' }
-  /** Retry rarely: only a change of the object or of permissions helps. */
+  /**
+   * Retry after a long delay, because the work can succeed only after the object or the permissions
+   * change.
+   */
   | { readonly kind: 'after'; readonly delayMs: number }
   /** No retry: another process owns this work now. */
   | { readonly kind: 'drop' };
@@ -77,8 +80,8 @@ export const REQUEUE_RULES = {
 } as const satisfies Record<OperatorErrorCode, RequeueRule>;
 
 /**
- * Converts any thrown value to an OperatorError; unknown ones get the code `bug`. The original is
- * the `cause`.
+ * Converts any thrown value to an OperatorError, with the original value as its `cause`.
+ * Unrecognized values get the code `bug`.
  */
 export function toOperatorError(error: unknown): OperatorError {
   if (error instanceof OperatorError) return error;

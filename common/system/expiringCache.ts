@@ -30,8 +30,8 @@ export class ExpiringCache<Value> {
   }
 
   /**
-   * Stores a value and evicts the oldest expired values. Their keys may never be read again, and
-   * some values are megabytes in size.
+   * Stores a value and evicts the oldest expired values. Evicting them here matters, because
+   * expired keys may never be read again and some values take megabytes.
    */
   set(key: string, value: Value, ttlMs: number): void {
     const nowMs = this.#clock.monotonicMs();

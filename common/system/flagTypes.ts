@@ -2,11 +2,13 @@
 import { isIP } from 'node:net';
 
 export interface FlagType<Value> {
-  /** Stands for the value in the usage text. Absent: the flag is a switch and takes no value. */
+  /** Name of the value in the usage text. If absent, the flag is a switch and takes no value. */
   readonly placeholder?: string;
   /** Completes the sentence "--flag must be …". */
   readonly expected?: string;
-  /** The allowed values in short, for the usage text and the reference. */
+  /**
+   * Short description of the allowed values, for the usage text and the reference documentation.
+   */
   readonly bounds?: string;
   /** Whether the value may contain a password, so that errors must not repeat it. */
   readonly isSecret?: boolean;

@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 
 /**
- * Returns the version of this release from the nearest package.json that has one. The image and the
- * npm package contain such a file. The workspaces of a checkout have no version.
+ * Returns the version of this release from the nearest package.json that has a `version` field. The
+ * image and the npm package contain such a file. In a checkout, the package.json files of the
+ * workspaces have no version.
  */
 export function programVersion(): string {
   for (let manifest = new URL('package.json', import.meta.url); ; ) {

@@ -70,7 +70,7 @@ describe('createSystemClock', () => {
     expect(timers.pending).toEqual([]);
   });
 
-  test('real timers fire, and never early by the monotonic clock', async () => {
+  test('real timers fire, and never early according to the monotonic clock', async () => {
     const clock = createSystemClock();
     const startMs = clock.monotonicMs();
     await new Promise<void>((resolve) => clock.setTimer(20, resolve));

@@ -88,7 +88,7 @@ test('an expired token ends the session and closes its streams', async () => {
   expect((await ben.fetch('session')).status).toBe(401);
 });
 
-test('every reply, errors included, forbids scripts and frames of other sites', async () => {
+test('every response, including errors, forbids scripts and frames from other sites', async () => {
   for (const path of ['/console/', '/console/api/session', '/console/api/nothing', '/elsewhere']) {
     const { headers } = await fetch(all.url + path);
     const policy = headers.get('content-security-policy')?.split('; ');
@@ -182,7 +182,7 @@ test('only users who may read a framework can see why it gets no offers', async 
   expect((await ana.fetch(path)).status).toBe(404);
 });
 
-test('shows the use of a task by the uid of its Pod', async () => {
+test('returns the usage of a task, given the uid of its Pod', async () => {
   const [namespace, pod] = shopTask.split('/');
   const path = `kube/api/v1/namespaces/${namespace}/pods/${pod}`;
   const { uid = '' } = (await admin.get<KubeObject>(path)).metadata;

@@ -35,7 +35,7 @@ const FLAGS = {
   },
   'prometheus-url': {
     type: url(/^https?:\/\/[^?#@]+$/, 'http://prometheus.monitoring:9090'),
-    help: "Prometheus server with Mezzo's metrics. With it, charts cover a month; without it, the time since the console started.",
+    help: "Prometheus server with Mezzo's metrics. If set, charts cover a month. Otherwise they cover only the time since the console started.",
   },
   kubeconfig: {
     type: PATH,
@@ -58,7 +58,7 @@ const FLAGS = {
   'read-only': { type: SWITCH, help: "Disable all changes, whatever a user's permissions are." },
   'login-code-file': {
     type: PATH,
-    help: "Write a one-time code to this file, which logs in as the kubeconfig's user. Only for local clusters, on a loopback address.",
+    help: "Write a one-time login code to this file. The code logs in as the kubeconfig's user. Only for local clusters, on a loopback address.",
   },
 } as const;
 

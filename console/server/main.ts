@@ -13,15 +13,15 @@ import { createClusterClient } from './kube/clusterClient.ts';
 import { readAssets } from './pages/pages.ts';
 import { createPrometheus } from './prometheus/prometheus.ts';
 
-/** Output folders of the build of the pages: in a checkout, and in the image. */
+/** Folders that may hold the built pages: the first in a checkout, the second in the image. */
 const PAGES = ['../web/dist', './console-pages'].map((path) =>
   fileURLToPath(new URL(path, import.meta.url)),
 );
 const GRACE_MS = 1_000;
 
 /**
- * The only place that constructs adapters. Exit codes: 0 stopped on request, 1 fault, 2 wrong
- * flags.
+ * Entry point, and the only place that constructs adapters. Exit codes: 0 if stopped on request, 1
+ * after an error, 2 for invalid flags.
  */
 const main = (argv: readonly string[]): Promise<number> =>
   runCommand(CONSOLE_COMMAND, argv, { parse: parseFlags, run });

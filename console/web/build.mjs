@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
-// Written in JavaScript, because the Node that installs Mezzo from a git URL may be too old for
-// TypeScript.
+// This file is JavaScript, because the Node version that installs Mezzo from a git URL may be too
+// old to run TypeScript.
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const PAGES_DIR = join(HERE, 'dist');
@@ -15,8 +15,8 @@ const FIRST_LOAD_BYTES = 90 * 1024;
 const TOTAL_BYTES = 200 * 1024;
 
 /**
- * The files that a page needs before it shows anything: its script and what that imports
- * statically.
+ * Returns the files that a page needs before it can render: the entry script and its static
+ * imports.
  */
 function firstFiles(outputs) {
   const first = new Set();
@@ -33,8 +33,8 @@ function firstFiles(outputs) {
 }
 
 /**
- * Builds the pages into files with a hash of their content in their names, and an `index.html` that
- * loads them.
+ * Builds the pages. The output is a set of files whose names contain a content hash, and an
+ * `index.html` that loads them.
  */
 export async function buildPages(folder = PAGES_DIR) {
   const outDir = resolve(folder);

@@ -51,8 +51,8 @@ interface About {
 }
 
 /**
- * Link paths by object kind. Roles and quotas link to the list, because their entries have only the
- * object's name, not the role path.
+ * Link paths by object kind. Roles and quotas link to the roles list, because their journal entries
+ * contain only the object's name and not the role path.
  */
 const OBJECTS: { readonly [object: string]: (entry: ActivityEntry) => string } = {
   Role: () => 'roles',
@@ -62,7 +62,7 @@ const OBJECTS: { readonly [object: string]: (entry: ActivityEntry) => string } =
   MaintenanceWindow: () => 'maintenance',
 };
 
-/** The object of an entry, with its link. */
+/** Returns the name of the object that a journal entry is about, and a link to its page. */
 export function activityAbout(entry: ActivityEntry): About {
   const { kind, namespace, subject, job, details } = entry;
   const pod = details['pod'];

@@ -15,7 +15,10 @@ const COUNTED: Unit = { size: 1000, name: '' };
 
 const isBytes = (resource: string): boolean => resource === 'mem' || resource === 'disk';
 
-/** The best unit for amounts up to `largest`; amounts that are shown together share it. */
+/**
+ * Returns the best unit for amounts up to `largest`. Amounts that are shown together use the same
+ * unit.
+ */
 function unitFor(resource: string, largest: number): Unit {
   if (!isBytes(resource)) return COUNTED;
   return BYTES.findLast(({ size }) => largest >= size) ?? { size: 1, name: 'B' };

@@ -5,8 +5,8 @@ import { zoneClockOf } from '../../common/model/zoneClock.ts';
 const MINUTE = 60_000;
 
 /**
- * The next starts of a schedule, in milliseconds; none if it is invalid. Uses the same code as the
- * operator.
+ * Returns the next start times of a schedule, in milliseconds since 1970. Returns an empty list if
+ * the schedule is invalid. Uses the same code as the operator.
  */
 export function nextStarts(
   schedule: string,

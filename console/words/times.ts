@@ -10,7 +10,7 @@ const UNITS = [
   [SECOND, 's'],
 ] as const;
 
-/** A duration in at most two adjacent units: `6 min 12 s`, `3 d 4 h`, `41 s`. */
+/** Formats a duration with at most two adjacent units: `6 min 12 s`, `3 d 4 h`, `41 s`. */
 export function durationText(ms: number): string {
   const whole = Math.max(0, Math.floor(ms / SECOND) * SECOND);
   const first = UNITS.findIndex(([size]) => whole >= size);

@@ -19,8 +19,8 @@ const patienceMs = Number(settings.values['patience']) * 1_000;
 const command = settings.values['command'] ?? '';
 
 /**
- * Offers held until the whole gang fits. Other frameworks cannot use them meanwhile, so they are
- * held only briefly.
+ * Offers that are held until the whole gang fits. They are held only briefly, because other
+ * frameworks cannot use these resources meanwhile.
  */
 const held = new Map<string, Offer>();
 const states = new Map<string, string>();
@@ -95,8 +95,8 @@ async function tryLaunch(): Promise<void> {
 }
 
 /**
- * Declines all held offers for a random time. This prevents a deadlock between two gangs that each
- * hold half of the resources they need.
+ * Declines all held offers, with a filter of random duration. This prevents a deadlock between two
+ * gangs that each hold half of the resources they need.
  */
 async function releaseOffers(): Promise<void> {
   releaseTimer = undefined;

@@ -32,8 +32,8 @@ const COMMAND =
 await mkdir(folder, { recursive: true });
 const agentFile = join(folder, 'agent');
 /**
- * The agent with the reservation. It is saved before reserving, so that a second reservation is
- * never made on another agent.
+ * The agent that has the reservation. Its id is saved before reserving, so that a second
+ * reservation is never made on another agent.
  */
 let agent = await readFile(agentFile, 'utf8').catch(() => undefined);
 const madeFile = join(folder, 'made');
@@ -61,8 +61,8 @@ const client = new SchedulerClient({
   knownTasks: () => (running === undefined ? [] : [{ task_id: { value: running } }]),
   handlers: {
     onSubscribed(id) {
-      // The result of any operation from the previous connection appears in the offers of this
-      // connection.
+      // Stop waiting for an operation from the previous connection: the new connection's offers
+      // will show its result.
       isMaking = false;
       say(`subscribed as ${id}${agent === undefined ? '' : `; the volume is on ${agent}`}`);
     },

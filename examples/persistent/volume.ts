@@ -15,8 +15,8 @@ export interface Estate {
 }
 
 /**
- * The action to take on an offer. Each step is one ACCEPT call, whose result comes back in the next
- * offer.
+ * The action to take on an offer. Each step is one ACCEPT call, and the next offer shows its
+ * result.
  */
 export type Step = 'reserve' | 'createVolume' | 'launch' | 'decline';
 
@@ -67,15 +67,16 @@ const isVolume =
   (resource: Resource): boolean =>
     resource.disk?.persistence?.id === estate.volumeId;
 
-/** Saved state of the volume that an offer does not show. */
+/** Saved facts about the volume that cannot be read from an offer. */
 export interface VolumeState {
   /**
-   * The agent that has the volume, or on which it was about to be created when the framework died.
+   * The agent that has the volume. If the framework died before creating the volume, this is the
+   * agent it had chosen.
    */
   readonly agent?: string | undefined;
   /**
-   * True if the volume has appeared in an offer. An offer without it then means that a task is
-   * using it.
+   * True once the volume has appeared in an offer. After that, an offer without the volume means
+   * that a task is using the volume.
    */
   readonly isMade?: boolean;
 }

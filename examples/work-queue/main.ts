@@ -22,7 +22,10 @@ const REFRESH_MS = 1_000;
 const settings = readSettings(USAGE, { queue: 'queue', 'until-empty': 'no' });
 const folder = settings.values['queue'] ?? 'queue';
 const queue = await WorkQueue.open(join(folder, 'items'));
-/** Suppressed while there is nothing to do, so that others get the offers. */
+/**
+ * True while offers are suppressed. The framework suppresses offers when it has no work, so that
+ * other frameworks get them.
+ */
 let isSuppressed = false;
 
 const client = new SchedulerClient({

@@ -68,7 +68,7 @@ function checkUrl({ protocol, hostname }: URL, allowed: readonly string[] | unde
     throw new Error(`files are not fetched from the host '${hostname}'`);
 }
 
-/** Unpacks a file if its extension is one of those in Mesos `docs/fetcher.md`. */
+/** Unpacks a file if its extension is an archive extension listed in Mesos `docs/fetcher.md`. */
 async function extract({ output }: FetchItem, sandbox: Sandbox): Promise<void> {
   const path = join(sandbox.root, output);
   const name = output.toLowerCase();

@@ -1,6 +1,9 @@
 import { z } from 'zod';
 
-/** The fetcher's input, as JSON in `MEZZO_FETCH`. The operator writes it, see `uris.ts` there. */
+/**
+ * The fetcher's input, as JSON in `MEZZO_FETCH`. The operator writes it; see the operator's
+ * `uris.ts`.
+ */
 const FetchSpec = z.object({
   sandbox: z.string().startsWith('/'),
   /** Maximum number of bytes to write, counting both downloads and unpacked files. */

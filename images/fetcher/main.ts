@@ -5,8 +5,8 @@ import { fetchAll } from './fetchAll.ts';
 import { parseFetchSpec } from './fetchSpec.ts';
 
 /**
- * The init container of tasks with URIs. Also writes errors to the termination log, which the
- * kubelet reads.
+ * The fetcher runs as the init container of tasks that have URIs. It also writes errors to this
+ * termination log, which the kubelet reads.
  */
 
 const TERMINATION_LOG = '/dev/termination-log';

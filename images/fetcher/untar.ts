@@ -104,7 +104,10 @@ function cString(bytes: Buffer): string {
   return bytes.toString('utf8', 0, end === -1 ? bytes.length : end);
 }
 
-/** An octal number or, in GNU's form for large values, a binary one. */
+/**
+ * Parses a numeric header field. The field is octal, except that GNU tar writes large values in
+ * binary.
+ */
 function octal(header: Buffer, start: number, length: number): number {
   const first = header[start] ?? 0;
   let value: number;

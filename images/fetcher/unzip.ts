@@ -4,10 +4,10 @@ import { createInflateRaw } from 'node:zlib';
 import type { Sandbox } from './sandbox.ts';
 
 /**
- * Unpacks zip archives, stored and deflated. Source: PKWARE `APPNOTE.TXT` 6.3, sections 4.3.7,
- * 4.3.12, 4.3.16.
- * Why not `yauzl`: it refuses archives with data after their end, which other programs accept. With
- * a workaround it would save 40 lines, for 49 kB and three packages. It is no faster.
+ * Unpacks zip archives with stored or deflated entries.
+ * Source: PKWARE `APPNOTE.TXT` 6.3, sections 4.3.7, 4.3.12, 4.3.16.
+ * Why not `yauzl`: it rejects archives with trailing data, although other programs accept them.
+ * With a workaround it would save 40 lines, but add 49 kB and three packages. It is no faster.
  */
 
 const END_SIGNATURE = 0x06054b50;

@@ -21,7 +21,7 @@ export const PLATFORMS = {
 
 export type Arch = keyof typeof PLATFORMS;
 
-/** A part of the image that is not an npm package in Mezzo's programs. */
+/** A component of the image other than the npm packages that are bundled into Mezzo's programs. */
 export interface SystemPart {
   readonly name: string;
   readonly version: string;
@@ -57,15 +57,15 @@ const LIBRARIES = [
 ];
 
 /**
- * Licences that the copyright files of the Debian packages only refer to. Their texts are in the
+ * Licences that Debian's copyright files mention without including the text. The texts are in the
  * package `base-files`.
  */
 const COMMON_LICENCES = ['GPL-2', 'GPL-3', 'LGPL-2.1', 'LGPL-3', 'GFDL-1.3'];
 
 /**
- * Writes Node for the given architecture, with the libraries it needs and the licences of both.
- * Works on a machine of any architecture. Node's version and checksum come from package-lock.json;
- * the libraries are Debian's current versions.
+ * Writes the Node binary for the given architecture, the libraries it needs, and all their
+ * licences. Works on a machine of any architecture. Node's version and checksum come from
+ * package-lock.json; the libraries are Debian's current versions.
  */
 export async function writePlatformRootfs(
   rootfs: string,

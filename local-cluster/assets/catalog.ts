@@ -1,4 +1,5 @@
-// All binaries that local clusters and tests need: version, official release, packages, build.
+// Catalog of the binaries that local clusters and tests need. Each entry gives a version and the
+// ways to get the binary: official release, package or build.
 import { chooseKubernetes, KUBERNETES_VERSIONS, minorVersion } from './kubernetesVersions.ts';
 import type { GoRecipe, Unit } from './types.ts';
 
@@ -48,7 +49,7 @@ function kubernetesUnits(version: string): readonly Unit[] {
       version,
       files: [name],
       download: { url, checksumUrl: `${url}.sha256` },
-      // conda-forge may also have a version that is not in the table.
+      // A version that is not in the table may still be on conda-forge, so try the package.
       ...(known?.hasPackage !== false && { conda: { name: condaName, version } }),
       ...(known?.hasBuild === true && { build }),
     };
@@ -116,7 +117,10 @@ const containerd: Unit = {
   ),
 };
 
-/** Not taken from conda-forge, whose package needs a newer libseccomp than many machines have. */
+/**
+ * runc is not taken from conda-forge: that package needs a newer libseccomp than many machines
+ * have.
+ */
 const runc: Unit = {
   name: 'runc',
   version: RUNC,
@@ -326,7 +330,7 @@ const mesosGo: Unit = {
     packages: Object.fromEntries(
       mesosGoFiles.map((file) => [file, `${MESOS_GO_COMMANDS}/${file}`]),
     ),
-    // msh needs C for the terminal. Static, so that the executor runs in any image.
+    // msh needs cgo for terminal handling. Link statically, so that the executor runs in any image.
     tags: 'netgo osusergo',
     ldflags: '-linkmode external -extldflags -static',
     cgoDebian: [],
@@ -355,7 +359,7 @@ const UNITS = [
   mesosGo,
 ] as const satisfies readonly Unit[];
 
-/** Asset → its unit and its file there (`.` for the whole folder). */
+/** Maps each asset to its unit and to its file within the unit (`.` means the whole folder). */
 export const ASSETS = {
   etcd: ['etcd', 'etcd'],
   'kube-apiserver': ['kube-apiserver', 'kube-apiserver'],

@@ -16,7 +16,10 @@ import { allowedWays, parseSources, waysTo } from './ways.ts';
 const PROGRAM = '#!/bin/sh\necho tool 1.2.3\n';
 const sum = (text: string | Buffer) => createHash('sha256').update(text).digest('hex');
 
-/** A release host on loopback: path → body; anything else is 404. */
+/**
+ * Fake release host on loopback. It serves a body for each registered path, and 404 for other
+ * paths.
+ */
 let server: Server;
 let base = '';
 const pages = new Map<string, string | Buffer>();
@@ -47,7 +50,7 @@ beforeEach(async () => {
 
 afterEach(() => rm(cache, { recursive: true, force: true }));
 
-/** A unit whose build cannot work: the package it would be built from does not exist. */
+/** Returns a unit whose build always fails, because its source package does not exist. */
 function tool(members?: Record<string, string>): Unit {
   return {
     name: 'tool',
@@ -125,7 +128,7 @@ describe('asset lookup order: folder, cache, download, package, build', () => {
   });
 
   test.each(['micromamba', 'mamba', 'conda'])(
-    "prefers a package installed by %s to a build, and caches it under the package's version",
+    "prefers a package that %s installs over a build, and caches it under the package's version",
     async (installer) => {
       const env = await withInstaller(installer);
       const dir = await ensureUnit(packaged(), options(env));
@@ -142,7 +145,7 @@ describe('asset lookup order: folder, cache, download, package, build', () => {
     expect(await exec(join(dir, 'tool'), [])).toBe('tool 1.2.3\n');
   });
 
-  test('a wrong checksum is reported even if a package works', async () => {
+  test('logs a wrong download checksum even if the fallback to a package succeeds', async () => {
     pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum('something else'));
     await ensureUnit(packaged(), options(await withInstaller('conda')));
     expect(lines).toEqual([expect.stringContaining('SHA-256'), expect.stringContaining('ready')]);

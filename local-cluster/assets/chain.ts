@@ -10,10 +10,10 @@ import { allowedWays, parseSources, type Way, waysTo } from './ways.ts';
 const LOCK_TIMEOUT_MS = 45 * 60_000;
 
 /**
- * The folder with a unit's files, which is filled first if necessary.
+ * Returns the folder that holds a unit's files, and fetches them first if necessary.
  *
- * The chain: the `MEZZO_ASSETS` folder → the cache → the official release → a package → a build.
- * Errors: one message with the failure of every step.
+ * Lookup order: the `MEZZO_ASSETS` folder, the cache, the official release, a package, a build.
+ * Errors: one message that lists the failure of every step.
  */
 export async function ensureUnit(unit: Unit, options: AssetOptions = {}): Promise<string> {
   const { env = process.env, log = () => undefined } = options;

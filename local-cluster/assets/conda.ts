@@ -12,7 +12,10 @@ const TIMEOUT_MS = 10 * 60_000;
 export interface CondaTarget {
   readonly files: readonly string[];
   readonly dir: string;
-  /** Folder for the installer's index and packages; the user's own are left alone. */
+  /**
+   * Folder for the installer's index and package cache, so that the user's own cache is not
+   * changed.
+   */
   readonly stateDir: string;
   readonly env: NodeJS.ProcessEnv;
 }

@@ -11,7 +11,9 @@ export interface UnpackedPackage {
   readonly version: string;
 }
 
-/** The Debian release and architecture to download from, when packages are not for this machine. */
+/**
+ * The Debian release and architecture to download packages for, if they differ from this machine's.
+ */
 export interface DebianRelease {
   /** Release name, such as `bookworm`. */
   readonly suite: string;
@@ -57,8 +59,8 @@ async function downloadPackages(
     });
     if (first.code === 0) return;
   }
-  // The system's package lists may be empty (in a container image) or outdated, so fetch separate
-  // ones.
+  // The system's package lists may be outdated, or empty as in a container image. Download a
+  // private copy of the lists.
   const lists = join(stateDir, 'lists');
   const cache = join(stateDir, 'cache');
   await mkdir(join(lists, 'partial'), { recursive: true });

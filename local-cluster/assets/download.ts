@@ -40,7 +40,10 @@ function fill(template: string, unit: Unit): string {
   return template.replace(/\{(\w+)\}/g, (whole, key: string) => values[key] ?? whole);
 }
 
-/** Finds the checksum of `file`; supports both forms of checksum files. */
+/**
+ * Finds the checksum of `file` in a checksum file, which holds either a single sum or one
+ * `<sum>  <file name>` line per file.
+ */
 export function pickSum(text: string, file: string): string {
   const lines = text.split('\n').map((line) => line.trim().split(/\s+\*?(?:\.\/)?/));
   const named = lines.find(([, name]) => name === file)?.[0];

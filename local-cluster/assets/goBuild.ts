@@ -8,8 +8,8 @@ import type { GoRecipe } from './types.ts';
 const MODULES = join(REPOSITORY, 'local-cluster', 'assets', 'go');
 const BUILD_TIMEOUT_MS = 40 * 60_000;
 /**
- * Makes the compiler collect garbage less often, which saves a fifth of the CPU time for some more
- * memory.
+ * Makes the Go compiler collect garbage less often. This uses more memory but saves a fifth of the
+ * CPU time.
  */
 const GOGC = '400';
 /** The linker strips debug information anyway. Not generating it saves a tenth of the work. */

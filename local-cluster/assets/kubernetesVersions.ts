@@ -1,6 +1,6 @@
 /**
- * Kubernetes versions that are available without the official release, oldest first: from a
- * conda-forge package, or by building the module `go/kubernetes-<version>`.
+ * Kubernetes versions that can be obtained without downloading the official release, oldest first.
+ * Each comes from a conda-forge package or from building the module `go/kubernetes-<version>`.
  */
 export const KUBERNETES_VERSIONS = [
   { version: '1.31.4', hasPackage: true, hasBuild: true },
@@ -22,8 +22,8 @@ export const NEWEST_KUBERNETES = KUBERNETES_VERSIONS.at(-1)?.version ?? DEFAULT_
 export const minorVersion = (text: string): number => Number(/\d+\.(\d+)/.exec(text)?.[1]);
 
 /**
- * Parses a version: `1.33.4`, `v1.33.4`, or `1.33` for the patch version in the table. Returns
- * undefined for empty input.
+ * Parses a version such as `1.33.4`, `v1.33.4` or `1.33`. A missing patch number is taken from
+ * `KUBERNETES_VERSIONS`. Returns undefined for empty input.
  */
 export function parseKubernetes(text: string | undefined): string | undefined {
   if (text === undefined || text === '') return undefined;

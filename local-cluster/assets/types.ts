@@ -10,11 +10,13 @@ export interface DownloadRecipe {
 /** The conda-forge package that has a unit's files in its `bin` folder. */
 export interface CondaRecipe {
   readonly name: string;
-  /** May be older than the unit's version. */
+  /** Package version, which may be older than the unit's version. */
   readonly version: string;
 }
 
-/** How to extract a unit from Debian packages, in the version that the machine's release has. */
+/**
+ * How to extract a unit from Debian packages. The machine's Debian release determines the version.
+ */
 export interface DebianRecipe {
   /** The package with the programs, followed by the packages with their libraries. */
   readonly packages: readonly [string, ...string[]];
@@ -32,7 +34,8 @@ export interface GoRecipe {
   readonly ldflags?: string;
   readonly tags?: string;
   /**
-   * Present when the build needs a C compiler and these Debian packages (unpacked, not installed).
+   * Debian packages that a cgo build needs; they are unpacked, not installed. Set only if the build
+   * needs a C compiler.
    */
   readonly cgoDebian?: readonly string[];
 }

@@ -51,7 +51,10 @@ export function waysTo(unit: Unit, env: NodeJS.ProcessEnv): readonly Way[] {
   return ways.filter((way) => way !== undefined);
 }
 
-/** The ways that `from` allows. For a unit that has no build, `build` allows its packages. */
+/**
+ * Returns the ways that `from` allows. If a unit cannot be built, the source `build` allows the
+ * unit's packages instead.
+ */
 export function allowedWays(ways: readonly Way[], from: readonly Source[]): readonly Way[] {
   const packageReplacesBuild =
     from.includes('build') && !ways.some(({ source }) => source === 'build');

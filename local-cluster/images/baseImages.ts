@@ -17,7 +17,10 @@ const BUSYBOX_ALIAS = 'docker.io/library/busybox:1.36';
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const LOCK_TIMEOUT_MS = 15 * 60_000;
 
-/** Tars of the two images every real node has, built from local files once per version. */
+/**
+ * Returns the tar files of the two images that every real node has. They are built from local
+ * files, once per version.
+ */
 export async function baseImages(assets?: AssetOptions): Promise<readonly string[]> {
   const { arch } = process;
   const name = (unit: 'pause' | 'busybox') => `${unit}-${unitOf(unit).version}-${arch}.tar`;

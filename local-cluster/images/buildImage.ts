@@ -34,7 +34,10 @@ export interface ImageSpec {
   readonly arch?: string;
   /** Layers are uncompressed by default, because a local cluster unpacks them immediately. */
   readonly compressed?: boolean;
-  /** Keeps the owners of files (a debootstrap tree); by default they belong to root. */
+  /**
+   * Whether to preserve file owners, as a debootstrap tree requires. By default all files belong to
+   * root.
+   */
   readonly keepOwners?: boolean;
 }
 
@@ -247,7 +250,7 @@ async function addTree(
       await addEntry(archive, { ...header, mode: 0o777, type: 'symlink', linkname });
     } else if (info.isFile()) {
       await addFile(archive, inside, path, header);
-    } // Devices, sockets and pipes have no place in an image: the runtime makes /dev.
+    } // Devices, sockets and pipes are skipped: the container runtime creates /dev.
   }
 }
 
@@ -284,7 +287,10 @@ async function addFile(
   await pipeline(createReadStream(path), entry);
 }
 
-/** Creates folders and small text files: path → text, or null for a folder. */
+/**
+ * Creates folders and small text files. `files` maps each path to its text, or to null for a
+ * folder.
+ */
 export async function writeRootfs(
   root: string,
   files: Readonly<Record<string, string | null>>,

@@ -9,8 +9,8 @@ import { buildImage } from './buildImage.ts';
 import { writeNodeRootfs } from './nodeRootfs.ts';
 
 /**
- * The image that fetches the URIs of framework tasks. It contains only the fetcher, so that other
- * changes do not affect it.
+ * The image that fetches the URIs of framework tasks. It contains only the fetcher, so changes to
+ * other Mezzo programs do not affect the image.
  */
 export const FETCHER_IMAGE = 'mezzo.local/fetcher:1';
 
@@ -19,8 +19,8 @@ const TIMEOUT_MS = 15 * 60_000;
 const PATH = '/usr/local/bin:/usr/bin:/bin';
 
 /**
- * Returns the tar of the fetcher's image, built of the fetcher and this Node; rebuilds it when
- * either changed.
+ * Returns the tar file of the fetcher image, which contains the fetcher and the running Node
+ * binary. Rebuilds the image if either has changed.
  */
 export async function fetcherImage(): Promise<string> {
   const dir = join(cacheRoot(), 'images');
@@ -55,8 +55,8 @@ export async function fetcherImage(): Promise<string> {
 }
 
 /**
- * Returns the path of the bundled fetcher. A checkout runs the bundler as a separate process,
- * because the npm package does not include the bundler.
+ * Returns the path of the bundled fetcher. In a source checkout, the bundler runs as a separate
+ * process. It cannot be imported, because the npm package does not include it.
  */
 async function fetcherBundle(folder: string): Promise<string> {
   if (IS_INSTALLED) return programPath('fetcher');

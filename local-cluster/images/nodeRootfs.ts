@@ -8,8 +8,8 @@ import { writeRootfs } from './buildImage.ts';
 export async function writeNodeRootfs(rootfs: string): Promise<void> {
   await writeUserFiles(rootfs);
   const node = await realpath(process.execPath);
-  // The name service libraries, which /etc/hosts and DNS need, are loaded at run time, so `ldd`
-  // does not list them.
+  // /etc/hosts and DNS lookups need the name service libraries. `ldd` does not list these
+  // libraries, because they are loaded at run time.
   const libraries = [...(await sharedLibraries(node)), ...(await nameServiceLibraries(node))];
   for (const library of libraries) await place(library, join(rootfs, library));
   await place(node, join(rootfs, 'usr', 'local', 'bin', 'node'));

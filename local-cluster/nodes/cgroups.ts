@@ -30,7 +30,9 @@ async function hierarchies(): Promise<readonly string[]> {
 export const usualCgroupDriver = (): CgroupDriver =>
   isUnified() && runsSystemd() ? 'systemd' : 'cgroupfs';
 
-/** Whether this process may create cgroups. Containers mostly have them mounted read-only. */
+/**
+ * Whether this process may create cgroups. In most containers the cgroup file system is read-only.
+ */
 export function mayMakeCgroups(): boolean {
   try {
     accessSync(trackingHierarchy(), constants.W_OK);
@@ -46,7 +48,7 @@ export async function createKubeletRoot(path: string, driver: CgroupDriver): Pro
   await startSlice(path);
   const slice = slicePathOf(path);
   await createCgroup(slice);
-  // systemd disables controllers that its units do not use, unless a cgroup below uses them.
+  // systemd disables a controller that no unit uses, unless a child cgroup uses that controller.
   if (isUnified()) await passOnControllers(join(ROOT, slice));
 }
 
@@ -82,7 +84,10 @@ async function copyCpuset(parent: string, dir: string): Promise<void> {
   }
 }
 
-/** Prefix that runs a command in this cgroup, in the hierarchy that `killCgroup` reads. */
+/**
+ * Returns a command prefix that runs a command in this cgroup. It uses the same hierarchy as
+ * `killCgroup`.
+ */
 export function enterCgroup(path: string): readonly string[] {
   const procs = join(trackingHierarchy(), path, 'cgroup.procs');
   return ['/bin/sh', '-c', 'echo $$ > "$0"; exec "$@"', procs];
@@ -106,7 +111,7 @@ export async function anyClusterCgroup(): Promise<boolean> {
   return names.some((name) => /^mezzo-[0-9a-f]{8}$/.test(name));
 }
 
-/** Every process in a cgroup and below it, and in its systemd slice. */
+/** Returns every process in a cgroup, in its descendants and in its systemd slice. */
 export async function cgroupProcesses(path: string): Promise<readonly number[]> {
   const roots = [path, slicePathOf(path)].map((place) => join(trackingHierarchy(), place));
   const dirs = (await Promise.all(roots.map(subtree))).flat();
@@ -117,8 +122,8 @@ export async function cgroupProcesses(path: string): Promise<readonly number[]> 
 }
 
 /**
- * Kills every process in a cgroup, in its systemd slice, and below them; then removes the cgroups.
- * Returns the number of killed processes.
+ * Kills every process in a cgroup, in its systemd slice and in their descendants, then removes the
+ * cgroups. Returns the number of killed processes.
  */
 export async function killCgroup(path: string): Promise<number> {
   const killed = new Set<number>();

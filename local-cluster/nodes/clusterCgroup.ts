@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 
 /**
- * The cgroup names of the cluster in this folder; all processes of its nodes are in or below
- * `nodes`.
+ * Returns the cgroup names for the cluster whose state is in `dir`. All node processes run in the
+ * cgroup `nodes` or its descendants.
  */
 export function clusterCgroup(dir: string): { nodes: string; daemons: string } {
   const id = createHash('sha256').update(dir).digest('hex').slice(0, 8);

@@ -129,7 +129,8 @@ ${format.imageSettings}
 }
 
 /**
- * Routed links (ptp) rather than a bridge: Services then work without the kernel's br_netfilter.
+ * Returns the CNI configuration. It uses routed links (ptp) instead of a bridge, so that Services
+ * work without the kernel's br_netfilter.
  */
 function cniConflist({ podCidr, packetFilter }: ContainerdOptions): string {
   return JSON.stringify({

@@ -37,8 +37,8 @@ export async function awaitDns(child: ManagedProcess, { dnsAddress }: NodeNetwor
 const API_SERVER = 'kubernetes.default.svc.cluster.local';
 
 /**
- * Returns NXDOMAIN for all names outside the cluster, which Pods cannot reach anyway. Without that
- * response some programs wait for seconds.
+ * Returns the CoreDNS configuration. Names outside the cluster get NXDOMAIN, because Pods cannot
+ * reach those hosts anyway. Without that response, some programs wait for seconds.
  */
 const corefile = (address: string, kubeconfigPath: string): string => `cluster.local in-addr.arpa {
   bind ${address}

@@ -18,8 +18,8 @@ export interface FakeNodesOptions {
   /** The capacity of each node; by default 2 CPUs and 6 GiB, like the real nodes. */
   readonly allocatable?: Readonly<Record<string, string>>;
   /**
-   * Duration of a node's lease, which is renewed after a quarter of this time. Default: 40, as for
-   * kubelets.
+   * Duration of a node's lease. The lease is renewed after a quarter of this time. Default: 40
+   * seconds, the same as a kubelet's.
    */
   readonly leaseSeconds?: number | undefined;
   readonly assets?: AssetOptions;

@@ -1,5 +1,6 @@
-// A kubelet changes these settings of the whole machine at its start. They are saved before the
-// nodes of the first cluster start, and restored when those of the last cluster are gone.
+// When a kubelet starts, it changes these machine-wide kernel settings. The original values are
+// saved before the first cluster starts its nodes, and restored after the last cluster stops its
+// nodes.
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

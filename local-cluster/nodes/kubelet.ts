@@ -21,7 +21,7 @@ export interface KubeletOptions {
   readonly binary: string;
 }
 
-/** The capacity of one node, independent of the machine's. */
+/** The capacity of one node. It does not depend on the size of the machine. */
 const NODE_CPUS = 2;
 const NODE_MEMORY_BYTES = 6 * 1024 ** 3;
 

@@ -4,8 +4,8 @@ import { adminAccess, createAll } from '../apiProbe.ts';
 import type { ControlPlane } from '../controlPlane.ts';
 
 /**
- * The default storage class. kube-scheduler chooses a volume when it places the first Pod with the
- * claim.
+ * The default storage class. kube-scheduler binds a claim to a volume when it places the first Pod
+ * that uses the claim.
  */
 const STORAGE_CLASS = 'local';
 const VOLUMES_PER_NODE = 4;

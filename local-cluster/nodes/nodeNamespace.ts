@@ -23,9 +23,9 @@ export interface NodeNamespaceOptions {
 }
 
 /**
- * Script that gives a node its own private folders. kubelet and containerd use fixed paths in them
- * (device plugins, shim sockets, container logs), so two nodes on one machine would conflict and
- * leave files behind. The mounts disappear when the namespace's last process exits.
+ * Script that gives a node private folders. kubelet and containerd use fixed paths for device
+ * plugins, shim sockets and container logs. Without private folders, two nodes on one machine would
+ * conflict and leave files behind. The mounts disappear when the namespace's last process exits.
  */
 const PREPARE = `set -e
 name=$1 dir=$2 driver=$3; shift 3

@@ -1,8 +1,9 @@
 // The network of a cluster with real nodes:
 //
-//   this machine fabric (namespace) node i (namespace) mezzo<k> 10.S.255.1 ----- bridge 10.S.255.2
-//   (DNS) ----- eth0 10.S.255.(10+i) route 10.S.i.0/24 via node i Pods 10.S.i.0/24 route services
-//   via node 1 kube-proxy's rules
+//   this machine              fabric (namespace)            node i (namespace)
+//   mezzo<k> 10.S.255.1 ----- bridge 10.S.255.2 (DNS) ----- eth0 10.S.255.(10+i)
+//   route 10.S.i.0/24 via node i                            Pods 10.S.i.0/24
+//   route services via node 1                               kube-proxy's rules
 //
 // S = 200 + k. Forwarding, bridging and packet filters are only inside the namespaces: the
 // machine's own settings do not change, and everything disappears with the namespaces.
@@ -20,8 +21,8 @@ export interface NodeNetwork {
   /** The address of the cluster's DNS server, which no other program of this machine uses. */
   readonly dnsAddress: string;
   /**
-   * Prefix that runs a command in the network namespace of the bridge (the fabric), which has
-   * `dnsAddress`.
+   * Prefix that runs a command in the bridge's network namespace (the fabric). `dnsAddress` belongs
+   * to that namespace.
    */
   readonly enter: readonly string[];
   readonly serviceCidr: string;
@@ -29,7 +30,10 @@ export interface NodeNetwork {
   readonly linkName: string;
   nodeAddress(index: number): string;
   podCidr(index: number): string;
-  /** Connects the network namespace of process `pid` as node `index` of `count`. */
+  /**
+   * Connects the network namespace of process `pid` to the bridge. It becomes node number `index`
+   * out of `count` nodes.
+   */
   attach(pid: number, index: number, count: number): Promise<void>;
   stop(): Promise<void>;
 }
@@ -49,7 +53,10 @@ const ip = (...args: readonly string[]): Promise<string> => exec('ip', args);
 const ipIn = (pid: number, ...args: readonly string[]): Promise<string> =>
   exec('nsenter', ['-t', String(pid), '-n', 'ip', ...args]);
 
-/** Creates the fabric and its link to this machine, in the first free address range. */
+/**
+ * Creates the bridge's network namespace (the fabric) and links it to this machine. Uses the first
+ * free address range.
+ */
 export async function createNodeNetwork(options: NodeNetworkOptions): Promise<NodeNetwork> {
   await requireTools();
   const { pause } = await ensureAssets(['pause'], options.assets);
@@ -175,14 +182,18 @@ function network(slot: number, holder: ManagedProcess): NodeNetwork {
 }
 
 async function removeLink(name: string): Promise<void> {
-  // The kernel also removes the link shortly after its namespace; removing it twice is harmless.
+  // The kernel also removes the link shortly after the namespace is deleted. Removing it twice is
+  // harmless.
   await tryExec('ip', ['link', 'del', name]);
   const gone = async () =>
     (await tryExec('ip', ['link', 'show', name])).code !== 0 ? true : undefined;
   await waitFor(`network link ${name} to be removed`, gone, { timeoutMs: 10_000, pollMs: 20 });
 }
 
-/** Removes the link of an earlier run for this folder; returns its name if there was one. */
+/**
+ * Removes the network link left by an earlier cluster in this folder. Returns the link's name if
+ * there was one.
+ */
 export async function removeStaleLink(dir: string): Promise<string | undefined> {
   const listed = await tryExec('ip', ['-json', 'link', 'show']);
   if (listed.code !== 0) return undefined;

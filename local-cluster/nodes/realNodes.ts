@@ -56,7 +56,7 @@ export interface RealNodes {
 
 export interface RealNodesOptions {
   readonly count?: number;
-  /** The default depends on the machine. */
+  /** The nodes' cgroup driver. The default depends on the machine. */
   readonly cgroupDriver?: CgroupDriver | undefined;
   /** Whether to run cluster DNS, so that Pods can resolve Services by name (default: no). */
   readonly dns?: boolean;
@@ -239,7 +239,7 @@ function nodeLabels(index: number): Record<string, string> {
   };
 }
 
-/** Sets the endpoint of the Service `kubernetes`, which the API server is configured not to do. */
+/** Sets the endpoint of the Service `kubernetes`. The API server is configured not to set it. */
 async function publishApiServer(cluster: ControlPlane): Promise<void> {
   const slice = {
     apiVersion: 'discovery.k8s.io/v1',

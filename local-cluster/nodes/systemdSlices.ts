@@ -26,7 +26,7 @@ export function slicePathOf(path: string): string {
   return parts.map((_, index) => `/${sliceOf(parts.slice(0, index + 1).join('/'))}`).join('');
 }
 
-/** Starts the slice and its parents, which need no unit files. */
+/** Starts the slice and its parent slices. Slices need no unit files. */
 export async function startSlice(path: string): Promise<void> {
   await exec('systemctl', ['start', sliceOf(path)]);
 }

@@ -16,7 +16,7 @@ export interface ExecResult {
   readonly stderr: string;
 }
 
-/** A command ended with a code other than 0; contains all of its output. */
+/** Thrown when a command exits with a non-zero code. `result` holds the command's full output. */
 export class ExecError extends Error {
   readonly result: ExecResult;
 

@@ -4,7 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { processStartTime } from './processTable.ts';
 
 const POLL_MS = 200;
-/** A lock file without a pid is being written; after this time its writer must have died. */
+/**
+ * An empty lock file normally means that its owner is about to write the pid. If the file is still
+ * empty after this time, the owner is assumed dead.
+ */
 const UNWRITTEN_MS = 5_000;
 
 export interface LockOptions {
@@ -13,7 +16,10 @@ export interface LockOptions {
   readonly onWait?: (holder: number) => void;
 }
 
-/** Runs `work` with a lock file that contains our pid; takes over the lock of a dead process. */
+/**
+ * Runs `work` while holding a lock file that contains this process's pid. Takes over a lock whose
+ * holder has died.
+ */
 export async function withFileLock<T>(
   path: string,
   options: LockOptions,
@@ -55,7 +61,7 @@ async function tryTake(path: string): Promise<boolean> {
   }
 }
 
-/** Removes the lock of a dead process; otherwise returns the holder's pid. */
+/** Removes the lock file if its holder has died. Otherwise returns the holder's pid. */
 async function dropIfDead(path: string): Promise<number | undefined> {
   try {
     const holder = Number(await readFile(path, 'utf8'));

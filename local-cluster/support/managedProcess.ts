@@ -27,7 +27,9 @@ export interface ManagedProcess {
   readonly name: string;
   readonly pid: number;
   readonly logPath: string;
-  /** Exit code, or the signal's name, once it has ended. */
+  /**
+   * Returns the exit code or signal name after the process has exited, and undefined before that.
+   */
   ended(): string | undefined;
   /** Sends SIGTERM, then SIGKILL after the grace period; resolves when the process is gone. */
   stop(graceMs?: number): Promise<void>;
@@ -35,7 +37,10 @@ export interface ManagedProcess {
   logTail(lines?: number): Promise<string>;
 }
 
-/** The content of a pid file: identifies the process, so that no other one is killed by mistake. */
+/**
+ * The content of a pid file. It identifies the process exactly, so that an unrelated process is
+ * never killed.
+ */
 export interface PidRecord {
   readonly name: string;
   readonly pid: number;
@@ -58,7 +63,7 @@ export async function startProcess(spec: ProcessSpec): Promise<ManagedProcess> {
     cwd: spec.cwd ?? spec.dir,
     env: spec.env ?? process.env,
     stdio: ['ignore', log, log],
-    detached: true, // a separate process group, so that Ctrl-C reaches only us and we can stop the children in order
+    detached: true, // Use a separate process group, so that Ctrl-C reaches only this process, which then stops its children in order.
   });
   closeSync(log);
   let outcome: string | undefined;
@@ -104,7 +109,9 @@ export async function startProcess(spec: ProcessSpec): Promise<ManagedProcess> {
   };
 }
 
-/** The message for a process that ended unexpectedly, with the end of its log. */
+/**
+ * Returns the error message for a process that exited unexpectedly, including the end of its log.
+ */
 export async function describeEnd(child: ManagedProcess): Promise<string> {
   return `${child.name} ended (${child.ended() ?? 'still running'}); its log ${child.logPath} ends with:\n${await child.logTail()}`;
 }

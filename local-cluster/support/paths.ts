@@ -17,13 +17,14 @@ export function platform(): { os: string; arch: string } {
 }
 
 /**
- * Folder for files that are kept between runs, outside of the repository (`MEZZO_CACHE` overrides).
+ * Returns the folder outside the repository that stores files between runs. `MEZZO_CACHE` overrides
+ * the default.
  */
 export function cacheRoot(env: NodeJS.ProcessEnv = process.env): string {
   return resolve(env['MEZZO_CACHE'] ?? join(homedir(), '.cache', 'mezzo'));
 }
 
-/** The path of a program in the first folder of `path` that has it. */
+/** Returns a program's full path, from the first folder in `path` that contains the program. */
 export function findOnPath(name: string, path = process.env['PATH'] ?? ''): string | undefined {
   return path
     .split(delimiter)

@@ -8,7 +8,10 @@ import { REPOSITORY } from './paths.ts';
  */
 export const IS_INSTALLED = !import.meta.url.endsWith('.ts');
 
-/** Programs that run on this machine beside a cluster; the bundles have the same names. */
+/**
+ * Source files of the programs that run on this machine alongside a cluster. The keys are also the
+ * bundle names.
+ */
 const SOURCES = {
   operator: 'operator/src/main.ts',
   agent: 'agent-daemonset/src/main.ts',

@@ -10,8 +10,8 @@ const MAX_BYTES = 1_000_000;
  * progress.
  *
  * A retry loop logs the same lines with different times, counts and IDs, so words with digits are
- * ignored when log lines are compared. In the results of a check, small numbers do count: "2 of 3
- * Ready" is new after "1 of 3 Ready".
+ * ignored when log lines are compared. Readiness check results are compared differently: small
+ * numbers are significant, so "2 of 3 Ready" is new after "1 of 3 Ready".
  */
 export class SignsOfLife {
   readonly #seen = new Set<string>();

@@ -3,15 +3,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export interface WaitOptions {
   readonly timeoutMs: number;
   readonly pollMs?: number;
-  /** Ends the wait when it returns a reason, such as a process that died. */
+  /** Aborts the wait by returning a reason, for example that a process died. */
   readonly giveUp?: () => string | undefined;
 }
 
 const MAX_PAUSE_MS = 1_000;
 
 /**
- * Repeats a check until it returns a value other than undefined; the error at the deadline contains
- * its last error.
+ * Repeats a check until it returns a value other than undefined. The timeout error includes the
+ * last error that the check threw.
  */
 export async function waitFor<T>(
   what: string,

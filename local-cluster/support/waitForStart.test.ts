@@ -9,8 +9,8 @@ import { COMPUTING_MS, openWaits, waitForStart } from './waitForStart.ts';
 const MINUTE = 60_000;
 
 /**
- * A fake machine whose clock advances only during sleep; `busy` is the fraction of time in which a
- * process demands CPU.
+ * A fake machine whose clock advances only during sleep. `busy` is the fraction of the time that
+ * each process demands CPU.
  */
 function fakeMachine(busy = 0) {
   let nowMs = 0;
@@ -37,7 +37,8 @@ function processWithLog(ended: () => string | undefined = () => undefined): Mana
 }
 
 /**
- * Runs a check once a minute that fails with the message from `said`, and succeeds after an hour.
+ * Runs a check once a minute. The check fails with the message from `said` for an hour, and then
+ * succeeds.
  */
 function anHourOf(
   said: (minute: number) => Promise<string> | string,

@@ -23,7 +23,8 @@ interface Machine {
 /** Maximum time without progress. Even a slow machine makes some progress in this time. */
 const STALL_TIMEOUT_MS = 90_000;
 /**
- * Maximum time without progress while the processes are using CPU: a program may take long to load.
+ * Maximum time without progress while the processes are using CPU. It is longer, because a program
+ * may take a long time to load.
  */
 export const COMPUTING_MS = 10 * 60_000;
 
@@ -36,7 +37,7 @@ interface OpenWait {
 
 const open = new Set<OpenWait>();
 
-/** Returns the pending waits of this process with their last results, for showing progress. */
+/** Returns this process's pending waits, each with its last check result. Used to show progress. */
 export function openWaits(): readonly string[] {
   return [...open].map(({ what, said }) => (said === '' ? what : `${what} (${said})`));
 }

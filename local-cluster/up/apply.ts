@@ -47,7 +47,7 @@ export async function applyFractions(kubectl: Kubectl): Promise<void> {
   await applyText(kubectl, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }), UNCHECKED);
 }
 
-/** Installs the CRDs and the operator's namespace; resolves when the API server serves them. */
+/** Installs the CRDs and the operator's namespace. Resolves when the API server serves the CRDs. */
 export async function applyCrds(kubectl: Kubectl): Promise<void> {
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: OPERATOR_NAMESPACE } };
   await applyText(kubectl, JSON.stringify(namespace), UNCHECKED);

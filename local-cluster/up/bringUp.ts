@@ -105,7 +105,10 @@ export async function bringUp(input: BringUpInput): Promise<ClusterState> {
 
 interface Mezzo {
   readonly operator: OperatorEndpoints;
-  /** Absent in a user's own cluster, where the operator runs with the user's permissions. */
+  /**
+   * The chart's service accounts. Absent in a user's own cluster, where the operator runs with the
+   * user's permissions.
+   */
   readonly accounts?: Accounts;
 }
 
@@ -122,7 +125,7 @@ interface ClusterSettings {
   readonly agentMesosPort: number;
 }
 
-/** Installs Mezzo and starts the operator, which does not wait for nodes. */
+/** Installs Mezzo and starts the operator. The nodes need not be ready yet. */
 async function installMezzo(
   cluster: ControlPlane,
   kind: UpOptions['nodes']['kind'],
@@ -140,8 +143,8 @@ async function installMezzo(
 }
 
 /**
- * Fetches the binaries. On failure, suggests fake nodes, because real nodes also need binaries
- * built with Go or taken from Debian.
+ * Fetches the binaries. On failure, suggests fake nodes, which need fewer binaries: real nodes also
+ * need binaries built with Go or taken from Debian.
  */
 async function fetchBinaries({ kind, count }: UpOptions['nodes'], assets: AssetOptions) {
   try {
@@ -229,7 +232,8 @@ async function useCurrentContext(
 }
 
 /**
- * Copies the current context to a separate kubeconfig, so that a later switch has no effect here.
+ * Copies the current context to a separate kubeconfig, so that a later `kubectl config use-context`
+ * does not affect this cluster's commands and processes.
  */
 async function freezeCurrentContext(
   dir: string,

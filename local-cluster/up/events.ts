@@ -8,7 +8,7 @@ const COLUMNS = {
   events: 'T:.type,R:.reason,K:.involvedObject.kind,N:.involvedObject.name,M:.message',
 } as const;
 
-/** Prints one line per change of a Pod and per event until `stop`. */
+/** Prints one line for each Pod change and each event, until `stop` is called. */
 export async function streamChanges(
   { kubeconfigPath, kubernetes }: ClusterState,
   write: (text: string) => void,
@@ -20,7 +20,7 @@ export async function streamChanges(
     const child = spawn(kubectl, args, { stdio: ['ignore', 'pipe', 'ignore'] });
     let last = '';
     createInterface({ input: child.stdout }).on('line', (line) => {
-      if (line === last) return; // a watch repeats the line when a field that is not shown changes
+      if (line === last) return; // the watch repeats a line when a field outside the printed columns changes
       last = line;
       const time = new Date().toTimeString().slice(0, 8);
       write(`${time} ${show(line.trim().split(/\s{2,}/))}\n`);

@@ -96,8 +96,8 @@ export async function startAgents(
           node.name,
           '--cgroup-root',
           node.cgroupRoot,
-          // Several nodes share this machine, so each counts only its own Pods. Short warm-up for
-          // revocable CPU.
+          // Several nodes share this machine, so each agent counts only the Pods on its own node.
+          // The warm-up is short, so that revocable CPU is offered soon.
           '--node-usage',
           'cgroup-root',
           '--interval-seconds',
@@ -122,8 +122,9 @@ export async function startAgents(
 }
 
 /**
- * The agent's address for the node with this index, starting at 0. All agents of a cluster use the
- * same port, so each needs its own address. All are loopback, where callers need no credentials.
+ * Returns the agent's address for the node with this zero-based index. All agents of a cluster use
+ * the same port, so each agent needs its own address. The addresses are on loopback, where callers
+ * need no credentials.
  */
 export const agentMesosHost = (index: number): string => `127.0.0.${index + 2}`;
 
@@ -143,8 +144,8 @@ function mesosArgs(index: number, node: RealNode, port: number | undefined): rea
 }
 
 /**
- * The first agent's port for custom executors; it can be fixed, since each cluster has its own
- * address.
+ * The first agent's port for custom executors. A fixed port is safe, because each cluster has its
+ * own address.
  */
 const FIRST_EXECUTOR_PORT = 5061;
 

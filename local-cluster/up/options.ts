@@ -20,7 +20,10 @@ export interface UpOptions {
   /** Use the kubeconfig's current context instead of creating a cluster. */
   readonly useCurrent: boolean;
   readonly detach: boolean;
-  /** Stop after the cluster (no CRDs, no operator), or after Mezzo (no examples). */
+  /**
+   * `cluster` starts only the cluster, without CRDs or the operator. `mezzo` also starts Mezzo, but
+   * no examples.
+   */
   readonly only: Only | undefined;
   readonly assetsFrom: readonly Source[] | undefined;
   /** The Kubernetes version requested on the command line. */
@@ -117,15 +120,17 @@ function parseDriver(text: string | undefined): CgroupDriver | undefined {
   throw new UsageError(`--cgroup-driver is "${text}"; use systemd or cgroupfs`);
 }
 
-/** The name is also a folder name, so only safe characters are allowed. */
+/**
+ * Validates a cluster name. It is also used as a folder name, so only safe characters are allowed.
+ */
 export function parseName(name = 'mezzo'): string {
   if (/^[a-z0-9][a-z0-9-]{0,30}$/.test(name)) return name;
   throw new UsageError(`--name is "${name}"; use up to 31 of a-z, 0-9 and "-"`);
 }
 
 /**
- * Returns the requirement for real nodes that `machine` does not meet, or undefined if it meets all
- * of them.
+ * Checks whether `machine` can run real nodes. Returns the unmet requirement, or undefined if all
+ * requirements are met.
  */
 export function missingRequirement(machine: {
   readonly platform: string;

@@ -9,7 +9,7 @@ export interface FoundProcess extends PidRecord {
   readonly alive: boolean;
 }
 
-/** All pid files of a cluster's folder, and whether their processes still run. */
+/** Returns the processes recorded in a cluster's pid files, and whether each is still running. */
 export async function findProcesses(dir: string): Promise<readonly FoundProcess[]> {
   const entries = await readdir(dir, { withFileTypes: true }).catch(() => []);
   const found: FoundProcess[] = [];
@@ -41,7 +41,7 @@ function isSame(record: PidRecord): boolean {
 }
 
 /**
- * Ends processes by SIGTERM, then by SIGKILL; resolves when all are gone and their pid files are
+ * Stops processes with SIGTERM, then SIGKILL. Resolves when all have exited and their pid files are
  * removed.
  */
 export async function endProcesses(

@@ -18,8 +18,8 @@ import { applyCrds, OPERATOR_NAMESPACE } from './apply.ts';
 export interface Accounts {
   readonly operator: string;
   /**
-   * Returns a kubeconfig for the agents' service account, with a token bound to the node, as the
-   * agents' admission policy requires.
+   * Returns a kubeconfig for the agents' service account. Its token is bound to the node, because
+   * the agents' admission policy requires that.
    */
   readonly agentOn: (node: string) => Promise<string>;
 }
@@ -31,7 +31,7 @@ const TEMPLATES = [
   'templates/policy/*',
   'templates/operator/flowschema.yaml',
 ] as const;
-/** Token lifetime. Tokens are never renewed, so it is longer than the life of any local cluster. */
+/** Token lifetime. Tokens are never renewed, so they must outlive any local cluster. */
 const TOKEN_SECONDS = 10 * 365 * 24 * 3_600;
 
 /** Installs the CRDs and the chart's service accounts, RBAC rules and policies. */

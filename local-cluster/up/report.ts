@@ -51,7 +51,7 @@ export async function report(state: ClusterState): Promise<Report> {
   return { text, healthy: dead.length === 0 && table.ok };
 }
 
-/** The name of a process, such as `mezzo-node-1/kubelet` for a pid file in a node's folder. */
+/** Returns a process's display name from its pid file path, such as `mezzo-node-1/kubelet`. */
 const nameIn = (dir: string, pidPath: string): string =>
   relative(dir, pidPath).replace(/\.pid$/, '');
 

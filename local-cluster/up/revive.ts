@@ -6,8 +6,8 @@ import type { FoundProcess } from './processes.ts';
 const FIRST = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'operator'];
 
 /**
- * Restarts the ended processes of a running cluster. Returns the names of those that cannot be
- * restarted.
+ * Restarts the exited processes of a running cluster. Returns the names of the processes that
+ * cannot be restarted.
  */
 export async function revive(
   processes: readonly FoundProcess[],

@@ -2,7 +2,9 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** The data about a cluster that `status` and `down` need; written as soon as it is known. */
+/**
+ * Cluster data that `status` and `down` need. Each field is saved as soon as its value is known.
+ */
 export interface ClusterState {
   readonly name: string;
   readonly dir: string;
@@ -27,7 +29,7 @@ export interface ClusterState {
   readonly agentUrls?: Readonly<Record<string, string>>;
 }
 
-/** False if `up` was interrupted before it finished, so the cluster cannot have been used. */
+/** False if `up` was interrupted before it finished. Such a cluster cannot have been used. */
 const isUsable = ({ isBare, schedulerUrl }: ClusterState): boolean =>
   isBare === true || schedulerUrl !== undefined;
 

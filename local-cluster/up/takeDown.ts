@@ -44,7 +44,7 @@ export async function takeDown(dir: string): Promise<readonly string[]> {
   if (existsSync(dir)) {
     await rm(dir, { recursive: true, force: true });
     removed.push(`deleted ${dir}`);
-    await rmdir(dirname(dir)).catch(() => undefined); // other clusters may be in it
+    await rmdir(dirname(dir)).catch(() => undefined); // fails harmlessly if the parent folder still holds other clusters
   }
   return removed;
 }

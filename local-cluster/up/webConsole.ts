@@ -8,15 +8,18 @@ import { REPOSITORY } from '../support/paths.ts';
 import { IS_INSTALLED, programPath } from '../support/programs.ts';
 import { type HostOptions, NODE_FLAGS } from './hostProcesses.ts';
 
-/** Name of the console's process, and base name of the file that holds its next login code. */
+/**
+ * Name of the console's process. It is also the base name of the file that stores the next login
+ * code.
+ */
 export const WEB_CONSOLE = 'console';
 /** Timeout for building the console's pages, long enough for a slow machine. */
 const BUILD_MS = 5 * 60_000;
 const codeFile = (dir: string): string => join(dir, 'console.code');
 
 /**
- * Returns the folder with the console's pages. The installed package includes them; a checkout
- * builds them, so that local changes show up.
+ * Returns the folder with the console's pages. The installed package includes the pages. A source
+ * checkout builds them, so that local changes are visible.
  */
 async function pagesIn(dir: string): Promise<string> {
   if (IS_INSTALLED) return join(REPOSITORY, 'local-cluster/programs/console-pages');

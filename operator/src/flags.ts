@@ -27,7 +27,7 @@ import {
 const DAY = 86_400;
 const KIB = 1_024;
 const IMAGE = text('IMAGE');
-/** The server limits its connections too, so more streams could not be opened. */
+/** The upper bound follows from the server's connection limit: more streams could not be opened. */
 const STREAMS = integer(1, 9_000);
 
 const VOLUME_ROOT = matching(
@@ -46,7 +46,7 @@ const PORT_RANGE: FlagType<{ readonly begin: number; readonly end: number }> = {
   },
 };
 
-/** Removes the brackets of an IPv6 address such as `[::1]:5050`. */
+/** Parses `HOST:PORT`. Removes the brackets from an IPv6 address such as `[::1]:5050`. */
 const HOST_AND_PORT: FlagType<{ readonly host: string; readonly port: number }> = {
   placeholder: 'HOST:PORT',
   expected: 'HOST:PORT such as 127.0.0.1:5050',
@@ -151,7 +151,7 @@ const FLAGS = {
     help: 'Namespace for frameworks that have none of their own.',
   },
   impersonate: { type: SWITCH, help: "Create a framework's Pods as its principal." },
-  // Offers that expired immediately would be reissued in a tight loop.
+  // The minimum is 1 second: offers that expired immediately would be reissued in a tight loop.
   'offer-timeout-seconds': {
     type: integer(1, DAY),
     default: 60,
@@ -255,7 +255,7 @@ const FLAGS = {
     help: "Name in the journal server's certificate.",
   },
 
-  // The API applies the defaults of its limits itself.
+  // These flags have no default here, because the API applies `DEFAULT_LIMITS` itself.
   'max-streams': {
     type: STREAMS,
     fallback: `${DEFAULT_LIMITS.maxStreams}`,
@@ -297,7 +297,10 @@ export const OPERATOR_COMMAND: Command<typeof FLAGS> = {
 
 type Values = FlagValues<typeof FLAGS>;
 
-/** The settings of the operator. `GET /flags` serves them by field name, so the names are API. */
+/**
+ * The operator's settings. `GET /flags` serves them by field name, so the field names are part of
+ * the public API.
+ */
 export type Flags = ReturnType<typeof settingsOf>;
 
 export const parseFlags = parserOf(OPERATOR_COMMAND, (values): Result<Flags, string> => {
@@ -362,8 +365,8 @@ function settingsOf({
 }
 
 /**
- * The flags as Mesos reports them: text by name. The journal's password is left out; other secrets
- * are in files, of which only the paths are shown.
+ * Returns the flags as Mesos reports them: a map from name to text. The journal's password is
+ * omitted. Other secrets are stored in files, and only the file paths are shown.
  */
 export function shownFlags({ limits, journal, ...flags }: Flags): Record<string, string> {
   const shown = { ...flags, journal: journal && shownPlace(journal), ...limits };

@@ -51,7 +51,10 @@ async function main(argv: readonly string[]): Promise<number> {
   });
 }
 
-/** Adapters for a command that runs in a Pod of its own, beside the operators. */
+/**
+ * Builds the adapters for a command that runs in its own Pod, separately from the operators, and
+ * runs the command.
+ */
 async function inCluster(command: (tools: UninstallTools) => Promise<number>): Promise<number> {
   const clock = createSystemClock();
   const log = createLogger(process.env['LOG_LEVEL'] ?? 'info');
@@ -168,7 +171,7 @@ const ALLOW_ALL: FrameworkAuthorizer & AccessReviewer = {
   may: () => Promise.resolve({ kind: 'allowed' }),
   mayOffer: () => Promise.resolve({ kind: 'allowed' }),
   mayCreatePods: () => Promise.resolve({ kind: 'allowed' }),
-  // Privileges are denied: a local user can use kubectl for that.
+  // Privileges are denied: a local user who needs them can use kubectl instead.
   mayUse: () => Promise.resolve({ kind: 'denied', missing: 'no privileges in a local cluster' }),
 };
 
@@ -283,7 +286,7 @@ const authenticatorOf = (
 
 /**
  * Reads one file per principal. Called at each check, so a changed Secret takes effect immediately.
- * Hidden files belong to the mount and are skipped.
+ * Skips hidden files, which the volume mount creates.
  */
 function readSecrets(directory: string): ReadonlyMap<string, string> {
   const names = readdirSync(directory).filter((name) => !name.startsWith('.'));

@@ -2,7 +2,7 @@
 export interface Changes {
   /** A version, or `Unreleased`. */
   readonly heading: string;
-  /** The section as a Markdown page of its own. */
+  /** The section as a standalone Markdown page. */
   readonly notes: string;
 }
 

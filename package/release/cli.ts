@@ -18,7 +18,9 @@ const USAGE = `usage: npm run release -- VERSION [--out DIR]
 Writes the release artifacts to DIR (default dist/release/VERSION) and prints how to publish them. Publishes nothing.
 `;
 
-/** Exit codes: 0 written, 1 refused or failed, 2 wrong arguments. */
+/**
+ * Exit codes: 0 if the release was written, 1 if it was refused or failed, 2 for wrong arguments.
+ */
 async function main(argv: readonly string[]): Promise<number> {
   const options = { out: { type: 'string' }, help: { type: 'boolean' } } as const;
   const { values, positionals } = parseArgs({ args: [...argv], options, allowPositionals: true });

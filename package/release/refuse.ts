@@ -11,8 +11,8 @@ const VERSION = /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-[0-9A-Za-z-]+(\.[0-9
 export const tagOf = (version: string): string => `v${version}`;
 
 /**
- * Returns why this checkout cannot be released and how to fix that, or undefined if it can be
- * released.
+ * Returns why this checkout cannot be released, and how to fix the problem. Returns undefined if
+ * the checkout can be released.
  */
 export function refuseRelease(version: string, checkout: Checkout): string | undefined {
   if (!VERSION.test(version))

@@ -26,7 +26,8 @@ export function billOfMaterials(release: Release, { npm, system }: ImageParts): 
     dataLicense: 'CC0-1.0',
     SPDXID: 'SPDXRef-DOCUMENT',
     name: `mezzo-${version}`,
-    // SPDX 2.3, section 6.5: a creator without a website uses this prefix. It is never fetched.
+    // SPDX 2.3, section 6.5: a creator without a website uses this prefix. The URL is never
+    // fetched.
     documentNamespace: `http://spdx.org/spdxdocs/mezzo-${version}-${revision}`,
     creationInfo: { created: seconds(created), creators: ['Organization: Mezzo'] },
     packages: [spdxPackage(mezzo, ROOT), ...parts.map((part, at) => spdxPackage(part, idOf(at)))],

@@ -50,8 +50,8 @@ describe('the conformance suite fails on a faulty server', () => {
     const outcomes = await run(await listen(server), quick, 'Bearer x');
     const wrong = outcomes.filter((outcome) => outcome.kind === 'failed');
     const others = outcomes.filter((outcome) => outcome.kind !== 'failed');
-    // The health rule requires only a 200, and a server that serves anonymous callers is not
-    // required to reject them.
+    // The health rule requires only a 200. A server is also allowed to serve anonymous callers
+    // instead of rejecting them.
     expect(others.map((outcome) => `${outcome.kind} ${outcome.rule}`)).toEqual([
       'passed 1.1/health',
       'skipped 1.3/no-credentials',

@@ -20,11 +20,11 @@ export interface Rule {
   /** Encodings in which the rule runs. Defaults to both. */
   readonly wires?: readonly Wire[];
   /**
-   * Set if the rule checks a completed framework. A master remembers only the last few, so only
-   * similar rules may run concurrently.
+   * Set if the rule checks a completed framework. A master remembers only the last few completed
+   * frameworks, so only similar rules may run concurrently.
    */
   readonly completes?: true;
-  /** Set if the rule uses offers. It then gets its own agent. */
+  /** Set if the rule uses offers. Such a rule gets its own agent. */
   readonly offers?: true;
   /**
    * Set if the rule changes cluster-wide state (a schedule, weights or quota), so no other rule may
@@ -42,8 +42,8 @@ export interface Rule {
 export const sectionOf = (rule: Pick<Rule, 'id'>): string => rule.id.split('/')[0] ?? '';
 
 /**
- * Tries a query up to four times, because a master that has just started may not answer about
- * things it does not know yet.
+ * Tries a query up to four times, because a master that has just started may ignore queries about
+ * objects that it does not know yet.
  */
 export async function askAgain<T>(question: () => Promise<T>): Promise<T> {
   for (let turn = 0; ; turn += 1) {
@@ -57,7 +57,7 @@ export async function askAgain<T>(question: () => Promise<T>): Promise<T> {
 
 export interface Settings {
   readonly target: Target;
-  /** The role for single-role frameworks, and two more for multi-role frameworks. */
+  /** Three roles: the first for single-role frameworks, and two more for multi-role frameworks. */
   readonly roles: readonly [string, string, string];
 }
 
@@ -76,7 +76,10 @@ const rolesOf = (info: Json): readonly string[] =>
 export interface Place {
   /** True if the rule's frameworks receive offers. Otherwise they suppress offers. */
   readonly takesOffers: boolean;
-  /** Host of the only agent whose offers the frameworks receive. Undefined means all agents. */
+  /**
+   * If set, the frameworks receive offers only from the agent on this host. Otherwise they receive
+   * offers from all agents.
+   */
   readonly host?: string | undefined;
 }
 
@@ -145,7 +148,7 @@ export class Context {
     return (await session.send('UPDATE_FRAMEWORK', body)).status;
   }
 
-  /** Suppresses all roles if the rule needs no offers, so that other rules get them. */
+  /** Suppresses all roles if the rule needs no offers, so that other rules get the offers. */
   #quiet(info: Json): Json {
     return this.#place.takesOffers ? {} : { suppressed_roles: rolesOf(info) };
   }

@@ -25,7 +25,7 @@ export interface SuiteOptions extends Settings {
   readonly onOutcome?: (outcome: Outcome) => void;
 }
 
-/** Number of rules without offers that run concurrently. */
+/** Concurrency limit for rules that need no offers. */
 const SIDE_BY_SIDE = 8;
 /** A rule that takes longer than this is considered hung. */
 const RULE_MS = 180_000;
@@ -77,7 +77,8 @@ export async function runSuite(options: SuiteOptions): Promise<readonly Outcome[
 }
 
 /**
- * Returns one entry per concurrent rule of this kind: a dedicated host, or undefined for any host.
+ * Returns one entry for each rule of this kind that may run concurrently. An entry is a host for
+ * that rule alone, or undefined for any host.
  */
 async function placesFor(kind: Kind, settings: Settings): Promise<readonly (string | undefined)[]> {
   if (kind === 'everywhere') return [undefined];
@@ -87,9 +88,9 @@ async function placesFor(kind: Kind, settings: Settings): Promise<readonly (stri
 }
 
 /**
- * Returns the hosts of agents that have enough capacity for any rule. If the endpoint does not
- * restrict a framework to the requested host, it returns only one host, because each rule then
- * needs all offers to itself.
+ * Returns the hosts of agents that have enough capacity for any rule. Returns only one host if the
+ * endpoint cannot restrict a framework's offers to a requested host, because each rule then needs
+ * all offers to itself.
  */
 async function hostsWithRoom(settings: Settings): Promise<readonly string[]> {
   const hostsAt = async (host?: string): Promise<readonly string[]> => {
@@ -186,7 +187,10 @@ async function withDeadline(run: Promise<void>): Promise<void> {
   }
 }
 
-/** Returns why no rule that needs offers can pass, or undefined if an agent has enough capacity. */
+/**
+ * Returns undefined if an agent has enough capacity for the rules that need offers. Otherwise
+ * returns the reason why those rules cannot pass.
+ */
 export async function missingRoom(settings: Settings): Promise<string | undefined> {
   const context = new Context(settings, 'json', { takesOffers: true });
   try {

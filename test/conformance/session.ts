@@ -451,15 +451,15 @@ export function amountOf(offer: Offer, name: string): number {
 }
 
 /**
- * True if `offer` is for the same agent as `other` and has no additional resources, so a filter on
- * `other` would block it.
+ * True if `offer` is for the same agent as `other` and contains no more resources. A filter set by
+ * declining `other` would then block `offer`.
  */
 export const isNoMoreThan = (offer: Offer, other: Offer): boolean =>
   offer.agent_id.value === other.agent_id.value &&
   ['cpus', 'mem', 'disk'].every((name) => amountOf(offer, name) <= amountOf(other, name));
 
 /**
- * Returns a key shared by an update and its retransmissions. It includes the state, because a
- * different state under the same uuid is a fault that must be detected.
+ * Returns a key shared by an update and its retransmissions. The key includes the state, so that
+ * two different states with the same uuid are detected as a fault.
  */
 const identityOf = ({ uuid, state }: Status): string => `${uuid} ${state}`;

@@ -18,11 +18,11 @@ export interface StreamHistory {
   readonly events: readonly Json[];
 }
 
-/** A fault to inject. Traffic that no field covers is forwarded unchanged. */
+/** A fault to inject. Traffic is forwarded unchanged unless one of these fields applies to it. */
 export interface Fault {
   /**
-   * Rewrites a call before the server sees it. If it returns undefined, the call is answered with
-   * 202 and dropped.
+   * Rewrites a call before the server sees it. If this function returns undefined, the proxy drops
+   * the call and answers 202.
    */
   readonly call?: (call: Json, asked: ClientRequestInfo) => Json | undefined;
   readonly status?: (status: number, asked: ClientRequestInfo) => number;

@@ -10,8 +10,8 @@ import { type Browser, chromium, type Page } from 'playwright-core';
  */
 const SETTING = 'MEZZO_BROWSER';
 /**
- * Debian's headless Chromium. The window and menus of the full browser take a third of a test's CPU
- * time.
+ * Debian's headless Chromium. With the full browser, drawing its window and menus takes a third of
+ * a test's CPU time.
  */
 const DEBIAN_PACKAGE = 'chromium-headless-shell';
 const PLACES = [
@@ -63,8 +63,8 @@ export const launchBrowser = async (): Promise<Browser> =>
   chromium.launch({ executablePath: await ensureBrowser(), args: SWITCHES });
 
 /**
- * Collects the errors of a page, and what its content policy blocks. Failed requests are left out:
- * the page shows them.
+ * Collects a page's errors and content policy violations. Failed requests are left out, because the
+ * page itself shows them.
  */
 export function faultsOf(page: Page): readonly string[] {
   const faults: string[] = [];
@@ -76,5 +76,5 @@ export function faultsOf(page: Page): readonly string[] {
   return faults;
 }
 
-/** `node test/console/browser.ts`: before tests whose time is measured. */
+/** Run `node test/console/browser.ts` to install the browser ahead of timed tests. */
 if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(await ensureBrowser());

@@ -8,9 +8,9 @@ import { logIn, seeViews, VIEWS, type View } from './views.ts';
 import { WALKS, type Walk } from './walks.ts';
 
 /**
- * Uses the pages as people do, and checks each of them with axe-core in both themes:
- * `node test/console/check.ts [NAME …]`, where a part of a name is enough. Exit code 1 if something
- * is wrong.
+ * Uses the pages as a user would, and checks each page with axe-core in both themes.
+ * Usage: `node test/console/check.ts [NAME …]`. Part of a name is enough. Exits with code 1 if a
+ * check fails.
  */
 
 /** Long enough for a slow machine. */
@@ -58,7 +58,8 @@ const isLarge = ({ scene }: View): boolean => scene === 'large';
 const demo = await startDemo(SHORT_STORY);
 const browser = await launchBrowser();
 const views = VIEWS.filter((view) => isChosen(view) && !isLarge(view));
-// Views come first, because walks change the cluster. One page works while the other one waits.
+// Check the views first, because walks change the cluster. Two browser pages share the work, so
+// that one can run while the other waits.
 await Promise.all(
   [0, 1].map(async (half) => {
     const page = await pageForViews(browser);

@@ -28,8 +28,8 @@ await seeViews(
   async (view, url) => {
     const page = await context.newPage();
     await openView(page, url, view);
-    // Use the DevTools protocol, because Playwright cannot write WebP, which is a third of the
-    // size.
+    // Use the DevTools protocol, because Playwright cannot write WebP. WebP files are a third of
+    // the size.
     const devtools = await context.newCDPSession(page);
     const quality = { format: 'webp', quality: QUALITY } as const;
     const { data } = await devtools.send('Page.captureScreenshot', quality);

@@ -2,7 +2,9 @@ import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { openView, type View } from './views.ts';
 
-/** The themes differ only in colours, so the second one needs only the rules about colours. */
+/**
+ * The themes differ only in colours, so the dark theme is checked only against the colour rules.
+ */
 const THEMES: readonly (readonly ['light' | 'dark', axe.RunOptions])[] = [
   ['light', {}],
   ['dark', { runOnly: ['color-contrast', 'link-in-text-block'] }],

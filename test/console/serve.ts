@@ -2,7 +2,7 @@ import { stopRequested } from '../../common/system/stopRequested.ts';
 import { GUEST } from './demo/cluster.ts';
 import { SCENES, startDemo } from './demo/demo.ts';
 
-/** Serves the demo for work on the pages: `node test/console/serve.ts [SCENE]`. */
+/** Serves the demo for developing the pages: `node test/console/serve.ts [SCENE]`. */
 
 const [name = 'normal'] = process.argv.slice(2);
 const scene = SCENES.find((known) => known === name);

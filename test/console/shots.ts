@@ -6,8 +6,8 @@ import { startDemo } from './demo/demo.ts';
 import { openView, seeViews, VIEWS, type View } from './views.ts';
 
 /**
- * Takes pictures of the pages: `node test/console/shots.ts OUT [--quick] [NAME …]`. Errors of the
- * pages are printed.
+ * Takes screenshots of the pages, and prints any page errors:
+ * `node test/console/shots.ts OUT [--quick] [NAME …]`.
  */
 
 const WIDTHS = [

@@ -7,7 +7,7 @@ import type { Demo, Scene } from './demo/demo.ts';
 export interface Setting {
   /** Default: `normal`. */
   readonly scene?: Scene;
-  /** The user who is logged in, or null for none. Default: a user who may do everything. */
+  /** The logged-in user, or null if logged out. Default: a user with every permission. */
   readonly user?: string | null;
 }
 
@@ -15,7 +15,7 @@ export interface Setting {
 export interface View extends Setting {
   readonly name: string;
   readonly path: string | ((cluster: DemoCluster) => string);
-  /** Selector of an element that proves that the page is in the intended state. */
+  /** Selector of an element whose presence confirms that the page is in the intended state. */
   readonly shows?: string;
   /** Selector of the element to click once the page has loaded. */
   readonly press?: string;
@@ -28,7 +28,10 @@ export const failedTask = (cluster: DemoCluster): string =>
   `tasks/${cluster.tasksOf('checkout', 'Failed')[0]}`;
 export const runningTask = (cluster: DemoCluster): string =>
   `tasks/${cluster.tasksOf('checkout', 'Running').at(-1)}`;
-/** A task of the job, with the logs of four others. */
+/**
+ * Returns the path of a page that shows one task of the job, with the logs of four other tasks
+ * added.
+ */
 export function fiveLogs(cluster: DemoCluster, job: string): string {
   const [first, ...others] = cluster.tasksOf(job, 'Running').slice(0, 5);
   return `tasks/${first}?with=${others.join(',')}`;
@@ -114,7 +117,10 @@ export const VIEWS: readonly View[] = [
 /** Time to wait for charts to be drawn and panels to open. */
 const DRAW_MS = 500;
 
-/** Logs in as a proxy in front of the console does, so that the login survives a restart. */
+/**
+ * Logs in by setting a header, as an authenticating proxy would. This login survives a restart of
+ * the console.
+ */
 export const logIn = (page: Page, { user = 'ana' }: Setting): Promise<void> =>
   page.setExtraHTTPHeaders(user === null ? {} : { authorization: `Bearer ${user}` });
 

@@ -14,7 +14,9 @@ export interface Walk extends Setting {
 const text = (page: Page, selector: string): Promise<string> =>
   page.locator(selector).first().innerText();
 
-/** Preact runs effects after the next frame, and their changes are drawn in the frame after that. */
+/**
+ * Preact runs effects after the next frame, and their changes are drawn in the frame after that.
+ */
 const afterEffects = (page: Page): Promise<unknown> =>
   page.evaluate(`(async () => {
     for (let frames = 0; frames < 4; frames += 1) await new Promise(requestAnimationFrame);

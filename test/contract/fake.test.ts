@@ -9,7 +9,7 @@ import { FakeClock } from '../support/fakeClock.ts';
 import type { ContractEnv } from './fixtures.ts';
 import { kubeApiContract } from './kubeApi.contract.ts';
 
-/** Lets simulated time follow real time, so that the suite needs no knowledge of the clock. */
+/** Advances the fake clock with real time, so that the suite does not have to advance it. */
 function followRealTime(clock: FakeClock): () => Promise<void> {
   const stopping = new AbortController();
   const done = (async () => {

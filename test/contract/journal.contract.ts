@@ -25,7 +25,7 @@ export const entry = (
 export interface JournalUnderTest {
   /** Opens the same database on every call. */
   readonly open: () => Journal | Promise<Journal>;
-  /** Makes the database reject further entries of this role. */
+  /** Makes the database reject any further entry that has this role. */
   readonly refuseRole: (role: string) => void | Promise<void>;
   readonly clear: () => void | Promise<void>;
 }

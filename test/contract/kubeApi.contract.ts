@@ -8,9 +8,9 @@ import { watchContract } from './sections/watches.ts';
 import { writeContract } from './sections/writes.ts';
 
 /**
- * Behaviour of the KubeApi port that the operator relies on, tested against both the real API
+ * The behaviour that the operator needs from the KubeApi port, tested against both the real API
  * server and the fake.
- * Any behaviour that the fake has and the real server lacks is a bug in the fake.
+ * If the two differ, the fake has a bug.
  */
 export function kubeApiContract(name: string, start: () => Promise<ContractEnv>): void {
   describe(`KubeApi contract: ${name}`, () => {

@@ -75,8 +75,9 @@ const request = (name: string, cpus: number, more: Partial<LaunchRequest> = {}):
 });
 
 /**
- * Behaviour that frameworks rely on from every implementation of `Scheduling`. `create` returns an
- * implementation that offers `WHOLE_AGENT` to a framework that registers or calls REVIVE.
+ * The behaviour that frameworks need from every implementation of `Scheduling`. `create` must
+ * return an implementation that offers `WHOLE_AGENT` whenever a framework registers or calls
+ * REVIVE.
  */
 export function describeScheduling(
   create: (all: OperatorWorld, clock: FakeClock) => Scheduling,
@@ -178,7 +179,7 @@ export function describeScheduling(
       expect(f.offers).toHaveLength(2);
     });
 
-    test("a suppressed role gets no offers until a revive call that names only the framework's own roles", async () => {
+    test('a suppressed role gets no offers until it is revived, and a revive call that names a foreign role is ignored', async () => {
       scheduling.register(membership(F, { suppressedRoles: [WEB] }), f);
       await cycle();
       scheduling.revive(F, [WEB, BATCH]);
@@ -233,7 +234,7 @@ export function describeScheduling(
   });
 
   describe('a launch is refused if it asks for', () => {
-    test('more than remains of the offers, checked task by task', async () => {
+    test('more than remains in the offers after the earlier tasks of the call', async () => {
       const id = await offered();
       const tasks = [3000, 2000, 1000].map((cpus) => request(`t${cpus}`, cpus));
       const message = 'task t2000 asks for more than is left of the accepted offers on node-1';

@@ -33,7 +33,10 @@ const CROWDED = ['mezzo-fake-3', 'mezzo-fake-4', 'mezzo-fake-5', 'mezzo-fake-6']
 /** Longer than the start-time objective for production instances. */
 const LATE_MS = 35_000;
 
-/** Mezzo's finalizer blocks the deletion of a Pod that belongs to no job or framework. */
+/**
+ * Creates a Pod that belongs to no job or framework, and whose deletion is blocked by Mezzo's
+ * finalizer.
+ */
 export const heldTask = (all: OperatorCluster): Cause => ({
   begin: async () => {
     const metadata = { name: 'held', namespace: NAMESPACE, finalizers: [TASK_FINALIZER] };
@@ -44,7 +47,7 @@ export const heldTask = (all: OperatorCluster): Cause => ({
   end: () => all.change(PODS, 'held', { metadata: { finalizers: null } }),
 });
 
-/** The first run waits for an agent that never comes, so the next ones are dropped. */
+/** A CronJob's first run waits for an agent that never appears, so its later runs are dropped. */
 export const missedRuns = (all: OperatorCluster): Cause => ({
   begin: () =>
     all.make(CRON_JOBS, 'stuck', {
@@ -137,7 +140,7 @@ export function hoarder(seat: OperatorSeat): Cause {
   };
 }
 
-/** Production tasks arrive on agents that are full of preemptible tasks. */
+/** Fills agents with preemptible tasks, then adds production tasks that must preempt them. */
 export const rush = (all: OperatorCluster): Cause => ({
   begin: async () => {
     const constraints = [{ attribute: 'hostname', operator: 'In', values: CROWDED }];
@@ -155,8 +158,8 @@ export const rush = (all: OperatorCluster): Cause => ({
 });
 
 /**
- * A role's guarantee exceeds the cluster's capacity, and its tasks find no agent until they are
- * overdue.
+ * A role's guarantee exceeds the cluster's capacity, and the role's tasks wait for an agent until
+ * they are overdue.
  */
 export function starvingRole(all: OperatorCluster): Cause {
   let sinceMs = 0;
@@ -167,7 +170,7 @@ export function starvingRole(all: OperatorCluster): Cause {
       await all.make(SERVICE_JOBS, 'late', {
         role: 'poor',
         tier: 'production',
-        // More instances than have recently started on time.
+        // These late instances must outnumber the instances that recently started on time.
         instances: 20,
         constraints: [{ attribute: 'drill', operator: 'In', values: ['late'] }],
         template: template('50m'),
@@ -182,7 +185,7 @@ export function starvingRole(all: OperatorCluster): Cause {
   };
 }
 
-/** Path of the operator's journal file. Its folder does not exist at first. */
+/** Path of the operator's journal file. The file's folder does not exist at first. */
 export const journalIn = ({ cluster }: OperatorCluster): string =>
   join(cluster.dir, 'journal', 'entries.db');
 
@@ -193,7 +196,10 @@ export const lateJournal = (all: OperatorCluster): Cause => ({
   end: () => mkdir(dirname(journalIn(all))),
 });
 
-/** An agent lends memory, and its owners need it back while a borrower is using it. */
+/**
+ * An agent lends out memory, and the tasks that own the memory need it back while a borrower is
+ * using it.
+ */
 export const withdrawnMemory = (all: OperatorCluster): Cause => ({
   begin: async () => {
     const [name, memoryBytes] = ['mezzo-fake-2', 2 ** 30];
@@ -201,8 +207,8 @@ export const withdrawnMemory = (all: OperatorCluster): Cause => ({
     const lend = async (bytes: number): Promise<void> => {
       const observedAt = new Date().toISOString();
       const status = { revocable: { cpuMillis: 1000, memoryBytes: bytes, observedAt } };
-      // Retry, because the policy of `refusedWrites` stays in force for a while after it is
-      // deleted.
+      // Retry, because the admission policy from `refusedWrites` stays in force for a while after
+      // its deletion.
       await eventually('an agent to lend', () =>
         all.kube.patch(AGENTS, { name }, 'merge', { status }, { subresource: 'status' }),
       );

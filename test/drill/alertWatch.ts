@@ -19,11 +19,11 @@ interface Patience {
   readonly resolvesWithinMs: number;
 }
 
-/** Timeouts are long because rules with a two-minute window resolve late. */
+/** Timeouts are long, because an alert whose rule has a two-minute window is slow to resolve. */
 const PATIENCE: Patience = { firesWithinMs: 4 * 60_000, resolvesWithinMs: 6 * 60_000 };
 /**
- * An alert counts as resolved only after this long without firing, because the rules wait seconds
- * here instead of minutes.
+ * An alert counts as resolved only after it has not fired for this long. Short gaps are expected,
+ * because the drill shortens the rules' waits from minutes to seconds.
  */
 const PAUSE_SECONDS = 20;
 const RIGHT = 'fires once, and resolves';
@@ -35,7 +35,10 @@ const lately = (name: string): string => `max(max_over_time(${firing(name)}[${PA
 const timesFired = (name: string, seconds: number): string =>
   `count_over_time((max(${firing(name)}) unless max(max_over_time(${firing(name)}[${PAUSE_SECONDS}s] offset 1s)))[${seconds}s:1s])`;
 
-/** Triggers alerts, and waits for them to resolve while further alerts are triggered. */
+/**
+ * Triggers alerts. Waits in the background for each alert to resolve, while the next alerts are
+ * triggered.
+ */
 export class AlertWatch {
   readonly #prometheus: Pick<Prometheus, 'alerts' | 'valueOf' | 'valuesOf'>;
   readonly #say: (line: string) => void;
@@ -49,7 +52,7 @@ export class AlertWatch {
     this.#say = say;
   }
 
-  /** Resolves when the cause is over. */
+  /** Starts the cause, waits for the named alerts to fire, and ends the cause. */
   async show(
     names: readonly string[],
     cause: Cause,

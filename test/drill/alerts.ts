@@ -50,7 +50,7 @@ async function makeTrouble(
   watch: AlertWatch,
 ): Promise<void> {
   for (const role of [ROLE, 'poor']) await all.make(ROLES, role, { path: role });
-  // Late starts are visible only if the metric already has earlier starts.
+  // Late starts show in the metric only if it has already recorded some earlier starts.
   const early = { role: ROLE, tier: 'production', template: template('50m') };
   await all.make(SERVICE_JOBS, 'early', early);
   await all.running('early', 1);

@@ -18,7 +18,7 @@ export interface Drill {
    * arguments after the drill's name.
    */
   run(say: (line: string) => void, args?: readonly string[]): Promise<readonly Finding[]>;
-  /** Stops anything that outlives the process that ran the drill. */
+  /** Stops anything that is still running after the drill's process has exited. */
   readonly clean?: () => Promise<unknown>;
 }
 

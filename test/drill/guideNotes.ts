@@ -47,7 +47,10 @@ const BUILD = {
   instead: `test -e ${FILE} || npm run images -- ${FILE} ${IMAGE}:0.1.0`,
 };
 const PUSH = { why: 'there is no registry', instead: onNodes(`import ${FILE}`) };
-/** The local cluster's storage class does not provision volumes, but some 1 GiB volumes exist. */
+/**
+ * The local cluster's storage class does not provision volumes, so request 1 GiB, the size of the
+ * existing volumes.
+ */
 const INSTALL = { first: "echo 'journal: {store: {enabled: true, size: 1Gi}}' >> mezzo.yaml" };
 
 export const NOTES: { readonly [page: string]: Notes } = {
@@ -144,8 +147,8 @@ export const NOTES: { readonly [page: string]: Notes } = {
   'docs/guide/updates.md': {},
   'docs/guide/from-a-deployment.md': {
     commands: {
-      // Wait until the Service of job `web` from jobs.md is gone, or its deletion would remove the
-      // new Service.
+      // Wait until the Service of job `web` from jobs.md is gone. Otherwise the pending deletion
+      // would remove the new Service.
       'kubectl apply -f examples/jobs/from-deployment/before.yaml': {
         first: 'kubectl wait --for=delete service/web --timeout=5m',
       },

@@ -7,7 +7,9 @@ export interface Command {
   /** The heading above the command. */
   readonly section: string;
   readonly text: string;
-  /** Expected output. At least one text of each entry must appear. */
+  /**
+   * Expected output. Each entry is a list of alternative texts, at least one of which must appear.
+   */
   readonly shows: readonly (readonly string[])[];
   /** True if the command must return at least one result. */
   readonly finds: boolean;
@@ -17,8 +19,8 @@ export interface Command {
 const TYPED = /^(docker|git|helm|kubectl|mezzo|npm) /;
 
 /**
- * The commands of all shell blocks and tables, in their order; with `inProse` also those in
- * sentences.
+ * Returns the commands in all shell blocks and tables, in page order. With `inProse`, commands
+ * inside sentences are included too.
  */
 export function commandsIn(page: string, { inProse = false } = {}): readonly Command[] {
   const lines = page.split('\n');
@@ -87,8 +89,9 @@ const codeIn = (text: string): readonly string[] =>
   [...text.matchAll(/`([^`]+)`/g)].map(([, code = '']) => code);
 
 /**
- * Returns the commands in a table row. The expected output is the code in a column named "shows",
- * or next to the command, as in `` `command`: `seen` `` and `` `SEEN` columns of `command` ``.
+ * Returns the commands in a table row. A command's expected output is the inline code in the column
+ * named "shows". It can also be the inline code next to the command, as in
+ * `` `command`: `seen` `` and `` `SEEN` columns of `command` ``.
  */
 function typedInRow(
   cells: readonly string[],

@@ -12,7 +12,10 @@ const MAX_MS = 15 * 60_000;
 const SETTINGS = 'set -o pipefail; curl() { command curl --fail --no-progress-meter "$@"; }\n';
 const END = '--- the drill: exit code ';
 
-/** A persistent shell, like a reader's: state set by one command is visible to the next. */
+/**
+ * A persistent shell, as a reader of the guide would use: state set by one command is visible to
+ * the next.
+ */
 export class GuideShell {
   readonly #bash: ChildProcessWithoutNullStreams;
   #output = '';

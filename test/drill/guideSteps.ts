@@ -6,11 +6,14 @@ import { type Command, commandsIn } from './guidePage.ts';
 export interface Notes {
   /** The page has commands in its sentences, as runbooks do. */
   readonly inProse?: boolean;
-  /** Values for placeholders such as NAME. A placeholder that contains another must come first. */
+  /**
+   * Values for placeholders such as NAME. If one placeholder contains another, list the longer one
+   * first.
+   */
   readonly values?: { readonly [words: string]: string };
   /** Notes by command. A key that ends with … matches all commands with that prefix. */
   readonly commands?: { readonly [command: string]: Note };
-  /** Why the commands below a heading are not run. */
+  /** Maps a heading to the reason why the commands below it are not run. */
   readonly leftOut?: { readonly [heading: string]: string };
 }
 
@@ -27,7 +30,10 @@ export interface Step extends Command {
   readonly runs: string;
 }
 
-/** True after `command | grep …` if the command worked and no line matched. */
+/**
+ * Shell test to run after `command | grep …`. It passes if the command succeeded and grep matched
+ * no line.
+ */
 const GREP_FOUND_NOTHING = 'test "${PIPESTATUS[*]}" = "0 1"';
 
 /**
@@ -78,8 +84,8 @@ const placeholdersIn = (command: string): readonly string[] =>
   command.split('\n')[0]?.match(/(?<=[\s=:/.])[A-Z]{3,}(?=[\s@-]|$)/g) ?? [];
 
 /**
- * The pages to run on one new cluster. A page runs to its end, or stops at a heading and resumes
- * there when it is listed again.
+ * The pages to run on one new cluster. A page runs to its end, unless its entry names a heading to
+ * stop at. A later entry for the same page resumes at that heading.
  */
 export interface Course {
   /** The components to start beforehand. If absent, the page starts the cluster itself. */

@@ -91,7 +91,7 @@ async function remember(
   }
 }
 
-/** Resolves when neither the job nor its Pod exists any more. */
+/** Runs a job that fails. Resolves when both the job and its Pod are gone. */
 async function failOnce({ cluster }: LendingNode): Promise<void> {
   const reader = new Reader(cluster);
   await cluster.apply(JSON.stringify(JOB));

@@ -35,7 +35,7 @@ test('a read error is attributed to a file only if it names that file', () => {
   ]);
 });
 
-test("a job's description includes its schedule, and omits resources if it has a podTemplate", () => {
+test("describeJob includes a job's schedule, and omits the resources of a job that has a podTemplate", () => {
   const metadata = { name: 'tick' };
   const common = { apiVersion: 'mezzo.dev/v1alpha1', metadata };
   const template = { resources: { cpus: '100m', mem: '128Mi' } };

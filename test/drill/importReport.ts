@@ -1,11 +1,11 @@
 import type { JobManifest } from '../../cli/src/import/types.ts';
 
-/** The report of `mezzo import` on one job of a file, or on an unreadable file. */
+/** The part of the `mezzo import` report that covers one job, or one unreadable file. */
 export interface ImportEntry {
   /** `/shop/web: ServiceJob shop-web`, `/shop/web: NOT WRITTEN`, or the name of the file. */
   readonly about: string;
   readonly isWritten: boolean;
-  /** Settings that have no equivalent, or the reason for the rejection. */
+  /** The settings that have no Mezzo equivalent, or the reason why the job or file was rejected. */
   readonly notes: readonly string[];
 }
 
@@ -30,7 +30,10 @@ export function parseImportReport(text: string, file: string): readonly ImportEn
   return jobs;
 }
 
-/** A job in one line, to compare it with what was expected: `ServiceJob web: 2 × 100m, 128Mi`. */
+/**
+ * Describes a job in one line, for comparison with the expected result:
+ * `ServiceJob web: 2 × 100m, 128Mi`.
+ */
 export function describeJob({ kind, metadata, spec }: JobManifest): string {
   const { schedule, jobTemplate } = spec as {
     readonly schedule?: string;

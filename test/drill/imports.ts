@@ -12,7 +12,7 @@ import { describeJob, type ImportEntry, parseImportReport } from './importReport
 
 /** A default image, because Mesos jobs often have none. */
 const IMAGE = ['--image', 'registry.example/app:1'];
-/** Arguments for `mezzo import`, by the folder that a file is in. */
+/** Arguments for `mezzo import`, keyed by the name of the input file's folder. */
 const SYSTEMS: { readonly [folder: string]: readonly string[] } = {
   aurora: ['aurora', ...IMAGE],
   chronos: ['chronos', ...IMAGE],

@@ -40,8 +40,8 @@ export const kill: Drill = {
         framework.startOne();
         if (round % 4 === 0) await framework.stopOldest();
         await owners.write(round);
-        // Vary the delay, so that the kill comes anywhere from before the operator reacts until
-        // after it has finished.
+        // Vary the delay, so that the kill can come before, during or after the operator's reaction
+        // to the change.
         await sleep((round * 1_300) % 5_000);
         await leader.process.kill('SIGKILL');
         say(`killed ${round} times, ${record.running.length} tasks run`);

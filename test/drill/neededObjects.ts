@@ -23,8 +23,8 @@ interface Reference {
 }
 
 /**
- * Returns the objects that the Deployments' Pods need in order to start. Secrets and ConfigMaps
- * contain the referenced keys.
+ * Returns the objects that the Deployments' Pods need in order to start. Each Secret and ConfigMap
+ * contains the keys that the Pods reference.
  */
 export function neededBy(deployments: readonly Deployment[]): readonly NeededObject[] {
   const pods = deployments.map(({ spec }) => spec.template.spec);
@@ -36,7 +36,10 @@ export function neededBy(deployments: readonly Deployment[]): readonly NeededObj
   ];
 }
 
-/** Returns the features of a typical modern service that none of the Deployments uses. */
+/**
+ * Returns the features that a typical modern service uses, but that are missing from all of these
+ * Deployments.
+ */
 export function lackOf(deployments: readonly Deployment[]): readonly string[] {
   const kinds = new Set(neededBy(deployments).map(({ kind }) => kind));
   const hasSidecar = deployments.some(({ spec }) =>

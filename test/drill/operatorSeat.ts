@@ -28,8 +28,8 @@ export class OperatorSeat {
   }
 
   /**
-   * Resolves when the first operator is the leader. It runs from a bundle, which starts faster than
-   * the sources.
+   * Starts the first operator, and resolves when it is the leader. The operator runs from a bundle,
+   * which starts faster than the sources.
    */
   static async fill(
     all: OperatorCluster,

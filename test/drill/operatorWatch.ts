@@ -6,8 +6,8 @@ interface Memory {
   /** Resident memory of the process, in MB. */
   readonly resident: number;
   /**
-   * Kernel socket buffers for the operator's clients, in MB. They count toward the container, not
-   * the process.
+   * Size of the kernel's socket buffers for the operator's clients, in MB. They count toward the
+   * container's memory, not the process's.
    */
   readonly socketBuffers: number;
 }
@@ -67,8 +67,8 @@ export class OperatorWatch {
 }
 
 /**
- * How long these processes have waited for a processor. Source: Linux
- * `Documentation/scheduler/sched-stats.rst`.
+ * Returns how long these processes have waited for a CPU.
+ * Source: Linux `Documentation/scheduler/sched-stats.rst`.
  */
 async function waitedMs(pids: readonly number[]): Promise<number> {
   const texts = pids.map((pid) => readFile(`/proc/${pid}/schedstat`, 'latin1'));

@@ -23,7 +23,7 @@ test('environmentOutside removes all variables and paths that refer to the check
   });
 });
 
-test('programIn returns the first code block of a page that has an import', () => {
+test("programIn returns a page's first code block that contains an import", () => {
   const page =
     '```sh\nls\n```\n```ts\nidStore: x\n```\n```ts\nimport a\n\nrun()\n```\n```ts\nimport b\n```\n';
   expect(programIn(page)).toBe('import a\n\nrun()\n');

@@ -7,8 +7,8 @@ const CHECKOUT_VARIABLE =
   /^(npm_(?!config_(registry|cafile|.*proxy)$)|INIT_CWD$|NODE_COMPILE_CACHE$)/i;
 
 /**
- * Returns the environment of a user without a checkout: none of the checkout's programs or
- * settings, and the given Node.
+ * Returns the environment of a user who has no checkout. It uses the given Node binary, and omits
+ * the checkout's programs and settings.
  */
 export function environmentOutside(
   environment: NodeJS.ProcessEnv,
@@ -25,7 +25,9 @@ export function environmentOutside(
   };
 }
 
-/** The first program of a page: a block of TypeScript that imports something. */
+/**
+ * Returns a page's first program, which is the first TypeScript block that starts with an import.
+ */
 export function programIn(page: string): string {
   const [, program] = /^```ts\n(import .*?\n)```$/ms.exec(page) ?? [];
   if (program === undefined) throw new Error('the page has no program in TypeScript');

@@ -14,7 +14,10 @@ import { clusterIn, environmentOutside, programIn } from './outside.ts';
 
 /** Oldest Node versions supported by a local cluster and by the client package. */
 const NODES = { cluster: '22.19.0', client: '20.3.0' };
-/** Name of the cluster, which outlives the command that starts it. */
+/**
+ * Name of the local cluster. The cluster keeps running after the command that started it has
+ * exited.
+ */
 const CLUSTER = 'package';
 const PAGE = 'docs/guide/frameworks.md';
 const IMPORT = "import { SchedulerClient } from 'mezzo/client'";

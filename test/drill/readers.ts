@@ -31,8 +31,8 @@ export const readers: Drill = {
     const all = await OperatorCluster.start({ fakeNodes: NODES });
     try {
       await fill(all, say);
-      // Start a new operator: the memory that the first used to launch thousands of tasks would
-      // hide the cost of readers.
+      // Start a new operator. The first operator allocated memory to launch thousands of tasks,
+      // which would hide the memory cost of readers.
       const operator = await all.startOperator('watched', PATIENT, { flags: [CONTAINER_HEAP] });
       await eventually('it to lead', async () => (await operator.isLeading()) || undefined);
       await warmUp(operator);
@@ -61,8 +61,8 @@ async function fill(all: OperatorCluster, say: Say): Promise<void> {
 }
 
 /**
- * Warms up the operator until it has touched all of Node's young-generation heap, as a long-running
- * process has.
+ * Warms up the operator until it has touched all of Node's young-generation heap, so that its
+ * memory use resembles a long-running process.
  */
 async function warmUp({ url }: OperatorProcess): Promise<void> {
   const headers = { 'content-type': 'application/json' };
@@ -100,8 +100,8 @@ async function judge(
 }
 
 /**
- * Prints the operator's log lines above info level, such as why it disconnected readers. Similar
- * lines are counted.
+ * Prints the operator's log lines above info level, such as its reasons for disconnecting readers.
+ * Similar lines are printed once, with a count.
  */
 async function sayLog({ process: { logPath } }: OperatorProcess, say: Say): Promise<void> {
   const lines = (await readFile(logPath, 'utf8')).split('\n');

@@ -16,12 +16,12 @@ const REPLICAS = ['operator-a', 'operator-b'];
 /** Shortened from the default of five minutes. */
 const QUARANTINE_SECONDS = 90;
 /**
- * Maximum time for a replica to notice the restore. It adds to the quarantine before the first
- * kill.
+ * Maximum time for a replica to notice the restore. The first kill is delayed by this time plus the
+ * quarantine.
  */
 const NOTICED_WITHIN_SECONDS = 45;
 const READY_WITHIN_MS = 180_000;
-/** Desired instance counts at the end, and at the time of the backup. */
+/** Desired instance counts at the end of the drill (`WRITTEN`) and in the backup (`BACKED_UP`). */
 const WRITTEN = { steady: 6, shrinking: 2 };
 const BACKED_UP = { steady: 6, shrinking: 6 };
 

@@ -90,7 +90,7 @@ const JOBS: { readonly [name: string]: SizedJob } = {
 const CRON = 'twice';
 const PATIENCE = { timeoutMs: 5 * 60_000, pollMs: 1_000 };
 /**
- * After this delay, usage from the first days of a window is forgotten unless it is deliberately
+ * After this delay, usage from the window's first days has expired, unless it is deliberately
  * retained.
  */
 const LATER_MS = 30_000;
@@ -134,7 +134,8 @@ export class SizedJobs {
   }
 
   /**
-   * Two runs must not count as a week of measurements, although they are almost two weeks apart.
+   * Checks that two CronJob runs do not count as a week of measurements, even though they are
+   * almost two weeks apart.
    */
   async #judgedCron(): Promise<Finding> {
     const cron = await this.#when(CRON_JOBS, CRON, ({ peaks }) => peaks.length >= 2);

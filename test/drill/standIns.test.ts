@@ -89,7 +89,7 @@ test.each([
   expect(deployment && doorOf(deployment)).toBe(port);
 });
 
-test('lackOf lists the features that none of three Deployments uses', () => {
+test('lackOf lists the features that the Deployments are missing', () => {
   const sidecar = { initContainers: [{ name: 'logs', image: 'logs:1', restartPolicy: 'Always' }] };
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
   expect(lackOf(standInsOf([web()]))).toEqual(['a third Deployment', 'a claim', 'a sidecar']);

@@ -16,7 +16,10 @@ const PAGES = 'stand-in';
 const LITTLE = { requests: { cpu: '20m', memory: '16Mi' } };
 const NOBODY = 65_534;
 
-/** Returns stand-ins for the Deployments in a manifest. Each serves a page with its name. */
+/**
+ * Returns stand-ins for the Deployments in a manifest. Each stand-in serves a page that contains
+ * its own name.
+ */
 export const standInsOf = (documents: readonly unknown[]): readonly Deployment[] =>
   documents.filter(isDeployment).map(({ metadata: { name }, spec }) => ({
     apiVersion: 'apps/v1',
@@ -108,7 +111,7 @@ function serving(container: Container, pod: PodSpec, page: string): Container {
 }
 
 /**
- * Returns the probe without the parts that need the original program: its certificate and its
+ * Returns the probe without the parts that depend on the original program's certificate or
  * commands.
  */
 function answered({ httpGet, exec, ...probe }: Probe): Probe {
@@ -123,8 +126,9 @@ function portOf({ ports = [] }: Container, { httpGet, tcpSocket }: Probe): numbe
 }
 
 /**
- * Returns the port that callers use. Returns undefined if callers would notice an update: when
- * there is no readiness probe, or when a claim may block the new Pod until the old Pod has ended.
+ * Returns the port that callers use, or undefined if an update would interrupt their calls. That
+ * happens if there is no readiness probe, or if a volume claim may block the new Pod until the old
+ * Pod has ended.
  */
 export function doorOf({ spec }: Deployment): number | undefined {
   const { containers, volumes = [] } = spec.template.spec;

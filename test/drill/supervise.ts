@@ -12,16 +12,16 @@ const WORKER = 'MEZZO_DRILL_WORKER';
 export const isWorker = (): boolean => process.env[WORKER] !== undefined;
 
 /**
- * Runs this program again as a worker process that keeps all its files in one folder. Resolves to
- * its exit code.
- * Everything that the worker starts is stopped with it, even on interruption. `clean` stops
- * anything that would outlive it.
+ * Runs this program again as a worker process, which stores all its files in one folder. Resolves
+ * to the worker's exit code.
+ * Every process that the worker starts is stopped with it, even on interruption. `clean` stops
+ * anything that would outlive the worker.
  */
 export async function supervise(
   args: readonly string[],
   clean: () => Promise<unknown> = () => Promise.resolve(),
 ): Promise<number> {
-  // Sweep first, because the worker would assume that the orphans' folders belong to another run.
+  // Clean up orphans first. The worker would assume that their folders belong to another run.
   await sweepOrphans();
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-drill-'));
   // PostgreSQL runs as another user and must be able to reach its subfolder.

@@ -7,10 +7,10 @@ import { shortRules } from './shortRules.ts';
 import { SizedJobs } from './sizedJobs.ts';
 import { tightMemory } from './tightMemory.ts';
 
-/** Replaces the one-week window over which a job's usage is measured. */
+/** The window over which a job's usage is measured, shortened from one week. */
 const WINDOW_SECONDS = 70;
 const IMPATIENT = ['--interval-seconds', '2', '--warmup-samples', '5', '--calm-samples', '2'];
-/** Longer than the agent's metrics take to reach Prometheus. */
+/** Longer than it takes for the agent's metrics to reach Prometheus. */
 const BURST_SECONDS = 45;
 
 export const waste: Drill = {
@@ -63,7 +63,8 @@ async function showSizes(node: LendingNode, watch: AlertWatch): Promise<readonly
 
 async function showLending(node: LendingNode, watch: AlertWatch): Promise<void> {
   const tenants = await Tenants.on(node);
-  // An owner never gets quite all CPUs, so a small loan would not affect it.
+  // Wait for a large loan. The owning task never gets quite all of its CPUs, so a small loan would
+  // not affect it.
   await tenants.untilLent(600);
   let burst: Promise<unknown> = Promise.resolve();
   await watch.show(['RevocableWithdrawn', 'EstimateViolated'], {

@@ -31,8 +31,8 @@ export const webhook: Drill = {
 };
 
 /**
- * A cluster whose webhook rejects everything while `isShut` is true. It records the requests made
- * in that time.
+ * A cluster whose webhook rejects every request while `isShut` is true. The cluster records the
+ * requests made during that time.
  */
 class GatedCluster {
   readonly clock = new FakeClock();

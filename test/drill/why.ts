@@ -105,7 +105,7 @@ async function ask(
     if (cause.test(message)) return true;
     throw new Error(message);
   };
-  // On timeout, check the explanation as it is.
+  // On timeout, continue and check whatever explanation the job has.
   await eventually(`${job} to say why`, isNamed, PATIENCE_MS).catch(() => undefined);
   const where = ['--namespace', NAMESPACE];
   const mezzo = await runMezzo(all.cluster.kubeconfigPath, ['job', 'why', job, ...where]);

@@ -36,7 +36,8 @@ export class WireFramework {
           });
         },
         onUpdate: ({ task_id: { value: id }, state, message }) => {
-          // The next operator repeats updates whose acknowledgement the killed one had not stored.
+          // After an operator is killed, its successor resends any update whose acknowledgement was
+          // not stored.
           if (state === 'TASK_STARTING') return;
           if (state === 'TASK_RUNNING' && !this.#stopped.has(id)) this.running.add(id);
           else if (this.running.delete(id)) this.lost.push(`${id} ${state} ${message ?? ''}`);

@@ -2,15 +2,16 @@ import { get } from 'node:http';
 
 export interface Callers {
   /**
-   * Stops calling and returns the count of each response. A failed call is counted under its error.
+   * Stops calling, and returns how often each response was received. Failed calls are counted by
+   * error.
    */
   stop(): Promise<ReadonlyMap<string, number>>;
 }
 
 const SIDE_BY_SIDE = 5;
 /**
- * Together the callers make about 100 calls per second, the most that two tasks with 50m CPU each
- * can serve.
+ * Pause between calls. Together the callers make about 100 calls per second, which is the maximum
+ * for two tasks with 50m CPU each.
  */
 const PAUSE_MS = 40;
 

@@ -29,8 +29,8 @@ const BASE = 'mezzo.local/node:24';
 const BUILD_BASE = 'mezzo.local/node-build:24';
 
 /**
- * Returns why no Docker engine is available, or undefined if an engine is running or a private
- * engine can be started.
+ * Returns undefined if a Docker engine is running or a private engine can be started. Otherwise
+ * returns the reason why no engine is available.
  */
 export async function noEngineReason(): Promise<string | undefined> {
   if (await answers(SYSTEM_SOCKET)) return undefined;
@@ -42,8 +42,8 @@ export async function noEngineReason(): Promise<string | undefined> {
 }
 
 /**
- * Returns this machine's engine, or starts a private engine that is unpacked rather than installed
- * and is removed when stopped.
+ * Returns this machine's Docker engine, or starts a private engine. A private engine is only
+ * unpacked, not installed, and is removed when it stops.
  */
 export async function startEngine(scratch: string): Promise<DockerEngine> {
   if (await answers(SYSTEM_SOCKET))
@@ -85,7 +85,7 @@ function startDockerd(tree: string, socket: string, scratch: string): Promise<Ma
       `--exec-root=${join(scratch, 'exec')}`,
       `--pidfile=${join(scratch, 'docker.pid')}`,
       `--host=unix://${socket}`,
-      // Do not create networks or packet filters, so the machine's own stay unchanged.
+      // Create no networks or packet filters, so that the machine's network setup stays unchanged.
       '--bridge=none',
       '--iptables=false',
       '--ip6tables=false',
@@ -129,9 +129,9 @@ export interface BaseImages {
 }
 
 /**
- * Builds substitutes for the Dockerfile's two base images, for use without a registry: Node alone,
- * and Node with npm, a shell and a filled npm cache, so that npm needs no network. The images are
- * cached between runs.
+ * Builds substitutes for the Dockerfile's two base images, for use without a registry. One contains
+ * only Node. The other adds npm, a shell and a filled npm cache, so that npm needs no network. The
+ * images are cached between runs.
  */
 export async function localBaseImages(): Promise<BaseImages> {
   const lock = await readFile(join(REPOSITORY, 'package-lock.json'));

@@ -222,8 +222,8 @@ realNodesSuite('jobs on real kubelets', () => {
         command,
         env: [{ name: 'VERSION', value: 'old' }],
         ports: [{ name: 'http', containerPort: 8080 }],
-        // A single slow health check response would kill an instance, which callers would notice on
-        // a busy machine.
+        // If one slow health check response could kill an instance, callers would see errors on a
+        // busy machine.
         health: {
           http: { path: '/', port: 'http' },
           initialDelaySeconds: 0,
@@ -372,8 +372,7 @@ realNodesSuite('jobs on real kubelets', () => {
   test(
     'a revocable job borrows CPU that other tasks hold but do not use',
     async () => {
-      // Request more than the peak usage of starting Pods, because that peak stays reserved for the
-      // owners.
+      // Request more than the Pods' peak usage at startup, because that peak is not lent out.
       await cluster.apply(
         job(
           'ServiceJob',
@@ -448,7 +447,7 @@ realNodesSuite('jobs on real kubelets', () => {
   );
 
   test(
-    'bad input is reported in the condition, with the field and the remedy',
+    'a job with invalid input gets a condition that names the field and the fix',
     async () => {
       await cluster.apply(
         job('ServiceJob', 'no-role', `{role: no/such, template: ${template('true')}}`) +

@@ -19,7 +19,8 @@ import { WEB_CONSOLE, webConsoleSuite } from './localCluster/webConsoleWalks.ts'
 import { realNodesSuite } from './realNodes.ts';
 import { until } from './until.ts';
 
-// Tests the add-ons of an `npm run up` cluster, beyond its nodes and Mezzo, each with a job.
+// Tests the add-ons of an `npm run up` cluster, meaning everything except its nodes and Mezzo. Each
+// add-on is tested with a job.
 
 const IMAGE = 'mezzo.local/busybox:1';
 const MINUTE = 60_000;
@@ -44,8 +45,8 @@ const nextOperator = (more: { readonly httpPort?: number } = {}): Promise<Operat
 };
 
 /**
- * Kills the operator with `kill -9`. The next operator becomes leader after `whileAway` resolves,
- * since it would have to wait for the old lease.
+ * Kills the operator with `kill -9` and starts a new operator. The old lease blocks the new
+ * operator from leading, and is deleted after `whileAway` resolves.
  */
 async function replaceOperator(whileAway: () => Promise<unknown>): Promise<void> {
   await operator.process.kill('SIGKILL');
@@ -117,8 +118,8 @@ interface JobPod extends WithPhase {
 }
 
 /**
- * Returns the running Pod of a single-instance job, if it is not `former`, which may have had the
- * same name.
+ * Returns the running Pod of a single-instance job. Ignores the Pod `former`, which may have had
+ * the same name.
  */
 async function runningPod(name: string, former?: JobPod): Promise<JobPod | undefined> {
   const pods = await reader.list<JobPod>(PODS, `mezzo.dev/job=${name}`);
@@ -185,7 +186,7 @@ realNodesSuite('a local cluster', () => {
   );
 
   test(
-    'a claim waits for the first Pod that uses it, and is bound on its node',
+    "a claim waits for the first Pod that uses it, and is then bound on that Pod's node",
     async () => {
       await apply(claim('data'));
       expect(await phaseOf('data')).toBe('Pending');

@@ -7,8 +7,8 @@ import { CHART, type ChartCluster, installChart, startChartCluster } from './cha
 import { listOf, quotaOf, roleOf, sleepers } from './chart/manifests.ts';
 import { realNodesSuite } from './realNodes.ts';
 
-// This needs the old binaries: a newer API server with --emulated-version accepts CRDs that they
-// reject.
+// This test needs the old Kubernetes binaries. A newer API server with --emulated-version accepts
+// CRDs that the old server rejects.
 
 const MINUTE = 60_000;
 

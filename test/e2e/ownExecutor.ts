@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { MesosHttpClient, PlannedTask } from '../support/mesosHttpClient.ts';
 
-/** The executor's reply to a message: its identity and how many times it has subscribed. */
+/** The executor's reply to a message. It identifies the executor and counts its subscriptions. */
 export interface ExecutorAnswer {
   readonly text: string;
   readonly started: number;

@@ -2,17 +2,17 @@ import type { Kubectl } from '../../local-cluster/kubectl.ts';
 import { until } from './until.ts';
 
 export interface PodCallers {
-  /** How many calls have ended. */
+  /** Returns the number of calls that have ended. */
   calls(): Promise<number>;
   /**
-   * Waits until `calls` calls have been made, then stops and returns the count of each response. A
-   * failed call is counted under its error.
+   * Waits until `calls` calls have been made, then stops. Returns how often each response was
+   * received. Failed calls are counted by error.
    */
   stop(calls: number): Promise<ReadonlyMap<string, number>>;
 }
 
 const NAME = 'callers';
-/** Waits for the calls in progress, which count too. */
+/** Stops the callers and waits for the calls in progress, which are counted too. */
 const LAST_CALLS = 'touch /tmp/stop; while [ ! -e /tmp/ended ]; do sleep 0.1; done';
 const SIDE_BY_SIDE = 4;
 /**
@@ -21,8 +21,8 @@ const SIDE_BY_SIDE = 4;
  */
 const TIMEOUT_SECONDS = 10;
 /**
- * Together the callers make about 100 calls per second, the most that two tasks with 50m CPU each
- * can serve.
+ * Pause between calls. Together the callers make about 100 calls per second, which is the maximum
+ * for two tasks with 50m CPU each.
  */
 const PAUSE_SECONDS = 0.03;
 

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 
 /**
- * The slowest test files. Jest itself knows only a file's duration from an earlier run in the same
- * clone, or else its size.
+ * The slowest test files. Jest cannot order them by itself: it knows a file's duration only from an
+ * earlier run in the same clone, and otherwise uses the file's size.
  */
 const LONGEST = ['chart', 'localCluster', 'frameworks', 'jobs', 'oldestVersion'];
 

@@ -1,7 +1,8 @@
 import { relative } from 'node:path';
 
 /**
- * The part of Jest's types that is used here. The package that defines them is not a dependency.
+ * A copy of the few Jest types used here, because the package that defines them is not a
+ * dependency.
  */
 interface TestFile {
   readonly path: string;

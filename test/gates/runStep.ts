@@ -7,15 +7,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lane, Step } from './steps.ts';
 
 /**
- * `nice` value of each lane: timing-sensitive steps first, then builds that other steps wait for,
- * then CPU-bound steps.
+ * The `nice` value of each lane. Timing-sensitive steps have the highest priority, then builds that
+ * other steps wait for, then CPU-bound steps.
  */
 const PRIORITIES: Readonly<Record<Lane, number>> = { timed: 0, browser: 0, build: 5, compute: 15 };
 
 /**
- * Makes the Kubernetes binaries collect garbage when their heap has quadrupled instead of doubled,
- * which trades a few hundred megabytes for CPU time. Compilers use gigabytes, so they keep the
- * default.
+ * Makes the Kubernetes binaries collect garbage when their heap has quadrupled instead of doubled.
+ * This saves CPU time and costs a few hundred megabytes. Compilers already use gigabytes, so they
+ * keep the default.
  */
 const FOR_CLUSTERS = { GOGC: '300' } as const;
 
@@ -67,7 +67,7 @@ export async function runStep(step: Step): Promise<StepOutcome> {
   }
 }
 
-/** Enough of a failed step's output to see why. */
+/** Number of characters to show from the end of a failed step's output. */
 const TAIL_CHARS = 20_000;
 
 const tail = (output: string): string =>
@@ -97,7 +97,7 @@ export async function endRunningSteps(): Promise<void> {
 
 /**
  * Signals the step's whole process group, because a busy worker does not notice that its parent has
- * exited. Returns false if no process is left. Signal 0 only checks for that.
+ * exited. Returns false if no process is left. Signal 0 only checks whether any process is left.
  */
 function end({ pid }: ChildProcess, signal: 'SIGTERM' | 'SIGKILL' | 0): boolean {
   try {
@@ -132,8 +132,8 @@ const TICK_MS = 10;
 let countedMs = 0;
 
 /**
- * Returns the CPU time of the step that just ended. Linux adds it to this process's child times
- * when the child exits.
+ * Returns the CPU time of the step that just ended. When a child exits, Linux adds its CPU time to
+ * this process's total for children.
  */
 function takeProcessorMs(): number {
   try {

@@ -1,16 +1,17 @@
 import { OLDEST_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
 
 /**
- * Tiers, cheapest first. `npm run check` runs `gates` and `unit`; `slow` has the unit tests that it
- * skips.
+ * Tiers, cheapest first. `npm run check` runs `gates` and `unit`. The tier `slow` has the unit
+ * tests that `npm run check` skips.
  */
 export const TIERS = ['gates', 'unit', 'slow', 'simulation', 'integration', 'e2e'] as const;
 export type Tier = (typeof TIERS)[number];
 
 /**
- * Steps in a lane run in order, and lanes run in parallel. Steps that depend on a real clock are
- * `timed` and have CPU priority. So does `browser`, which uses one processor next to a step that
- * mostly waits. `compute` gets the remaining CPU, which may be almost none for many minutes.
+ * Steps in a lane run in order, and lanes run in parallel. The `timed` lane is for steps that
+ * depend on a real clock, and has CPU priority. The `browser` lane also has priority: it uses one
+ * processor while a timed step mostly waits. The `compute` lane gets the remaining CPU, which may
+ * be almost none for many minutes.
  */
 export type Lane = 'timed' | 'browser' | 'build' | 'compute';
 
@@ -23,11 +24,14 @@ export interface Step {
   readonly command: readonly string[];
   /** Stream the step's output. Used for long steps that report progress line by line. */
   readonly isShown?: boolean;
-  /** Whether it is needed to test a version of Kubernetes: `npm run test:versions` runs these. */
+  /**
+   * True if the step is needed to test a Kubernetes version. `npm run test:versions` runs these
+   * steps.
+   */
   readonly usesKubernetes?: boolean;
   /**
-   * How its tests are counted: a gate is one check, jest and the simulation report their own
-   * figures.
+   * How the step's tests are counted. A gate counts as one check. Jest and the simulation report
+   * their own test counts.
    */
   readonly counts: 'gate' | 'jest' | 'lastLine';
   readonly timeoutMinutes: number;
@@ -51,7 +55,8 @@ const SOURCES = [
 ];
 
 /**
- * Timeout of `compute` steps and of each of their tests. They may have to wait for all other steps.
+ * Timeout for `compute` steps and for each of their tests. It is long because these steps may get
+ * no CPU until all other steps have ended.
  */
 const PATIENT_MINUTES = 45;
 
@@ -87,8 +92,8 @@ const jest = ({ flags, project, ...step }: JestStep): Step => ({
 });
 
 /**
- * A step that fetches or builds missing binaries while other tiers run, before any test's timeout
- * starts.
+ * A step that fetches or builds missing binaries while other tiers run, so that the time does not
+ * count toward any test's timeout.
  */
 const binaries = (tier: Tier, name: string, ...assets: string[]): Step => ({
   tier,
@@ -113,8 +118,8 @@ const KUBERNETES = [
 const CHART_TOOLS = ['helm', 'helm3', 'helm-unittest', 'kubeconform', 'promtool'];
 
 /**
- * Builds use all CPU, while tests on real kubelets leave some idle, so steps deferred until then
- * add no time.
+ * Some steps are deferred until the builds end. Builds use all the CPU, but the tests on real
+ * kubelets leave some idle, so the deferred steps add no time.
  */
 const AFTER_BUILDS = ['nodes and the rest'];
 
@@ -151,8 +156,8 @@ export const STEPS: readonly Step[] = [
     'err',
   ),
   gate('dead code', 'knip'),
-  // Rejects a lock file without the optional packages of other platforms, which `npm install` omits
-  // if node_modules exists.
+  // Rejects a lock file that lacks the optional packages for other platforms. `npm install` omits
+  // those packages if node_modules exists.
   gate(
     'lock file',
     'npm',

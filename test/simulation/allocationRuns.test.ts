@@ -12,7 +12,7 @@ test('the leader counts its allocation runs in a Mesos-compatible metric', async
   await clock.advance(10_000);
   const before = runs();
   expect(before).toBeGreaterThan(0);
-  // Even without changes, a run happens every few seconds.
+  // Even without changes, an allocation run happens every few seconds.
   await clock.advance(20_000);
   expect(runs()).toBeGreaterThan(before);
   await Promise.all([operator.stop(), clock.advance(1_000)]);

@@ -65,8 +65,8 @@ const late = (message: string): Shortfall => ({ oracle: 'convergence', message }
 
 /**
  * Whether a dead Pod is kept on purpose. An instance that waits for capacity keeps its dead Pod
- * until the replacement exists, so that the name stays taken. Only the capped job and the filler
- * have instances that may wait forever.
+ * until the replacement exists, so that the Pod's name stays taken. Only the capped job and the
+ * filler job have instances that may wait forever.
  */
 function keepsItsName(pod: Pod, services: readonly ServiceJobObject[]): boolean {
   const job = services.find(({ metadata }) => metadata.uid === jobUidOf(pod));
@@ -108,7 +108,10 @@ function serviceShortfalls(job: ServiceJobObject, live: readonly Pod[]): readonl
   );
 }
 
-/** Checks that no node has room for another filler instance while the filler is pending. */
+/**
+ * Checks that the filler job has pending instances only if no node has room for another of its
+ * instances.
+ */
 function idleRoom(
   api: FakeApiServer,
   services: readonly ServiceJobObject[],
@@ -147,7 +150,7 @@ const CRON_SLACK_MS = 20_000;
 
 /**
  * Checks that a cron job's latest scheduled time has a run. Each job fires every minute, and
- * without faults no run lasts until the next.
+ * without faults each run ends before the next is due.
  */
 function missedRun(
   { metadata }: CronJobObject,
@@ -173,7 +176,8 @@ function strays(
     .filter((pod) => {
       const job = byUid.get(jobUidOf(pod));
       if (job === undefined) return true;
-      // A service's instance count is checked above; its instance numbers may have gaps.
+      // A service's instance numbers may have gaps, so they have no upper bound. Its instance count
+      // is checked above.
       const isBounded = pod.metadata.labels?.[LABEL.jobKind] === 'AdhocJob';
       return (
         isBounded && Number(pod.metadata.labels?.[LABEL.instance]) >= (job.spec.instances ?? 1)

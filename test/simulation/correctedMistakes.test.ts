@@ -67,7 +67,7 @@ const MISTAKES: readonly Mistake[] = [
 ];
 
 test.each(MISTAKES)(
-  'a job reports $what, and starts within seconds after it is corrected',
+  'a job reports $what, and starts within seconds after the mistake is corrected',
   async ({ written, told, corrected }) => {
     const clock = new FakeClock();
     const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });

@@ -62,7 +62,7 @@ test('a Service is restored when changed or deleted, and removed when no longer 
   await shop.until('not reported any more', () => conditionText(shop) === undefined);
 });
 
-test("an unrelated Service with the job's name is left unchanged, and the job reports the conflict", async () => {
+test("an unrelated Service that has the job's name is left unchanged, and the job reports the conflict", async () => {
   const shop = new Shop();
   const service = { metadata: KEY, spec: { selector: { app: 'web' }, ports: [{ port: 80 }] } };
   shop.all.api.create(SERVICES, service);
@@ -120,7 +120,10 @@ const portsText = (shop: Shop): readonly string[] =>
 const textOf = ({ name, containerPort, protocol = 'TCP' }: Port): string =>
   `${name} ${containerPort}/${protocol} to ${name}`;
 
-/** Whether the Service routes a Pod port's number to that port, resolving it as Kubernetes does. */
+/**
+ * Whether traffic sent to the Service on a container port's number reaches that container port.
+ * Resolves the target port as Kubernetes does.
+ */
 const isReached = (shop: Shop, { name, containerPort, protocol = 'TCP' }: Port): boolean =>
   (servicesOf(shop)[0]?.spec.ports ?? []).some(
     (offered) =>

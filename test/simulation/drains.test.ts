@@ -25,8 +25,8 @@ const podsOnAgent = (shop: BusyShop): readonly Pod[] =>
 const isEmpty = (shop: BusyShop) => (): boolean => podsOnAgent(shop).length === 0;
 
 /**
- * Sets up a job with four instances that must all stay available. Also provides an agent that runs
- * some of them, and the peak number of instances.
+ * Sets up a job with four instances that must all stay available. The result also names an agent
+ * that runs some of the instances, and tracks the peak instance count.
  */
 async function busyShop(spec: object = {}): Promise<BusyShop> {
   const shop = new Shop({ sla: { minAvailable: 4 }, ...spec });
@@ -85,7 +85,7 @@ test('a window that ends early leaves no extra instance behind', async () => {
   expect(shop.fewestReady).toBe(4);
 });
 
-test('a drain waits and reports it when a surge instance has no capacity, and continues once there is capacity', async () => {
+test('a drain waits and reports why when a surge instance does not fit, and continues once there is capacity', async () => {
   const shop = await busyShop({ instances: 16, sla: { minAvailable: 16 } });
   drain(shop);
   const waits = 'an extra instance of ServiceJob/apps/shop must start first and is pending: ';

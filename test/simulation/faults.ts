@@ -66,8 +66,8 @@ const FAULTS = {
     return `partition ${replica.name} (${how}) for ${forMs} ms`;
   },
   /**
-   * An outage during which terminated Pods are sometimes garbage-collected before Mezzo has seen
-   * them end.
+   * Simulates an outage. Sometimes terminated Pods are garbage-collected during it, before Mezzo
+   * has seen them end.
    */
   outage: ({ rng, clock, replicas, fleet }) => {
     const forMs = 1000 + rng.int(45_000);

@@ -4,7 +4,7 @@ import { CONFIG_MAPS, SECRETS } from '../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';
 
-/** Tests jobs that replace their instances when a ConfigMap or Secret that they read changes. */
+/** Tests jobs that read a ConfigMap or Secret, and replace their instances when it changes. */
 
 type Data = { readonly [key: string]: string };
 
@@ -136,7 +136,7 @@ test('a rollback to an earlier template reports that the config is not rolled ba
   expect(shop.ready()).toHaveLength(4);
 });
 
-test('without permission to read its config, a job keeps running and reports the commands that grant it', async () => {
+test('a job that may not read its config keeps running, and reports the commands that grant the permission', async () => {
   const shop = shopWithConfig();
   shop.refusal = (what) =>
     what.startsWith('get secrets')

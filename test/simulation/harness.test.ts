@@ -8,14 +8,14 @@ import { referenceController } from './testdata/referenceController.ts';
 import { runSeed } from './world.ts';
 
 /**
- * Enough seeds to produce duplicate instances with random names. The 1,000 seeds of `npm run sim`
- * also check for false alarms.
+ * Enough seeds for random Pod names to produce a duplicate instance. False alarms are also checked
+ * by the 1,000 seeds of `npm run sim`.
  */
 const SEEDS = 80;
 
 /**
- * Returns the rules that the reference controller violates, one per seed. With random names it
- * stops at the first.
+ * Returns the rules that the reference controller violates, one per seed. With random Pod names,
+ * stops at the first violation.
  */
 async function failures(names: 'deterministic' | 'random'): Promise<readonly string[]> {
   const launch = referenceController({ names });

@@ -15,7 +15,8 @@ export const CAPPED = {
 } as const;
 
 /**
- * A lowest-tier job that fills the cluster in a tight run, so that every other job must preempt it.
+ * A lowest-tier job that fills the cluster in runs with small nodes, so that every other job must
+ * preempt it.
  */
 export const FILLER = { role: 'ops', job: 'filler', eachMillis: 500 } as const;
 
@@ -56,8 +57,8 @@ export const TOLERANT_UPDATE = {
 } as const;
 
 /**
- * Builds a claim whose volume is provisioned for its first Pod and can be mounted on any node, so
- * it survives the loss of a node.
+ * Builds a claim whose volume is provisioned when its first Pod is placed. The volume can be
+ * mounted on any node, so it survives the loss of a node.
  */
 export const waitingClaim = (name: string): PersistentVolumeClaim => ({
   metadata: { name, namespace: NAMESPACE },
@@ -65,7 +66,7 @@ export const waitingClaim = (name: string): PersistentVolumeClaim => ({
   status: { phase: 'Pending' },
 });
 
-/** Adds a volume to the job for the claim with the same name. */
+/** Adds a volume to the job. The volume uses the claim that has the job's name. */
 export function withClaim({ metadata, spec }: ServiceJobObject): ServiceJobObject {
   const claim = { persistentVolumeClaim: { claimName: metadata.name } };
   const volumes = [{ name: 'data', mountPath: '/data', ...claim }];

@@ -15,8 +15,8 @@ interface DesiredState {
 }
 
 /**
- * Records each job's desired state over time. A kill is justified if the Pod was unwanted in any
- * state that the operator's cache might still have held.
+ * Records each job's desired state over time. A kill is justified if the job did not need the Pod
+ * in at least one state that the operator's cache might still have held.
  */
 export class KillCauses {
   readonly #wishes = new Map<string, DesiredState[]>();
@@ -51,7 +51,7 @@ export class KillCauses {
     const believed = wishes.filter(
       (_, index) => (wishes[index + 1]?.fromMs ?? Infinity) >= sinceMs,
     );
-    // Which instances a service removes on scale-down depends on their health.
+    // On scale-down, a service picks the instances to remove by their health.
     const isService = pod.metadata.labels?.[LABEL.jobKind] === 'ServiceJob';
     const most = Math.max(...believed.map((wish) => wish.instances));
     return (

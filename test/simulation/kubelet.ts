@@ -18,7 +18,7 @@ import {
 
 interface Machine {
   readonly name: string;
-  /** Offset of the machine's clock, which is used for the timestamps in Pod statuses. */
+  /** Offset of the machine's clock. It affects the timestamps in Pod statuses. */
   readonly skewMs: number;
   readonly allocatable: Amounts;
   isUp: boolean;
@@ -51,9 +51,9 @@ export interface KubeletOptions {
 }
 
 /**
- * Simulates the kubelets of all nodes. Each immediately sees the Pods bound to its node, admits
- * them within its allocatable resources, runs them to completion and honours deletion. A
- * disconnected node does nothing until it reconnects.
+ * Simulates the kubelets of all nodes. Each kubelet immediately sees the Pods bound to its node,
+ * and admits them if they fit its allocatable resources. It runs them to completion and honours
+ * deletion. A disconnected node does nothing until it reconnects.
  */
 export class Kubelets {
   readonly #options: KubeletOptions;
@@ -117,7 +117,8 @@ export class Kubelets {
   }
 
   /**
-   * Runs `act` after the delay, or when the node is back, unless it was removed or the Pod is gone.
+   * Runs `act` after the delay or, if the node is disconnected, when it reconnects. Does nothing if
+   * the node was removed or the Pod is gone.
    */
   #later(machine: Machine, run: Run, delayMs: number, act: () => void): void {
     const attempt = (): void => {

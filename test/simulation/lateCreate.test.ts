@@ -9,8 +9,9 @@ import { OneJobWorld, SHOP } from './oneJobWorld.ts';
 const DEADLINE_MS = 6_000;
 
 /**
- * The worst case for a delayed create request. Meanwhile the task was created again, and that Pod
- * died, was replaced and was deleted. The delayed Pod would then run next to the replacement.
+ * The worst case for a delayed create request. While the request is in flight, the task's Pod is
+ * created by a second request, dies, is replaced and is deleted. If the delayed request then
+ * succeeded, its Pod would run next to the replacement.
  */
 class LateCreate extends OneJobWorld {
   late: Pod | undefined;
@@ -84,7 +85,7 @@ describe('a delayed create that arrives after its Pod was recreated, died and wa
     expect(world.live).toHaveLength(1);
   });
 
-  test('is the only reason to delay the deletion of a dead Pod', async () => {
+  test('is the only case for which the deletion of a dead Pod is delayed', async () => {
     const world = new LateCreate();
     world.operator('a');
     await world.until('its Pod runs', () => world.pods[0]?.status?.phase === 'Running');

@@ -17,9 +17,9 @@ export interface LeaseWatchOptions {
 }
 
 /**
- * Wraps a process's client and tracks when its lease expires, by the process's own clock and
- * counted from when the last successful renewal was sent. Any later write to Pods or Mezzo objects
- * is a violation, even if the server would accept it.
+ * Wraps a process's client and tracks when the process's lease expires. The lease is timed by the
+ * process's own clock, from when it sent its last successful renewal. Any write to Pods or Mezzo
+ * objects after the expiry is a violation, even if the server would accept it.
  */
 export function watchLease(
   kube: KubeApi,

@@ -8,7 +8,7 @@ test.each([
   ['the job by itself', { restart: 'new' }, 'ROLLED_BACK'],
   ['somebody who asks for it', { restart: 'new', rollbackOnFailure: false }, 'FAILED'],
 ])(
-  '%s restores the image digest that ran before, even if its tag has moved to a broken image',
+  '%s restores the image digest that ran before, even if the tag now points to a broken image',
   async (_who, update, state) => {
     const shop = new Shop({ image: 'app:latest' });
     shop.tags.set('app:latest', 'good:1');
@@ -28,7 +28,7 @@ test.each([
   },
 );
 
-test('a rollback without a known digest warns before it stops any instance', async () => {
+test('a rollback to an image whose digest is unknown warns before it stops any instance', async () => {
   const shop = new Shop({ image: 'good' });
   await shop.untilRolledOut('good');
   shop.change({ image: 'good:2' });
@@ -47,7 +47,7 @@ test('a rollback without a known digest warns before it stops any instance', asy
   );
 });
 
-describe('a rollback whose image the registry has removed', () => {
+describe('a rollback to an image that was removed from the registry', () => {
   const after = async (second: string): Promise<Shop> => {
     const shop = new Shop({ image: 'app:1' });
     shop.tags.set('app:1', 'good:1').set('app:2', second);

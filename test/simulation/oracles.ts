@@ -52,15 +52,15 @@ export interface Violation {
 }
 
 /**
- * Maximum time for which an operator may legitimately miss a change. A silent watch is closed after
- * 5 minutes.
+ * Maximum time for which an operator may legitimately be unaware of a change. It covers the 5
+ * minutes after which a silent watch is closed.
  */
 const STALE_VIEW_MS = 390_000;
 
 /**
- * If a user deletes a Pod within this time after it exits with code 0, the order of the two events
- * is ambiguous. Once the kubelet has set the grace period to zero, it looks like a Pod that exited
- * because it was deleted. The value covers the grace period plus the kubelet's final step.
+ * If a user deletes a Pod within this time after the Pod exits with code 0, the order of the two
+ * events is ambiguous. Once the kubelet has set the grace period to zero, the Pod appears to have
+ * exited because it was deleted. The value covers the grace period plus the kubelet's final step.
  */
 const AMBIGUOUS_MS = 10_000;
 
@@ -85,7 +85,7 @@ export class Oracles {
   readonly #finishedSlots = new Set<string>();
   /**
    * Slots in which a task finished successfully on its own, regardless of what later happened to
-   * its Pod.
+   * the task's Pod.
    */
   readonly #everFinished = new Set<string>();
   readonly #doubledSlots = new Set<string>();
@@ -187,9 +187,10 @@ export class Oracles {
   }
 
   /**
-   * Checks a placement against the Pods that the leader could know about: its own, those that
-   * existed before it started, and foreign Pods old enough to be in any cache. Pods that other
-   * processes created since (an in-flight request, a paused leader) are not counted against it.
+   * Checks a placement against the Pods that the leader could know about. These are its own Pods,
+   * Pods that existed before it started, and foreign Pods old enough to be in any cache. Pods that
+   * other processes created after it started (by an in-flight request, or as a paused leader) are
+   * ignored.
    */
   #judgePlacement(placed: Pod, by: string): void {
     const nodeName = placeOf(placed);
@@ -278,7 +279,7 @@ export class Oracles {
     this.fail('needless', `${by} killed ${podKey(pod)}, which was running and wanted`);
   }
 
-  /** Checks that a job that reports success had a complete run of each instance. */
+  /** If a job reports success, checks that each of its instances ran to completion. */
   #judgeResult({ change }: Commit): void {
     const { metadata, spec, status } = change.object as AdhocJobObject;
     if (status?.result !== 'Succeeded' || change.type === 'deleted') return;
@@ -303,7 +304,7 @@ export class Oracles {
     this.#cronRuns.set(target, change.object.metadata.name);
   }
 
-  /** The scheduled times of CronJobs that got a run, as `uid@name`. */
+  /** The CronJob schedule times for which a run was created, as `uid@name`. */
   get cronTargets(): ReadonlyMap<string, string> {
     return this.#cronRuns;
   }

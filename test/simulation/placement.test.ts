@@ -136,7 +136,7 @@ test('a cordoned agent runs only tasks that tolerate the unschedulable taint', a
   expect(places()).toEqual(['shop:2 on node-1', 'shop:2 on node-2']);
 });
 
-test('capacity that kube-scheduler freed for a nominated Pod is not used for tasks', async () => {
+test('tasks do not use capacity that kube-scheduler has freed for a nominated Pod', async () => {
   addNode('node-1');
   const resources = { requests: { cpu: '4' } };
   const waiting: Pod = {

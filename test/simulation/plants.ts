@@ -288,7 +288,7 @@ function methodsOf(kube: KubeApi): KubeApi {
 
 /**
  * Returns a `list` that serves stale data. A process lists everything at startup and again when it
- * becomes leader; later lists return the state from that time.
+ * becomes leader. All later lists return the state from that time.
  */
 function answeredFromTheStart(kube: KubeApi): KubeApi['list'] {
   let lists = 0;

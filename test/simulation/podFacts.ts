@@ -52,7 +52,10 @@ export function requestsOf(pod: Pod): Amounts {
 export const isMezzo = ({ metadata }: Pod): boolean =>
   metadata.labels?.[LABEL.framework] !== undefined;
 
-/** Returns the Pod's node, or the node chosen for it. Empty if the Pod has not been placed. */
+/**
+ * Returns the node that the Pod is bound to or, before binding, the node chosen for it. Empty if
+ * the Pod has not been placed.
+ */
 export const placeOf = ({ metadata, spec }: Pod): string =>
   spec.nodeName || (metadata.annotations?.[ANNOTATION.agent] ?? '');
 

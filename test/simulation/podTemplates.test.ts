@@ -9,7 +9,7 @@ const plain = (image: string, spec: object = {}): PodTemplate => ({
   spec: { containers: [{ name: 'web', image, resources: { requests: { cpu: '1' } } }], ...spec },
 });
 
-test("a Deployment's template runs as it is, and its update starts new instances first", async () => {
+test("a Deployment's template runs unchanged, and an update starts new instances first", async () => {
   const shop = new Shop({ podTemplate: templateOfDeployment('good:1') });
   await shop.untilRolledOut('good:1');
   const [pod] = shop.live;

@@ -58,7 +58,7 @@ async function startWith(change: (spec: Pod['spec']) => Pod['spec'], kube: KubeA
 const pods = (): readonly Pod[] => [...api.all(PODS)] as Pod[];
 const runs = (): boolean => pods().some(({ status }) => status?.phase === 'Running');
 
-test('a Pod that a webhook enlarges without dry-run support is bound by kube-scheduler, which sees its full size', async () => {
+test('if a webhook without dry-run support enlarges a Pod, kube-scheduler binds the Pod and sees its full size', async () => {
   const plain = directClient(api, 'operator');
   const create: KubeApi['create'] = async (ref, object, options) => {
     if (ref === PODS && options?.dryRun === true)
@@ -76,7 +76,7 @@ test('a Pod that a webhook enlarges without dry-run support is bound by kube-sch
   ]);
 });
 
-test('a Pod is not replaced because a webhook added a sidecar', async () => {
+test('a sidecar added by a webhook does not cause the Pod to be replaced', async () => {
   const sidecar = { name: 'mesh', image: 'mesh:1' };
   const withSidecar = (spec: Pod['spec']): Pod['spec'] => ({
     ...spec,

@@ -6,8 +6,8 @@ import { directClient } from '../support/fakeApi/directTransport.ts';
 import { OneJobWorld, SHOP } from './oneJobWorld.ts';
 
 /**
- * A client whose server can be restored from a backup: watches break, and lists return older
- * versions than were already seen.
+ * A client whose server can be restored from a backup. After a restore, watches break and lists
+ * return older versions than the client has already seen.
  */
 class RestorableServer {
   readonly #end = Promise.withResolvers<never>();
@@ -35,7 +35,7 @@ class RestorableServer {
   }
 }
 
-test('no task is killed for five minutes after a backup is restored, even if the operator that detected it has exited', async () => {
+test('no task is killed for five minutes after a backup is restored, even if the operator that detected the restore has exited', async () => {
   const world = new OneJobWorld();
   const server = new RestorableServer(world);
   const former = world.operator('a', server.client);

@@ -10,8 +10,9 @@ export const realOperator: LaunchOperator = ({ identity, illegalTransition, ...p
     metrics: { ...NO_METRICS, illegalTransition },
     config: {
       identity,
-      // A fifth of the default, matching the network's scaled limits (a 6 s deadline instead of 30
-      // s, 12 s in flight instead of 60 s), plus 4 s for clock skew.
+      // A fifth of the default, plus 4 s for clock skew. The simulated network's limits are scaled
+      // the same way: the deadline is 6 s instead of 30 s, and the time in flight is 12 s instead
+      // of 60 s.
       retentionMs: DEFAULT_CONFIG.retentionMs / 5 + 4000,
       // Fewer, larger cycles make the same decisions in less time.
       batchMs: 200,

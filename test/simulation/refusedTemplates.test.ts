@@ -5,7 +5,10 @@ import { QUOTAS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
 import { Shop } from './shop.ts';
 
-/** A job replaces its lost instances while the template of an update cannot start. */
+/**
+ * Tests that a job still replaces its lost instances during an update whose new template cannot
+ * start.
+ */
 
 type Change = Parameters<Shop['change']>[0];
 
@@ -30,7 +33,9 @@ interface Mistake {
   readonly setUp?: (shop: Shop) => void;
   readonly change: Change;
   readonly report: RegExp;
-  /** The corrected spec. If absent, the cluster starts admitting the same template instead. */
+  /**
+   * The corrected spec. If absent, the test makes the cluster admit the unchanged template instead.
+   */
   readonly corrected?: Change;
 }
 
@@ -166,7 +171,7 @@ test('a job replaces lost instances from the running revision, not from an older
   expect(shop.images).toEqual(OLD);
 });
 
-test('a rejection that a dry run cannot detect costs only one batch, however many instances are lost', async () => {
+test('a rejection that a dry run cannot detect affects only one batch of instances, however many instances are lost', async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   refuse('quotaExceeded', 'exceeded quota: memory')(shop);

@@ -136,7 +136,9 @@ export class Replica {
     if (this.#current !== undefined) this.#bury(this.#current);
   }
 
-  /** Pauses the process. Returns a function that resumes it if it still exists. */
+  /**
+   * Pauses the process. Returns a function that resumes the process, unless it has exited since.
+   */
   pause(): () => void {
     const clock = this.#current?.clock;
     clock?.pause();

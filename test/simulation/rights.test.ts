@@ -20,7 +20,7 @@ test.each([
   ['create', 2],
   ['delete', 0],
 ])(
-  'a job reports a missing permission to %s Pods, and continues within seconds after it is granted',
+  'a job reports a missing permission to %s Pods, and continues within seconds after the permission is granted',
   async (verb, instances) => {
     const clock = new FakeClock();
     const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });

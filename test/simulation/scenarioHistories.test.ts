@@ -46,7 +46,8 @@ function replayed(
 }
 
 /**
- * Returns the first of up to 200 histories that shows the wanted fault, or undefined if none does.
+ * Tries up to 200 histories, and returns the first that shows the wanted fault. Returns undefined
+ * if none shows it.
  */
 function shownBy(
   wanted: string,

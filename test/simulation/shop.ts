@@ -46,9 +46,9 @@ export class Shop {
   readonly removed = new Set<string>();
   /** Maps a registry tag to the image it points to. An unlisted tag points to itself. */
   readonly tags = new Map<string, string>();
-  /** Predicate that makes further new tasks crash. */
+  /** New tasks also crash if they match this predicate. */
   breaks: (pod: Pod) => boolean = () => false;
-  /** Returns the API server's error message for an operator call that it forbids. */
+  /** Returns the API server's error message if it should forbid this call from the operator. */
   refusal: Authorizer = () => undefined;
   /** Admission hook for new objects of the kinds in `ADMITTED`. Throws to reject an object. */
   admit: (ref: ResourceRef, object: KubeObject) => void = () => undefined;
@@ -122,7 +122,10 @@ export class Shop {
     return clock;
   }
 
-  /** Resolves an image reference, by its digest or by its tag's current target. */
+  /**
+   * Resolves an image reference by its digest or, without a digest, by the image that its tag
+   * currently points to.
+   */
   #contentOf(image: string): string {
     const [tag = '', digest] = image.split('@sha256:');
     return digest === undefined
@@ -173,7 +176,7 @@ export class Shop {
   }
 
   /**
-   * Deletes the Pods of the ready instances with the highest numbers, and waits until they have
+   * Deletes the Pods of the `count` highest-numbered ready instances, and waits until they have
    * ended.
    */
   async lose(count: number): Promise<void> {
@@ -196,7 +199,7 @@ export class Shop {
     return () => this.job.status?.update?.state === state;
   }
 
-  /** Waits until all instances run this image and it is known to be good. */
+  /** Waits until all instances run this image and its revision is marked good. */
   async untilRolledOut(image: string): Promise<void> {
     await this.until(
       `${image} is known to be good`,

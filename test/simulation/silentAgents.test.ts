@@ -70,7 +70,7 @@ const closedFor = (name: string): string | undefined => {
   return ready?.status === 'True' ? undefined : ready?.reason;
 };
 
-test('a node whose agent stops reporting keeps its tasks but gets no new ones until it reports again', async () => {
+test('a node whose agent stops reporting keeps its tasks, but gets no new tasks until the agent reports again', async () => {
   const before = running('node-3');
   expect(before).toHaveLength(1);
   reporting.delete('node-3');
@@ -97,7 +97,7 @@ test('a node that is still Ready after two minutes gets tasks again, even if its
   expect(await clock.runUntil(() => running().length === MAX_INSTANCES, 60_000)).toBe(true);
 });
 
-test('while no agent can reach the operator, tasks start everywhere', async () => {
+test('while no agent can reach the operator, tasks still start on every node', async () => {
   reporting.clear();
   await clock.advance(25_000);
   expect(NAMES.map(closedFor)).toEqual([undefined, undefined, undefined]);

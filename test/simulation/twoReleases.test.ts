@@ -5,7 +5,7 @@ import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { createTestOperator } from '../support/testOperator.ts';
 
-test('a second Mezzo installation reports that it is on standby, and leads while the first is gone', async () => {
+test('a second Mezzo installation reports that it is on standby, and leads while the first installation is gone', async () => {
   const clock = new FakeClock();
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   const start = (identity: string, namespace: string) => {

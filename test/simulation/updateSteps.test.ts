@@ -14,7 +14,7 @@ const stops = (shop: Shop): Promise<void> =>
   shop.until('it stops', shop.state('ROLL_FORWARD_PAUSED'));
 
 describe('an update in steps', () => {
-  test("replaces each step's number of instances, and continues automatically after the watch period", async () => {
+  test('replaces as many instances as each step specifies, and continues automatically after the watch period', async () => {
     const steps = [{ instances: 1 }, { instances: '34%' }];
     const shop = new Shop({ ...six, update: { steps, batchSize: 6 } });
     await shop.untilRolledOut('good:1');
@@ -28,7 +28,7 @@ describe('an update in steps', () => {
     expect(seen.filter((count) => [1, 3, 6].includes(count))).toEqual([1, 3, 6]);
   });
 
-  test('pauses until a user approves, and reports the command to do so', async () => {
+  test('pauses until a user approves, and reports the approval command', async () => {
     const steps = [
       { instances: 1, approval: true },
       { instances: 3, approval: true },
@@ -212,7 +212,7 @@ describe('an update that is aborted', () => {
   });
 });
 
-test('an update that needs a pulse pauses without it, and resumes on the next pulse', async () => {
+test('an update that requires pulses pauses when they stop, and resumes on the next pulse', async () => {
   const shop = new Shop({ update: { pulseSeconds: 5, pulse: 'a' } });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'good:2' });
@@ -264,7 +264,7 @@ describe('a webhook that decides after a step', () => {
     ['fails', () => Promise.resolve({ status: 500, body: '' }), 'HTTP status 500'],
     ['has not decided', says(undefined), 'not decided yet'],
   ])(
-    'that %s keeps the update paused, and is called again every minute',
+    'if it %s, the update stays paused and the webhook is called again every minute',
     async (_what, gate, why) => {
       const shop = await asks();
       shop.gate = gate;
@@ -295,7 +295,7 @@ describe('a webhook that decides after a step', () => {
     expect(has(shop, 'good:1')).toBe(4);
   });
 
-  test('does not block the rollback when the canary crashes while it is deciding', async () => {
+  test('does not block the rollback if the canary crashes before the decision', async () => {
     const shop = await asks({ watchSeconds: 60, maxSurge: 0 });
     shop.change({ image: 'good:2' });
     await stops(shop);

@@ -41,7 +41,7 @@ describe('an update in progress', () => {
     return shop;
   };
 
-  test('is immediately superseded by the next update, and records it', async () => {
+  test('is immediately superseded by the next update, and this is recorded', async () => {
     const shop = await half();
     shop.change({ image: 'good:3' });
     await shop.until('it begins', () => shop.job.status?.update?.revision === 3, 5_000);
@@ -285,7 +285,7 @@ describe('an update that never gets capacity', () => {
   });
 });
 
-test('an update on a full cluster is not stalled while it progresses, or while only previously pending instances wait', async () => {
+test('an update on a full cluster does not count as stalled while it progresses, or while only previously pending instances wait', async () => {
   const update = { batchSize: 8, watchSeconds: 90, maxWaitSeconds: 60 };
   const shop = new Shop({ instances: 18, sla: { minAvailable: 12 }, update });
   await shop.until('the cluster is full', () => shop.ready().length === 16);

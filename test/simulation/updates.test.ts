@@ -30,7 +30,7 @@ describe('a new version that does not work', () => {
   );
 
   test.each(['crashes:2', 'missing:2', 'hangs:2'])(
-    '%s: is rolled back once more instances fail than spec.update.maxFailedInstances allows',
+    '%s: is rolled back when the failed instances exceed spec.update.maxFailedInstances',
     async (image) => {
       const shop = new Shop({ update: { maxFailedInstances: 1, progressDeadlineSeconds: 60 } });
       await shop.untilRolledOut('good:1');
@@ -41,7 +41,7 @@ describe('a new version that does not work', () => {
     },
   );
 
-  test('on one instance only, within maxFailedInstances, still completes the update', async () => {
+  test('still rolls out if it fails on only one instance and maxFailedInstances allows that', async () => {
     const shop = new Shop({ update: { maxFailedInstances: 1 } });
     await shop.untilRolledOut('good:1');
     let isBad = true;
@@ -91,7 +91,7 @@ describe('a new version that does not work', () => {
     expect(shop.report).toBe('AllInstancesRunning: 4 of 4 instances run');
   });
 
-  test('costs only one instance, even if several broken versions follow each other', async () => {
+  test('takes down only one instance, even if several broken versions follow each other', async () => {
     const shop = new Shop({ instances: 6 });
     await shop.untilRolledOut('good:1');
     for (const image of ['hangs:2', 'hangs:3', 'hangs:4']) {
@@ -187,7 +187,7 @@ describe('a new version that does not work', () => {
   });
 });
 
-test('an update has the same result whichever write the operator is killed after', async () => {
+test('an update has the same result no matter after which write the operator is killed', async () => {
   for (let last = 1, wasKilled = true; wasKilled; last++) {
     const shop = new Shop({ instances: 2, update: { maxSurge: 1 } });
     await shop.untilRolledOut('good:1');
@@ -227,7 +227,7 @@ describe('an update', () => {
     await shop.untilRolledOut('good:2');
   });
 
-  test('that is paused uses the previous revision for replacements, even if it was never marked good', async () => {
+  test('that is paused uses the previous revision for replacements, even if that revision was never marked good', async () => {
     const shop = new Shop({ update: { watchSeconds: 60 } });
     await shop.until('all run', () => shop.ready().length === 4);
     shop.change({ image: 'good:2', update: { paused: true } });
@@ -307,7 +307,7 @@ describe('an update with a surge instance', () => {
     expect(shop.fewestReady).toBe(4);
   });
 
-  test('happens automatically when spec.sla.minAvailable allows no instance to stop', async () => {
+  test('is used automatically when spec.sla.minAvailable allows no instance to stop', async () => {
     const shop = new Shop({ sla: { minAvailable: 4 } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });

@@ -14,8 +14,8 @@ import {
 import { Shop } from './shop.ts';
 
 /**
- * Tests jobs with a WaitForFirstConsumer claim, which kube-scheduler binds together with its first
- * Pod.
+ * Tests jobs with a WaitForFirstConsumer claim. kube-scheduler binds such a claim together with the
+ * first Pod that uses it.
  */
 
 const CLAIM = { name: 'data', namespace: 'apps' };
@@ -65,7 +65,7 @@ test('the volume is created on the agent chosen for the first task, and the othe
   await shop.untilRolledOut('good:2');
 });
 
-test('tasks that share a ReadWriteMany volume are spread once it is bound', async () => {
+test('tasks that share a ReadWriteMany volume are spread over the agents once the volume is bound', async () => {
   const shop = shopWithClaim();
   makeClaim(shop, ['ReadWriteMany']);
   shop.change({ instances: 12 });
@@ -134,7 +134,7 @@ test.each<[string, string, (shop: Shop) => void]>([
 );
 
 test.each(['created', 'nominated'])(
-  'the next leader passes a Pod to kube-scheduler if it was only %s',
+  'the next leader passes a Pod to kube-scheduler if the Pod was only %s before the leader changed',
   async (step) => {
     const shop = shopWithClaim();
     makeClaim(shop);

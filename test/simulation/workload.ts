@@ -81,7 +81,7 @@ export class Workload {
       );
     }
     if (fillers > 0) this.#fill(fillers);
-    // In a tight run, the other jobs arrive after the filler has taken all capacity.
+    // In a run with small nodes, the other jobs arrive after the filler job has taken all capacity.
     if (fillers > 0) this.#options.clock.setTimer(6000, () => this.#addJobs());
     else this.#addJobs();
     for (const node of this.#options.nodeNames())
@@ -90,7 +90,8 @@ export class Workload {
   }
 
   /**
-   * Fills the cluster with either a service or a batch job that must complete despite preemption.
+   * Fills the cluster with one job. It is either a service, or a batch job that must complete
+   * despite preemption.
    */
   #fill(instances: number): void {
     const { rng } = this.#options;
@@ -136,7 +137,7 @@ export class Workload {
     this.#options.api.create(ref, this.#inTier(object), { by: USER });
   }
 
-  /** When the nodes are full, puts a job into the tier that may preempt. */
+  /** In a run whose nodes are full, puts a job into the tier that may preempt. */
   #inTier(object: KubeObject): KubeObject {
     if (this.#options.fillers === 0 || object.metadata.name === FILLER.job) return object;
     const { spec } = object as { spec?: { jobTemplate?: { spec: object } } };
@@ -158,16 +159,16 @@ export class Workload {
 
   #addService(): void {
     const { rng } = this.#options;
-    // At most 4 jobs of 3 instances of 200m: within the limit of every role and half of three
-    // nodes.
+    // At most 4 jobs, each with 3 instances of 200m. That fits within every role's limit, and
+    // within half the capacity of three nodes.
     this.#createService(
       serviceJob(this.#name('service'), this.#anyRole(), 1 + rng.int(3), 100 + rng.int(101)),
     );
   }
 
   /**
-   * Creates a service. Every second service has a claim that kube-scheduler binds with its first
-   * Pod.
+   * Creates a service. Every second service has a claim, which kube-scheduler binds together with
+   * the service's first Pod.
    */
   #createService(job: ServiceJobObject): void {
     const { name } = job.metadata;
@@ -289,8 +290,8 @@ export class Workload {
   }
 
   /**
-   * Changes a job's template. The capped job's pending half must not block the update of its
-   * running half.
+   * Changes a job's template. In the capped job, the pending instances must not block the update of
+   * the running instances.
    */
   #newTemplate(): void {
     const { api, rng } = this.#options;
@@ -361,7 +362,7 @@ export class Workload {
     });
   }
 
-  /** Deletes a job and makes another, sometimes of the same name. */
+  /** Deletes a job and creates another job, sometimes with the same name. */
   #replaceService(): void {
     const { api, rng } = this.#options;
     const job = this.#service();

@@ -74,7 +74,8 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   const fleet = new Fleet({ api, clock, rng: stream('fleet'), kubelets, cpus });
   const oracles = new Oracles(api, clock, fleet.disruptedMs);
   const gc = stream('gc');
-  // The collector works through its listener for as long as the server lives.
+  // No reference is needed: the collector's listener keeps it running for as long as the server
+  // exists.
   void new GarbageCollector(api, clock, () => 200 + gc.int(5000));
   pretendScheduler({ api, delayMs: 500 });
 
@@ -139,8 +140,8 @@ interface FleetPlan {
 }
 
 /**
- * Picks either a few large nodes with spare capacity, or small nodes that fill up. Everything
- * except the filler always fits.
+ * Picks either a few large nodes with spare capacity, or small nodes that fill up. In both cases,
+ * every job except the filler fits.
  */
 function drawFleet(rng: Rng): FleetPlan {
   if (rng.next() >= 0.3) {

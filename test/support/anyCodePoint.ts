@@ -4,8 +4,8 @@ const SURROGATES = 0x800;
 const FIRST_SURROGATE = 0xd800;
 
 /**
- * Any Unicode character with equal probability, as a unit for `fc.string`. fast-check's own
- * `binary` unit is equivalent, but takes a second to build its tables in every test file.
+ * Generates any Unicode character with equal probability, as a unit for `fc.string`. The `binary`
+ * unit of fast-check is equivalent, but takes a second to build its tables in every test file.
  */
 export const anyCodePoint: fc.Arbitrary<string> = fc
   .integer({ min: 0, max: 0x10ffff - SURROGATES })

@@ -234,7 +234,10 @@ export class ApiHarness {
     return await fetch(this.url + path, { redirect: 'manual', headers });
   }
 
-  /** Subscribes over a bare socket, for tests that check bytes or do not read. */
+  /**
+   * Subscribes over a raw socket, for tests that check the exact bytes or that never read the
+   * stream.
+   */
   async rawSubscribe(info: object = {}, headers: readonly string[] = []): Promise<RawStream> {
     const body = JSON.stringify({
       type: 'SUBSCRIBE',
@@ -303,7 +306,7 @@ export class RawStream {
     return line?.slice(name.length + 1).trim();
   }
 
-  /** The HTTP chunks so far, without the closing one. */
+  /** Returns the HTTP chunks received so far, without the closing chunk. */
   chunks(): string[] {
     const { all } = this.#chunked();
     return all;
@@ -314,7 +317,7 @@ export class RawStream {
     return this.#chunked().finished;
   }
 
-  /** The events so far; throws when a chunk is not exactly one record. */
+  /** Returns the events received so far. Throws if a chunk does not contain exactly one record. */
   events(): { readonly type: string; readonly [field: string]: unknown }[] {
     return this.chunks().map((chunk) => {
       const [length = '', json = '', ...rest] = chunk.split('\n');
@@ -344,7 +347,7 @@ export class RawStream {
   }
 }
 
-/** Waits until `condition` holds; fails after `limitMs` naming `what`. */
+/** Waits until `condition` holds. After `limitMs`, throws an error that names `what`. */
 export async function until(
   what: string,
   condition: () => boolean | Promise<boolean>,

@@ -11,7 +11,7 @@ import type { World } from '../../operator/src/runtime/world.ts';
 import type { FrameworkHarness } from './frameworkHarness.ts';
 
 /**
- * Builds the master's view of the harness's cluster from the fake API server, without an allocator.
+ * Builds the master's view of the cluster from the harness's fake API server, without an allocator.
  */
 export function clusterOf(
   { api, hub, scheduling, clock }: FrameworkHarness,
@@ -80,7 +80,7 @@ function boundToNamedAgents(world: World): ReturnType<typeof reservedByAgent> {
   );
 }
 
-/** An agent with 4 CPUs and 2 GiB, half a CPU of it free for others. */
+/** An agent with 4 CPUs and 2 GiB of memory. 1.5 CPUs are allocated. */
 export const AN_AGENT: ViewedAgent = {
   id: 'node-1',
   hostname: 'node-1',

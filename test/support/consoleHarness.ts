@@ -30,13 +30,13 @@ export interface ServedConsole {
 export interface ServeConsoleOptions
   extends Partial<Pick<ConsoleOptions, 'assets' | 'clusterName' | 'publishCode'>> {
   readonly operatorUrl: string;
-  /** Its user `owner` must be allowed to see everything. */
+  /** URL of the API server. The user `owner` must be allowed to see everything there. */
   readonly apiServerUrl: string;
   readonly clock?: Clock;
   readonly port?: number;
 }
 
-/** The console's server as `main.ts` composes it, on loopback. */
+/** Starts the console's server on loopback, set up as in `main.ts`. */
 export async function serveConsole({
   operatorUrl,
   apiServerUrl,
@@ -146,7 +146,7 @@ export class ConsoleHarness {
     return new Person(this, cookie, (await response.json()) as Session);
   }
 
-  /** Opens a stream that ends with the harness. */
+  /** Opens a stream that is closed when the harness stops. */
   stream<Events>(response: Promise<Response>, closing: AbortController): EventReader<Events> {
     this.#streams.push(closing);
     const events = new EventReader<Events>();

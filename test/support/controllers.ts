@@ -16,7 +16,7 @@ import { silentLog, TEST_CONFIG } from './frameworkHarness.ts';
 import { EventList, NO_METRICS, type OperatorWorld } from './operatorWorld.ts';
 
 /**
- * The controllers of one process over a fake API server; nothing runs unless the test asks for it.
+ * The controllers of one process, on a fake API server. Nothing runs unless the test triggers it.
  */
 export class ControllersByHand {
   readonly events = new EventList();
@@ -66,7 +66,9 @@ export class ControllersByHand {
     return await controller.reconcile(key);
   }
 
-  /** Starts all watches. `keys` collects what they enqueue, as `<controller> <key>`. */
+  /**
+   * Starts all watches. `keys` collects the keys that the watches enqueue, as `<controller> <key>`.
+   */
   watch(): { readonly keys: string[]; readonly stop: () => void } {
     const keys: string[] = [];
     const stops = this.set.controllers.flatMap(({ name, watches }) =>

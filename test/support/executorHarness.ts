@@ -163,7 +163,7 @@ export class ExecutorHarness {
     return this.call({ type: 'UPDATE', update: statusOf(task, state, count) });
   }
 
-  /** States and reasons that its framework received for the task. */
+  /** Returns the states and reasons that the framework received for this task. */
   statesOf(task: string): string[] {
     return this.who.sink
       .updates(task)

@@ -53,11 +53,10 @@ export interface Sent {
 type MainOrStatus = { readonly subresource?: 'status' | 'resize' | undefined };
 
 /**
- * An API server in memory: the storage semantics of Kubernetes without the network. Calls are
- * synchronous and throw `KubeApiError`; `clientFor` in `fakeClient.ts` puts latency and faults in
- * front of them.
+ * An in-memory API server with the storage semantics of Kubernetes, but no network. Calls are
+ * synchronous and throw `KubeApiError`. `SimulatedNetwork` adds latency and faults.
  *
- * Guarantees: objects handed out are deep-frozen and shared, never copied on read.
+ * Guarantees: returned objects are deep-frozen and shared, never copied on read.
  * Does not: authenticate, run admission plug-ins, convert versions, check that a namespace exists.
  */
 export class FakeApiServer {
@@ -89,13 +88,17 @@ export class FakeApiServer {
   }
 
   /**
-   * Called after each commit, in order. For the garbage collector, kubelets, oracles and histories.
+   * Registers a listener that is called after each commit, in order. Used by the garbage collector,
+   * kubelets, oracles and histories.
    */
   onCommit(listener: (commit: Commit) => void): void {
     this.#listeners.push(listener);
   }
 
-  /** Forgets history through `rv`: older watches, and older pages of lists, become `gone`. */
+  /**
+   * Discards the history up to and including `rv`. Watches and list pages from older versions then
+   * fail with `gone`.
+   */
   compact(rv = this.#rv): void {
     this.#compactedRv = Math.max(this.#compactedRv, Math.min(rv, this.#rv));
     for (const store of this.#kinds.values()) store.forgetThrough(this.#compactedRv);
@@ -105,19 +108,22 @@ export class FakeApiServer {
     return this.#stored(this.#store(ref), key);
   }
 
-  /** The object or undefined; for simulated nodes and oracles, which read the real state. */
+  /**
+   * Returns the object, or undefined. Used by simulated nodes and oracles, which read the true
+   * state.
+   */
   peek(ref: ResourceRef, key: ObjectKey): KubeObject | undefined {
     return this.#store(ref).objects.get(keyOf(key.namespace, key.name));
   }
 
-  /** All objects of a kind in no promised order; for simulated nodes and oracles. */
+  /** Returns all objects of a kind, in no particular order. Used by simulated nodes and oracles. */
   all(ref: ResourceRef): Iterable<KubeObject> {
     return this.#store(ref).objects.values();
   }
 
   /**
-   * `asOfRv`: answer as a lagging replica would, from that older state (never older than the
-   * compaction).
+   * Lists objects. With `asOfRv`, answers from that older state, as a lagging replica would. The
+   * state is never older than the last compaction.
    */
   list(ref: ResourceRef, options: ListOptions, asOfRv?: number): ListPage<KubeObject> {
     const store = this.#store(ref);
@@ -278,8 +284,8 @@ export class FakeApiServer {
   }
 
   /**
-   * Stores a spec without validation. Used to simulate an object stored under an older schema, and
-   * for subresources that may change fields which normal writes may not.
+   * Stores a spec without validation. Used to simulate an object stored under an older schema. Also
+   * used by subresources, which may change fields that are immutable in normal writes.
    */
   forceSpec(ref: ResourceRef, key: ObjectKey, spec: unknown, options: Sent = {}): KubeObject {
     const store = this.#store(ref);
@@ -380,10 +386,7 @@ export class FakeApiServer {
   }
 }
 
-/**
- * Runs an API call, and ignores errors caused by the object being deleted or changed in the
- * meantime.
- */
+/** Runs an API call, and ignores the error if the object was deleted or changed in the meantime. */
 export function tolerant(call: () => unknown): void {
   try {
     call();

@@ -15,9 +15,9 @@ export interface FakePod {
   readonly requestMillis: number;
   /** CPU that the Pod would use without contention. */
   demandMillis: number;
-  /** Its own CPU limit, as the Pod's author set it. */
+  /** The Pod's CPU limit, as set in its spec. */
   readonly limitMillis?: number;
-  /** CPUs that the kubelet's static CPU manager gave to its container. */
+  /** CPUs that the kubelet's static CPU manager assigned to the Pod's container. */
   readonly pinnedCpus?: number;
 }
 
@@ -42,7 +42,7 @@ export interface FakeCgroupfsOptions {
   readonly psi?: boolean;
   /** False for kernels that do not count how long a thread waited. */
   readonly threadWaits?: boolean;
-  /** False for kernels that do not count wait time per CPU either. */
+  /** False for kernels that also lack a wait-time counter per CPU. */
   readonly cpuWaits?: boolean;
 }
 
@@ -51,13 +51,13 @@ const GIB = 2 ** 30;
 const CONTAINER = 'c'.repeat(64);
 
 /**
- * Simulates a node's cgroup file system. CPU time is divided by weight, quotas are enforced, wait
- * time appears in PSI and schedstat, and invalid values and missing cgroups fail with the kernel's
+ * Simulates a node's cgroup file system. CPU time is divided by weight, quotas are enforced, and
+ * wait time appears in PSI and schedstat. Invalid values and missing cgroups fail with the kernel's
  * error codes. Each Pod is one thread. Time passes only in `run`.
  */
 export class FakeCgroupfs implements CgroupFiles {
   readonly writes: { readonly path: string; readonly text: string }[] = [];
-  /** Pods whose cgroup disappears at the next write to it. */
+  /** Pods whose cgroup disappears when it is next written to. */
   readonly vanishing = new Set<string>();
   availableBytes = 6 * GIB;
   /** Simulates a read-only mount. */
@@ -107,7 +107,7 @@ export class FakeCgroupfs implements CgroupFiles {
     return this.#live(uid).usageUsec;
   }
 
-  /** The Pod's quota in thousandths of a CPU; undefined for none. */
+  /** Returns the Pod's quota in thousandths of a CPU, or undefined if it has no quota. */
   quotaMillis(uid: string): number | undefined {
     return quotaOf(this.#live(uid));
   }
@@ -307,7 +307,9 @@ const quotaOf = (pod: LivePod): number | undefined =>
 
 const mostOf = (pod: LivePod): number => Math.min(pod.demandMillis, quotaOf(pod) ?? Infinity);
 
-/** Divides capacity by weight, and redistributes unused shares to the others. */
+/**
+ * Divides capacity by weight. Any share that a consumer does not use goes to the other consumers.
+ */
 function shared(
   capacity: number,
   clients: readonly { readonly weight: number; readonly most: number }[],

@@ -15,7 +15,7 @@ describe('FakeClock', () => {
     expect(clock.monotonicMs()).toBe(20);
   });
 
-  test('keeps (time, sequence) order over many timers with ties and skips cancelled ones', async () => {
+  test('fires many timers in order of time and then creation, and skips cancelled timers', async () => {
     const clock = new FakeClock();
     const seen: { at: number; seq: number }[] = [];
     const expected: { at: number; seq: number }[] = [];
@@ -100,7 +100,8 @@ describe('FakeClock', () => {
     await clock.advance(count);
     const { user, system } = process.cpuUsage(before);
     expect(fired).toBe(count);
-    // The target is one second on an idle core. Processor time, because the machine may be shared.
+    // The target is one second on an idle core. Measure processor time instead of elapsed time,
+    // because the machine may be shared.
     expect((user + system) / 1e6).toBeLessThan(2);
   });
 });

@@ -5,8 +5,8 @@ import { type HeapTimer, TimerHeap } from './timerHeap.ts';
 const realSetImmediate = globalThis.setImmediate;
 
 /**
- * One turn of the real event loop: every promise continuation that is ready has run when it
- * resolves.
+ * Waits for one turn of the real event loop. By then, every promise continuation that was ready has
+ * run.
  */
 const turn = (): Promise<void> => new Promise((resolve) => realSetImmediate(resolve));
 
@@ -29,10 +29,10 @@ export interface ProcessClockOptions {
 }
 
 /**
- * Simulated time. Nothing moves until `advance` or `runUntil` is awaited; timers then fire one at a
- * time in the order (time, sequence), and all promise continuations of one settle before the next
- * fires.
- * The clock itself is the world's view; `forProcess` gives each simulated process its own.
+ * Simulated time, which advances only while `advance` or `runUntil` is awaited. Timers then fire
+ * one at a time, ordered by time and then by creation. All promise continuations of a timer settle
+ * before the next timer fires.
+ * This clock shows the world's time. `forProcess` gives each simulated process its own clock.
  */
 export class FakeClock implements Clock {
   readonly #timers = new TimerHeap();
@@ -55,7 +55,7 @@ export class FakeClock implements Clock {
     return this.#elapsedMs;
   }
 
-  /** How many timers have fired since the start; for tests of speed and of idleness. */
+  /** Number of timers that have fired since the start. Used to test speed and idleness. */
   get firedCount(): number {
     return this.#fired;
   }
@@ -84,8 +84,8 @@ export class FakeClock implements Clock {
   }
 
   /**
-   * Runs until `predicate` holds (checked after each timer) or `limitMs` has passed; returns
-   * whether it held. Without any timer left time jumps to the limit.
+   * Runs until `predicate` holds or `limitMs` has passed, and returns whether the predicate held.
+   * The predicate is checked after each timer. If no timer is left, time jumps to the limit.
    */
   async runUntil(predicate: () => boolean, limitMs = 3_600_000): Promise<boolean> {
     return this.#run(this.#elapsedMs + limitMs, predicate);

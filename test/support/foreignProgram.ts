@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 /** Runs an unmodified third-party program and records its output line by line. */
 export class ForeignProgram {
   readonly lines: string[] = [];
-  /** Exit code; null when a signal ended it. */
+  /** The program's exit code, or null if a signal ended the program. */
   readonly exited: Promise<number | null>;
   readonly #child: ChildProcess;
 

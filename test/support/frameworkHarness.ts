@@ -58,7 +58,7 @@ export const TEST_CONFIG: FrameworkHubConfig = {
 
 export const ALICE: Principal = { name: 'alice', groups: ['system:authenticated'] };
 
-/** A stream that remembers what was sent. */
+/** An event sink that records the events sent to it. */
 export class RecordingSink implements EventSink {
   readonly events: SchedulerEvent[] = [];
   state: 'open' | 'ended' | 'cut' = 'open';
@@ -71,7 +71,7 @@ export class RecordingSink implements EventSink {
   cut(): void {
     this.state = 'cut';
   }
-  /** Statuses of UPDATE events so far, of one task or of all. */
+  /** Returns the statuses from all UPDATE events so far, optionally for one task only. */
   updates(task?: string): WireTaskStatus[] {
     return this.events.flatMap((event) =>
       event.type === 'UPDATE' && (task === undefined || event.update.status.task_id.value === task)
@@ -113,7 +113,7 @@ export class ListAuthorizer implements FrameworkAuthorizer {
   }
 }
 
-/** A UUID counter: reproducible, and in the form of a UUID. */
+/** Generates reproducible ids in UUID format from a counter. */
 export const countingIds = (): IdSource => {
   let count = 0;
   return {
@@ -134,8 +134,8 @@ type HarnessWorld = Pick<
 >;
 
 /**
- * Runs frameworks against a fake API server with real caches. Only HTTP and the allocator are not
- * real.
+ * Runs frameworks against a fake API server with real caches. Everything is production code except
+ * HTTP and the allocator.
  */
 export class FrameworkHarness {
   readonly api: FakeApiServer;
@@ -264,7 +264,9 @@ export class FrameworkHarness {
     return await this.hub.subscribe(call, principal);
   }
 
-  /** Sends a call as the subscriber would; `body` under the field of its type. */
+  /**
+   * Sends a call as the subscriber would. `body` goes into the field named after the call's type.
+   */
   call(
     who: { readonly id: string; readonly streamId: string },
     type: string,
@@ -311,7 +313,7 @@ export class FrameworkHarness {
     return [...this.api.all(FRAMEWORKS)] as FrameworkObject[];
   }
 
-  /** The one Pod of the task; throws when there is none. */
+  /** Returns the task's Pod. Throws if the task has no Pod. */
   podOf(task: string): Pod {
     const pod = this.pods().find(
       (candidate) => candidate.metadata.annotations?.['mezzo.dev/task-id'] === task,

@@ -67,8 +67,9 @@ export interface HandOffer {
  * `auto` so that a framework gets an offer of that size whenever it has none. Accepted tasks become
  * Pods through the given API.
  *
- * The test also decides the outcome of operations on reservations and volumes. Otherwise it follows
- * the contract of the real cycle (`test/contract/scheduling.contract.ts`).
+ * The test also decides the outcome of operations on reservations and volumes. In all other
+ * respects, this class follows the contract of the real cycle
+ * (`test/contract/scheduling.contract.ts`).
  */
 export class HandScheduling implements Scheduling {
   /** The latest tolerations of each framework. */
@@ -85,7 +86,7 @@ export class HandScheduling implements Scheduling {
   /** If set, operations on reservations are rejected with this message. */
   refuseReservations: string | undefined;
   auto: HandOffer | undefined;
-  /** The next launch fails with this instead of making a Pod. */
+  /** If set, the next launch fails with this error instead of creating a Pod. */
   failNext: LaunchFailure | undefined;
   readonly #kube: KubeApi;
   readonly #world: HandWorld;
@@ -153,7 +154,7 @@ export class HandScheduling implements Scheduling {
       if (!registration.roles.includes(offer.role)) this.rescind(offer.id);
   }
 
-  /** Asks the framework to give back what it has on an agent, as a maintenance window would. */
+  /** Asks the framework to release its resources on an agent, as a maintenance window would. */
   inverseOffer(framework: FrameworkId, unavailability: InverseOffer['unavailability']): OfferId {
     this.#inverseOffers += 1;
     const id = offerId(`1-I${this.#inverseOffers}`);
@@ -231,7 +232,7 @@ export class HandScheduling implements Scheduling {
     return { kind: 'accepted', agent, role, verdicts };
   }
 
-  /** Reports the result of an operation on reservations to its framework. */
+  /** Reports the result of a reservation operation to the framework that requested it. */
   finish(framework: FrameworkId, operation: string, result: OperationResult): void {
     this.#connected.callbacks(framework)?.onOperation?.(operation, result);
   }

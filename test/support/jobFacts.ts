@@ -8,7 +8,7 @@ import { type TaskShape, taskPod } from './operatorWorld.ts';
 /** The current time in tests: half an hour after the Pods of `taskPod` were created. */
 export const NOW_MS = Date.UTC(2026, 0, 1, 0, 30);
 
-/** Facts of the job `shop` with these tasks, as `gatherJob` would have them. */
+/** Builds the facts for the job `shop` with these tasks, as `gatherJob` would. */
 export function factsOf<Spec extends object, Status extends object>(
   spec: Spec,
   status: Status,
@@ -52,7 +52,7 @@ export function factsOf<Spec extends object, Status extends object>(
   };
 }
 
-/** The same for a ServiceJob, in a cluster that has room for every update. */
+/** Like `factsOf`, but for a ServiceJob in a cluster that has room for every update. */
 export const serviceFactsOf = (
   spec: ServiceJobFacts['spec'],
   status: ServiceJobFacts['status'],

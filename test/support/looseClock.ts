@@ -2,8 +2,8 @@ import type { Clock } from '../../common/ports/clock.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 
 /**
- * The system clock with timers that do not keep the process alive. An operator that runs inside a
- * test process has endless loops.
+ * The system clock, with timers that do not keep the process alive. Otherwise an operator's endless
+ * loops would stop the test process from exiting.
  */
 export const createLooseClock = (): Clock =>
   createSystemClock({

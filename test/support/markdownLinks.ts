@@ -20,7 +20,7 @@ const anchorsOf = (page: string): readonly string[] =>
       .replaceAll(' ', '-'),
   );
 
-/** The relative links of a Markdown file whose file or heading does not exist. */
+/** Returns a Markdown file's dead links: relative links that point to a missing file or heading. */
 export function deadLinksIn(page: string): readonly string[] {
   return linksIn(page).filter((link) => {
     const [path = '', anchor] = link.split('#');

@@ -44,13 +44,16 @@ export class MesosFrameworkClient {
     });
   }
 
-  /** The package logs to standard output as well; only our own lines are JSON. */
+  /**
+   * Records the JSON lines that our script prints. Other lines on standard output are the npm
+   * package's log.
+   */
   #onLine(line: string): void {
     if (line.startsWith('{"event"')) this.events.push(JSON.parse(line) as ClientEvent);
     else this.stderr += `${line}\n`;
   }
 
-  /** States that were reported, in order: of one task or of all. */
+  /** Returns the reported states in order, optionally for one task only. */
   states(task?: string): string[] {
     return this.events.flatMap((entry) =>
       entry.state === undefined || (task !== undefined && entry.task !== task) ? [] : [entry.state],

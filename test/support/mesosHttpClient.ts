@@ -32,11 +32,11 @@ export interface WireOfferView {
   readonly unavailability?: object;
 }
 
-/** An offer that the client did not answer by itself. */
+/** An offer that the client left for the test to answer. */
 interface ReceivedOffer {
   readonly id: string;
   readonly agent: string;
-  /** CPUs by the role they are reserved for; `*` is unreserved. */
+  /** CPUs, keyed by the role that they are reserved for. The key `*` means unreserved. */
   readonly cpus: Readonly<Record<string, number>>;
   readonly unavailability: object | undefined;
   readonly atMs: number;

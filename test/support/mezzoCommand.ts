@@ -5,7 +5,10 @@ import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 
 const TIMEOUT_MS = 15 * 60_000;
 
-/** Runs the command `mezzo` of this checkout for a cluster; resolves with its standard output. */
+/**
+ * Runs this checkout's `mezzo` command against a cluster. Resolves with the command's standard
+ * output.
+ */
 export async function runMezzo(kubeconfig: string, args: readonly string[]): Promise<string> {
   const { kubectl } = await ensureAssets(['kubectl']);
   const PATH = `${dirname(kubectl)}${delimiter}${process.env['PATH']}`;

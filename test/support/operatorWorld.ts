@@ -91,7 +91,7 @@ export const nodeOf = (
   ...more,
 });
 
-/** The owner reference to the job that `taskPod` uses by default. */
+/** An owner reference to the default job of `taskPod`. */
 export const SHOP_OWNER = {
   apiVersion: kinds.API_VERSION,
   kind: 'ServiceJob',

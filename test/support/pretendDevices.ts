@@ -4,8 +4,8 @@ import type { Pod, ResourceClaim, ResourceSlice } from '../../common/schema/kube
 import type { FakeApiServer } from './fakeApiServer.ts';
 
 /**
- * Minimal simulation of device allocation. A Pod gets a free device on its node for each claim from
- * a template, and releases it when it ends.
+ * Minimal simulation of device allocation. For each claim made from a template, a Pod gets a free
+ * device on its node. The devices are released when the Pod ends.
  * Does not: support shared claims, device classes or selectors.
  */
 export class PretendDevices {

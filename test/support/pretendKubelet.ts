@@ -31,17 +31,20 @@ export type PodStep =
 
 export interface PretendKubeletOptions {
   readonly api: FakeApiServer;
-  /** Delay from a Pod's creation until it runs, and from its deletion until it is removed. */
+  /**
+   * Delay from a Pod's creation until it runs. Also the delay from its deletion until it is
+   * removed.
+   */
   readonly startMs?: number;
   /**
    * Returns a Pod's script. Without steps, a Pod is ready immediately and runs until it is stopped.
    */
   readonly stepsOf?: (pod: Pod) => readonly PodStep[];
-  /** How long a Pod takes to stop, if not `startMs`. */
+  /** How long a Pod takes to stop. Defaults to `startMs`. */
   readonly stopMsOf?: (pod: Pod) => number | undefined;
-  /** Returns the `imageID` that pulling this image gives now. */
+  /** Returns the `imageID` that a pull of this image would currently yield. */
   readonly fetch?: (image: string) => string | undefined;
-  /** Starts a process for a Pod that needs a real one. */
+  /** Starts a real process for a Pod, if that Pod needs a process. */
   readonly processOf?: (pod: Pod) => PodProcess | undefined;
 }
 

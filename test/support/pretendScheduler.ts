@@ -19,7 +19,8 @@ export interface PretendSchedulerOptions {
   /** Nodes on which no volume can be provisioned. */
   readonly barren?: ReadonlySet<string>;
   /**
-   * Whether the provisioner currently creates volumes. If absent, it always does so immediately.
+   * Whether the provisioner currently creates volumes. If absent, volumes are always created
+   * immediately.
    */
   readonly isProvisionerUp?: () => boolean;
   /** Delay from when a Pod becomes schedulable until it is bound. */
@@ -29,8 +30,9 @@ export interface PretendSchedulerOptions {
 }
 
 /**
- * Minimal simulation of kube-scheduler. A Pod without a node or scheduling gates is bound to its
- * nominated node, or else to the first node, after its claims get a volume there.
+ * Minimal simulation of kube-scheduler. It handles Pods that have no node and no scheduling gates.
+ * It picks the Pod's nominated node, or else the first node, provisions the Pod's volumes there,
+ * and binds the Pod.
  * Does not: check capacity, affinity or taints; retry a Pod that it could not bind.
  */
 export function pretendScheduler({ delayMs = 50, ...options }: PretendSchedulerOptions): void {
@@ -77,7 +79,10 @@ function schedule(
   }
 }
 
-/** Binds a claim to a new volume, which is local to the node unless many nodes may mount it. */
+/**
+ * Binds a claim to a new volume. The volume is local to the node, unless the claim allows many
+ * nodes to mount it.
+ */
 export function makeVolume(api: FakeApiServer, key: ObjectKey, node: string): void {
   const { spec } = api.get(PERSISTENT_VOLUME_CLAIMS, key) as PersistentVolumeClaim;
   const { accessModes = [] } = spec;

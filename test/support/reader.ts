@@ -5,8 +5,9 @@ import { type ApiAccess, adminAccess, apiCall } from '../../local-cluster/apiPro
 import type { ControlPlane } from '../../local-cluster/controlPlane.ts';
 
 /**
- * Reads cluster-scoped objects and objects in the default namespace, like `kubectl get -o json`.
- * Tests poll often, and starting kubectl takes over a hundred times more CPU time than the request.
+ * Reads cluster-scoped objects and objects in the default namespace, like `kubectl get -o json`. It
+ * avoids kubectl because tests poll often, and starting kubectl takes over a hundred times more CPU
+ * time than the request.
  */
 export class Reader {
   readonly #access: ApiAccess;

@@ -47,12 +47,12 @@ export function refusalOf(more: object, context: PodContext = POD_CONTEXT): stri
   return translated.ok ? 'accepted' : translated.refusal;
 }
 
-/** TaskInfo fields of a task in a Docker image. */
+/** Returns the TaskInfo fields for a task that runs in a Docker image. */
 export const dockerImage = (image: string, more: object = {}): object => ({
   container: { type: 'DOCKER', docker: { image, ...more } },
 });
 
-/** Resources of a small task that takes ports. */
+/** Returns the resources of a small task that uses these port ranges. */
 export const withPorts = (...ranges: readonly (readonly [number, number])[]): object => ({
   resources: [
     { name: 'cpus', type: 'SCALAR', scalar: { value: 0.1 } },

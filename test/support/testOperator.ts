@@ -40,7 +40,7 @@ export interface TestOperatorOptions extends Partial<Omit<OperatorOptions, 'conf
 
 /**
  * Composes the whole operator for tests, simulations and benchmarks. By default its randomness is
- * seeded, it logs and counts nothing, and frameworks may do everything that needs no privilege.
+ * seeded, it records no logs or metrics, and frameworks may do everything that needs no privilege.
  */
 export function createTestOperator({
   config,
@@ -68,7 +68,10 @@ export function createTestOperator({
 
 const LEADS_WITHIN_MS = 60_000;
 
-/** Starts an operator on an API server in memory, and advances the clock until it leads. */
+/**
+ * Starts an operator on an in-memory API server, and advances the clock until the operator is the
+ * leader.
+ */
 export async function startOperatorIn(
   api: FakeApiServer,
   clock: FakeClock,

@@ -33,7 +33,7 @@ export class TimerHeap {
     heap[index] = timer;
   }
 
-  /** The earliest live timer, left in place. */
+  /** Returns the earliest timer that is not cancelled, without removing it. */
   peek(): HeapTimer | undefined {
     for (;;) {
       const top = this.#heap[0];

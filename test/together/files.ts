@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-// Read by jest.config.mjs too, so it imports nothing else.
+// jest.config.mjs also imports this file, so it must not import other project files.
 
 const ROOT = join(import.meta.dirname, '../..');
 
@@ -24,7 +24,7 @@ const FOLDERS = [
 ];
 
 /**
- * Property tests (thousands of random cases each) and socket conversations take half the time of
+ * Property tests (thousands of random cases each) and tests that use sockets take half the time of
  * all unit tests. `npm run check` skips them, and `npm test` runs them.
  */
 export const PROPERTIES = '.property.test.ts';
@@ -65,11 +65,12 @@ const LONG = new Set([
   'common/schema/mesos/proto/codec.test.ts',
 ]);
 
-/** `npm run check` runs the quick tests, `npm test` both groups. */
+/** `npm run check` runs only the quick group. `npm test` runs both groups. */
 export type Group = 'quick' | 'slow';
 
 /**
- * Returns a group's test files by repository path. The `joint` files may share a jest environment.
+ * Returns a group's test files, as paths from the repository root. The `joint` files may share a
+ * jest environment.
  */
 export function filesOf(group: Group): {
   readonly joint: readonly string[];

@@ -20,9 +20,9 @@ import {
 } from '../support/frameworkHarness.ts';
 
 /**
- * Tests the whole path from a framework's task to a real executor: two operators over TLS (one is
- * the leader), and the node agent with a token. The API server is fake, and this file acts as the
- * kubelet.
+ * Tests the whole path from a framework's task to a real executor. The path goes through two
+ * operators over TLS, one of which is the leader, and through the node agent, which uses a token.
+ * The API server is fake, and this file acts as the kubelet.
  */
 
 const SCRIPT = join(import.meta.dirname, '../e2e/customExecutor.cjs');
@@ -107,7 +107,7 @@ async function startAgent(port: number): Promise<NonNullable<typeof agent>> {
   return { port: server.port, stop };
 }
 
-/** Starts the command in the executor's Pod, and reports the Pod as running. */
+/** Runs the command from the executor's Pod as a local process, and reports the Pod as running. */
 function runPod(): ChildProcess {
   const [pod] = world.pods();
   const [container] = pod?.spec.containers ?? [];

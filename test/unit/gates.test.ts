@@ -46,7 +46,7 @@ function run(cwd: string, program: string, ...args: readonly string[]): Ran {
 }
 
 describe('the layer rule', () => {
-  /** For each rule, an importing file and a file that it must not import. */
+  /** For each rule, a source file and a file that it must not import. */
   const BREACHES: readonly { rule: string; from: string; to: string }[] = [
     {
       rule: 'shared-job-code-imports-no-kind',

@@ -1,4 +1,4 @@
-// npm run test:v2: tests real nodes on cgroup v2 under systemd, the usual production setup,
+// npm run test:v2 tests real nodes on cgroup v2 under systemd, which is the usual production setup,
 // regardless of what the host uses.
 // It boots a small Debian VM with User-Mode Linux (a kernel that runs as a process: no KVM, one
 // CPU, slow).

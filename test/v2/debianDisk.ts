@@ -32,8 +32,8 @@ const DISK_BYTES = 6 * 1024 ** 3;
 const BUILD_TIMEOUT_MS = 30 * 60_000;
 
 /**
- * Boot script. Runs the script in the shared folder named on the kernel command line, then powers
- * off the VM.
+ * Boot script. The kernel command line names a shared folder. This script runs the script in that
+ * folder, then powers off the VM.
  */
 const START = `#!/bin/bash
 share=$(sed -n 's/.*mezzo\\.share=\\([^ ]*\\).*/\\1/p' /proc/cmdline)
@@ -60,8 +60,8 @@ const recipe = (release: string): string =>
     .slice(0, 12);
 
 /**
- * Returns the host's Debian release. The VM uses the same release because binaries built on the
- * host may need its libraries.
+ * Returns the host's Debian release. The VM uses the same release, because binaries built on the
+ * host may need that release's libraries.
  */
 async function thisRelease(): Promise<string> {
   const name = /^VERSION_CODENAME=(.+)$/m.exec(await readFile('/etc/os-release', 'utf8'))?.[1];

@@ -26,8 +26,8 @@ const maxUsageFor = (quotaMillis: number): number => quotaMillis * 1.1 + 2;
 const files = createNodeHostFiles();
 
 /**
- * Checks that the actuator sets a CPU quota on a borrower while an owner needs the CPU, that the
- * quota is enforced, and that it is removed afterwards.
+ * Checks that the actuator sets a CPU quota on a borrower while an owner needs the CPU. Also checks
+ * that the quota is enforced, and is removed afterwards.
  */
 export async function expectQuota(
   kubectl: Kubectl,
@@ -58,7 +58,7 @@ export async function expectQuota(
       );
     }
     await expectToHold(borrower, driver, say);
-    // Delete both jobs. The VM has a single CPU, so the other job would also contend with the
+    // Delete both jobs. The VM has a single CPU, so even `busy` alone would contend with the
     // borrower.
     await kubectl(['delete', 'servicejob', 'rush', 'busy']);
     const isFree = (): true | undefined => borrower.limitMillis() === undefined || undefined;

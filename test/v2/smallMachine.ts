@@ -74,8 +74,8 @@ export async function runOnSmallMachine(
 }
 
 /**
- * Command prefix that runs a command in its own PID namespace, so that all its processes die with
- * this process, even after kill -9.
+ * Command prefix that runs a command in its own PID namespace. All of the command's processes then
+ * die with this process, even after kill -9.
  */
 const TETHER = 'setpriv --pdeathsig KILL -- unshare --pid --fork --kill-child=KILL --'.split(' ');
 
@@ -91,7 +91,8 @@ async function onOneProcessor(): Promise<readonly string[]> {
 }
 
 /**
- * The kernel prints this after all files are flushed. Its process does not always exit afterwards.
+ * The kernel prints this message after all files are flushed. The kernel's process does not always
+ * exit afterwards.
  */
 const HALT_MESSAGE = 'reboot: System halted';
 
@@ -100,8 +101,7 @@ async function boot(run: MachineRun, kernel: string, words: readonly string[]): 
   const console = ['con=null', 'con0=fd:0,fd:1', 'systemd.show_status=0', 'selinux=0', 'quiet'];
   const args = [...words, 'root=/dev/ubda', 'rw', `mem=${MEMORY}`, ...console];
   const [command = '', ...rest] = [...TETHER, ...(await onOneProcessor()), kernel, ...args];
-  // Use a pipe. A terminal would be switched to raw mode and would stay in it if the VM were
-  // killed.
+  // Use a pipe. The VM would switch a terminal to raw mode, and would leave it that way if killed.
   const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
   const end = () => child.kill('SIGKILL');
   createInterface({ input: child.stdout }).on('line', (line) => {

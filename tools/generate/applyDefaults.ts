@@ -1,8 +1,8 @@
 import type { StructuralSchema } from './structuralSchema.ts';
 
 /**
- * Fills in defaults as the API server does: an absent field takes its default, and so do fields
- * inside that default.
+ * Fills in defaults as the API server does. An absent field gets its default, and absent fields
+ * inside that default get their defaults too.
  * Guarantees: the function is pure. Present values are preserved, and the input is not mutated.
  * Source: Kubernetes "Defaulting" of custom resources. Null is not treated specially, because no
  * Mezzo field is nullable.

@@ -23,7 +23,7 @@ function staleFiles(files: readonly GeneratedFile[]): string[] {
   return [...changed.map((file) => file.path), ...leftovers(files)].toSorted();
 }
 
-/** Files in the generated folders that are no longer generated. */
+/** Returns the leftover files in the generated folders, which the generator no longer produces. */
 function leftovers(files: readonly GeneratedFile[]): string[] {
   const wanted = new Set(files.map((file) => file.path));
   return GENERATED_FOLDERS.flatMap((folder) =>

@@ -72,7 +72,8 @@ export function rootSchemaOf(entry: KindEntry): StructuralSchema {
         type: 'string',
         maxLength: 64,
       },
-      // The API server allows no further schema for `metadata`, and supplies its description.
+      // The API server allows no further schema for `metadata`, and supplies the field's
+      // description itself.
       metadata: { type: 'object' },
       ...properties,
     },

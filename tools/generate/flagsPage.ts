@@ -51,5 +51,7 @@ ${command.description}
 ${flagsOf(command).map(row).join('\n')}
 `;
 
-/** The page about the flags of all programs in the image, from their tables. */
+/**
+ * Generates the reference page for the flags of all programs in the image, from their flag tables.
+ */
 export const flagsPage = (): string => [INTRODUCTION, ...COMMANDS.map(section)].join('\n');

@@ -31,7 +31,7 @@ describe('generated files', () => {
     );
   });
 
-  test('a field that several kinds have is described on one page', () => {
+  test('a field shared by several kinds is described on only one page', () => {
     const pages = generatedFiles().filter(({ path }) => path.endsWith('.md'));
     const pagesOf = (field: string) => pages.filter(({ text }) => text.includes(`${field}\` |`));
     expect(pagesOf('template.volumes[].mountPath')).toHaveLength(1);
@@ -132,7 +132,7 @@ describe('structuralFaults', () => {
 });
 
 describe('structuralSchemaOf', () => {
-  test('keeps the metadata of an optional field and of the schema it refines', () => {
+  test('keeps the metadata of both an optional field and the schema that the field refines', () => {
     const base = z
       .string()
       .max(5)

@@ -37,7 +37,7 @@ export function referencePageOf(entry: KindEntry): string {
   ]);
 }
 
-/** The reference page of fields that several kinds have. */
+/** Returns a reference page for fields that several kinds share. */
 export function sharedPageOf({ title, introduction, fields }: SharedPage): string {
   return pageOf([
     `# ${title}`,
@@ -106,8 +106,8 @@ function rulesSection(root: StructuralSchema): string[] {
 }
 
 /**
- * Lists each rule once, with all the fields that it applies to, because fields of the same type
- * share rules.
+ * Lists each rule once, together with all the fields that it applies to. Fields of the same type
+ * share rules, so this avoids repetition.
  */
 function ruleList(rules: readonly Rule[]): string[] {
   const found = new Map<string, string[]>();
@@ -131,7 +131,7 @@ const ownRules = (schema: StructuralSchema, path: string): Rule[] =>
   ]);
 
 /**
- * Returns the rules of a field and its nested fields, except fields that are documented on a shared
+ * Returns the rules of a field and its nested fields. Skips fields that are documented on a shared
  * page.
  */
 function rulesOf(schema: StructuralSchema, path: string): Rule[] {

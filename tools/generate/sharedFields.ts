@@ -2,7 +2,7 @@ import { AdhocJob } from '../../common/schema/crd/adhocJob.ts';
 import { ServiceJob } from '../../common/schema/crd/serviceJob.ts';
 import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts';
 
-/** A field that several kinds have. */
+/** A field that several kinds share. */
 interface SharedField {
   readonly name: string;
   readonly schema: StructuralSchema;
@@ -59,8 +59,8 @@ export const SHARED_PAGES: readonly SharedPage[] = [
 ];
 
 /**
- * Returns a key that is equal for a field shared by two kinds. The field's own rules are excluded,
- * because an AdhocJob has more rules than the job template of a CronJob.
+ * Returns a key that is the same in every kind that shares the field. The key excludes the field's
+ * own rules, because an AdhocJob has more rules than a CronJob's job template.
  */
 function shapeOf(schema: StructuralSchema): string {
   const { 'x-kubernetes-validations': _rules, ...shape } = schema;

@@ -34,8 +34,8 @@ function undescribed({ description }: StructuralSchema, path: string): string[] 
 }
 
 /**
- * Reports missing bounds. zod gives an unbounded integer the bounds of a safe integer, which only
- * byte counts and generations need.
+ * Reports missing bounds. zod gives an unbounded integer the safe-integer range as its bounds. Only
+ * byte counts and generations need a range that large.
  */
 function unbounded(schema: StructuralSchema, path: string): string[] {
   if (schema['x-kubernetes-int-or-string']) {

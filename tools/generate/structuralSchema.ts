@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** An OpenAPI v3 schema as a CustomResourceDefinition may carry it ("structural"). */
+/** A "structural" schema: the subset of OpenAPI v3 that a CustomResourceDefinition may contain. */
 export interface StructuralSchema {
   readonly description?: string;
   readonly type?: 'object' | 'array' | 'string' | 'integer' | 'boolean';
@@ -33,7 +33,7 @@ export interface StructuralSchema {
   }[];
 }
 
-/** Every key a generated schema may hold, in the order they are written. */
+/** All keys that a generated schema may contain, in output order. */
 const KEYS = [
   'description',
   'type',
@@ -129,8 +129,8 @@ function translated(key: (typeof KEYS)[number], value: unknown, place: Place): u
 }
 
 /**
- * Moves the bounds of the integer and string alternatives next to the int-or-string marker. It
- * drops `anyOf`, which would only duplicate errors.
+ * Moves the bounds of the integer and string alternatives up to the schema that has the
+ * int-or-string marker. Drops `anyOf`, which would only duplicate errors.
  */
 function intOrString(out: Json, json: Json): StructuralSchema {
   const halves = json['anyOf'] as readonly Json[];

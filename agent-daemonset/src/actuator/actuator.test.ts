@@ -25,8 +25,8 @@ const FOREIGN = '33333333-aaaa-4bbb-8ccc-000000000003';
 
 const BORROWERS: Borrowers = new Map([R1, R2].map((uid) => [uid, { terminating: false }]));
 /**
- * An owner with such a small request that its CPU weight alone would leave a fifth of the machine
- * to borrowers.
+ * An owner with a small CPU request. Its CPU weight alone would leave a fifth of the machine to
+ * borrowers.
  */
 const IDLE_OWNER = { uid: OWNER, qos: 'burstable', requestMillis: 100, demandMillis: 0 } as const;
 
@@ -202,7 +202,7 @@ test('does not rewrite an unchanged limit, because each write refills the quota'
   expect(node.files.writes.length - before).toBe(0);
 });
 
-test('restores limits that systemd lifted at the next reading, and counts them', async () => {
+test('counts the limits that systemd has lifted, and restores them at the next reading', async () => {
   const node = new Node({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
@@ -399,7 +399,7 @@ test('stops lending if a revocable Pod is not BestEffort, and does not limit tha
   expect(node.files.quotaMillis(FOREIGN)).toBeUndefined();
 });
 
-test('protects owners using the saved borrower list when it starts while the operator is unavailable', async () => {
+test('uses the saved borrower list to protect owners if the operator is unavailable at startup', async () => {
   const node = new Node({ version: 2 });
   node.hasOperator = false;
   node.agents = [node.start()];

@@ -71,8 +71,8 @@ const REFUSED_MS = 600_000;
 /** How long lending is disabled after memory was low. */
 const LOW_MEMORY_PAUSE_MS = 60_000;
 /**
- * Interval between checks that limits are writable. This must be known before the first limit is
- * needed.
+ * Interval between checks that limits are writable. The actuator must know the result before it
+ * needs the first limit.
  */
 const CHECK_MS = 60_000;
 /**
@@ -95,7 +95,7 @@ export class Actuator {
   /** When the kernel last rejected a limit. Reset when a write succeeds. */
   #refusedMs: number | undefined;
   #checkedMs = -Infinity;
-  /** Time since which a Pod in the operator's list has had no cgroup on this node. */
+  /** When the actuator began to miss the cgroup of a Pod that the operator lists. */
   #unseenMs: number | undefined;
   #hasPeer = false;
   #written: ReadonlyMap<string, number | undefined> = new Map();
@@ -109,7 +109,7 @@ export class Actuator {
     this.#reader = new NodeReader(files, paths, config.waitPermille);
   }
 
-  /** Returns the actuator's metrics. The longest gap is measured since the previous call. */
+  /** Returns the actuator's metrics. `longestGapMs` covers the time since the previous call. */
   takeFigures(): ActuatorFigures {
     const longestGapMs = this.#longestGapMs;
     this.#longestGapMs = 0;

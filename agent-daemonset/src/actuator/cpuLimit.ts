@@ -68,7 +68,7 @@ export function writeLimit(
     files.write(`${directory}/cpu.cfs_period_us`, String(period));
   const writeQuota = (): string | undefined =>
     files.write(`${directory}/cpu.cfs_quota_us`, String(quota ?? -1));
-  // The order matters: a process killed between the two writes leaves a period without a quota,
-  // which limits nothing.
+  // The order matters. If the process is killed between the two writes, it leaves a period without
+  // a quota, and that limits nothing.
   return quota === undefined ? (writeQuota() ?? writePeriod()) : (writePeriod() ?? writeQuota());
 }

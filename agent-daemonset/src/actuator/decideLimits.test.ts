@@ -74,7 +74,7 @@ test('asks for an eviction when throttling does not give an owner what it reques
   });
 });
 
-test('limits a borrower that was using CPU just before an owner started waiting, but not a borrower that was already idle', () => {
+test('when an owner starts waiting, limits a recently active borrower but not an idle borrower', () => {
   const limitOf = (usesUntil: number): number | undefined =>
     follow(
       [

@@ -32,11 +32,14 @@ const TERMINATING_PERCENT = 4;
 const MAX_TERMINATING_PERCENT = 12;
 const MIN_SHORTFALL_MILLIS = 50;
 /**
- * How long borrowers count as active after they last used CPU. By the time an owner's wait is
- * measured, they get almost no CPU.
+ * How long borrowers count as active after they last used CPU. This is needed because borrowers
+ * already get almost no CPU by the time an owner's wait is measured.
  */
 const ACTIVE_MS = 1000;
-/** Below this share of the machine a loan is of little use, and another node may lend more. */
+/**
+ * A budget below this share of the machine counts as low. It is of little use to borrowers, and
+ * another node may lend more.
+ */
 const LOW_BUDGET_PERCENT = 10;
 
 /**
@@ -59,7 +62,7 @@ export function decideLimits(
   const waiting = interval === undefined ? [] : waitingOwners(interval, config);
   const borrowedMs =
     (interval?.borrowedMillis ?? 0) >= MIN_LIMIT_MILLIS ? reading.monotonicMs : known.borrowedMs;
-  // While nothing is borrowed, owners wait for each other, not for borrowers.
+  // While borrowers use no CPU, they cannot be the reason why owners wait.
   const pressed =
     waiting.length > 0 && reading.monotonicMs - (borrowedMs ?? -Infinity) <= ACTIVE_MS;
   const budgetMillis = nextBudget(known, reading, config, { interval, pressed, floor });
@@ -105,7 +108,10 @@ function adoptExistingLimits(
   };
 }
 
-/** Returns the owners whose tasks wait for a CPU, largest shortfall first. */
+/**
+ * Returns the owners that have tasks waiting for a CPU. The owner with the largest shortfall comes
+ * first.
+ */
 function waitingOwners({ owners }: Interval, config: ActuatorConfig): readonly Owner[] {
   return owners
     .filter(({ waitPermille }) => (waitPermille ?? 0) >= config.waitPermille)
@@ -161,7 +167,9 @@ function evictionFor(
   config: ActuatorConfig,
   seen: {
     readonly isMemoryShort: boolean;
-    /** Owners that are waiting for CPU that borrowers use, largest shortfall first. */
+    /**
+     * Owners that wait while borrowers use CPU. The owner with the largest shortfall comes first.
+     */
     readonly waiting: readonly Owner[];
   },
 ): EvictionRequest | undefined {

@@ -92,7 +92,7 @@ test('polls again soon after an eviction request, to learn which Pod is terminat
   expect(sent).toHaveLength(3);
 });
 
-test('reports immediately that Pods are limited, and repeats it in every call until the limits are lifted', async () => {
+test('reports throttling immediately, and then in every call until the limits are lifted', async () => {
   const { sent, pass } = talkTo(() => accepted);
   await pass(1000);
   await pass(12_000, [], undefined, true);

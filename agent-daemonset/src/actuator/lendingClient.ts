@@ -29,8 +29,8 @@ export interface LendingClientOptions {
 }
 
 /**
- * Fetches the list of revocable Pods from the operator, and sends it eviction requests. Makes one
- * call at a time.
+ * Fetches the list of revocable Pods from the operator, and sends eviction requests to the
+ * operator. Makes one call at a time.
  */
 export class LendingClient {
   readonly #options: LendingClientOptions;
@@ -48,8 +48,8 @@ export class LendingClient {
   /** Receives the result of each tick; calls the operator only when a call is due or urgent. */
   async offer({ eviction, others, isLimiting }: ActuatorTick): Promise<void> {
     const { clock, backoff } = this.#options;
-    // Drop the eviction request while the operator is unavailable: it may be obsolete when the
-    // operator returns.
+    // Drop the eviction request while the operator is unavailable. The request may be obsolete by
+    // the time the operator is back.
     this.#eviction = backoff.ready ? (eviction ?? this.#eviction) : undefined;
     const isUrgent =
       this.#eviction !== undefined ||

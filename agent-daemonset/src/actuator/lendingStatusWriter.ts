@@ -3,7 +3,10 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { LendingLimit } from '../../../common/schema/lendingLimit.ts';
 import { type ActuatorFigures, textOfFigures } from './figures.ts';
 
-/** Heartbeat interval. It is well below the age at which the node agent ignores the status. */
+/**
+ * Heartbeat interval. The node agent ignores an old status, so this interval is well below that age
+ * limit.
+ */
 const REPEAT_MS = 2000;
 
 export interface LendingStatusWriterOptions {

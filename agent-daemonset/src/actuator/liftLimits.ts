@@ -11,8 +11,8 @@ export interface LiftedLimits {
 }
 
 /**
- * Lifts every limit that this or an earlier actuator has set on the node. Called when the process
- * exits. Returns undefined if no Pod cgroups are found under `cgroupRoot`.
+ * Lifts every limit on the node that was set by this actuator or by an earlier actuator. Called
+ * when the process exits. Returns undefined if no Pod cgroups are found under `cgroupRoot`.
  */
 export function liftLimits(
   files: CgroupFiles,

@@ -38,7 +38,7 @@ export class MachineWaits {
   }
 
   #read(cpus: number, atMs: number): Reading | undefined {
-    // One task that waits on one of many CPUs hardly changes the pressure of the machine.
+    // On a machine with many CPUs, a single waiting task hardly changes the machine's CPU pressure.
     const pressed = waitingUsec(this.#files, `${this.#proc}/pressure/cpu`);
     if (pressed !== undefined) return { usec: pressed, atMs, tasks: 1 / Math.max(1, cpus) };
     const delayed = runDelayUsec(this.#files.readText(`${this.#proc}/schedstat`) ?? '');
@@ -48,7 +48,7 @@ export class MachineWaits {
 
 /**
  * Returns the total time that tasks waited, summed over all CPUs.
- * Source: Linux `Documentation/scheduler/sched-stats.rst`, 8th field of a CPU.
+ * Source: Linux `Documentation/scheduler/sched-stats.rst`, 8th field of each CPU line.
  */
 function runDelayUsec(schedstat: string): number | undefined {
   const cpus = [...schedstat.matchAll(/^cpu[0-9]+ (?:[0-9]+ ){7}([0-9]+)/gm)];

@@ -87,7 +87,8 @@ function start(...more: readonly string[]) {
 }
 
 /**
- * Simulates an owner waiting for CPU that the borrower uses, until the returned function is called.
+ * Simulates an owner that waits while the borrower uses the CPU. Call the returned function to stop
+ * the simulation.
  */
 function letOwnerWait(): () => void {
   const fromMs = performance.now();

@@ -5,8 +5,8 @@ import { DEFAULT_ACTUATOR_CONFIG, type MemoryMark } from './types.ts';
 const MIB = 2 ** 20;
 
 /**
- * Whether memory counts as low at any of the readings, taken four times a second on a node with 8
- * GiB.
+ * Whether memory counts as low at any of the readings. The readings are taken four times a second,
+ * on a node with 8 GiB.
  */
 function isEverShort(availableMib: readonly number[]): boolean {
   let mark: MemoryMark | undefined;

@@ -8,7 +8,7 @@ const MIN_TREND_SPAN_MS = 2000;
 
 type MemoryReading = Pick<NodeReading, 'monotonicMs' | 'memoryBytes' | 'availableBytes'>;
 
-/** Returns the baseline reading from which the next decrease is measured. */
+/** Returns the baseline reading. The next decrease in available memory is measured from it. */
 export function nextMemoryMark(
   mark: MemoryMark | undefined,
   { monotonicMs, availableBytes }: MemoryReading,

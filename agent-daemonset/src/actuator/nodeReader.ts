@@ -13,8 +13,8 @@ import type { Borrowers, NodeReading, PodReading } from './types.ts';
 import { waitingUsec } from './waitingUsec.ts';
 
 /**
- * How long to keep reading the owners after a task has waited. Measuring their wait time takes at
- * least two readings.
+ * How long the owners' counters are still read after a task has waited for a CPU. Measuring a wait
+ * time takes at least two readings.
  */
 const WATCHED_MS = 2000;
 /**
@@ -42,7 +42,10 @@ export class NodeReader {
   readonly #countsOthers: boolean;
   #cpus = 0;
   #countedMs = -Infinity;
-  /** Last time that a task waited for a CPU, or that the kernel gave no information about waits. */
+  /**
+   * Last time that a task waited for a CPU. Also updated whenever the kernel gives no information
+   * about waits.
+   */
   #waitedMs = -Infinity;
   #owners: ReadonlyMap<string, WaitRecord> = new Map();
 
@@ -178,8 +181,8 @@ function countsOthers(release = ''): boolean {
 }
 
 /**
- * Sums the throttled periods of the Pod's cgroup and of its containers, which have their own limits
- * and counters.
+ * Sums the throttled periods of the Pod's cgroup and of its containers' cgroups. Each container has
+ * its own limit and counter.
  */
 function timesThrottled(files: HostFiles, directory: string): number {
   return [directory, ...containersIn(files, directory)]

@@ -14,8 +14,8 @@ const MAX_PAUSE_MS = 1000;
 const MAX_THREADS = 10_000;
 
 /**
- * Measures how long Pods waited for a CPU from the run queue time of each thread, for kernels that
- * do not report it per cgroup. Reads one file per thread.
+ * Measures how long Pods waited for a CPU, using the run queue time of each thread. This is for
+ * kernels that do not report wait times per cgroup. Reads one file per thread.
  */
 export class ThreadWaits {
   readonly #files: HostFiles;
@@ -32,8 +32,8 @@ export class ThreadWaits {
   }
 
   /**
-   * Whether the kernel records thread wait times. It does not if the schedstat file of process 1 is
-   * missing or contains zeros.
+   * Whether the kernel records thread wait times. False if `/proc/1/schedstat` is missing or
+   * contains zeros.
    */
   isKnown(): boolean {
     return /^[1-9]/.test(this.#files.readText(`${this.#proc}/1/schedstat`) ?? '');

@@ -1,8 +1,8 @@
 import type { QosClass } from '../usage/cgroupLayout.ts';
 
 /**
- * The CPU quota on a Pod's own cgroup. `foreign` was set by another program, which must also lift
- * it.
+ * The CPU quota on a Pod's own cgroup. A `foreign` quota was set by another program, and only that
+ * program may lift it.
  */
 export type CpuLimit =
   | { readonly kind: 'none' }
@@ -84,10 +84,11 @@ export const INITIAL_ACTUATOR_STATE: ActuatorState = {
 
 export interface ActuatorConfig {
   /**
-   * An owner whose tasks wait longer than this share of the time gets CPU back from the borrowers.
+   * If an owner's tasks wait for more than this share of the time, the owner gets CPU back from the
+   * borrowers.
    */
   readonly waitPermille: number;
-  /** How long no owner may wait before the budget is doubled. */
+  /** The budget is doubled after no owner has waited for this long. */
   readonly calmMs: number;
   /**
    * How long the budget may stay low before a Pod is evicted: `owedMs` if an owner gets less CPU
@@ -96,8 +97,8 @@ export interface ActuatorConfig {
   readonly owedMs: number;
   readonly longestMs: number;
   /**
-   * Minimum time between eviction requests: `askAgainMs` normally, and `askForMemoryMs` while
-   * memory is low, when an evicted Pod has two seconds to stop.
+   * Minimum time between eviction requests. `askAgainMs` applies normally. `askForMemoryMs` applies
+   * while memory is low; an evicted Pod then has two seconds to stop.
    */
   readonly askAgainMs: number;
   readonly askForMemoryMs: number;

@@ -180,7 +180,7 @@ function streamOf(response: ServerResponse, type: WireType, log: Logger): Execut
 
 /**
  * Encodes an event, or logs the error and returns undefined. An invalid event must not end the
- * agent's stream to the operator, which all executors share.
+ * stream between the agent and the operator, because all executors share that stream.
  */
 function recordOf(event: RelayEvent, type: WireType, log: Logger): Buffer | undefined {
   try {

@@ -11,9 +11,9 @@ import { AGENT_ACCOUNT, ApiHarness, until as within } from '../../../test/suppor
 import { HttpOperatorLink } from './httpOperatorLink.ts';
 
 /**
- * Tests the link against the operator's real app over TLS, as the chart installs it. `localhost`
- * represents the operator's Service, whose name is in the certificate, and 127.0.0.1 the Pod that a
- * standby redirects to.
+ * Tests the link against the operator's real app over TLS, set up as the chart installs it.
+ * `localhost` represents the operator's Service, and is the name in the certificate. 127.0.0.1
+ * represents the Pod that a standby redirects to.
  */
 
 const authority = createAuthority('operators');

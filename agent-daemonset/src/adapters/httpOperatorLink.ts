@@ -24,20 +24,20 @@ export interface HttpOperatorLinkOptions {
 
 const TIMEOUT_MS = 10_000;
 /**
- * The connect timeout is short because a dead node never responds, and standbys redirect to it
- * until its lease expires.
+ * The connect timeout is short because a leader on a dead node never responds. Standbys still
+ * redirect to that leader until its lease expires.
  */
 const CONNECT_MS = 3_000;
 /**
- * Idle timeout of the stream. It is below the 15 s after which another operator may become leader,
- * so the agent is ready to reconnect by then.
+ * Idle timeout of the stream. Another operator may become leader after 15 s. This timeout is
+ * shorter, so the agent is ready to reconnect by then.
  */
 const SILENCE_MS = 2.5 * RELAY_PING_MS;
 const MAX_REPLY_BYTES = 8 * 1024 * 1024;
 const MAX_LINE_BYTES = 4 * 1024 * 1024;
 const CONNECTIONS = 16;
 
-/** Relays the calls of executors to the operator, and its commands back. */
+/** Relays executor calls to the operator, and relays the operator's commands to the executors. */
 export class HttpOperatorLink implements OperatorLink {
   readonly #client: OperatorClient;
   readonly #onFault: (error: unknown) => void;

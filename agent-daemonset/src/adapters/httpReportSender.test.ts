@@ -24,7 +24,7 @@ interface Received {
 type Answer = (response: ServerResponse) => void;
 const ok: Answer = (response) => response.writeHead(204).end();
 
-/** A real HTTP server on loopback with scripted answers, which records the requests. */
+/** A real HTTP server on loopback. It records requests and sends scripted responses. */
 class Receiver {
   readonly received: Received[] = [];
   answer: Answer = ok;

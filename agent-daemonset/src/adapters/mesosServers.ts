@@ -20,8 +20,8 @@ export interface MesosServers {
 }
 
 /**
- * Starts the APIs for old clients and custom executors; `main.ts` loads this file only if one of
- * them is enabled.
+ * Starts the APIs for old clients and custom executors. `main.ts` loads this file only if one of
+ * these APIs is enabled.
  */
 export async function startMesosServers(
   config: AgentConfig,

@@ -11,14 +11,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-test('replaces the text of a file that exists', () => {
+test('overwrites the contents of an existing file', () => {
   const path = join(directory, 'cpu.max');
   writeFileSync(path, 'a longer text than the next\n');
   expect(createNodeCgroupFiles(createNodeHostFiles()).write(path, 'max 100000')).toBeUndefined();
   expect(readFileSync(path, 'utf8')).toBe('max 100000');
 });
 
-test('reports whether a file is writable without changing it', () => {
+test('reports whether a file is writable, and leaves the file unchanged', () => {
   const path = join(directory, 'cpu.max');
   writeFileSync(path, 'max 100000\n');
   const files = createNodeCgroupFiles(createNodeHostFiles());

@@ -6,8 +6,8 @@ const FIRST_BUFFER_BYTES = 64 * 1024;
 const MAX_FILE_BYTES = 8 * 1024 * 1024;
 
 /**
- * Errors that mean "absent": a Pod's cgroup may disappear between listing and reading (ENODEV on
- * cgroup v2), a virtual NIC has no speed (EINVAL).
+ * Error codes that mean that a file is absent. A Pod's cgroup may disappear between listing and
+ * reading (ENODEV on cgroup v2). A virtual NIC has no speed (EINVAL).
  */
 const ABSENT: ReadonlySet<string> = new Set(['ENOENT', 'ENODEV', 'ENOTDIR', 'EINVAL', 'ENXIO']);
 

@@ -20,8 +20,8 @@ const MAX_READ_BYTES = 32 * 1024 * 1024;
 const FLAGS = constants.O_RDONLY | constants.O_NONBLOCK;
 
 /**
- * Reads task files on the node. Opens a path first and then checks which file the kernel opened, so
- * that swapping a link in between has no effect.
+ * Reads task files on the node. Opens a path first, and then checks which file the kernel opened. A
+ * task therefore gains nothing by swapping a symbolic link during the read.
  */
 export function createNodeTaskFiles(): TaskFiles {
   return {

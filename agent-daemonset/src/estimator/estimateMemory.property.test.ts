@@ -8,8 +8,8 @@ import {
 } from './estimateMemory.ts';
 
 /**
- * Generates arbitrary settings and node histories, in which Pods start, stop, grow and borrow, and
- * readings and the operator fail.
+ * Generates arbitrary settings and node histories. In a history, Pods start, stop, grow and borrow
+ * memory. Readings may fail, and the operator may be unavailable.
  */
 
 const MIB = 2 ** 20;
@@ -78,8 +78,8 @@ const inputOf = (snapshot: Moment, nowMs: number): MemoryInput => ({
 });
 
 /**
- * Upper bound of the loan: memory that owners requested but never used, capped by the memory
- * available to borrowers after the part that must stay free.
+ * Upper bound of the loan: the memory that owners requested but never used. It is capped by the
+ * memory available to borrowers, excluding the reserve that must stay free.
  */
 function mostOf({ pods, available, free }: Moment): number {
   let slack = 0;

@@ -33,7 +33,7 @@ interface PodShape {
 }
 
 /**
- * On a 16 GiB node, an owner that requested 8 GiB, peaked at 2 GiB including page cache, and
+ * An owner on a 16 GiB node. It requested 8 GiB, peaked at 2 GiB including page cache, and
  * currently uses 1 GiB.
  */
 const OWNER: PodShape = { owns: 8, holds: 1, peak: 2 };
@@ -160,7 +160,7 @@ describe('when owners exceed their known peak memory', () => {
     return run.lends(risen);
   };
 
-  test('keeps headroom for another such increase for several days', () => {
+  test('keeps headroom for a second increase of that size, for several days', () => {
     for (const hours of [1, 24]) {
       expect(lendsAfter(hours)).toBeLessThanOrEqual(4);
       expect(lendsAfter(hours)).toBeGreaterThan(3.8);
@@ -197,7 +197,7 @@ describe('lent memory drops to zero immediately', () => {
     expect(run.lends()).toBe(4);
   });
 
-  test('when owners need the lent memory, which is reported once as an overestimate', () => {
+  test('when owners need the lent memory, and the overestimate is reported once', () => {
     const run = new Run();
     run.sees();
     const pods = [

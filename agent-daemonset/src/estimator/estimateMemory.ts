@@ -6,8 +6,8 @@ import { followTarget, type Loan } from './followTarget.ts';
 /** Percentages are integers, and relative to the machine's memory unless noted otherwise. */
 export interface MemoryConfig {
   /**
-   * Safety margin added to each owner's peak usage and to the headroom for new peaks, as a
-   * percentage of each.
+   * Safety margin, in percent. It is added to each owner's peak usage, and to the headroom for new
+   * peaks.
    */
   readonly marginPercent: number;
   /**
@@ -50,8 +50,8 @@ export const DEFAULT_MEMORY_CONFIG: MemoryConfig = {
 /** The state between samples. The loan is in bytes. */
 export interface MemoryState extends Loan {
   /**
-   * Histogram of how far owners exceeded their previous peak within a minute, in MiB. Persisted
-   * across restarts.
+   * Histogram of the amounts by which owners exceeded their previous peak within one minute, in
+   * MiB. Persisted across restarts.
    */
   readonly rises: Histogram;
   /** The memory of Pods when the current minute began. */
@@ -104,19 +104,19 @@ const MIB = 2 ** 20;
  */
 const GRAIN = 64 * MIB;
 /**
- * Period that the owners' headroom must cover, because lent memory is freed only when a borrower
- * exits.
+ * The owners' headroom must cover their growth over this period. Lent memory cannot be reclaimed
+ * sooner, because it is freed only when a borrower exits.
  */
 const RISE_MS = 60_000;
 
 /**
- * Estimates the node's revocable memory: the Pods' requests, minus each Pod's peak usage and
+ * Estimates the node's revocable memory: the Pods' requests, minus each Pod's peak usage, minus
  * headroom for new peaks. The result is capped by the memory that the machine has left if all
  * owners use their allowance.
  *
- * Guarantees: at most the requests minus the peak usage of the lending Pods. Drops to zero
- * immediately if any input is unknown or memory is low. Decreases apply immediately; increases
- * apply in steps.
+ * Guarantees: the estimate is at most the lending Pods' requests minus their peak usage. It drops
+ * to zero immediately if any input is unknown or memory is low. Decreases apply immediately;
+ * increases apply in steps.
  */
 export function estimateMemory(
   state: MemoryState,

@@ -5,8 +5,8 @@ import { estimateRevocable } from './estimateRevocable.ts';
 import { EMPTY_ESTIMATOR_STATE, type EstimatorConfig } from './types.ts';
 
 /**
- * Generates arbitrary settings and node histories, in which Pods start, stop and burst, and samples
- * are missed, late or incomplete.
+ * Generates arbitrary settings and node histories. In a history, Pods start, stop and burst.
+ * Samples may be missed, late or incomplete.
  */
 
 const millis = fc.integer({ min: 0, max: 6000 });
@@ -97,7 +97,7 @@ const isUsable = (event: Event, settings: EstimatorConfig): boolean =>
   event.nodeMillis !== undefined &&
   event.ageMs <= settings.staleAfterMs;
 
-test('the estimate stays between zero and the unused CPU, is zero on stale data, shrinks immediately and grows in steps', () => {
+test('the estimate is between zero and the unused CPU; it is zero on stale data, shrinks immediately, and grows in steps', () => {
   fc.assert(
     fc.property(config, fc.array(anyEvent, { minLength: 1, maxLength: 60 }), (settings, events) => {
       let state = EMPTY_ESTIMATOR_STATE;

@@ -166,7 +166,7 @@ describe('the amount of lendable CPU', () => {
     });
   });
 
-  test('counts an idle hyperthread as half a CPU if an owner uses its sibling', () => {
+  test('counts an idle hyperthread as half a CPU if an owner uses the sibling thread', () => {
     const lentBeside = (cpuMillis: number): number =>
       new Run({ threadsPerCore: 2 }).sees(
         { pods: [pod('a', { requestMillis: 9000, cpuMillis })] },
@@ -214,7 +214,7 @@ describe('the estimate shrinks immediately', () => {
     expect(run.sees({ pods: [] }).revocableMillis).toBe(0);
   });
 
-  test("when a Pod's usage can no longer be read", () => {
+  test("when a Pod's usage becomes unreadable", () => {
     const run = new Run();
     run.sees({ pods: [pod('a'), pod('b')] }, 5);
     const blind = [pod('a'), pod('b', { cpuMillis: undefined })];
@@ -302,13 +302,16 @@ describe('missing data', () => {
         node: { ...sample.node, cpuMillis: undefined },
       }),
     },
-  ])('$name for longer than staleAfterMs: lends nothing and restarts the warm-up', ({ change }) => {
-    const run = lending();
-    run.nowMs += 26_000;
-    const estimate = run.step(change(sampleAt(run.nowMs, { pods: [pod('a')] })));
-    expect(estimate).toMatchObject({ revocableMillis: 0, limitedBy: 'staleData' });
-    expect(run.state).toEqual({ ...EMPTY_ESTIMATOR_STATE, rises: run.state.rises });
-  });
+  ])(
+    'with $name for longer than staleAfterMs, lends nothing and restarts the warm-up',
+    ({ change }) => {
+      const run = lending();
+      run.nowMs += 26_000;
+      const estimate = run.step(change(sampleAt(run.nowMs, { pods: [pod('a')] })));
+      expect(estimate).toMatchObject({ revocableMillis: 0, limitedBy: 'staleData' });
+      expect(run.state).toEqual({ ...EMPTY_ESTIMATOR_STATE, rises: run.state.rises });
+    },
+  );
 
   test('treats a stale sample as missing', () => {
     const run = lending();

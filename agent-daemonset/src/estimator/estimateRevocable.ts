@@ -26,13 +26,13 @@ interface Target {
 }
 
 /**
- * Estimates the node's revocable CPU: the Pods' requests, minus their usage and headroom for a
+ * Estimates the node's revocable CPU: the Pods' requests, minus their usage, minus headroom for a
  * sudden increase. The headroom is learned from earlier increases.
  *
  * Takes the newest sample (undefined if none could be taken) and the monotonic time.
- * Guarantees: an integer ≥ 0, at most Σ requests − current usage of the lending Pods. Decreases
- * apply immediately; increases apply in steps. Zero when the last usable sample is older than
- * `staleAfterMs`.
+ * Guarantees: the estimate is an integer ≥ 0, and at most the lending Pods' requests minus their
+ * current usage. Decreases apply immediately; increases apply in steps. The estimate is zero when
+ * the last usable sample is older than `staleAfterMs`.
  * Does not: estimate memory, which can be reclaimed only by killing; see `estimateMemory`.
  */
 export function estimateRevocable(
@@ -56,7 +56,7 @@ export function estimateRevocable(
 }
 
 /**
- * Returns the step with the loan set to zero, for when the actuator forbids lending. The loan later
+ * Sets the loan in an estimate step to zero. Used when the actuator forbids lending. The loan later
  * grows again from zero.
  */
 export const withheld = ({ state, estimate }: EstimateStep): EstimateStep => ({
@@ -64,7 +64,10 @@ export const withheld = ({ state, estimate }: EstimateStep): EstimateStep => ({
   estimate: { ...estimate, revocableMillis: 0, limitedBy: 'actuator' },
 });
 
-/** The Pods of a complete sample; undefined when Pods or node are unknown. */
+/**
+ * Returns the Pods of a complete sample. Returns undefined if the sample lacks data about the Pods
+ * or the node.
+ */
 function usablePods(sample: UsageSample): readonly PodUsage[] | undefined {
   if (sample.pods.kind !== 'read') return undefined;
   if (sample.node.cpuMillis === undefined || sample.node.capacityMillis <= 0) return undefined;
@@ -104,7 +107,7 @@ function withoutSample(
 
 /**
  * Whether a Pod's unused CPU can be lent. BestEffort Pods are borrowers or have no requests, so
- * they neither lend nor are protected. Pinned CPUs cannot be used by other Pods.
+ * they lend nothing and get no protection. Pinned CPUs cannot be used by other Pods.
  */
 function lends(pod: PodUsage, config: EstimatorConfig): boolean {
   if (pod.pinnedMillis !== undefined) return false;
@@ -206,7 +209,10 @@ function decideTarget(
   return { millis: Math.max(0, least), limitedBy, ...common };
 }
 
-/** Returns the machine's CPU that is idle or borrowed, and that other Pods can use. */
+/**
+ * Returns how much of the machine's CPU is available to borrowers. This includes both idle CPU and
+ * CPU that is already borrowed.
+ */
 function idleOf(
   { ownUseMillis = 0 }: EstimatorState,
   pods: readonly PodUsage[],
@@ -218,8 +224,7 @@ function idleOf(
     0,
   );
   const idle = percentDown(capacityMillis, 100 - reservePercent) - pinned - ownUseMillis;
-  // A borrower on the sibling hyperthread slows an owner down, even if the owner gets all its CPU
-  // time.
+  // A borrower on the sibling hyperthread slows an owner down, even if the owner loses no CPU time.
   const besideOwners = Math.min(Math.max(0, idle), ownUseMillis * (threadsPerCore - 1));
   return Math.floor(idle - besideOwners / 2);
 }

@@ -6,7 +6,7 @@ export interface Loan {
 
 export interface LoanTarget {
   readonly amount: number;
-  /** Owners wait for CPU or memory: the loan must not grow now. */
+  /** Whether owners are waiting for CPU or memory. If so, the loan must not grow. */
   readonly isPressed: boolean;
 }
 

@@ -5,13 +5,16 @@ import type { HostFiles } from '../ports/hostFiles.ts';
 import { findCgroupLayout, listPodCgroups } from '../usage/cgroupLayout.ts';
 import type { LendingStatus } from './lendingStatusReader.ts';
 
-/** Interval between checks. It can be long, because leftover limits predate this process. */
+/**
+ * Interval between checks. It can be long, because any leftover limit was set before this process
+ * started.
+ */
 const CHECK_MS = 60_000;
 
 /**
  * Lending status for a node without an actuator. Forbids lending while Pods still have CPU limits
- * set by a removed actuator. An actuator lifts its limits on exit, but they remain if it was killed
- * and never restarted.
+ * set by a removed actuator. An actuator lifts its limits on exit, but the limits remain if the
+ * actuator was killed and never restarted.
  */
 export class LeftLimits implements LendingStatus {
   readonly #files: HostFiles;

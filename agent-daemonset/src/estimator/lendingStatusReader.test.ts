@@ -7,7 +7,7 @@ import { LendingStatusReader } from './lendingStatusReader.ts';
 
 const PATH = '/run/lending';
 
-test('lends nothing if the actuator is missing, forbids lending, or has a stale status', async () => {
+test('lends nothing if the actuator is missing, if it forbids lending, or if its status is stale', async () => {
   const clock = new FakeClock();
   const files = new MemoryHostFiles();
   const reader = new LendingStatusReader(files, clock, PATH);
@@ -35,7 +35,7 @@ test('lends nothing if the actuator is missing, forbids lending, or has a stale 
   expect(reader.refusal()).toBe('noActuator');
 });
 
-test('lends nothing while the disk is full, and logs it once', async () => {
+test('lends nothing while the disk is full, and logs the problem once', async () => {
   const clock = new FakeClock();
   const files = new MemoryHostFiles();
   const log = new RecordingLogger();

@@ -18,8 +18,8 @@ export interface LendingStatus {
 const STALE_MS = 15_000;
 
 /**
- * Reads from the actuator's file whether lending is safe. The file contains a status, a heartbeat
- * counter, and statistics for the metrics.
+ * Reads the actuator's status file to find out whether lending is safe. The file contains a status,
+ * a heartbeat counter, and statistics for the metrics.
  */
 export class LendingStatusReader implements LendingStatus {
   readonly #files: HostFiles;

@@ -45,7 +45,7 @@ class Scene {
   }
 }
 
-test("stops lending memory 30 seconds after the operator's last reply, and resumes when it replies again", async () => {
+test("stops lending memory 30 seconds after the operator's last reply, and resumes at the next reply", async () => {
   const scene = new Scene();
   scene.lender.learn(ANSWER);
   expect(scene.lends()).toEqual({ isLending: true, limitedBy: 'slack' });

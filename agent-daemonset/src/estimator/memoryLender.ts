@@ -23,8 +23,8 @@ export interface MemoryLenderOptions {
 }
 
 /**
- * Estimates how much memory may be lent, from readings of the node and the operator's report on its
- * Pods.
+ * Estimates how much memory may be lent. Uses readings of the node, and the operator's report about
+ * the node's Pods.
  */
 export class MemoryLender {
   readonly #options: MemoryLenderOptions;
@@ -32,8 +32,8 @@ export class MemoryLender {
   #shares: MemoryShares | undefined;
   #learnedMs = -Infinity;
   /**
-   * Wall clock time at which the monotonic clock started. Timestamps derive from it, so that a wall
-   * clock jump does not age the history.
+   * Wall clock time at which the monotonic clock started. Timestamps are this value plus the
+   * monotonic time, so that a wall clock jump does not age the history.
    */
   readonly #epochMs: number;
 
@@ -89,8 +89,8 @@ function refusalOf(isRefused: boolean, isPressed: boolean): MemoryInput['refusal
 }
 
 /**
- * Parses the memory shares from the operator's reply. Returns undefined if it has none, because
- * this node may not lend memory or the operator's version is too old.
+ * Parses the memory shares from the operator's reply. Returns undefined if the reply has no shares.
+ * That happens if this node may not lend memory, or if the operator's version is too old.
  */
 function sharesIn(answer: string): MemoryShares | undefined {
   if (answer === '') return undefined;

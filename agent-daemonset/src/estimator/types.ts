@@ -3,8 +3,8 @@ import type { Histogram } from '../../../common/model/histogram.ts';
 /** Percentages are integers. Times use the monotonic clock. */
 export interface EstimatorConfig {
   /**
-   * Number of samples needed before the node, and each Pod, lends CPU. Until then a Pod is assumed
-   * to use its full request.
+   * Number of samples needed before the node lends CPU. Each Pod needs this many samples too; until
+   * then it is assumed to use its full request.
    */
   readonly warmupSamples: number;
   /** After this time without a usable sample nothing is revocable. */
@@ -37,12 +37,12 @@ export interface EstimatorConfig {
   readonly pressureHoldPermille: number;
   /**
    * Whether unused CPU of Guaranteed Pods is revocable. CPUs that the kubelet pins (static CPU
-   * manager) never are.
+   * manager) are never revocable.
    */
   readonly lendGuaranteed: boolean;
   /**
    * Threads per core: 2 with hyper-threading. An idle thread counts as half a CPU if an owner uses
-   * its sibling.
+   * the sibling thread.
    */
   readonly threadsPerCore: number;
 }
@@ -66,7 +66,7 @@ export const DEFAULT_ESTIMATOR_CONFIG: EstimatorConfig = {
 
 /** The state between samples. */
 export interface EstimatorState {
-  /** Number of samples of each live lending Pod, capped at `warmupSamples`. */
+  /** Number of samples taken for each running Pod that lends CPU, capped at `warmupSamples`. */
   readonly podSamples: ReadonlyMap<string, number>;
   /** Number of samples of the node, capped at `warmupSamples`. */
   readonly samples: number;
@@ -83,8 +83,8 @@ export interface EstimatorState {
 }
 
 /**
- * A new agent starts as if it had seen this many samples without an increase, so that one Pod's
- * startup does not dominate the estimate for hours.
+ * A new agent starts as if it had already seen this many samples with no increase in usage.
+ * Otherwise the startup of a single Pod would dominate the estimate for hours.
  */
 const CALM_SAMPLES = 1000;
 
@@ -114,7 +114,7 @@ export type LimitedBy =
 export interface Estimate {
   readonly revocableMillis: number;
   readonly limitedBy: LimitedBy;
-  /** Σ requests of the Pods whose unused CPU is revocable. */
+  /** Total requests of the Pods that lend their unused CPU. */
   readonly requestedMillis: number;
   /** CPU that the lending Pods keep: their usage plus headroom. */
   readonly peakMillis: number;

@@ -250,7 +250,7 @@ describe('the executor API server', () => {
     expect(link.calls).toEqual([]);
   });
 
-  test('forwards a call from an unsubscribed executor to the operator, and returns its rejection', async () => {
+  test("forwards a call from an unsubscribed executor, and returns the operator's rejection", async () => {
     const message = 'Executor is not subscribed';
     link.answer = () => ({ status: 403, message, events: [] });
     const refused = await post(update);
@@ -258,7 +258,7 @@ describe('the executor API server', () => {
     expect(link.calls).toMatchObject([{ call: { type: 'UPDATE' } }]);
   });
 
-  test('forwards an UNKNOWN call to the operator and returns its 501, whether or not the executor is subscribed', async () => {
+  test("forwards an UNKNOWN call and returns the operator's 501, whether or not the executor is subscribed", async () => {
     const answer = link.answer;
     link.answer = (call) =>
       call.call['type'] === 'UNKNOWN' ? { status: 501, events: [] } : answer(call);
@@ -292,7 +292,7 @@ describe('the executor API server', () => {
 });
 
 describe('the relay', () => {
-  test('sends a task once per stream, however often the operator sends it', async () => {
+  test('sends a task only once per stream, even if the operator repeats it', async () => {
     const first = await subscribe();
     for (const task of ['one', 'one', 'two']) link.command({ pod: 'pod-1', event: launchOf(task) });
     expect(await first.json()).toMatchObject(launchOf('one'));
@@ -346,7 +346,7 @@ describe('the relay', () => {
     expect(link.calls.map(({ call }) => call['type'])).toEqual(['SUBSCRIBE', 'UPDATE']);
   });
 
-  test('reports its connected executors and their launched tasks to a new leader', async () => {
+  test('tells a new leader which executors are connected and which tasks they were sent', async () => {
     const records = await subscribe();
     for (const task of ['one', 'two']) link.command({ pod: 'pod-1', event: launchOf(task) });
     await records.json();

@@ -55,7 +55,8 @@ const RETRY: BackOff = { firstMs: 500, longestMs: 2_000 };
 /** A stream that lasted this long resets the reconnect back-off. */
 const STABLE_MS = 30_000;
 /**
- * How long a stopping agent waits to deliver updates; less than the 30 s grace period of its Pod.
+ * How long a stopping agent waits for updates to be delivered. It is below the 30 s grace period of
+ * the agent's Pod.
  */
 const LAST_DELIVERY_MS = 20_000;
 const LAST_DELIVERY_POLL_MS = 50;
@@ -82,8 +83,8 @@ export class ExecutorRelay {
   }
 
   /**
-   * Keeps the agent's stream to the operator open until the signal aborts and waiting updates are
-   * delivered.
+   * Keeps the agent's stream to the operator open. After the signal aborts, the stream stays open
+   * until the queued updates are delivered.
    */
   async run(signal: AbortSignal): Promise<void> {
     const over = new AbortController();
@@ -126,14 +127,14 @@ export class ExecutorRelay {
 
   /** Source of status codes and messages: Mesos `src/slave/http.cpp`, `Http::executor`. */
   async handle(made: MadeCall): Promise<CallAnswer> {
-    // Must come before the ID check: the Mesos library sends "unused" for both IDs, and aborts if
-    // the call is rejected.
+    // This must come before the ID check. In a heartbeat the Mesos library sends "unused" for both
+    // IDs, and it aborts if the call is rejected.
     if (made.call.kind === 'HEARTBEAT') return reply(202, '');
     const key = keyOf(made.call);
     if (made.call.kind === 'SUBSCRIBE') return await this.#subscribe(key, made);
     const session = this.#sessions.get(key);
-    // The operator checks whether the executor is known and subscribed, and whether it may still
-    // report the end of its tasks.
+    // The operator checks whether the executor is known and subscribed, and whether the executor
+    // may still report that its tasks have ended.
     if (session === undefined) return await this.#pass(made);
     if (session.peer !== made.peer || session.token !== made.token)
       return reply(401, 'This is not the caller who subscribed as this executor');
@@ -184,8 +185,8 @@ export class ExecutorRelay {
   }
 
   /**
-   * Finishes one SUBSCRIBE call. When none is left in progress, drops the buffered events, which
-   * have no receiver.
+   * Finishes one SUBSCRIBE call. If no other SUBSCRIBE call is in progress, drops the buffered
+   * events, because they have no receiver.
    */
   #endSubscribe(): void {
     this.#subscribing -= 1;
@@ -248,8 +249,8 @@ export class ExecutorRelay {
 }
 
 /**
- * Sends an event to the executor, skipping duplicate launches. The operator resends a task if it
- * does not know whether it arrived.
+ * Sends an event to the executor, skipping duplicate launches. Duplicates occur because the
+ * operator resends a task when it is unsure that the task arrived.
  */
 function deliver({ stream, launched }: Session, event: RelayEvent): void {
   const task = taskOf(event);

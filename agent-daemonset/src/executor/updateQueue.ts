@@ -77,8 +77,8 @@ export class UpdateQueue {
   }
 
   /**
-   * Whether to stop retrying. A 403 ("not subscribed") is retried while the executor is connected,
-   * because it clears once the operator relearns this agent's executors.
+   * Whether to stop retrying. A 403 ("not subscribed") is retried while the executor is connected.
+   * That error goes away when the operator receives this agent's list of executors again.
    */
   #isFinal({ status }: RelayReply): boolean {
     return FINAL.has(status) || (status === 403 && !this.#options.isConnected());

@@ -14,12 +14,13 @@ const ANONYMOUS_VIEW: AgentView = {
 };
 
 /**
- * Wraps `views` so that callers without credentials see the agent without its tasks. Some executors
- * read `/state` at `MESOS_AGENT_ENDPOINT` without credentials before they subscribe, and exit if
- * that is rejected.
+ * Wraps `views` so that callers without credentials see the agent but not its tasks. Before they
+ * subscribe, some executors read `/state` at `MESOS_AGENT_ENDPOINT` without credentials. They exit
+ * if that request is rejected.
  *
- * The operator is not called for them: it may be unavailable, and a client that half-closes the
- * connection after its request, as `nc` does, only receives a response that is sent immediately.
+ * The operator is not called for these callers, for two reasons. The operator may be unavailable.
+ * Also, some clients, such as `nc`, half-close the connection after the request, and then receive a
+ * response only if it is sent immediately.
  */
 export const agentAtLeast = (views: NodeViews): NodeViews => ({
   viewFor: (authorization) =>

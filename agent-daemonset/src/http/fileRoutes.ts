@@ -82,7 +82,7 @@ export function downloadFile(
 
 const NOT_FOUND = plain(404, 'No such file');
 
-/** A forbidden path gets the same answer as a missing one. */
+/** A forbidden path gets the same response as a missing path. */
 function placeIn(node: string, view: AgentView, query: URLSearchParams): TaskPlace | Answer {
   const path = query.get('path');
   if (path === null || path === '') return plain(400, "Expecting 'path=value' in query");
@@ -90,8 +90,8 @@ function placeIn(node: string, view: AgentView, query: URLSearchParams): TaskPla
 }
 
 /**
- * Parses an integer query parameter. Returns -1 if it is absent, and undefined if it is not an
- * integer of at least -1.
+ * Parses an integer query parameter. Returns -1 if the parameter is absent. Returns undefined if it
+ * is not an integer, or is below -1.
  */
 function integerOf(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name) ?? '-1';

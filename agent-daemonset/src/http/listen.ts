@@ -8,8 +8,8 @@ export interface Listener {
 }
 
 /**
- * Resolves when the server listens: on all addresses without a host, and on a free port with port
- * 0. An error names `flag`, with which the user can choose another port.
+ * Resolves when the server is listening. Without a host, it listens on all addresses. With port 0,
+ * it picks a free port. An error message names `flag`, so that the user can choose another port.
  */
 export async function listen(
   server: Server,

@@ -297,7 +297,7 @@ describe('files', () => {
     expect((await files('read', `${DIRECTORY}/result.txt`, '&offset=0')).status).toBe(404);
   });
 
-  test('debug shows the paths of the node only to authorized callers', async () => {
+  test('debug shows real paths on the node only to authorized callers', async () => {
     expect((await get('/files/debug')).status).toBe(403);
     replies = () => ({ ...VIEW, mayDebug: true });
     const paths = (await (await get('/files/debug')).json()) as { [path: string]: string };

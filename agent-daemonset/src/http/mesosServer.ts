@@ -46,7 +46,7 @@ interface RouteContext {
   readonly startedMs: number;
 }
 
-/** The handler of each path, also under `/slave(1)`. */
+/** The handler for each path. Every path is also served under `/slave(1)`. */
 const ROUTES: { readonly [path: string]: (asked: RouteContext) => Answer | undefined } = {
   '/state': ({ options, view, startedMs }) => json(agentState(view, options.node, startedMs)),
   '/monitor/statistics': ({ options, view }) => json(statisticsOf(view, options.newestSample())),
@@ -65,7 +65,10 @@ function withFiles(
     sandbox && read({ node, sandbox }, view, query);
 }
 
-/** Returns a request handler for legacy Mesos clients that can be mounted on any server. */
+/**
+ * Returns a request handler that serves legacy Mesos clients. The handler can be mounted on any
+ * server.
+ */
 export function mesosReads(options: MesosReadsOptions): RequestListener {
   const startedMs = options.clock.nowMs();
   return (request, response) => {

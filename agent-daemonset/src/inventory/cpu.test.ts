@@ -40,7 +40,7 @@ describe('counts cores and sockets', () => {
     expect(inspect(blocks('', '', '', ''), cpus)).toMatchObject({ sockets: 1, cores: 4 });
   });
 
-  test('by their CPU sets when every socket has ID -1 and the files have old kernel names', () => {
+  test('by their CPU sets when every socket has ID -1 and sysfs uses the file names of old kernels', () => {
     const cpus = [0, 1, 2, 3].map((cpu) => ({
       'topology/physical_package_id': '-1\n',
       'topology/thread_siblings': cpu < 2 ? mask(0, 1) : mask(2, 3),
@@ -86,7 +86,7 @@ describe('an ARM board that reports its clusters as sockets', () => {
   });
 });
 
-test('counts a cache once per core if it is unknown which CPUs share it', () => {
+test('counts a cache once per core if the kernel does not report which CPUs share the cache', () => {
   const cache = { level: '3\n', type: 'Unified\n', size: '9216K\n', shared_cpu_map: '00000000\n' };
   const files = Object.fromEntries(
     Object.entries(cache).map(([name, text]) => [`cache/index0/${name}`, text]),

@@ -21,8 +21,9 @@ const RELEVANT_FLAGS: readonly string[] = (
   .sort();
 
 /**
- * Reads the CPU topology from sysfs, and names and flags from /proc/cpuinfo, which is also the
- * fallback for counts. Returns undefined if neither lists a CPU.
+ * Reads the CPU topology from sysfs, and names and flags from /proc/cpuinfo. If sysfs has no
+ * topology, the counts also come from /proc/cpuinfo. Returns undefined if neither source lists a
+ * CPU.
  */
 export function inspectCpu(files: HostFiles, paths: HostPaths): CpuInventory | undefined {
   const cpuinfo = parseCpuinfo(files.readText(`${paths.proc}/cpuinfo`) ?? '');
@@ -66,7 +67,10 @@ function flagsOf(cpuinfo: Cpuinfo): ReadonlySet<string> {
   );
 }
 
-/** Returns the highest maximum frequency of any core. The cores of a hybrid processor differ. */
+/**
+ * Returns the highest maximum frequency of any core. In a hybrid processor, the cores have
+ * different frequencies.
+ */
 function highestMhz(files: HostFiles, root: string, cores: readonly number[]): number | undefined {
   let highestKhz = 0;
   for (const cpu of cores) {

@@ -72,13 +72,14 @@ export function cpuNames(cpuinfo: Cpuinfo): {
   readonly model: string | undefined;
 } {
   const arm = ARM_IMPLEMENTERS[cpuinfo.first('CPU implementer') ?? ''];
-  // Field names on x86, LoongArch, MIPS, POWER and SPARC, and RISC-V, in that order.
+  // The field names are for, in order: x86; LoongArch; MIPS; POWER and SPARC; RISC-V.
   const model =
     armModels(cpuinfo) ?? cpuinfo.first('model name', 'Model Name', 'cpu model', 'cpu', 'uarch');
   return {
     vendor:
       arm?.name ??
-      // Field names on x86 and s390, IA-64, and RISC-V (which reports only a number).
+      // The field names are for, in order: x86 and s390; IA-64; RISC-V, which reports only a
+      // number.
       cpuinfo.first('vendor_id', 'vendor', 'mvendorid') ??
       (model?.startsWith('POWER') ? 'IBM' : undefined),
     model: model ?? machineType(cpuinfo),

@@ -9,15 +9,15 @@ export interface CpuTopology {
 }
 
 /**
- * Names of the sysfs files that list the CPUs of a core or socket: the current name, then the name
- * before Linux 5.3.
+ * Names of the sysfs files that list the CPUs in a core or socket. The first name is current; the
+ * second was used before Linux 5.3.
  */
 const CORE_MASK_FILES = ['core_cpus', 'thread_siblings'];
 const SOCKET_MASK_FILES = ['package_cpus', 'core_siblings'];
 
 /**
- * Counts cores and sockets by their sets of CPUs. IDs are unreliable: core IDs restart in each
- * cluster, die or book, and virtual machines report -1 for every socket.
+ * Counts cores and sockets by their sets of CPUs. IDs are unreliable: core IDs restart in each CPU
+ * group (cluster, die or book), and virtual machines report -1 for every socket.
  */
 export function inspectTopology(
   files: HostFiles,

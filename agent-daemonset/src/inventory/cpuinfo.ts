@@ -3,8 +3,8 @@ import { parseFields, parseInteger } from './hostText.ts';
 type Fields = ReadonlyMap<string, string>;
 
 /**
- * Parsed /proc/cpuinfo. Each architecture has its own field names, and its own place for the fields
- * that all processors share.
+ * Parsed /proc/cpuinfo. Field names differ between architectures. So does the position of the
+ * fields that all processors share.
  */
 export interface Cpuinfo {
   /** One entry per logical CPU. Empty on s390, which lists its CPUs in a single block. */

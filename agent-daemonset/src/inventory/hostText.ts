@@ -1,8 +1,8 @@
 /** Parsers of the small text forms that procfs and sysfs share. */
 
 /**
- * Maximum number of CPUs or nodes that a kernel list is expanded to. The largest Linux machines
- * have 8192 CPUs.
+ * Maximum number of indices in an expanded kernel list of CPUs or NUMA nodes. The largest Linux
+ * machines have 8192 CPUs.
  */
 const MAX_LIST = 8192;
 
@@ -14,7 +14,9 @@ export function parseInteger(text: string | undefined): number | undefined {
   return Number.isSafeInteger(value) ? value : undefined;
 }
 
-/** Expands the kernel's list form, `0-3,8,10-11`, ascending; malformed parts are left out. */
+/**
+ * Expands a kernel list such as `0-3,8,10-11` into ascending indices. Malformed parts are skipped.
+ */
 export function parseIndexList(text: string | undefined): readonly number[] {
   const indices = new Set<number>();
   for (const part of (text ?? '').trim().split(',')) {
@@ -30,15 +32,15 @@ export function parseIndexList(text: string | undefined): readonly number[] {
 }
 
 /**
- * Returns a kernel CPU mask such as `00000000,0000000f`, or undefined if it is empty, which is how
- * the kernel reports an unknown set.
+ * Returns a kernel CPU mask such as `00000000,0000000f`. Returns undefined for an empty mask, which
+ * the kernel reports when it does not know the CPUs.
  */
 export function cpuMask(text: string | undefined): string | undefined {
   const mask = text?.trim() ?? '';
   return /[1-9a-f]/.test(mask) ? mask : undefined;
 }
 
-/** Lines of `key<separator>value`; the first occurrence of a key wins. */
+/** Parses lines of the form `key<separator>value`. The first occurrence of a key wins. */
 export function parseFields(text: string, separator: string): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   for (const line of text.split('\n')) {
@@ -50,7 +52,10 @@ export function parseFields(text: string, separator: string): ReadonlyMap<string
   return fields;
 }
 
-/** Amounts of /proc/meminfo or a NUMA node's meminfo (`Node 0 MemTotal: 1 kB`), in bytes. */
+/**
+ * Parses /proc/meminfo, or the meminfo of a NUMA node (`Node 0 MemTotal: 1 kB`). Returns the
+ * amounts in bytes.
+ */
 export function parseMeminfo(text: string | undefined): ReadonlyMap<string, number> {
   const bytes = new Map<string, number>();
   for (const [label, value] of parseFields(text ?? '', ':')) {

@@ -206,7 +206,7 @@ describe('machines with incomplete or unusual hardware data', () => {
     expect(inspect(files).cpu).toMatchObject({ sockets: 2, cores: 8, threads: 8 });
   });
 
-  test('merges NUMA nodes that have the same CPUs, and keeps nodes without CPUs separate', () => {
+  test('merges NUMA nodes that have the same CPUs, but never merges nodes that have no CPUs', () => {
     const node = (id: number, cpus: string, gib: number) => {
       const path = `/host/sys/devices/system/node/node${id}`;
       return {

@@ -64,8 +64,8 @@ function inspectKernel(files: HostFiles, paths: HostPaths): Kernel | undefined {
 }
 
 /**
- * Returns 2 if the unified hierarchy is mounted at the root, and 1 for cgroup v1 or the hybrid
- * layout, whose controllers are v1.
+ * Returns 2 if the unified hierarchy is mounted at the root. Returns 1 for cgroup v1, and also for
+ * the hybrid layout, because its controllers are v1.
  */
 export function cgroupVersion(files: HostFiles, paths: Pick<HostPaths, 'sys'>): 1 | 2 | undefined {
   const root = `${paths.sys}/fs/cgroup`;
@@ -75,8 +75,8 @@ export function cgroupVersion(files: HostFiles, paths: Pick<HostPaths, 'sys'>): 
 }
 
 /**
- * Returns the first half of the value's SHA-256. It is stable because the inspectors above write
- * all keys in a fixed order.
+ * Returns the first half of the value's SHA-256 hash. The hash is stable because the `inspect…`
+ * functions write all keys in a fixed order.
  */
 function hashOf(value: object): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);

@@ -4,8 +4,9 @@ import { cleanText, parseFields, parseInteger } from './hostText.ts';
 import type { HostPaths, PciDeviceInventory } from './types.ts';
 
 /**
- * PCI vendors by ID. `display` marks a vendor whose class 03 devices only drive a screen. Source:
- * the PCI ID database.
+ * PCI vendors by ID. `display` is set if the vendor's display devices (class 03) only drive a
+ * screen and are not GPUs.
+ * Source: the PCI ID database.
  */
 const VENDORS: { readonly [id: string]: { readonly name: string; readonly display?: true } } = {
   '1002': { name: 'AMD' },
@@ -31,7 +32,8 @@ const VENDORS: { readonly [id: string]: { readonly name: string; readonly displa
 };
 
 /**
- * Drivers of accelerators with a meaningless PCI class (08 "system peripheral", ff "unassigned").
+ * Drivers that identify an accelerator when its PCI class does not (08 "system peripheral", ff
+ * "unassigned").
  */
 const ACCELERATOR_DRIVERS: ReadonlySet<string> = new Set([
   'apex',
@@ -43,8 +45,8 @@ const ACCELERATOR_DRIVERS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * GPUs and other computing devices on the PCI bus, by address. Everything else on the bus is left
- * out.
+ * Lists GPUs and other computing devices on the PCI bus, ordered by address. All other devices are
+ * omitted.
  */
 export function inspectPciDevices(
   files: HostFiles,

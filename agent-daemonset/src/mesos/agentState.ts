@@ -3,8 +3,8 @@ import type { UsageSample } from '../usage/usageSample.ts';
 import { directoryOf } from './taskPath.ts';
 
 /**
- * The state of a Mesos agent in JSON, limited to what one caller may see. Source: Mesos
- * `src/slave/http.cpp`, `src/common/http.cpp`.
+ * Builds the JSON state of a Mesos agent. It contains only the data that the caller may see.
+ * Source: Mesos `src/slave/http.cpp`, `src/common/http.cpp`.
  */
 
 export function agentState(view: AgentView, node: string, startedMs: number): object {
@@ -37,7 +37,10 @@ export function agentState(view: AgentView, node: string, startedMs: number): ob
   };
 }
 
-/** Every task is its own executor, as a command task is on a Mesos agent. */
+/**
+ * Describes a task's executor. Every task has its own executor, like a command task on a Mesos
+ * agent.
+ */
 function executorOf(task: AgentViewTask, node: string): object {
   const { ports, containerId = task.podUid } = task;
   const resources = { ...task.resources, ...(ports === undefined ? {} : { ports }) };

@@ -35,7 +35,7 @@ export function streamOf(log: Buffer, stream: LogStream): Buffer {
 const NEW_LINE = Buffer.from('\n');
 
 /**
- * Files of one container's log, oldest first: rotated ones that are not compressed, then
+ * Returns one container's log files, oldest first. Uncompressed rotated files come before
  * `<restart>.log`.
  */
 export function logFilesInOrder(names: readonly string[]): readonly string[] {

@@ -1,14 +1,14 @@
 import type { AgentViewTask } from '../../../common/schema/http/agentView.ts';
 
 /**
- * Where old clients expect sandboxes. Source: Mesos `src/slave/paths.cpp`, below the default
- * `--work_dir`.
+ * Directory in which old clients expect sandboxes. It is below the default `--work_dir` of Mesos.
+ * Source: Mesos `src/slave/paths.cpp`.
  */
 const WORK_DIR = '/var/lib/mesos/slaves';
 
 /**
- * The sandbox path of a task in `/state`; its last part is the container id, here the uid of the
- * Pod.
+ * Returns a task's sandbox path as shown in `/state`. The last component is the container ID, for
+ * which Mezzo uses the Pod's UID.
  */
 export function directoryOf(node: string, task: AgentViewTask): string {
   return `${WORK_DIR}/${node}/frameworks/${task.framework}/executors/${task.id}/runs/${task.podUid}`;
@@ -22,9 +22,8 @@ export interface TaskPlace {
 }
 
 /**
- * Resolves a client's path to a task and a path in its sandbox; undefined when it is outside of the
- * sandboxes of `tasks`.
- * `runs/latest` is the newest Pod of the task.
+ * Resolves a client's path to a task and a path inside that task's sandbox. Returns undefined if
+ * the path is outside the sandboxes of `tasks`. `runs/latest` refers to the task's newest Pod.
  */
 export function placeOf(
   path: string,

@@ -17,8 +17,9 @@ export interface SandboxRoots {
  */
 const MAX_LOG_BYTES = 32 * 1024 * 1024;
 /**
- * Returns a container's sandbox volume. A task group has the containers `task-0`, `task-1` … with
- * the volumes `sandbox-0`, `sandbox-1` …; a single task has no number.
+ * Returns the name of a container's sandbox volume. In a task group, the containers `task-0`,
+ * `task-1` … have the volumes `sandbox-0`, `sandbox-1` …. For a single task, the names have no
+ * number.
  */
 const volumeOf = (container: string): string => container.replace(/^task/, 'sandbox');
 const STREAMS: readonly LogStream[] = ['stdout', 'stderr'];
@@ -28,8 +29,9 @@ export type FileContents =
   | { readonly kind: 'directory' };
 
 /**
- * A task's sandbox as a Mesos agent shows it: its files, and its output in `stdout` and `stderr`.
- * Other containers of the Pod have their own directories with the same two files.
+ * A task's sandbox, laid out as on a Mesos agent. It contains the task's files, and the task's
+ * output in `stdout` and `stderr`. Each other container in the Pod has a directory with its own
+ * `stdout` and `stderr`.
  */
 export class TaskSandbox {
   readonly #files: TaskFiles;
@@ -41,8 +43,8 @@ export class TaskSandbox {
   }
 
   /**
-   * The entries of a directory, or the file itself; undefined when it does not exist or is
-   * forbidden.
+   * Lists a directory, or returns the single entry for a file. Returns undefined if the path does
+   * not exist or is forbidden.
    */
   browse(place: TaskPlace): readonly FileFacts[] | undefined {
     const log = this.#logAt(place);

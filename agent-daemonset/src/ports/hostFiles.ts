@@ -5,8 +5,8 @@
  */
 export interface HostFiles {
   /**
-   * The whole text; undefined when the file does not exist or cannot be read (which the adapter
-   * counts).
+   * Returns the whole text of a file, or undefined if the file does not exist or cannot be read.
+   * The adapter counts read errors.
    */
   readText(path: string): string | undefined;
   /** Names in a directory, sorted; empty when there is no such directory or it cannot be read. */

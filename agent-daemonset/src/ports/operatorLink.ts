@@ -13,7 +13,8 @@ export interface OperatorLink {
    */
   call(call: RelayedCall): Promise<RelayReply | undefined>;
   /**
-   * Opens the agent's stream; resolves with the reason when it has ended or could not be opened.
+   * Opens the agent's stream. Resolves when the stream has ended or could not be opened, and
+   * returns the reason.
    */
   follow(
     hello: RelayHello,

@@ -12,15 +12,17 @@ export interface FileFacts {
 }
 
 /**
- * Files of tasks in read-only mounts of the node, each below its own root.
+ * Access to task files through read-only mounts on the node. Every call is confined to a `root`
+ * directory.
  *
- * Guarantees: reads nothing outside `root`, even if the task creates links meanwhile; opens only
- * regular files and directories; listings and reads are bounded. `parts` are single names: no
- * separators, no `.` or `..`. Undefined when the path does not exist or must not be read.
+ * Guarantees: reads nothing outside `root`, even if the task creates links during the call. Opens
+ * only regular files and directories. Listings and reads have a size limit. `parts` are single
+ * names: no separators, no `.` or `..`. Methods return undefined if the path does not exist or must
+ * not be read.
  */
 export interface TaskFiles {
   list(root: string, parts: readonly string[]): readonly FileFacts[] | undefined;
-  /** At most `length` bytes from `offset`, and the size of the file. */
+  /** Returns up to `length` bytes starting at `offset`, together with the file size. */
   read(
     root: string,
     parts: readonly string[],

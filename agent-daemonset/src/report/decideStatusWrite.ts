@@ -1,4 +1,4 @@
-/** The figures last written to the Agent's status, and when (monotonic). */
+/** The values last written to the Agent's status, and the monotonic time of that write. */
 export interface WrittenFigures {
   readonly cpuMillis: number;
   readonly memoryBytes: number;

@@ -157,7 +157,7 @@ describe('StatusPublisher', () => {
     expect(scene.writes).toHaveLength(3);
   });
 
-  test('waits for a missing Agent object without logging a warning', async () => {
+  test('waits, without logging a warning, until the Agent object exists', async () => {
     const scene = new Scene();
     for (let second = 0; second < 60; second += 5) {
       await scene.offers(500);

@@ -34,8 +34,8 @@ export interface StatusPublisherOptions {
   readonly node: string;
   readonly onOutcome: (outcome: StatusWriteOutcome) => void;
   /**
-   * Learned state, keyed by status field. It is restored from the object once, and saved to it
-   * periodically.
+   * The estimators' learned state, keyed by status field. It is restored once from the Agent
+   * object, and then saved there periodically.
    */
   readonly learned: {
     readonly cpuRises: LearnedState;
@@ -59,16 +59,16 @@ export const LEARNED_FIELD_MANAGER = 'mezzo-agent-learned';
 const CALL_TIMEOUT_MS = 10_000;
 /** The delay before a refused inventory is sent again. */
 const HARDWARE_INTERVAL_MS = 60_000;
-/** Time between writes of the learned state: a restart loses at most this much. */
+/** Time between writes of the learned state. A restart loses at most this much history. */
 const LEARNED_INTERVAL_MS = 600_000;
 
 /**
  * Maintains the node agent's part of the Agent object's status, using server-side apply.
  *
  * Guarantees: one write at a time, and only when `decideStatusWrite` requires it. The inventory is
- * written only if the response to the usage write shows a different hash: for example after the
- * object was recreated, but not after a plain restart. Needs only `patch` permission on
- * `agents/status`.
+ * written only if the response to the usage write shows a different inventory hash. That happens
+ * after the object is recreated, for example, but not after a plain restart. Needs only `patch`
+ * permission on `agents/status`.
  * Errors: none; the next call retries after a back-off.
  */
 export class StatusPublisher {

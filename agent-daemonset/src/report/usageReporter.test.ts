@@ -136,7 +136,7 @@ describe('UsageReporter', () => {
     expect(outcomes).toEqual(['accepted', 'accepted']);
   });
 
-  test('backs off to about a dozen attempts in ten minutes of failures, and logs each attempt once', async () => {
+  test('backs off so that ten minutes of failures cause about a dozen attempts, and logs each attempt once', async () => {
     const { clock, sender, reporter, log } = scene();
     for (let second = 0; second < 600; second += 5) {
       sender.answers.push({ kind: 'failed', reason: 'no leader', retryAfterMs: undefined });

@@ -17,8 +17,8 @@ export interface UsageReporterOptions {
 }
 
 /**
- * Posts the newest sample, one at a time. A report that cannot be sent is dropped, since the next
- * one replaces it.
+ * Posts a report for the newest sample, one request at a time. A report that cannot be sent is
+ * dropped, because the next report replaces it.
  */
 export class UsageReporter {
   readonly #options: UsageReporterOptions;

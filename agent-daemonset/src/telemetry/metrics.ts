@@ -7,8 +7,8 @@ import type { UsageSample } from '../usage/usageSample.ts';
 import { AGENT_METRICS, type AgentMetric } from './metricTable.ts';
 
 /**
- * The agent's metrics. Label values are bounded: uids by the Pods of one node, the rest by closed
- * sets.
+ * The agent's metrics. The number of label values is bounded: UIDs come from the Pods on one node,
+ * and all other values come from fixed sets.
  */
 export class AgentMetrics {
   readonly registry = new Registry();
@@ -77,13 +77,13 @@ export class AgentMetrics {
   }
 
   /**
-   * Updates the actuator metrics. `figures` is undefined if the node has no actuator or it does not
-   * report.
+   * Updates the actuator metrics. `figures` is undefined if the node has no actuator, or if the
+   * actuator reports no statistics.
    */
   actuator(figures: ActuatorFigures | undefined): void {
     setOrClear(this.#limitedPods, figures?.limitedPods, 1);
     setOrClear(this.#actuatorGap, figures?.longestGapMs, 1000);
-    // The actuator maintains this count, which resets to zero when it restarts.
+    // The actuator maintains this count. It starts again from zero when the actuator restarts.
     this.#lostLimits.reset();
     if (figures === undefined) this.#lostLimits.remove();
     else this.#lostLimits.inc(figures.lostLimits);

@@ -27,7 +27,10 @@ export interface PodCgroup {
   readonly path: string;
 }
 
-/** Possible mount names of each cgroup v1 controller, mounted alone or together with another. */
+/**
+ * Possible mount names for each cgroup v1 controller. A controller may be mounted alone or together
+ * with another controller.
+ */
 const V1_CONTROLLERS = {
   cpuUsage: ['cpuacct', 'cpu,cpuacct', 'cpuacct,cpu'],
   cpuShares: ['cpu', 'cpu,cpuacct', 'cpuacct,cpu'],
@@ -71,7 +74,7 @@ export function findCgroupLayout(
 
 /**
  * Finds the Pods' parent cgroup: `/kubepods` with the cgroupfs driver, `/kubepods.slice` with the
- * systemd driver. Under a custom root, systemd prefixes every name with its parent's:
+ * systemd driver. Under a custom root, systemd prefixes each name with the parent's name:
  * `/kubelet.slice/kubelet-kubepods.slice`. Dashes separate these names, so the kubelet replaces
  * dashes in the root with underscores: `/node-1` becomes `/node_1.slice`.
  */
@@ -102,7 +105,8 @@ export function listPodCgroups(files: HostFiles, layout: CgroupLayout): readonly
 }
 
 /**
- * The cgroup of a container below its Pod's, as containerd and CRI-O name it with either driver.
+ * Matches the name of a container's cgroup inside a Pod's cgroup. Covers containerd and CRI-O, with
+ * either cgroup driver.
  */
 const CONTAINER = /^(?:crio-)?[0-9a-f]{64}$|\.scope$/;
 
@@ -114,7 +118,8 @@ export const containersIn = (files: HostFiles, directory: string): readonly stri
     .map((name) => `${directory}/${name}`);
 
 /**
- * The directory of the BestEffort Pods below the roots of the layout; undefined if there is none.
+ * Returns the directory of the BestEffort Pods, relative to the layout's roots. Returns undefined
+ * if the directory does not exist.
  */
 export function bestEffortDirectory(files: HostFiles, layout: CgroupLayout): string | undefined {
   const root = layout.kind === 'v1' ? layout.cpuUsageRoot : layout.root;

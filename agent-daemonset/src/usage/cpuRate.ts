@@ -11,9 +11,10 @@ export interface CpuReading {
 const MIN_SPAN_MS = 100;
 
 /**
- * CPU usage between two readings in thousandths of a CPU. Undefined without an earlier reading, for
- * too short a span, and when the counter went backwards (the cgroup was created again). Never above
- * `capacityMillis`, when that is known, since clock errors can cause larger jumps.
+ * Returns the CPU usage between two readings, in millicores. Returns undefined if there is no
+ * earlier reading, if the readings are too close together, or if the counter decreased because the
+ * cgroup was recreated. The result is capped at `capacityMillis`, if known, because clock errors
+ * can produce larger values.
  */
 export function cpuMillisBetween(
   earlier: CpuReading | undefined,

@@ -7,8 +7,8 @@ const ROUNDING_MILLIS = 30;
 
 /**
  * Returns the number of CPUs that the kubelet's static CPU manager assigned exclusively to this
- * Pod's containers, or 0. Unpinned Pods get all remaining CPUs as their cpuset, which is more than
- * they requested; that is not pinning.
+ * Pod's containers, or 0. An unpinned Pod gets all remaining CPUs as its cpuset. That is more than
+ * the Pod requested, and does not count as pinning.
  */
 export function pinnedCpus(
   files: HostFiles,

@@ -9,11 +9,11 @@ export interface PodCounters {
   readonly cpuUsageUsec: number | undefined;
   /** The working set: usage − inactive file cache. */
   readonly workingSetBytes: number | undefined;
-  /** CPU request as the kubelet wrote it into the cgroup; 0 for a Pod without one. */
+  /** CPU request, as the kubelet wrote it into the cgroup. It is 0 for a Pod without a request. */
   readonly requestMillis: number | undefined;
   /**
-   * Share of the last 10 s in which some task waited for a CPU; absent on v1 and for Pods with a
-   * CPU limit.
+   * Share of the last 10 s in which some task waited for a CPU. Undefined on cgroup v1, and for
+   * Pods with a CPU limit.
    */
   readonly cpuPressurePermille: number | undefined;
 }
@@ -124,10 +124,10 @@ function requestOfShares(shares: number | undefined): number | undefined {
 }
 
 /**
- * The kubelet writes a Pod's weight as 1 + (shares − 2) × 9999 / 262142. (The logarithmic formula
- * of newer runtimes is for the cgroups of containers, which are not read here.) Each weight covers
- * 26 values of shares; the lowest is used, so that the request is never overstated. `cpu.idle`
- * reads as weight 0.
+ * Converts a cgroup v2 weight back to CPU shares. The kubelet writes a Pod's weight as 1 + (shares
+ * − 2) × 9999 / 262142. (Newer runtimes use a logarithmic formula, but only for container cgroups,
+ * which are not read here.) About 26 share values map to each weight. The lowest is returned, so
+ * that the request is never overstated. A cgroup with `cpu.idle` has weight 0.
  * Source: Kubernetes 1.36 `pkg/kubelet/cm`, getCPUWeight.
  */
 function sharesOfWeight(weight: number | undefined): number | undefined {

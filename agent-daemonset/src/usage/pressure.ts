@@ -1,8 +1,9 @@
 import type { HostFiles } from '../ports/hostFiles.ts';
 
 /**
- * The 10 s average of the "some" line of a pressure file (PSI), in thousandths of the time.
- * Undefined where the kernel has no PSI. Source: Linux `Documentation/accounting/psi.rst`.
+ * Reads the 10 s average from the "some" line of a pressure file (PSI), in thousandths. Returns
+ * undefined if the kernel has no PSI.
+ * Source: Linux `Documentation/accounting/psi.rst`.
  */
 export function readPressurePermille(files: HostFiles, path: string): number | undefined {
   const match = /^some avg10=([0-9]{1,3})\.([0-9])/m.exec(files.readText(path) ?? '');

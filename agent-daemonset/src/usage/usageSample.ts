@@ -1,6 +1,6 @@
 import type { QosClass } from './cgroupLayout.ts';
 
-/** The usage of one Pod since the previous sample. An unknown figure is undefined, never zero. */
+/** The usage of one Pod since the previous sample. An unknown value is undefined, never zero. */
 export interface PodUsage {
   readonly uid: string;
   readonly qos: QosClass;

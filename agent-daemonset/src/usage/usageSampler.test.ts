@@ -27,7 +27,10 @@ const LAYOUTS: readonly {
   readonly name: string;
   readonly cgroupRoot: string;
   readonly tree: Tree;
-  /** False for cgroup v2, which stores weights, so a request is read back up to 26m too low. */
+  /**
+   * Whether requests are read back exactly. False for cgroup v2: it stores weights, so a request
+   * may be read up to 26m too low.
+   */
   readonly exact: boolean;
 }[] = [
   ...(['cgroupfs', 'systemd'] as const satisfies readonly Driver[]).flatMap((driver) =>
@@ -54,7 +57,7 @@ function podsOf(sample: UsageSample): ReadonlyMap<string, PodUsage> {
   return new Map(sample.pods.pods.map((pod) => [pod.uid, pod]));
 }
 
-/** The same Pods after each used `usec` more CPU time. */
+/** Returns the same Pods with `usec` added to the CPU time of each. */
 const later = (pods: readonly PodFixture[], usec: number): readonly PodFixture[] =>
   pods.map((pod) => ({ ...pod, usageUsec: pod.usageUsec + usec }));
 
@@ -218,8 +221,8 @@ describe('CPUs that the kubelet pinned', () => {
         return podsOf(sampler.sample()).get(GUARANTEED_UID)?.pinnedMillis;
       };
       expect(pinnedBy('2-3\n')).toBe(2000);
-      // The cases: the shared cpuset of unpinned Pods; then a node with no pinned Pods, on cgroup
-      // v2 and on v1.
+      // The first case is the shared cpuset of unpinned Pods. The other two are a node with no
+      // pinned Pods, on cgroup v2 and on cgroup v1.
       expect([pinnedBy('0-2\n'), pinnedBy('\n'), pinnedBy('0-3\n')]).toEqual([
         undefined,
         undefined,

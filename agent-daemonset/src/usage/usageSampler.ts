@@ -30,8 +30,8 @@ interface Listing {
 }
 
 /**
- * Converts counters to usage: each `sample` covers the time since the previous one. Keeps one
- * reading per live Pod until its cgroup is gone.
+ * Converts counters to usage. Each `sample` call covers the time since the previous call. Stores
+ * one reading per Pod until the Pod's cgroup is removed.
  */
 export class UsageSampler {
   readonly #files: HostFiles;

@@ -25,8 +25,8 @@ test('kubectl options are not offered for a command that parses its own options'
 type Complete = (words: readonly string[]) => readonly string[];
 
 /**
- * For each shell, the arguments that make it load the script and print the completions of the last
- * word, one per line.
+ * Command-line arguments for each shell. They make the shell load the script and print the last
+ * word's completions, one per line.
  */
 const SHELLS: { readonly [shell: string]: Complete } = {
   bash: (words) => [
@@ -37,7 +37,8 @@ COMP_WORDS=(mezzo "$@"); COMP_CWORD=$#; _mezzo; printf '%s\\n' "\${COMPREPLY[@]}
     'bash',
     ...words,
   ],
-  // zsh completion only works in a terminal, so print the candidates that the script passes to it.
+  // zsh completion only works in a terminal. So instead, print the candidates that the script
+  // passes to zsh.
   zsh: (words) => [
     '-f',
     '-c',

@@ -3,8 +3,8 @@ import type { Fields } from './fields.ts';
 import type { Findings } from './types.ts';
 
 /**
- * Describes the source system's fields that Mezzo has no equivalent for. Each is identified by its
- * path or a suffix of it.
+ * Describes fields of the source system that have no equivalent in Mezzo. A field is identified by
+ * its full path, or by the end of its path.
  */
 export interface UnsupportedFields {
   /** Advice to print for each unsupported field. */
@@ -30,8 +30,9 @@ export const RESTART_BACKOFF = 'ignored: Mezzo uses its own restart back-off';
 const UNKNOWN = 'unknown, so without effect';
 
 /**
- * Adds a note for every field that has a value but was never read, grouped by advice, and a problem
- * for every invalid number. Call this after all code that reads `objects`.
+ * Adds a note for every field that has a value but was never read. Fields with the same advice
+ * share a note. Also reports a problem for every invalid number. Call this after all code that
+ * reads `objects`.
  */
 export function noteRest(
   objects: readonly Fields[],

@@ -1,7 +1,7 @@
-/** A unit of measure, and how it is written. */
+/** A kind of amount, such as memory, with the units in which it may be written. */
 interface Kind {
   /**
-   * Conversion factor of each unit, keyed by its lower-case name. The empty string stands for a
+   * Conversion factor for each unit, keyed by the unit's lower-case name. The empty key is for a
    * number without a unit.
    */
   readonly units: { readonly [unit: string]: number };
@@ -9,7 +9,7 @@ interface Kind {
   readonly write: string;
 }
 
-/** Memory units, in MiB. Mesos, like most users, means MiB when it writes MB. */
+/** Memory units, in MiB. "MB" is read as MiB, which is what Mesos and most users mean by it. */
 const MEMORY_UNITS: Kind['units'] = Object.fromEntries(
   ['k', 'm', 'g', 't'].flatMap((letter, index) =>
     ['', 'b', 'i', 'ib'].map((end) => [letter + end, 2 ** (10 * (index - 1))] as const),

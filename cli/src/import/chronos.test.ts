@@ -49,12 +49,12 @@ test('a schedule that cron cannot express at all is not converted', () => {
   ]);
 });
 
-test('suspends a job whose start is in the future or that has no runs left', () => {
+test('suspends a job if its start is in the future or it has no runs left', () => {
   for (const schedule of ['R/2026-09-01T00:00:00Z/P1D', 'R0/2026-01-01T00:00:00Z/P1D'])
     expect(of({ schedule })).toMatchObject([{ object: { spec: { suspend: true } } }]);
 });
 
-test('warns that a disabled or future one-time job runs as soon as it is applied', () => {
+test('warns that a one-time job runs as soon as it is applied, even if it was disabled or scheduled for later', () => {
   const notes = (job: object) => of(job)[0]?.notes.join();
   expect(notes({ schedule: 'R1//PT1M', disabled: true })).toContain('it was disabled');
   expect(notes({ schedule: 'R1/2026-09-01T00:00:00Z/PT1M' })).toContain('due at 2026-09-01');

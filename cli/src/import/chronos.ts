@@ -9,7 +9,10 @@ import { timeZoneOf } from './schedule.ts';
 import { type Choices, type Converted, compact, Findings, type JobManifest } from './types.ts';
 import { envOf, imageOf, jobNameOf, noteUser, resourcesOf, shell } from './values.ts';
 
-/** Maps Java's short time zone names to IANA names. Other names are already IANA names. */
+/**
+ * Maps Java's short time zone names to IANA names. A name that is not listed is already an IANA
+ * name.
+ */
 const ZONES: { readonly [short: string]: string } = {
   PST: 'America/Los_Angeles',
   PDT: 'America/Los_Angeles',
@@ -41,7 +44,7 @@ const KNOWN: UnsupportedFields = {
   `,
 };
 
-/** A start in this year or later means that the schedule never starts the job. */
+/** If a schedule starts in this year or later, the job is treated as never scheduled. */
 const NEVER_YEAR = 2500;
 
 /** Converts a Chronos file: a single job, or a list as returned by `GET /scheduler/jobs`. */
@@ -122,7 +125,7 @@ function adhocSpecOf(job: Fields, choices: Choices, findings: Findings): JobMani
   });
 }
 
-/** One CronJob, or several when one line of cron cannot express all times. */
+/** Builds one CronJob, or several if a single cron line cannot express all the run times. */
 function cronJobs(
   source: string,
   job: Fields,
@@ -137,7 +140,8 @@ function cronJobs(
   const zone = job.text('scheduleTimeZone') ?? '';
   const timeZone = timeZoneOf(ZONES[zone] ?? zone, findings);
   const given = repeating.start ?? parseRepeating(`R/${now.toISOString()}/P1D`)?.start;
-  // With a time zone, the start is local time and its own offset is ignored.
+  // If the job has a time zone, the start is read as local time in that zone. The UTC offset
+  // written in the start is ignored.
   const start = given === undefined || timeZone !== undefined ? given : inUtc(given);
   const lines = start === undefined ? undefined : cronLines(repeating, start);
   if (lines === undefined)

@@ -25,7 +25,7 @@ test.each([
     ),
   ],
 ])(
-  '%s: advises pull secrets for registry logins, and adding other fetched files to the image',
+  '%s: advises using a pull secret for a registry login, and putting other fetched files into the image',
   (_, [converted]) => {
     expect(converted?.notes).toEqual([
       expect.stringMatching(/^docker.tar.gz held the login .* template.imagePullSecrets$/),

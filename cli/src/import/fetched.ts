@@ -1,12 +1,12 @@
 import { Fields, textOf } from './fields.ts';
 import type { Findings } from './types.ts';
 
-/** Files with which Mesos agents logged in to registries. */
+/** Matches the files that Mesos agents used to log in to registries. */
 const LOGIN = /^(docker.*\.(tar|tar\.gz|tgz)|\.?dockercfg|\.?docker)$/;
 
 /**
- * Adds notes about files that Mesos fetched before the start. Each is a URL, or an object with a
- * URL.
+ * Adds notes about files that Mesos fetched before starting a task. Each file is given as a URL, or
+ * as an object that contains a URL.
  */
 export function noteFetched(files: readonly unknown[], findings: Findings): void {
   const names = files.map(nameOf);

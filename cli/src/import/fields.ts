@@ -14,9 +14,9 @@ interface Fault extends Place {
 }
 
 /**
- * Wraps an object from a hand-written file, in which any field may be missing or have the wrong
- * type. Records which fields were read, so that the others can be reported. A field whose type
- * differs from the requested type counts as unread.
+ * Wraps an object from a hand-written file, where any field may be missing or have the wrong type.
+ * Records which fields were read, so that unread fields can be reported. Reading a field as the
+ * wrong type leaves it unread.
  */
 export class Fields {
   readonly #raw: Raw;
@@ -36,8 +36,8 @@ export class Fields {
   }
 
   /**
-   * Whether the field has a non-empty value. Files list null, false, 0, '', [] and {} only for
-   * completeness. Does not mark the field as read.
+   * Whether the field has a non-empty value. null, false, 0, '', [] and {} count as empty, because
+   * files list them only for completeness. Does not mark the field as read.
    */
   has(name: string): boolean {
     return !isEmpty(this.#raw[name]);
@@ -54,7 +54,7 @@ export class Fields {
     return this.#raw;
   }
 
-  /** Marks all of its fields as read. */
+  /** Marks all fields of this object as read. */
   skip(): void {
     this.#isSkipped = true;
   }
@@ -95,7 +95,7 @@ export class Fields {
     return part ?? new Fields({});
   }
 
-  /** The objects of the list in this field. */
+  /** Returns the objects in a list field. */
   objects(name: string): readonly Fields[] {
     const value = this.#raw[name];
     return this.#partsOf(name, Array.isArray(value) ? value : []);
@@ -115,7 +115,7 @@ export class Fields {
     return Object.fromEntries(Object.keys(this.#raw).map((name) => [name, this.text(name)]));
   }
 
-  /** Fields that have a value and were not read, at all levels. */
+  /** Returns the fields that have a value but were not read, including nested fields. */
   unread(): readonly Place[] {
     if (this.#isSkipped) return [];
     return Object.entries(this.#raw).flatMap(([path, value]): readonly Place[] => {
@@ -126,7 +126,7 @@ export class Fields {
     });
   }
 
-  /** Fields that should be numbers and cannot be parsed, at all levels. */
+  /** Returns the numeric fields that could not be parsed, including nested fields. */
   faults(): readonly Fault[] {
     const inParts = [...this.#parts].flatMap(([path, parts]) =>
       parts.flatMap((part) => below(path, part.faults())),

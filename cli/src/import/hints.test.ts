@@ -12,13 +12,13 @@ const hintsFor = (role: string, chosen?: string) =>
     chosen,
   );
 
-test('hints at --role only if a job has no role and none was chosen', () => {
+test('suggests --role only if a job has no role and --role was not given', () => {
   expect(hintsFor('*')).toContainEqual(expect.stringContaining('have role *'));
   expect(hintsFor('ops').join()).not.toContain('role');
   expect(hintsFor('*', '*').join()).not.toContain('role');
 });
 
-test('hints at the default user for Mesos imports, but not for Kubernetes imports', () => {
+test('mentions the default user for Mesos imports, but not for Kubernetes imports', () => {
   expect(hintsFor('ops')).toEqual([expect.stringContaining('user 65534')]);
   const template = { spec: { containers: [{ image: 'a:1' }] } };
   const object = { kind: 'Deployment', metadata: { name: 'a' }, spec: { template } };

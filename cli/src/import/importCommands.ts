@@ -30,7 +30,9 @@ function choicesOf(options: Options): Choices {
   return { role: role ?? '*', image, bind: bindingsOf(bind) };
 }
 
-/** Returns the jobs; prints notes and problems on the standard error. */
+/**
+ * Builds the command's result from the converted jobs. Prints notes and problems to standard error.
+ */
 function answerOf(converted: readonly Converted[], { role }: Options): Answer {
   const { objects, said, failed } = report(converted);
   const hints = hintsOf(objects, role as string | undefined).map((hint) => `${hint}\n`);

@@ -92,7 +92,7 @@ function convert(object: Fields, choices: Choices): Converted {
   return { ...converted, replaces: `${old.toLowerCase()}/${name}` };
 }
 
-/** Returns the labels, without those that Helm uses to recognize its objects. */
+/** Returns the labels, except the labels that Helm uses to recognize its objects. */
 const ownLabels = (metadata: Fields): { readonly [name: string]: string } =>
   Object.fromEntries(
     Object.entries(metadata.at('labels').asTexts()).filter(
@@ -117,8 +117,8 @@ function serviceSpec(spec: Fields, { role }: Choices, findings: Findings): Spec 
 }
 
 /**
- * How many instances are replaced at a time, and how many extra ones may run; percentages are
- * rounded as for a Deployment.
+ * Converts a Deployment strategy into a batch size (instances replaced at a time) and a surge
+ * (extra instances allowed). Percentages are rounded as in a Deployment.
  */
 function strategyOf(strategy: Fields, instances: number): object {
   if (strategy.text('type') === 'Recreate')

@@ -1,6 +1,6 @@
 import { isObject, type Raw } from './fields.ts';
 
-/** The smallest and the largest value that the API server accepts for each number of a job. */
+/** The minimum and maximum that the API server accepts for each numeric field of a job. */
 export const LIMITS: { readonly [field: string]: readonly [least: number, most: number] } = {
   instances: [0, 100_000],
   parallelism: [1, 100_000],
@@ -25,7 +25,7 @@ export const LIMITS: { readonly [field: string]: readonly [least: number, most: 
   progressDeadlineSeconds: [1, 86_400],
 };
 
-/** Nested fields of a job that contain limited numbers. */
+/** Nested job fields that contain numbers listed in `LIMITS`. */
 export const PARTS: ReadonlySet<string> = new Set([
   'jobTemplate',
   'spec',

@@ -117,7 +117,7 @@ describe('health checks', () => {
   const check = (fields: object) =>
     templateOf({ ports: [9000], healthChecks: [{ protocol: 'HTTP', ...fields }] });
 
-  test('tolerate one failure fewer, because Marathon kills on the last failure', () => {
+  test('tolerate one failure fewer than maxConsecutiveFailures, because Marathon kills the task on reaching that count', () => {
     expect(check({ maxConsecutiveFailures: 3, path: '/up' })).toMatchObject({
       health: {
         http: { path: '/up', port: 'port-9000' },
@@ -138,7 +138,7 @@ describe('health checks', () => {
     });
   });
 
-  test('are dropped with a note if the app does not have their port', () => {
+  test('are dropped with a note if the app does not define the port to check', () => {
     const app = { ...docker(), healthChecks: [{ protocol: 'TCP', portIndex: 3 }] };
     expect(only(app).notes).toEqual([expect.stringContaining('health check is left out')]);
   });
@@ -191,7 +191,7 @@ test('an API export of an app with default values produces no notes', () => {
   expect(only(exported).notes).toEqual([]);
 });
 
-test("applies a group's notes to each of its apps, and reports its pods", () => {
+test("adds a group's notes to each app in the group, and reports the group's Marathon pods", () => {
   const apps = [{ id: 'web', ...docker() }];
   const pods = [{ id: 'two', containers: [{}, {}] }];
   const [web, two] = importMarathon({ id: '/shop', dependencies: ['/db'], apps, pods }, choices);
@@ -257,14 +257,14 @@ test('the note about a persistent volume includes its size', () => {
   expect(notes).toEqual([expect.stringContaining('volume data (81920Mi)')]);
 });
 
-test('adds a note when --image replaces an invalid image', () => {
+test('adds a note when an invalid image is replaced by the --image value', () => {
   const app = { id: 'a', ...docker({ image: 'web:prod/latest' }) };
   expect(importMarathon(app, { role: '*', image: 'web:1' })[0]?.notes).toEqual([
     'web:prod/latest is not a valid image: web:1 is used instead',
   ]);
 });
 
-test('sets a PORT variable that only the health check uses', () => {
+test('sets a PORT variable even if only the health check uses it', () => {
   const command = { value: 'curl localhost:$PORT0' };
   const healthChecks = [{ protocol: 'COMMAND', command }];
   expect(templateOf({ ports: [9000], healthChecks })).toMatchObject({

@@ -214,8 +214,8 @@ function variablesOf(
 }
 
 /**
- * How many instances an update may stop at a time; when none may stop, Marathon starts new tasks
- * first.
+ * Builds the update settings, which limit how many instances an update may stop at a time. If no
+ * instance may stop, Marathon starts the new tasks first.
  */
 function updateOf(app: Fields, instances: number, delaySeconds: number): object {
   const least = app.at('upgradeStrategy').number('minimumHealthCapacity') ?? 1;
@@ -251,7 +251,7 @@ function noteSurroundings(app: Fields, container: Fields, findings: Findings): v
   }
 }
 
-/** Mesos counts persistent volumes in MiB, external ones in GiB. */
+/** Formats a volume's size. Mesos counts persistent volumes in MiB, and external volumes in GiB. */
 function sizeOf(volume: Fields): string {
   const size = volume.at('persistent').text('size');
   const outside = volume.at('external').text('size');

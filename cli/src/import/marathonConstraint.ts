@@ -12,8 +12,8 @@ const BUILT_IN_ATTRIBUTES: { readonly [attribute: string]: string } = {
 const PLAIN = /^\(?[\w./:@-]+(\|[\w./:@-]+)*\)?$/;
 
 /**
- * Converts a Marathon or Chronos constraint, such as `["rack", "MAX_PER", "2"]`. Adds a note if it
- * is not supported.
+ * Converts a Marathon or Chronos constraint, such as `["rack", "MAX_PER", "2"]`. Adds a note if the
+ * constraint is not supported.
  */
 export function marathonConstraint(
   words: readonly string[],

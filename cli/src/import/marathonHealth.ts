@@ -42,8 +42,8 @@ export function marathonHealth(
 }
 
 /**
- * Marathon kills a task on the nth failure, whereas Mezzo tolerates n failures. In Marathon zero
- * means never kill, except for `MESOS_` checks.
+ * Marathon kills a task on the nth failure, whereas Mezzo tolerates n failures. In Marathon, a
+ * limit of zero means that the task is never killed, except for `MESOS_` checks.
  */
 function toleratedFailures(check: Fields, findings: Findings): number {
   const failures = check.number('maxConsecutiveFailures') ?? 3;

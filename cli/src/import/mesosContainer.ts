@@ -3,7 +3,10 @@ import type { Findings } from './types.ts';
 
 export const HOST_NETWORK = 'host network: each task has an address of its own';
 
-/** Reads the `docker run` parameters of a container: returns its variables and notes the rest. */
+/**
+ * Reads a container's `docker run` parameters. Returns the environment variables, and adds notes
+ * about the other parameters.
+ */
 export function dockerOptions(
   docker: Fields,
   findings: Findings,

@@ -52,7 +52,7 @@ const NOT_SAID: readonly Program[] = [
 ];
 
 test.each(Object.keys(SYSTEMS))(
-  'each problem with the variables of a job from %s gets one note',
+  'a job from %s gets one note for each problem with its variables',
   (system) => {
     for (const [program, said] of SAID)
       expect(SYSTEMS[system]?.({ command: 'run', ...program })).toEqual([

@@ -29,7 +29,9 @@ const SECRET =
   /(PASSWORD|PASSWD|PASSPHRASE|SECRET|TOKEN|CREDENTIALS?|(SECRET|PRIVATE|ACCESS|API)_?KEY)$/i;
 const ADDRESS_WITH_PASSWORD = /:\/\/[^/\s:@]*:[^/\s@]+@/;
 
-/** The `template` of a job that comes from Mesos, and notes about its variables. */
+/**
+ * Builds the `template` for a job imported from Mesos, and adds notes about the job's variables.
+ */
 export function mesosTemplate(template: Template, findings: Findings): object {
   noteLostVariables(template, findings);
   noteSecrets(template, findings);
@@ -60,8 +62,8 @@ function noteSecrets({ env = [] }: Template, findings: Findings): void {
 }
 
 /**
- * Adds a note about placeholders that a tool used to fill in before the file reached Mesos.
- * References to other defined variables are skipped, because the program may expand them.
+ * Adds a note about unfilled placeholders. Some tool replaced them before the file was sent to
+ * Mesos. References to other defined variables are skipped, because the program may expand them.
  */
 function notePlaceholders({ env = [] }: Template, findings: Findings): void {
   const isPlaceholder = (name: string, hole: string): boolean =>

@@ -1,7 +1,9 @@
 import type { Fields } from './fields.ts';
 import type { Findings } from './types.ts';
 
-/** Capabilities that any Pod of a job may add: the list of the Pod Security level baseline. */
+/**
+ * Capabilities that any job's Pod may add. The list comes from the Pod Security level `baseline`.
+ */
 const COMMON_CAPABILITIES: ReadonlySet<string> = new Set([
   'AUDIT_WRITE',
   'CHOWN',

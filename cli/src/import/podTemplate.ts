@@ -2,11 +2,11 @@ import type { Fields } from './fields.ts';
 import { noteNodeAccess } from './nodeAccess.ts';
 import type { Findings } from './types.ts';
 
-/** Fields of a PodSpec that a job may not have: Mezzo chooses the agent. */
+/** PodSpec fields that a job may not set, because Mezzo chooses the agent. */
 const PLACED_BY_OTHERS = ['nodeName', 'schedulerName', 'schedulingGates', 'ephemeralContainers'];
 
 /**
- * Returns the Pod template without the fields that belong to its source cluster or to another
+ * Returns the Pod template, without fields that are specific to the source cluster or to another
  * scheduler.
  */
 export function podTemplateOf(template: Fields, findings: Findings): object {

@@ -17,7 +17,7 @@ test('decodes Latin-1 umlauts', () => {
 test.each([
   ['missing.json', 'missing.json: there is no such file'],
   [import.meta.dirname, 'it is a folder; name the files in it'],
-])('the error for an unreadable file includes its name: %s', (file, said) => {
+])('the error for an unreadable file includes the file name: %s', (file, said) => {
   expect(() => readText(file)).toThrow(said);
 });
 

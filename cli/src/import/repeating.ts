@@ -77,8 +77,8 @@ export function inUtc(start: WallTime): WallTime {
 const DAY = 1440;
 
 /**
- * Returns cron expressions that together match the interval, or undefined if its times differ from
- * day to day.
+ * Returns cron expressions that together match the interval. Returns undefined if the run times
+ * differ from day to day.
  */
 export function cronLines(
   { months, minutes, seconds }: Repeating,

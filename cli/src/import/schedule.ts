@@ -7,8 +7,8 @@ import {
 import type { Findings } from './types.ts';
 
 /**
- * Normalizes a cron expression to the form that the API server accepts. Records a problem if it
- * would be rejected.
+ * Normalizes a cron expression to the form that the API server accepts. Records a problem if the
+ * API server would still reject the expression.
  */
 export function cronLineOf(text: string | undefined, findings: Findings): string {
   const line = (text ?? '')
@@ -40,7 +40,8 @@ function faultOf(line: string): string | undefined {
 const regExpOf = (pattern: string): RegExp => new RegExp(pattern.replaceAll('(?i:', '(?:'), 'i');
 
 /**
- * Returns the time zone name, or undefined if none is given. Records a problem if it is invalid.
+ * Returns the time zone name, or undefined if none is given. Records a problem if the name is
+ * invalid.
  */
 export function timeZoneOf(zone: string | undefined, findings: Findings): string | undefined {
   if (zone === undefined || zone === '') return undefined;

@@ -21,8 +21,8 @@ import {
 } from './values.ts';
 
 /**
- * A Singularity request, which defines when and how many tasks run, and its deploy, which defines
- * the program to run.
+ * A Singularity request and its deploy. The request defines when tasks run and how many. The deploy
+ * defines the program to run.
  */
 interface Pair {
   readonly id: string;
@@ -86,8 +86,8 @@ const KIND: { readonly [type: string]: JobManifest['kind'] } = {
 };
 
 /**
- * Converts Singularity requests and deploys from one or more files. A request and the deploy with
- * its ID become one job.
+ * Converts Singularity requests and deploys from one or more files. Each request is combined into
+ * one job with the deploy that refers to it by `requestId`.
  */
 export function importSingularity(
   files: readonly unknown[],
@@ -99,8 +99,8 @@ export function importSingularity(
     const deploy = partOf(file, ['deploy', 'activeDeploy']);
     const deployed = deploy.text('requestId');
     if (deployed !== undefined) deploys.set(deployed, withHealthcheck(deploy));
-    // A deploy has its own ID, which is not a request ID. One file may contain both, as in
-    // Singularity's API responses.
+    // A deploy has its own ID, which is not a request ID. One file may contain both a request and a
+    // deploy, as Singularity's API responses do.
     const isRequest = deployed === undefined || file.has('request');
     const request = partOf(file, ['request']);
     const requested = isRequest ? request.text('id') : undefined;
@@ -117,14 +117,18 @@ export function importSingularity(
 }
 
 /**
- * Returns the first of these nested objects that the file has, or else the file's top-level object.
+ * Returns the first nested object in `names` that exists in the file. If none exists, returns the
+ * file's top-level object.
  */
 function partOf(file: Fields, names: readonly string[]): Fields {
   const name = names.find((candidate) => file.has(candidate));
   return name === undefined ? file : file.at(name);
 }
 
-/** Maps each health check field to its top-level name in older deploys. */
+/**
+ * Older deploys have their health check fields at the top level. This maps each field to its name
+ * there.
+ */
 const OLD_CHECK: { readonly [field: string]: string } = {
   uri: 'healthcheckUri',
   protocol: 'healthcheckProtocol',

@@ -5,7 +5,7 @@ import { withinLimits } from './limits.ts';
 export interface Choices {
   /** Default role for jobs that do not specify one. */
   readonly role?: string | undefined;
-  /** Default image for jobs without one, which includes most Mesos jobs. */
+  /** Default image for jobs that specify no image. Most Mesos jobs specify none. */
   readonly image?: string | undefined;
   /** Values of `{{names}}` in Aurora files. */
   readonly bind?: { readonly [name: string]: string };
@@ -15,11 +15,14 @@ export interface Choices {
 export interface Converted {
   /** Name of the job in the source file. */
   readonly source: string;
-  /** The object to apply; undefined when none can be written, for the reasons in `problems`. */
+  /**
+   * The object to apply. Undefined if the job cannot be converted; `problems` then gives the
+   * reasons.
+   */
   readonly object?: JobManifest | undefined;
   /**
-   * Cluster object that the job replaces, such as `deployment/web`. Both run until that object is
-   * deleted.
+   * Cluster object that the job replaces, such as `deployment/web`. The job and that object both
+   * run until the object is deleted.
    */
   readonly replaces?: string | undefined;
   /** Errors that prevent the conversion, with advice on fixing them. */
@@ -64,7 +67,10 @@ export class Findings {
   }
 }
 
-/** The same object without fields that are undefined, empty lists and empty objects. */
+/**
+ * Returns a copy of the object without the fields whose value is undefined, an empty list or an
+ * empty object.
+ */
 export function compact<T extends object>(fields: T): T {
   const kept = Object.entries(fields).filter(
     ([, value]) =>

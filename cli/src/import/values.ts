@@ -25,7 +25,10 @@ export function resourcesOf(amounts: {
   };
 }
 
-/** Maximum length of a job name, which leaves room for the task and run names derived from it. */
+/**
+ * Maximum length of a job name. The limit leaves room for the longer task and run names that are
+ * derived from the job name.
+ */
 const MAX_NAME = { ServiceJob: 40, AdhocJob: 40, CronJob: 29 } as const;
 
 /** Converts a job name to a valid Kubernetes name: `/Prod/my_app` → `prod-my-app`. */
@@ -51,8 +54,8 @@ export interface Port {
 }
 
 /**
- * Returns the port of a health check, given either by number (in `field`) or by index into the
- * job's ports.
+ * Returns the port that a health check uses. The check gives either a port number (in `field`) or
+ * an index into the job's ports.
  */
 export function checkedPort(
   check: Fields,
@@ -65,10 +68,10 @@ export function checkedPort(
     : ports.find(({ containerPort }) => containerPort === number);
 }
 
-/** Mesos frameworks also took paths without a slash. */
+/** Adds a leading slash if it is missing. Mesos frameworks also accepted paths without it. */
 export const rooted = (path: string): string => (path.startsWith('/') ? path : `/${path}`);
 
-/** First number given to ports that the old system chose at run time. */
+/** Ports that the old system chose at run time get fixed numbers, starting at this number. */
 const FIRST_DYNAMIC_PORT = 8080;
 
 /** Returns ports with valid, unique names. A port without a number is assigned a free one. */
@@ -97,7 +100,10 @@ export function portsOf(
   return ports;
 }
 
-/** `PORT`, `PORT0`, `PORT1` … as Mesos frameworks set them, for programs that read them. */
+/**
+ * Returns the variables `PORT`, `PORT0`, `PORT1` and so on. Mesos frameworks set them, so programs
+ * may rely on them.
+ */
 export const portVariables = (ports: readonly Port[]): { readonly [name: string]: string } =>
   Object.fromEntries(
     ports.flatMap(({ containerPort }, index) => [
@@ -144,8 +150,8 @@ export function labelsOf(
 }
 
 /**
- * Adds a note about the user the old job ran as. User names are not resolved, and a job needs a
- * numeric user ID.
+ * Adds a note about the user that the old job ran as. A Mezzo job needs a numeric user ID, and the
+ * importer cannot resolve user names.
  */
 export function noteUser(user: string | undefined, findings: Findings): void {
   if (user === undefined || user === '') return;
@@ -160,8 +166,8 @@ export function noteUser(user: string | undefined, findings: Findings): void {
 export const shell = (text: string): readonly string[] => ['/bin/sh', '-c', text];
 
 /**
- * Returns the image to run, or records a problem. `--image` is the fallback for jobs without one.
- * In a valid image name, text between `:` and `/` must be a registry port.
+ * Returns the image to run, or records a problem. `--image` is the fallback for jobs that specify
+ * no image. In a valid image name, text between `:` and `/` must be a registry port.
  */
 export function imageOf(
   image: string | undefined,
@@ -176,7 +182,7 @@ export function imageOf(
   }
   findings.problem(
     isPossible
-      ? 'it has no image; name one that has its programs with --image'
+      ? 'it has no image; use --image to name an image that contains its programs'
       : `${image} is not a valid image; specify another one with --image`,
   );
   return '';

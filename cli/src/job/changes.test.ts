@@ -37,7 +37,7 @@ describe('patches the same field that the guides document for kubectl patch', ()
     expect(patchOf(restart, web())).toEqual({ update: { restart: '2026-01-01T00:00:00.000Z' } });
   });
 
-  test('abort sets the revision of the update in progress, and fails if there is none', () => {
+  test('abort sets spec.update.abort to the revision being rolled out, and fails if no update is in progress', () => {
     const update = { state: 'ROLLING_FORWARD', revision: 3, updatedInstances: 1 };
     expect(patchOf(abort, web({ update }))).toEqual({ update: { abort: 3 } });
     const over = { ...update, state: 'ROLLED_FORWARD' };
@@ -54,7 +54,7 @@ describe('rollback', () => {
     expect(patchOf(rollback, job)).toEqual({ update: { revision: 2 } });
   });
 
-  test('goes to the previous revision when the current revision is the last good one', () => {
+  test('goes to the previous revision if the current revision is itself the last good revision', () => {
     const job = web({ templateHash: 'h2', revisions });
     expect(patchOf(rollback, job)).toEqual({ update: { revision: 1 } });
   });
@@ -65,7 +65,7 @@ describe('rollback', () => {
     expect(patchOf(rollback, job)).toEqual({ update: { revision: 1 } });
   });
 
-  test('goes to the revision given by --to, and fails if it is not in the history', () => {
+  test('goes to the revision given by --to, and fails if that revision is not in the history', () => {
     const job = web({ templateHash: 'h4', revisions });
     expect(patchOf(rollback, job, { options: { to: '3' } })).toEqual({ update: { revision: 3 } });
     expect(() => patchOf(rollback, job, { options: { to: '9' } })).toThrow('available: 4 (web:4)');

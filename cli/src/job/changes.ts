@@ -15,8 +15,8 @@ export interface ChangeInput {
 }
 
 /**
- * Computes the patch for a job. Errors: the change does not apply to the job; the message lists
- * what is available.
+ * Computes the patch for a job. Throws if the change does not apply to the job; the error message
+ * lists the available choices.
  */
 export type DecideChange = (job: JobObject, input: ChangeInput) => Change;
 
@@ -55,8 +55,8 @@ export const abort: DecideChange = ({ status }) => {
 };
 
 /**
- * Without `--to` the target is the last good revision before the current one, or else the previous
- * one.
+ * Without `--to`, the target is the last good revision before the current revision. If there is
+ * none, the target is the previous revision.
  */
 export const rollback: DecideChange = ({ metadata, status }, { options }) => {
   if (options['undo'] === true)

@@ -10,7 +10,7 @@ export interface Difference {
 type Fields = { readonly [name: string]: unknown };
 
 /**
- * Returns the innermost fields that differ. List items are matched by name, if they have one:
+ * Returns the innermost fields that differ. List items that have names are matched by name, as in
  * `env[PORT]`.
  */
 export function differences(before: unknown, after: unknown, path = ''): readonly Difference[] {
@@ -21,12 +21,13 @@ export function differences(before: unknown, after: unknown, path = ''): readonl
   const inner = [...new Set([...Object.keys(left), ...Object.keys(right)])].flatMap((name) =>
     differences(left[name], right[name], isList ? `${path}[${name}]` : `${path}.${name}`),
   );
-  // Without differences in the items, only their order has changed.
+  // If no item differs, then only the order of the items has changed.
   return inner.length === 0 ? [{ path, before, after }] : inner;
 }
 
 /**
- * Undefined for values that are compared as a whole: scalars, and lists whose items have no names.
+ * Returns a value's fields. Returns undefined for values that are compared as a whole: scalars, and
+ * lists of unnamed items.
  */
 function fieldsOf(value: unknown): Fields | undefined {
   if (value === null || typeof value !== 'object') return undefined;

@@ -10,7 +10,7 @@ type Spec = JobObject['spec'] & { readonly [field: string]: unknown };
 const TEMPLATE = ['template', 'podTemplate', 'tier', 'constraints'] as const;
 
 /**
- * The effect of a change on the instances of a job, in a sentence. `before` is undefined for a new
+ * Describes in one sentence how a change affects a job's instances. `before` is undefined for a new
  * job.
  */
 export function effectOf(before: JobObject | undefined, after: JobObject): string {

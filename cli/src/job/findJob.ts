@@ -21,7 +21,7 @@ export const resourceOf = (job: { readonly kind: string }): string =>
 
 /**
  * Finds a job by its name: `web`, or `sj/web` as in kubectl.
- * Errors: there is none, or two jobs of different kinds have the name.
+ * Errors: no job has the name, or two jobs of different kinds have it.
  */
 export async function findJob(cluster: Cluster, name: string): Promise<JobObject> {
   const { kinds, plain } = parseJobName(name);

@@ -10,7 +10,10 @@ import { podsOf } from './podsOf.ts';
 import { describeJob, explainJob, jobColumns } from './show.ts';
 import { UPDATE_COMMAND } from './updateCommand.ts';
 
-/** Patches the ServiceJob that the first argument names with the change that `decide` returns. */
+/**
+ * Builds a command that patches the ServiceJob named by the first argument. `decide` computes the
+ * patch.
+ */
 const changing = (
   decide: DecideChange,
   more: readonly OptionEntry[] = [],

@@ -1,7 +1,7 @@
 import type { Cluster } from '../cluster.ts';
 import type { JobObject, PodObject } from '../objects.ts';
 
-/** Selects the Pods of a job, or those of one instance. */
+/** Returns a selector for all Pods of a job, or for the Pods of one instance. */
 export const selectorOf = (
   { kind, metadata }: Pick<JobObject, 'kind' | 'metadata'>,
   instance?: string,

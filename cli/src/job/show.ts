@@ -11,15 +11,15 @@ export const whyOf = (job: JobObject): string =>
   'the operator has not observed the job yet; if this does not change, check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo';
 
 /**
- * Suffix of the reason in `status.pending`. The condition omits it, because the condition changes
- * only when the state does.
+ * Start of the retry time that is appended to the reason in `status.pending`. The job's condition
+ * omits the retry time, because the condition changes only when the state changes.
  */
 const NEXT_TRY = '; next try at ';
 
 /**
- * Returns the job's condition message with the pending reason from `status.pending`, as the console
- * does. The reason is appended when the condition lacks it, as it does for a failed or waiting
- * update.
+ * Combines the job's condition message with the reason in `status.pending`, as the console does.
+ * The reason is appended if the message does not already contain it. That is the case for a failed
+ * or waiting update.
  */
 export function explainJob(job: JobObject): string {
   const message = whyOf(job);

@@ -28,9 +28,7 @@ const OUTCOMES = {
   'under way': 'is still in progress',
 } as const;
 
-/**
- * Waits until a change has ended or the time is up, and writes its progress to the standard error.
- */
+/** Waits until a change has finished or the timeout expires. Writes progress to standard error. */
 export async function follow(
   cluster: Cluster,
   changed: JobObject,

@@ -24,14 +24,15 @@ export function updateStepOf(job: JobObject, generation: number): UpdateStep {
   const text = whyOf(job);
   if (state === 'FAILED' || state === 'ERROR' || (state === 'ABORTED' && !isOver))
     return { state: 'failed', text };
-  // Check the condition too: applying the rolled-back template clears the failure, but the state
-  // remains ROLLED_BACK.
+  // Check the condition too. When the user applies the template that the job rolled back to, the
+  // failure is cleared, but the state remains ROLLED_BACK.
   if (state === 'ROLLED_BACK' && condition?.reason === 'RolledBack')
     return { state: 'failed', text };
   // An update may finish with failed instances, up to spec.update.maxFailedInstances.
   const isTolerated = state === 'ROLLED_FORWARD' && update?.failed !== undefined;
   if (isOver && (condition?.status === 'True' || isTolerated)) return { state: 'done', text };
-  // In a roll-back `revision` may be the one that failed; the text names the target.
+  // During a rollback, `revision` may be the failed revision, so it is not shown. `text` already
+  // names the target revision.
   const to = revision === undefined || state.includes('_BACK') ? '' : ` to revision ${revision}`;
   return { state: 'under way', text: isOver ? text : `${state}${to}: ${text}` };
 }

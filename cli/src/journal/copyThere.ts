@@ -26,8 +26,8 @@ interface JournalHost {
 }
 
 /**
- * Finds a container with access to the shared journal: the journal Pod, or an operator connected to
- * the journal database.
+ * Finds a container that can access the shared journal. It is either in the journal Pod, or in an
+ * operator Pod that is connected to the journal database.
  */
 export function findJournalHost(pods: readonly JournalPod[]): JournalHost | undefined {
   const running = pods.filter(
@@ -48,9 +48,9 @@ const NO_HOST =
   'To back up a local journal file, run: mezzo journal copy FILE saved.jsonl.gz';
 
 /**
- * Runs `journal copy` in the Pod that has the journal, while `carry` streams the lines to or from
- * this machine. Resolves with the program's stderr. Errors: the program's error message, or any
- * error from `carry`.
+ * Runs `journal copy` in the Pod that has the journal. Meanwhile `carry` streams the lines to or
+ * from this machine. Resolves with the program's stderr. Rejects with the program's error message,
+ * or with any error from `carry`.
  */
 export async function copyThere(
   call: Call,
@@ -64,8 +64,8 @@ export async function copyThere(
   const words = ['node', '/app/operator.mjs', 'journal', 'copy', from, to];
   const args = [...home.argsOf('exec', host.pod, ...flags), '--', ...words];
   const program = spawn('kubectl', args);
-  // Wait for both: when the program fails, the transfer breaks off, and the program's message has
-  // the reason.
+  // Wait for both. If the program fails, the transfer fails too, and the program's message gives
+  // the real reason.
   const [said, carried] = await Promise.allSettled([stderrOf(program), carry(program)]);
   if (said.status === 'rejected') throw said.reason as Error;
   if (carried.status === 'rejected') throw carried.reason as Error;

@@ -86,7 +86,7 @@ esac
     expect(said).toMatchObject({ code: 1, stderr: expect.stringContaining('not expected: exec') });
   });
 
-  test('the exit code of a program that is killed in the Pod is shown', async () => {
+  test('shows the exit code if the program in the Pod is killed', async () => {
     const killed = `#!/bin/sh
 case "$1" in
   get) cat '${folder}/pods.json' ;;

@@ -33,8 +33,8 @@ async function backup(call: Call): Promise<Answer> {
 const NEWLINE = 10;
 
 /**
- * Counts the entries in a backup. Errors: the file is truncated, since a connection to the API
- * server can drop silently.
+ * Counts the entries in a backup. Throws if the file is truncated. That can happen because a
+ * connection to the API server can drop silently.
  */
 async function entriesIn(file: string): Promise<number> {
   const text = createGunzip();

@@ -26,10 +26,10 @@ export const OPERATOR_OPTIONS: readonly OptionEntry[] = [
   ],
 ];
 
-/** Error message for an operator that lacks the endpoint a command needs. */
+/** Error message for when the operator lacks the endpoint that a command needs. */
 export const OLD_OPERATOR = 'this operator version does not support the command; upgrade it';
 
-/** Sends a POST with `body`, or a GET without one, and resolves with the reply. */
+/** Sends a POST if `body` is given, and otherwise a GET. Resolves with the reply. */
 export type Ask = <T>(path: string, body?: object) => Promise<T>;
 
 interface Question<T> {
@@ -39,9 +39,9 @@ interface Question<T> {
 }
 
 /**
- * Lets `work` call the leader through a port forward, because the API server's proxy strips the
- * caller's credentials. The operator rejects API server tokens, so a token with the operator's own
- * audience is sent.
+ * Lets `work` call the leader through a port forward. The API server's proxy cannot be used,
+ * because it strips the caller's credentials. The operator rejects API server tokens, so the calls
+ * use a token issued for the operator's own audience.
  */
 export async function withOperator<T>(
   { cluster, options }: Pick<Call, 'cluster' | 'options'>,
@@ -122,13 +122,16 @@ const BUSY_MS = 1_000;
 function refusal(status: number, text: string, absent: string): string {
   if (status === 404) return absent;
   const said = messageOf(text) ?? `the operator answers with status ${status}`;
-  // Tokens that the command creates itself are valid, so the advice is about MEZZO_TOKEN.
+  // Tokens that the command creates itself are valid. A 401 must therefore be caused by
+  // MEZZO_TOKEN.
   return status === 401
     ? `${said}; to create a token for MEZZO_TOKEN: kubectl create token ACCOUNT --audience=AUDIENCE`
     : said;
 }
 
-/** Errors of the operator are `{error: {message}}`. */
+/**
+ * Extracts the message from an operator error response, which has the form `{error: {message}}`.
+ */
 function messageOf(text: string): string | undefined {
   try {
     return (JSON.parse(text) as { readonly error?: { readonly message?: string } }).error?.message;
@@ -151,8 +154,8 @@ async function send(
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
     },
     signal: AbortSignal.timeout(MAX_MS),
-    // The port forward ends at the right Pod, whose certificate is for the name of the Service, not
-    // for 127.0.0.1.
+    // The port forward already guarantees that this is the right Pod. Its certificate cannot be
+    // verified here, because it is issued for the Service name and not for 127.0.0.1.
     rejectUnauthorized: false,
   };
   const request = url.protocol === 'https:' ? requestTls : requestPlain;

@@ -11,7 +11,7 @@ export type OperatorPlace =
       readonly pod: string;
       readonly port: number;
       readonly scheme: 'http' | 'https';
-      /** Audience of the tokens it accepts. */
+      /** Audience that the operator requires in tokens. */
       readonly audience: string;
       /** The operator's service account, which may list every object that the operator serves. */
       readonly account: string | undefined;
@@ -48,7 +48,9 @@ export async function findOperator(cluster: Cluster): Promise<OperatorPlace> {
   return placeIn(pod);
 }
 
-/** The identity of an operator is the name of its Pod, `_`, and a random suffix. */
+/**
+ * Extracts the Pod name from an operator's identity, which has the form `<pod>_<random suffix>`.
+ */
 const podOf = (identity: string): string => identity.slice(0, identity.lastIndexOf('_'));
 
 /** Address of the operator in this Pod, from its flags. */
@@ -65,7 +67,10 @@ export function placeIn({ metadata, spec }: OperatorPod): OperatorPlace {
   };
 }
 
-/** The value of a flag, written as `--flag value` or `--flag=value`; the last one counts. */
+/**
+ * Returns the value of a flag written as `--flag value` or `--flag=value`. If the flag is repeated,
+ * the last value wins.
+ */
 function valueOf(args: readonly string[], flag: string): string | undefined {
   const at = args.findLastIndex((arg) => arg === flag || arg.startsWith(`${flag}=`));
   const found = args[at];

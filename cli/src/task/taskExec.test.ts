@@ -4,7 +4,7 @@ import { mezzoWith } from '../../../test/support/fakeKubectl.ts';
 import type { PodObject } from '../objects.ts';
 import { inputFlags, takesCommands } from './taskExec.ts';
 
-/** A task with two containers, of which those in `running` are running. */
+/** Builds a task with two containers. `running` names the containers that are running. */
 const pod = (name: string, running: readonly string[], metadata = {}): PodObject => ({
   kind: 'Pod',
   metadata: { name, ...metadata },
@@ -40,8 +40,8 @@ const both = ['proxy', 'task'];
 const PODS = [pod('load-10-0', both), pod('load-2-0', both), pod('load-0-0', [])];
 
 /**
- * Runs `mezzo task exec load` with a fake kubectl that prints the arguments of `exec` and exits
- * with code 3.
+ * Runs `mezzo task exec load` with a fake kubectl. The fake prints the arguments of `exec` and
+ * exits with code 3.
  */
 function exec(...args: readonly string[]): Promise<ExecResult> {
   const job = JSON.stringify({ kind: 'AdhocJob', metadata: { name: 'load' }, spec: {} });

@@ -9,8 +9,8 @@ import { instanceIn } from './instanceIn.ts';
 import { containersOf } from './taskStatus.ts';
 
 /**
- * Whether a command can run in the task: in the named container or, if none is named, in any
- * non-init container.
+ * Whether a command can run in the task. Checks the named container. If no container is named, any
+ * non-init container will do.
  */
 export function takesCommands(task: PodObject, container?: string): boolean {
   const possible =

@@ -43,7 +43,7 @@ const RUN: Column<JournalEntry> = ['RUN', ({ job }) => job.slice(job.lastIndexOf
 
 /**
  * Formats ended tasks as a table. Each row is followed by the task's last log lines, unless the
- * message already contains them.
+ * row's message already contains those lines.
  */
 export function formatEnds(ends: readonly JournalEntry[], columns = COLUMNS): string {
   const [titles = '', ...rows] = formatTable(columns, ends).split('\n');
@@ -83,8 +83,8 @@ export async function endsIn(
 }
 
 /**
- * Returns the runs of a cron job, newest first. Manually started runs are found only while their
- * objects exist (`kept`).
+ * Returns the runs of a cron job, newest first. A manually started run is found only while its
+ * AdhocJob still exists; `kept` lists those AdhocJobs.
  */
 export async function runsIn(
   ask: Ask,

@@ -19,7 +19,8 @@ test('gives each instance a different colour', () => {
 });
 
 /**
- * Runs `mezzo task logs load`. In the kubectl script, `$n` is the number of Pod list calls so far.
+ * Runs `mezzo task logs load` with a fake kubectl script. In that script, `$n` counts how often
+ * Pods have been listed so far.
  */
 function logs(kubectl: string, ...options: readonly string[]): Promise<ExecResult> {
   const job = JSON.stringify({ kind: 'AdhocJob', metadata: { name: 'load' }, spec: {} });

@@ -37,8 +37,8 @@ export function labelledLine(line: string, job: string, coloured: boolean): stri
 const MAIN_CONTAINER = 'task';
 
 /**
- * Matches the error that kubectl prints inline when it cannot read a log. A container that has not
- * started is not a failure.
+ * Matches the error that kubectl prints inline when it cannot read a log. Excludes the error for a
+ * container that has not started, because that is not a failure.
  */
 const READ_ERROR = /^error: (?!.* is waiting to start)/;
 
@@ -70,7 +70,9 @@ interface ContainerRun {
   readonly container: string;
 }
 
-/** The latest run of each container of a task, if it has started. */
+/**
+ * Returns the latest run of each container in a task. Containers that have not started are omitted.
+ */
 export const livesOf = (task: PodObject): readonly ContainerRun[] =>
   containersOf(task)
     .filter(({ state, restartCount }) => state?.waiting === undefined || restartCount > 0)
@@ -81,8 +83,8 @@ export const livesOf = (task: PodObject): readonly ContainerRun[] =>
     }));
 
 /**
- * Follows current and new tasks until the job was deleted or has ended; false if some logs could
- * not be read.
+ * Follows the logs of current and new tasks until the job is deleted or ends. Returns false if some
+ * logs could not be read.
  */
 async function follow(
   cluster: Cluster,

@@ -30,7 +30,10 @@ export function stateOf(pod: PodObject): string {
   );
 }
 
-/** Exit code of the container that ended last, even if it was restarted. */
+/**
+ * Returns the exit code of the container that ended last, even if that container has since
+ * restarted.
+ */
 export function exitCodeOf(pod: PodObject): number | undefined {
   const ends = containersOf(pod)
     .map(({ state, lastState }) => state?.terminated ?? lastState?.terminated)

@@ -35,7 +35,7 @@ const VIEWS: { readonly [path: string]: object } = {
 let folder: string;
 let operator: Server;
 
-/** Starts a local fake operator and a fake kubectl that returns its address. */
+/** Starts a local fake operator, and a fake kubectl that returns the operator's address. */
 beforeAll(async () => {
   operator = createServer(({ url = '' }, response) => {
     response.end(JSON.stringify(VIEWS[url] ?? VIEWS[url.split('?')[0] ?? '']));

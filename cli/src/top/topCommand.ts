@@ -61,7 +61,7 @@ interface TopRequest {
 
 interface View<T> {
   readonly rows: readonly T[];
-  /** Suffix for the empty-result message when the account's permissions may hide rows. */
+  /** Text to append to the "no results" message if the account's permissions may hide rows. */
   readonly proviso: string;
 }
 

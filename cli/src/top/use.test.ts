@@ -22,7 +22,7 @@ test.each<[Order, readonly string[]]>([
   expect(uses(order).map(({ of }) => of.name)).toEqual(names);
 });
 
-test('shows use beside requests, borrowed capacity included, and explains missing measurements', () => {
+test('shows usage next to requests, includes borrowed capacity, and explains missing measurements', () => {
   expect(formatUses([['NAME', ({ name }) => name]], uses('cpu')).split('\n')).toEqual([
     'NAME  CPU USED      CPU REQUEST  CPU %  MEM USED      MEM REQUEST  MEM %',
     'lent  2             1            200    64Mi          0            -',

@@ -38,7 +38,7 @@ test('the fractions policy covers every field in which a user writes resource am
   expect(new Set(wanted.map((entry) => entry.split(' ')[1]))).toEqual(
     new Set(places.map(([, place]) => place)),
   );
-  // The policy's own condition must include each of them too.
+  // The policy's own match condition must also name each of these fields.
   const [conditions = ''] = policy.split('\nvariables:');
   expect(places.filter(([, , value = '']) => !conditions.includes(value))).toEqual([]);
 });

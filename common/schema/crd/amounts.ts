@@ -26,8 +26,8 @@ export const ResourceAmounts = z
   .meta(kube({ description: 'Amounts by resource name.', maxProperties: 32 }));
 
 /**
- * A quantity as a user writes it: `2` and `"2"` are the same. An object that has such a field
- * needs `quantityRule` for it.
+ * A quantity as a user writes it: `2` and `"2"` are the same. The enclosing object must add a
+ * `quantityRule` for each field of this type.
  */
 export const RequestedQuantity = z
   .union([
@@ -147,7 +147,7 @@ const requested = (limits: AmountLimits, extra: readonly CelRule[], description:
     }),
   );
 
-/** Amounts that one task or one reservation takes on one agent: all above zero. */
+/** Amounts that one task or one reservation takes on one agent. Each amount must be above zero. */
 export const agentAmounts = (description: string) =>
   requested(ON_ONE_AGENT, [somethingToRunOn, ...positiveRules], description);
 

@@ -131,8 +131,8 @@ export const HealthCheck = z
   );
 
 /**
- * A health check must refer to a declared port by name. A port number would require an extra port
- * in addition to the named ports.
+ * Returns a CEL rule that requires a health check to refer to a declared port by name. Allowing a
+ * port number would require an extra port besides the named ports.
  */
 const healthPortRule = (check: 'http' | 'tcp'): CelRule => ({
   rule:
@@ -179,7 +179,7 @@ export const TaskTemplate = z
       .max(2_147_483_647)
       .optional()
       .describe(
-        'Group that gets access to the files of the volumes; their groups stay as they are when omitted.',
+        'Group that gets access to the files in the volumes. If omitted, the group ownership of the files is not changed.',
       ),
     serviceAccountName: objectName(
       'Service account the Pods run as; its token is not mounted.',
@@ -222,7 +222,7 @@ export const Constraint = z
       .min(1)
       .max(317)
       .describe(
-        'Attribute of the agent or label of its node, such as topology.kubernetes.io/zone; hostname is its name.',
+        'Agent attribute or node label, such as topology.kubernetes.io/zone. The attribute hostname is the name of the agent.',
       ),
     operator: z
       .enum(['In', 'NotIn', 'Exists', 'DoesNotExist', 'MaxPerValue'])
@@ -336,7 +336,7 @@ export const RecentFailures = z
       message: text(1024, 'Human-readable cause of the failure.'),
       lastWords: text(
         1024,
-        'The end of its termination message, or of its log when it wrote none.',
+        'The end of the termination message of the task, or the end of its log if it wrote no such message.',
       ).optional(),
     }),
   )

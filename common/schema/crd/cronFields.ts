@@ -1,6 +1,6 @@
 /**
- * The schedule syntax that the API server accepts. It is separate from the schemas because the CLI,
- * which has no zod, also uses it.
+ * The schedule syntax that the API server accepts. It is kept apart from the schemas because the
+ * CLI uses it too and does not include zod.
  */
 
 export const SHORTHANDS = '^@(yearly|annually|monthly|weekly|daily|hourly)$';

@@ -143,7 +143,7 @@ export const CronJobStatus = StatusBase.extend({
       }),
     ),
   madeUpUntil: time(
-    'Missed starts up to this time are being started; later ones wait behind them.',
+    'Runs that were missed up to this time are being started late. Later runs wait until these have started.',
   ).optional(),
   nextScheduleTime: time('The next scheduled start.').optional(),
   missed: count('Scheduled starts that never happened.').optional(),

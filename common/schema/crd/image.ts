@@ -20,7 +20,10 @@ export const PULLABLE = new RegExp(
 export const PULLABLE_MUST =
   'must be an image reference such as registry.example/team/app:1.0, its name in lower case and without spaces';
 
-/** The older, looser rule: stored objects may still have such images, and must stay readable. */
+/**
+ * The older, looser pattern for image references. Stored objects may match only this pattern, and
+ * they must stay readable.
+ */
 const STORED = /^[A-Za-z0-9][A-Za-z0-9._:@/-]*$/;
 
 /** Schema of an image reference written by a user. */

@@ -20,16 +20,16 @@ export interface CelRule {
 export interface KubeMeta {
   readonly description?: string;
   /**
-   * Filled in by the API server. The zod type stays optional: objects older than the default lack
-   * it.
+   * Default value, filled in by the API server. The zod type stays optional, because objects stored
+   * before the default was added do not have the field.
    */
   readonly default?: unknown;
   readonly rules?: readonly CelRule[];
   readonly maxProperties?: number;
   readonly minProperties?: number;
   /**
-   * Server-side apply merges a list by these fields (`map`), by value (`set`), or replaces it
-   * (`atomic`).
+   * How server-side apply merges a list: by the given key fields (`map`), by value (`set`), or by
+   * replacing the whole list (`atomic`).
    */
   readonly list?: 'atomic' | 'set' | { readonly keys: readonly string[] };
   /**
@@ -40,9 +40,8 @@ export interface KubeMeta {
 }
 
 /**
- * Metadata for `.meta(…)`; `z.toJSONSchema` copies it into the schema as it is.
- * Guarantees: only the keys that were given are set, so metadata of a reused schema is refined, not
- * erased.
+ * Builds metadata for `.meta(…)`. `z.toJSONSchema` copies it into the schema unchanged.
+ * Guarantees: only the given keys are set, so a reused schema keeps the rest of its metadata.
  */
 export function kube(meta: KubeMeta): z.GlobalMeta {
   const { rules, list, keepsUnknown, ...plain } = meta;

@@ -67,7 +67,7 @@ export const MaintenanceWindowSpec = z
     deadlineSeconds: seconds(
       1,
       31_536_000,
-      'Time after the start from which slaPolicy Ignore applies; never when left out.',
+      'Time from the start of the window until slaPolicy is treated as Ignore. If omitted, there is no deadline.',
     ).optional(),
   })
   .meta(

@@ -78,7 +78,7 @@ export const QuotaSpec = z
         kube({
           description:
             'If true, the quota is accepted even if its limit is below what the role consumes, or its guarantees exceed what ' +
-            'the agents or the parent role have; the condition OverCommitted has the figures.',
+            'the agents or the parent role have; the OverCommitted condition shows the amounts.',
           default: false,
         }),
       ),
@@ -99,7 +99,9 @@ export const QuotaSpec = z
 export const QuotaStatus = StatusBase.extend({
   inEffect: z
     .object({
-      generation: count('Generation of the spec these amounts are from; 0 until one was accepted.'),
+      generation: count(
+        'Generation of the spec that these amounts come from; 0 until a spec has been accepted.',
+      ),
       guarantees: ResourceAmounts.optional().describe('Guarantees in effect.'),
       limits: ResourceAmounts.optional().describe('Limits in effect.'),
       tierLimits: z
@@ -110,7 +112,7 @@ export const QuotaStatus = StatusBase.extend({
     })
     .optional()
     .describe(
-      'Amounts in effect. They differ from the spec while it is refused; the condition Ready says why.',
+      'Amounts in effect. If the spec is refused, these amounts differ from it and the Ready condition gives the reason.',
     ),
   consumed: ResourceAmounts.optional().describe(
     'Resources counted against the quota: allocations of tasks, and reservations whether used or not. Offers are not counted here.',

@@ -63,7 +63,8 @@ export const ReservationSpec = z
   .object({
     role: RolePathField.meta(
       kube({
-        description: 'Role the resources are kept for; roles below it are offered them too.',
+        description:
+          'Role for which the resources are reserved. Its sub-roles are also offered these resources.',
         rules: [
           ...roleIsImmutable(
             'role',
@@ -150,7 +151,7 @@ export const ReservationStatus = StatusBase.extend({
       }),
     ),
   resources: ResourceAmounts.optional().describe(
-    'Amounts bound on each agent. They differ from the spec while a change does not fit; the condition Ready says why.',
+    'Amounts bound on each agent. If a change to the spec does not fit, these amounts differ from the spec and the Ready condition gives the reason.',
   ),
   wanted: count('Number of agents to bind it on.').optional(),
   boundCount: count('Number of agents it is bound on.').optional(),

@@ -4,7 +4,10 @@ import { bornUnobserved, StatusBase, Tier } from './common.ts';
 import { count, patterned, RolePathField, roleIsImmutable, seconds, text } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 
-/** Bounds of a role's weight. Mesos has no bounds, but Mezzo needs thousandths to stay exact. */
+/**
+ * Bounds of a role's weight. Mesos has no bounds, but Mezzo stores weights in thousandths, which
+ * must stay exact.
+ */
 export const MIN_WEIGHT = 0.001;
 export const MAX_WEIGHT = 1_000_000;
 const WEIGHT_MUST = 'weight must have at most three decimal places, such as 2, 1.5 or 0.125';
@@ -116,7 +119,7 @@ export const RoleSpec = z
 export const RoleStatus = StatusBase.extend({
   dominantShare: text(
     32,
-    'The largest of its shares of the cluster, over all resources.',
+    'The largest fraction of any one cluster resource that the role holds.',
   ).optional(),
   guaranteed: ResourceAmounts.optional().describe('Resources guaranteed to the role by quota.'),
   limit: ResourceAmounts.optional().describe(

@@ -74,7 +74,7 @@ export const ServiceJobSpec = z
           .optional()
           .describe(
             'If true, Mezzo maintains a Service for the healthy instances, named like the job, and a DNS name for each instance: ' +
-              'web-0.web-instances. Instances that already run get theirs when they are replaced.',
+              'web-0.web-instances. Instances that are already running get a DNS name when they are replaced.',
           ),
         port: text(
           15,
@@ -105,8 +105,8 @@ export const ServiceJobSpec = z
   );
 
 /**
- * Instance counts by state. There is no entry per instance, because a job can be larger than an
- * etcd object allows.
+ * Instance counts by state. There is no entry per instance, because such a list could exceed the
+ * size limit of an etcd object.
  */
 export const InstanceCounts = z
   .object({
@@ -163,7 +163,7 @@ export const UpdateStatus = z
     pulsedAt: time('When that value was first seen.').optional(),
     replaced: text(
       MAX_RANGES_LENGTH,
-      'Instances it has stopped that have no new task yet, as ranges: 0-3,5.',
+      'Instances that the update has stopped and not yet replaced, as ranges: 0-3,5.',
     ).optional(),
     waiting: text(
       MAX_RANGES_LENGTH,
@@ -171,7 +171,7 @@ export const UpdateStatus = z
     ).optional(),
     behind: text(
       MAX_RANGES_LENGTH,
-      'Instances without a task that start again with their former template until their turn comes, as ranges.',
+      'Instances that have no task and restart with their previous template until the update reaches them, as ranges.',
     ).optional(),
     failed: text(
       MAX_RANGES_LENGTH,
@@ -230,7 +230,7 @@ export const ServiceJobStatus = StatusBase.extend({
           .meta(
             kube({
               description:
-                'Its images with their digests, as its instances ran them: a rollback starts these, even if a tag has moved.',
+                'The images that instances of this revision ran, with digests. A rollback uses these digests, even if a tag has moved.',
               list: 'atomic',
             }),
           ),

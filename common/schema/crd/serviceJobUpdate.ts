@@ -84,7 +84,7 @@ export const Update = z.object({
     .meta(
       kube({
         description:
-          'Failures of a replaced instance that are tolerated before it has been healthy for watchSeconds.',
+          'Number of times a replaced instance may fail before it has been healthy for watchSeconds.',
         default: 0,
       }),
     ),
@@ -127,7 +127,7 @@ export const Update = z.object({
       kube({
         description:
           'Stages of an update, such as one instance first. Each ends once its instances have been healthy for watchSeconds; ' +
-          'after the last one the rest follows. A rollback has no steps.',
+          'after the last stage, the remaining instances are updated. A rollback has no steps.',
         list: 'atomic',
       }),
     ),
@@ -172,7 +172,7 @@ export const Update = z.object({
   progressDeadlineSeconds: seconds(
     1,
     86400,
-    'A replaced instance that is not ready this long after it was placed has failed; waiting for room does not count.',
+    'A replaced instance fails if it is not ready within this time after placement. Time spent waiting for capacity does not count.',
   )
     .optional()
     .meta(kube({ default: 600 })),

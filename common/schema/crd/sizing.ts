@@ -22,7 +22,8 @@ export const Sizing = z
       .max(8)
       .meta(
         kube({
-          description: 'One entry per measured day, the newest first; that day is not over yet.',
+          description:
+            'One entry per measured day, newest first. The newest day is still incomplete.',
           list: 'atomic',
         }),
       ),

@@ -182,7 +182,9 @@ const TaskVolume = z
         medium: z
           .enum(['Memory'])
           .optional()
-          .describe('Memory keeps the files in memory, which counts as memory of the task.'),
+          .describe(
+            'If set to Memory, the files are stored in RAM and count toward the memory usage of the task.',
+          ),
       })
       .optional()
       .meta(

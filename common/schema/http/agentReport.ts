@@ -14,7 +14,10 @@ const MemoryBytes = z
   .min(0)
   .max(2 ** 50);
 
-/** A Pod's uid as its cgroup names it: a UUID, or the 32 digit hash of a static Pod's manifest. */
+/**
+ * A Pod's uid as it appears in the Pod's cgroup name: a UUID, or the 32-digit hash of a static
+ * Pod's manifest.
+ */
 const PodUid = z.string().regex(/^[0-9a-f][0-9a-f-]{7,63}$/);
 
 const PodUsage = z.strictObject({ uid: PodUid, cpuMillis: CpuMillis, memoryBytes: MemoryBytes });
@@ -61,7 +64,7 @@ export const MemoryShares = z.object({
 
 export type MemoryShares = z.infer<typeof MemoryShares>;
 
-/** The reply to a report; its body is empty if the memory of the node is not lent. */
+/** The reply to a usage report. The body is empty if the node does not lend memory. */
 export interface AgentReportAnswer {
   readonly memory: MemoryShares;
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /**
- * Path on the operator where a node agent asks which data about its node a caller is allowed to
+ * Path on the operator that a node agent calls to find out which of its node's data a caller may
  * see.
  */
 export const AGENT_VIEW_PATH = '/agent/v1/view';

@@ -25,8 +25,8 @@ export const RelayHello = z.strictObject({
   /** `host:port` at which executors on the node reach the agent. */
   endpoint: z.string().min(3).max(300),
   /**
-   * Executors connected to the node agent, each with the tasks sent to it that have had no status
-   * update yet.
+   * Executors that are connected to the node agent. Each entry lists the tasks that the executor
+   * has received but has not yet sent a status update for.
    */
   executors: z.array(z.strictObject({ pod: Id, launched: z.array(Id).max(10_000) })).max(1_000),
 });

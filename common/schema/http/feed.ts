@@ -19,8 +19,8 @@ export interface FeedSums {
 
 interface VersionedRow {
   /**
-   * Resource version of the row's object. A page that shows more of the object reloads it when this
-   * changes.
+   * Resource version of the row's object. A page that shows the object's details reloads them when
+   * this version changes.
    */
   readonly version?: string | undefined;
 }
@@ -75,7 +75,7 @@ interface AgentRow extends FeedSums {
 
 interface FrameworkRow extends FeedSums, VersionedRow {
   readonly framework: string;
-  /** Absent for the job scheduler of Mezzo itself, which has no object. */
+  /** Absent for Mezzo's own job scheduler, which has no Framework object. */
   readonly namespace?: string | undefined;
   readonly object?: string | undefined;
   readonly name: string;
@@ -119,7 +119,10 @@ interface TaskRow {
   readonly revocable: Resources;
 }
 
-/** The row of each table, with its key first. Times are milliseconds since 1970. */
+/**
+ * The row type of each table. The first field of a row is its key. Times are milliseconds since
+ * 1970.
+ */
 export interface FeedRows {
   readonly roles: RoleRow;
   readonly jobs: JobRow;

@@ -4,7 +4,10 @@ import { JOURNAL_KINDS, type JournalKind } from '../../ports/journal.ts';
 /** Path at which `operator journal serve` receives the calls of operators. */
 export const JOURNAL_CALL_PATH = '/journal/v1';
 
-/** A journal entry as sent over HTTP. Its kind may be known only to newer operators. */
+/**
+ * A journal entry as sent over HTTP. Any string is accepted as its kind, because newer operators
+ * may add kinds.
+ */
 export const SentEntry = z.object({
   id: z.string(),
   timestampMs: z.int(),
@@ -32,8 +35,8 @@ const SentQuery = z.object({
 });
 
 /**
- * The methods of `Journal`. Entries are validated one by one, so that a bad one does not block the
- * others.
+ * A call to one of the methods of `Journal`. Entries are validated separately, so that an invalid
+ * entry does not block the others.
  */
 export const SentCall = z.discriminatedUnion('method', [
   z.object({ method: z.literal('append'), entries: z.array(z.unknown()).readonly() }),

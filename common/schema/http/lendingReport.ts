@@ -29,8 +29,8 @@ const LendingNeed = z.discriminatedUnion('kind', [
 ]);
 
 /**
- * Reports the resources that a node still lacks for the Pods that own its CPU, after its revocable
- * Pods have been throttled.
+ * Reports the resources that a node's non-revocable Pods still lack after the revocable Pods have
+ * been throttled.
  *
  * Assumes: the receiver checks that the bearer token belongs to `node`, and chooses which Pod is
  * evicted.

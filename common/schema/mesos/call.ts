@@ -112,7 +112,10 @@ export type CallType = keyof typeof BODIES;
 
 type BodyOf<Type extends CallType> = z.infer<(typeof BODIES)[Type]['schema']>;
 
-/** A well-formed call. SUBSCRIBE carries a framework id only when its framework has one already. */
+/**
+ * A well-formed call. A SUBSCRIBE call carries a framework id only if the framework has already
+ * been assigned an id.
+ */
 export type Call = {
   readonly [Type in CallType]: {
     readonly kind: Type;

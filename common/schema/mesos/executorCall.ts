@@ -64,7 +64,10 @@ interface CallSender {
 export type ExecutorCall =
   | (CallSender & {
       readonly kind: 'SUBSCRIBE';
-      /** Ids of tasks that were sent to the executor and have no acknowledged update yet. */
+      /**
+       * Ids of tasks that the executor has received, but for which no status update has been
+       * acknowledged yet.
+       */
       readonly unacknowledgedTasks: readonly string[];
       readonly unacknowledgedUpdates: readonly ExecutorStatus[];
     })

@@ -53,7 +53,10 @@ export function capabilitiesOf(info: FrameworkInfo): ReadonlySet<MesosCapability
   );
 }
 
-/** The roles a framework subscribes to: `roles` with MULTI_ROLE, else `role`, by default `*`. */
+/**
+ * Returns the roles that a framework subscribes to. A MULTI_ROLE framework uses `roles`. Any other
+ * framework uses `role`, which defaults to `*`.
+ */
 export function rolesOf(info: FrameworkInfo): readonly RolePath[] {
   if (capabilitiesOf(info).has('MULTI_ROLE')) return info.roles.map(rolePath);
   return [rolePath(info.role ?? DEFAULT_ROLE)];

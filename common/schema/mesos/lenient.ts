@@ -1,8 +1,9 @@
 import { z } from 'zod';
 
 /**
- * zod types of wire values. `proto/readJson.ts` or `proto/decodeProto.ts` has read the message
- * first and applied Mesos's rules for converting types; 64-bit integers may still be text here.
+ * zod types of wire values. They run after `proto/readJson.ts` or `proto/decodeProto.ts` has read
+ * the message and applied Mesos's type conversions. 64-bit integers may still be strings at this
+ * point.
  */
 
 /** Removes all nulls from objects and lists. The caller must have limited the nesting depth. */

@@ -65,7 +65,7 @@ describe('amountsFromMesos', () => {
   });
 });
 
-test('converting an amount to a Mesos scalar and back never increases it, so a framework can accept a whole offer', () => {
+test('converting an amount to a Mesos scalar and back never increases the amount, so a framework can accept a whole offer', () => {
   fc.assert(
     fc.property(
       fc.constantFrom('cpus', 'mem', 'disk', 'gpus'),
@@ -136,7 +136,7 @@ describe('resourcesToMesos', () => {
     ]);
   });
 
-  test('sends refined reservations only to frameworks that support them, and others get a static reservation as just its role', () => {
+  test('a framework without RESERVATION_REFINEMENT gets no refined reservations, and sees a static reservation as just a role', () => {
     const parts = {
       resources: resources({ cpus: 1000 }),
       revocable: resources({}),

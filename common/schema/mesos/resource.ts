@@ -26,7 +26,10 @@ export const MesosResource = z.object({
   set: z.object({ item: listOf(z.string()) }).optional(),
   role: z.string().optional(),
   allocation_info: z.object({ role: z.string().optional() }).optional(),
-  /** The older form of one dynamic reservation; its role is `role`. */
+  /**
+   * A single dynamic reservation in the older format. The reserved role is in the resource's `role`
+   * field.
+   */
   reservation: z
     .object({ principal: z.string().optional(), labels: ResourceLabels.optional() })
     .optional(),
@@ -169,7 +172,8 @@ const RESOURCE_NAME = /^[A-Za-z0-9]([A-Za-z0-9./_-]{0,61}[A-Za-z0-9])?$/;
 
 export interface OfferedAmounts extends TaskAmounts {
   /**
-   * The parts of `resources` that come from reservations, each with its levels, outermost first.
+   * The parts of `resources` that come from reservations. Each part lists its reservation levels,
+   * outermost first.
    */
   readonly reserved: readonly {
     readonly resources: Resources;

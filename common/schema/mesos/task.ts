@@ -6,8 +6,8 @@ import { Base64, Double, IdValue, Integer, listOf, optionalEnum } from './lenien
 import { MesosResource } from './resource.ts';
 
 /**
- * Mesos `TaskInfo`. The parser drops any field that is not listed here, so it can never reach a
- * Pod.
+ * Mesos `TaskInfo`. The parser drops any field that is not listed here, so unlisted fields can
+ * never reach a Pod.
  * Source: Mesos `include/mesos/v1/mesos.proto`.
  */
 

@@ -1,4 +1,7 @@
-/** Enum values of the Mesos v1 API. Imports no schema library, as `mezzo/client` uses them too. */
+/**
+ * Enum values of the Mesos v1 API. This file imports no schema library, because `mezzo/client` also
+ * uses these values.
+ */
 export const MESOS_TASK_STATES = [
   'TASK_STAGING',
   'TASK_STARTING',

@@ -15,8 +15,9 @@ interface Sources {
 }
 
 /**
- * Reads the leader's health at most once every ten seconds, shared by all pages. Returns undefined
- * if the operator is slow to respond or too old to have the endpoint.
+ * Returns a function that reads the leader's health. The result is cached for ten seconds and
+ * shared by all pages. It is undefined if the operator is slow to respond or too old to have the
+ * endpoint.
  */
 export function healthReader({ operator, clock }: Sources): ReadHealth {
   const reads = new SharedReads<OperatorHealth | undefined>(clock, 1);

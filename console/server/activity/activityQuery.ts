@@ -13,7 +13,10 @@ const ONLY: { readonly [only: string]: Test } = {
   people: ({ status, details }) => WRITTEN.has(status) && details['object'] !== undefined,
 };
 const ALL: Test = () => true;
-/** Maximum journal page size, used because few entries may match. */
+/**
+ * The journal's maximum page size. Large pages are requested because few entries may match the
+ * filter.
+ */
 const PAGE = '1000';
 
 export interface ActivityQuery {

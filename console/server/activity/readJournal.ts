@@ -18,15 +18,15 @@ export interface JournalRequest {
 
 const PATH = '/api/journal';
 /**
- * Maximum number of pages to read. Limits the wait for users who can see few entries; they get a
- * short page.
+ * Maximum number of journal pages to read per request. This limits the wait for users who may see
+ * only a few entries; they get fewer entries than they asked for.
  */
 const MAX_PAGES = 5;
 
 /**
- * Returns the journal entries that a user may see. The operator does not accept the user's token,
- * which is for the API server, so the console reads the journal with its own account and filters it
- * here. Throws `OperatorRefusal`; 404 means there is no journal.
+ * Returns the journal entries that a user may see. The user's token is meant for the API server,
+ * and the operator does not accept it. So the console reads the journal with its own account and
+ * filters the entries here. Throws `OperatorRefusal`; status 404 means that there is no journal.
  */
 export async function readJournal({
   operator,
@@ -42,8 +42,8 @@ export async function readJournal({
     const taken = await Promise.all(page.entries.map(async (entry) => await takes(entry)));
     entries.push(...page.entries.filter((_entry, index) => taken[index]));
     if (page.next === undefined) return { entries };
-    // Returns all matches of the last page, even if they are more than requested: the next read
-    // starts after that page.
+    // Return all matches from the last page, even if that exceeds the requested number, because the
+    // next read starts after this page.
     if (entries.length >= enough || pages === MAX_PAGES) return { entries, next: page.next };
     asked.set('after', page.next);
   }

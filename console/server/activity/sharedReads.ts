@@ -2,13 +2,16 @@ import { type Clock, sleep } from '../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 
 /**
- * How long a result is cached. Pages poll every few seconds, so their journal data may be this
- * stale.
+ * How long a result is cached. Although pages poll every few seconds, their journal data may be
+ * this old.
  */
 const CACHE_TTL_MS = 10_000;
 /** How long a page waits for the journal. */
 const MAX_WAIT_MS = 1_000;
-/** Expiry of a read in progress. Longer than any read, because reads have their own deadlines. */
+/**
+ * Cache lifetime of a read that is still in progress. Reads have their own, shorter deadlines, so
+ * none lasts this long.
+ */
 const MAX_MS = 120_000;
 
 /** Shares one journal read among callers that use the same key at about the same time. */

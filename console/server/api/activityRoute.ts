@@ -30,7 +30,10 @@ function explainMissing(error: unknown): never {
   throw error;
 }
 
-/** Omits log lines: they are up to 4 KiB per entry, and the page of the task shows them. */
+/**
+ * Removes the log lines from an entry. They take up to 4 KiB per entry, and the task page already
+ * shows them.
+ */
 function withoutLastLines(entry: ActivityEntry): ActivityEntry {
   const { lastLines: _, ...details } = entry.details;
   return { ...entry, details };

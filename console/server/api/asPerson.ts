@@ -45,7 +45,7 @@ export function cookieOf({ headers }: Request): string | undefined {
   return pairs.find((pair) => pair.startsWith(`${COOKIE}=`))?.slice(COOKIE.length + 1);
 }
 
-/** Replies with the error that a handler throws. */
+/** Wraps a handler so that any error it throws is sent as the response. */
 export function answering(
   log: Logger,
   handle: (request: Request, response: Response) => Promise<void>,

@@ -34,8 +34,8 @@ export function execHandler({ cluster, clock, allowsActions }: ApiContext): Hand
     const { pod, container, command } = run.data;
     const { namespace, name } = parseKey(pod);
     const attributes = { group: '', resource: 'pods', subresource: 'exec', namespace, name };
-    // Older API servers check only `get` for a WebSocket, and read-only users often have that
-    // permission.
+    // Check `create` here: older API servers check only `get` for a WebSocket, and read-only users
+    // often have `get`.
     if (!(await may(cluster, session.identity, { ...attributes, verb: 'create' })))
       throw new Refused(403, `you may not: create pods/exec "${name}" in namespace "${namespace}"`);
     if (busy.has(session))

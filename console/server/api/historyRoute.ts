@@ -4,7 +4,7 @@ import { Refused, sendJson } from '../http/reply.ts';
 import type { Visibility } from '../visibility/visibility.ts';
 import type { ApiContext, Handler } from './context.ts';
 
-/** Use and allocation over time, for the charts. */
+/** Serves usage and allocation over time, for the charts. */
 export function historyHandler(context: ApiContext): Handler {
   const { visibilities, feed } = context;
   const readHistory = historyReader(context);

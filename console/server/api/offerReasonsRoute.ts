@@ -5,8 +5,8 @@ import type { ApiContext, Handler } from './context.ts';
 const MAX_READ = 64;
 
 /**
- * Why a framework gets no more offers. Cached, as the operator must check every agent for each
- * reply.
+ * Serves the reasons why a framework gets no more offers. Replies are cached, because the operator
+ * must check every agent to compute each reply.
  */
 export function offerReasonsHandler({ visibilities, feed, clock, operator }: ApiContext): Handler {
   const reads = new SharedReads<string>(clock, MAX_READ);

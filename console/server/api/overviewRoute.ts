@@ -20,7 +20,7 @@ const MAX_SHARED_READS = 512;
 const MAX_PROBLEMS = 8;
 const MAX_ROLES = 12;
 const MAX_EVENTS = 10;
-/** Page size for reading the journal until there are enough entries to show. */
+/** Page size for journal reads. Pages are read until there are enough entries to show. */
 const ENTRIES = '200';
 const FREQUENT: ReadonlySet<string> = new Set(['task', 'use']);
 
@@ -33,8 +33,8 @@ export function overviewHandler(context: ApiContext): Handler {
     session: Session,
     { isWhole }: Visibility,
   ): Promise<Overview['events']> => {
-    // Users who see the same rows may still see different entries, from namespaces that have no
-    // objects.
+    // Users who see the same rows may still see different journal entries, because a namespace with
+    // no objects can still have entries.
     const whose = isWhole ? 'all' : session.id;
     const ask = () => eventsOf(context, isWhole ? undefined : session);
     return (await reads.readSoon(whose, ask)) ?? null;
@@ -53,8 +53,8 @@ export function overviewHandler(context: ApiContext): Handler {
 }
 
 /**
- * Returns the newest entries, excluding task states and hourly role usage, which are too frequent.
- * `session` is undefined for users who may see everything.
+ * Returns the newest journal entries. Task state changes and hourly role usage are excluded,
+ * because they are too frequent. `session` is undefined for users who may see everything.
  */
 async function eventsOf(
   { operator, visibilities }: ApiContext,

@@ -27,8 +27,8 @@ export function tableHandlers(context: ApiContext): { readonly [path: string]: H
 
   const snapshotOf = (tables: readonly FeedTable[], visibility: Visibility): string => {
     const position = live.positionOf(visibility);
-    // The key includes the position, because a page that follows changes may be ahead of an older
-    // cached snapshot.
+    // The cache key includes the feed position. Otherwise a page that follows changes could get a
+    // cached snapshot that is older than the rows it already has.
     const key = JSON.stringify([tables, visibility.key, position]);
     const known = shared.get(key);
     if (known !== undefined) return known;

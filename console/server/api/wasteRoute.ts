@@ -12,7 +12,10 @@ const RESOURCES = ['cpus', 'mem'] as const;
 const SHARED_MS = 60_000;
 const MAX_SHARED = 8;
 
-/** Allocated but unused resources of jobs and roles, over days. */
+/**
+ * Serves the resources that jobs and roles were allocated but did not use, over the last day or
+ * week.
+ */
 export function wasteHandler({ visibilities, history, clock }: ApiContext): Handler {
   const shared = new ExpiringCache<readonly WasteRow[]>(clock, MAX_SHARED);
   const rowsOf = (
@@ -38,7 +41,8 @@ export function wasteHandler({ visibilities, history, clock }: ApiContext): Hand
     if (days === undefined) throw new Refused(400, 'days must be one of 1, 7');
     if (resource === undefined)
       throw new Refused(400, `resource must be one of ${RESOURCES.join(', ')}`);
-    // A deleted job or role has only its name left, which is enough to check the permission.
+    // Only the name of a deleted job or role is known, but the name is enough to check the
+    // permission.
     const sees = (table: 'jobs' | 'roles', row: object): boolean =>
       visibility.sees(table, row as unknown as AnyRow);
     const jobs = rowsOf('job', days, resource).filter(({ name }) => sees('jobs', { job: name }));

@@ -85,7 +85,7 @@ beforeEach(() => {
   heads = [];
 });
 
-/** `closing` aborts at the first output. */
+/** Runs a command. If `closing` is given, it is aborted when the first output arrives. */
 async function run(pod = 'shop/web', closing?: AbortController) {
   const { signal } = closing ?? new AbortController();
   const output: RunEvents['output'][] = [];
@@ -110,7 +110,7 @@ test("runs a command with the user's credentials and decodes its output as text"
   answer = (socket, query) => {
     const words = query.getAll('command').join(' ');
     socket.write(sent(1, `${words} in ${query.get('container')}\n`));
-    // A character that is split between two messages, and a ping in between.
+    // Split one character across two messages, and send a ping between them.
     const [first, ...rest] = Buffer.from('é');
     socket.write(sent(1, Buffer.from([first ?? 0])));
     socket.write(Buffer.from([0x89, 1, 65]));

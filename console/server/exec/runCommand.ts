@@ -14,14 +14,14 @@ export interface CommandRequest {
 interface RunContext {
   readonly cluster: Upgrades;
   readonly identity: Identity;
-  /** Aborts to stop the command. */
+  /** Aborting this signal disconnects from the command, which may keep running in its container. */
   readonly signal: AbortSignal;
   readonly onOutput: (output: RunEvents['output']) => void;
 }
 
 type End = RunEvents['end'];
 
-/** Kubernetes' protocols for commands: each message begins with the number of its channel. */
+/** The Kubernetes exec protocols. Each message begins with its channel number. */
 const PROTOCOLS = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
 const OUTPUT = 1;
 const ERRORS = 2;

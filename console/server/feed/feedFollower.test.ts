@@ -83,7 +83,7 @@ test('finds the leader, and resumes from its position after a disconnect', async
   expect([...feed.tables.roles.keys()]).toEqual(['eng', 'ops']);
 });
 
-test('reports that there is no leader and keeps its rows', async () => {
+test('keeps its rows while there is no leader, and reports that state', async () => {
   leader.answer = (response) =>
     send(response, { columns: FEED_COLUMNS }, role('eng'), { position: 'a-1-x' });
   const states: string[] = [];
@@ -100,7 +100,7 @@ test('reports that there is no leader and keeps its rows', async () => {
   expect(feed.tables.roles.has('eng')).toBe(true);
 });
 
-test('finds a new leader within two seconds, however long there was none', async () => {
+test('finds a new leader within two seconds, even after a long time without a leader', async () => {
   const clock = new FakeClock();
   let asked = 0;
   const open = (): Promise<never> => {

@@ -52,7 +52,10 @@ export class FeedFollower {
     return this.#state;
   }
 
-  /** True until the first snapshot is complete; false for an empty cluster. */
+  /**
+   * True until the first snapshot is complete. After that it is false, even if the cluster is
+   * empty.
+   */
   get isEmpty(): boolean {
     return this.#rows.position === undefined;
   }

@@ -22,9 +22,9 @@ type Tables = { readonly [Table in FeedTable]: Map<string, AnyRow> };
 type Update = Extract<FeedRecord, { readonly table: FeedTable }>;
 
 /**
- * The rows of the operator's feed. If the operator cannot resume after an interruption, it sends
- * all rows again. They are collected separately, and only differences become changes, so that
- * browsers do not notice a new leader.
+ * The rows of the operator's feed. If the operator cannot resume after an interruption, it sends a
+ * full snapshot. The snapshot is collected separately, and only rows that differ are reported as
+ * changes, so browsers do not notice a leader change.
  */
 export class FeedRows {
   #tables: Tables = emptyTables();
@@ -33,8 +33,8 @@ export class FeedRows {
   /** Updates since the last position. */
   #waiting: Update[] = [];
   /**
-   * For each table, the index of each known column in the received rows: the operator may have
-   * another version.
+   * For each table, the index of each known column in the received rows. The columns may differ
+   * from the console's if the operator runs another version.
    */
   #places: ColumnIndexes = {};
   #position: string | undefined;
@@ -51,8 +51,8 @@ export class FeedRows {
   }
 
   /**
-   * Applies a record. Returns the changes that it completes; undefined while the batch is
-   * incomplete.
+   * Applies a record. If the record completes a batch, returns the changes of that batch. Otherwise
+   * returns undefined.
    */
   take(record: FeedRecord): RowChanges | undefined {
     if ('columns' in record) {
@@ -153,7 +153,10 @@ function rowOf(
   return row as unknown as AnyRow;
 }
 
-/** Records the first previous value of a row; readers may have any value since then. */
+/**
+ * Records a row's previous value. If the row changes several times, the earliest value is kept; a
+ * reader may hold that value or any later value.
+ */
 export function noteChange(
   changes: ChangingRows,
   table: FeedTable,

@@ -1,5 +1,5 @@
 /**
- * The cache is cleared at this size, which exceeds the number of agents, jobs and task sizes in the
+ * Size at which the cache is cleared. It exceeds the number of agents, jobs and task sizes in the
  * largest cluster.
  */
 const MAX_VALUES = 50_000;

@@ -1,7 +1,7 @@
 import { type History, type HistoryRange, RANGE_MS, type WasteRow } from '../../wire.ts';
 import { Ring } from './ring.ts';
 
-/** The measured figures, in this order. */
+/** The measured metrics, in the order in which they are stored. */
 const FIGURES = ['used.cpus', 'used.mem', 'allocated.cpus', 'allocated.mem'] as const;
 type Figure = (typeof FIGURES)[number];
 export type Figures = { readonly [figure in Figure]: number | undefined };
@@ -13,8 +13,8 @@ const HOUR = 60 * MINUTE;
 export const MEASURED_EVERY_MS = 30 * SECOND;
 
 /**
- * Step and retention of the history per kind, shortest first. Needs about 12 KiB per role, 4 KiB
- * per job and 1 KiB per agent.
+ * Step size and retention of the history for each kind of object, shortest retention first. The
+ * history needs about 12 KiB per role, 4 KiB per job and 1 KiB per agent.
  */
 const RETENTION: {
   readonly [kind: string]: readonly (readonly [stepMs: number, lengthMs: number])[];
@@ -36,7 +36,9 @@ const RETENTION: {
   agent: [[MINUTE, HOUR]],
 };
 const MAX_SERIES = 20_000;
-/** A series without measurements for this long may be dropped for new ones. */
+/**
+ * A series that has had no measurements for this long may be evicted to make room for a new series.
+ */
 const GONE_MS = 5 * MINUTE;
 
 interface ObjectSeries {
@@ -73,8 +75,8 @@ export class HistoryBook {
   }
 
   /**
-   * Starts a series, or returns undefined at the limit. Series that are still measured are not
-   * evicted, so they do not keep replacing each other.
+   * Starts a series, or returns undefined if the series limit is reached. A series that still gets
+   * measurements is never evicted; otherwise active series would keep evicting each other.
    */
   #begin(of: string, nowMs: number): ObjectSeries | undefined {
     const [oldest] = this.#all;
@@ -120,7 +122,10 @@ export class HistoryBook {
     return { allocated: hoursOf(FIGURES.indexOf(`allocated.${resource}`)), used: hoursOf(used) };
   }
 
-  /** The finest resolution that covers the range, or else the longest history. */
+  /**
+   * Finds the finest-grained ring buffer that covers the range. If none covers it, uses the buffer
+   * with the longest history.
+   */
   #find(of: string, range: HistoryRange, nowMs: number) {
     const kept = this.#all.get(of);
     const shapes = RETENTION[kindOf(of)] ?? [];
@@ -129,7 +134,7 @@ export class HistoryBook {
     const [ring, shape] = [kept?.rings[at], shapes[at]];
     if (kept === undefined || ring === undefined || shape === undefined) return undefined;
     const [stepMs, lengthMs] = shape;
-    // The step in which the range begins is partly outside of it.
+    // Skip the first step, because part of it lies before the range.
     const from = (Math.floor((nowMs - Math.min(RANGE_MS[range], lengthMs)) / stepMs) + 1) * stepMs;
     return { kept, ring, from, stepMs };
   }

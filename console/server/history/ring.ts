@@ -1,5 +1,6 @@
 /**
- * Ring buffer with the means of a few figures per time step; a figure without measurements is NaN.
+ * Ring buffer that stores the mean of a few metrics for each time step. A metric without
+ * measurements is NaN.
  */
 export class Ring {
   readonly #stepMs: number;
@@ -38,7 +39,8 @@ export class Ring {
   }
 
   /**
-   * The means of one figure from the step of `fromMs` to that of `toMs`; null if there are none.
+   * Returns the mean of one metric for each step from `fromMs` to `toMs`. A step without
+   * measurements is null.
    */
   read(index: number, fromMs: number, toMs: number): readonly (number | null)[] {
     const values: (number | null)[] = [];
@@ -48,8 +50,8 @@ export class Ring {
   }
 
   /**
-   * Sums one figure over the range, weighting each step by the number of measurements of the figure
-   * `known`.
+   * Sums the metric at `index` over the range. Each step is weighted by how many measurements it
+   * has for the metric at index `known`.
    */
   sum(index: number, known: number, fromMs: number, toMs: number): number {
     let sum = 0;
@@ -82,6 +84,6 @@ export class Ring {
 export interface RingShape {
   readonly stepMs: number;
   readonly steps: number;
-  /** Figures per step. */
+  /** Number of metrics per step. */
   readonly width: number;
 }

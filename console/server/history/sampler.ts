@@ -11,8 +11,8 @@ export interface SamplerOptions {
 }
 
 /**
- * Records the feed twice a minute, except while the operator does not answer. Returns a function
- * that stops it.
+ * Samples the feed's rows into the history twice a minute, skipping samples while the operator does
+ * not answer. Returns a function that stops the sampling.
  */
 export const startSampler = ({ clock, feed, history }: SamplerOptions): CancelTimer =>
   repeat(clock, MEASURED_EVERY_MS, () => {

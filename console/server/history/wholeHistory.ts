@@ -19,9 +19,10 @@ const MAX_READ = 256;
 type ReadHistory = (of: string, range: HistoryRange) => Promise<History | undefined>;
 
 /**
- * Reads the history of an object such as `role:eng`. Ranges that the console has not fully measured
- * come from Prometheus. If Prometheus fails, returns the console's shorter history with the error,
- * or throws `Refused` if there is none.
+ * Returns a function that reads the history of an object such as `role:eng`. If the console has not
+ * measured the whole range, the data comes from Prometheus. If Prometheus fails, the function
+ * returns the console's shorter history along with the error. If the console has no history either,
+ * it throws `Refused`.
  */
 export function historyReader({ clock, history, prometheus }: Sources): ReadHistory {
   const reads = new SharedReads<History | undefined>(clock, MAX_READ);

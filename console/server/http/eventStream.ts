@@ -4,8 +4,8 @@ import { type Clock, repeat } from '../../../common/ports/clock.ts';
 
 const HEARTBEAT_MS = 15_000;
 /**
- * A reader whose unread data exceeds this for ten seconds is disconnected. It then reconnects and
- * resumes.
+ * Limit on a browser's unread data. A browser that stays above it for ten seconds is disconnected,
+ * and then reconnects and resumes.
  */
 const BUFFER_BYTES = 1024 * 1024;
 
@@ -39,7 +39,10 @@ export class EventStream {
     if (signal.aborted) end();
   }
 
-  /** True while the reader has much unread data: optional events should be skipped. */
+  /**
+   * True while the browser has more unread data than the limit. Callers should then skip optional
+   * events.
+   */
   get isBehind(): boolean {
     return this.#response.writableLength > BUFFER_BYTES;
   }

@@ -13,7 +13,9 @@ const LEVEL = 4;
 /** Shorter replies fit into one packet without compression. */
 const MIN_GZIP_BYTES = 1_400;
 
-/** A refused request: handlers throw it, and one place sends the reply. */
+/**
+ * Error for a refused request. Handlers throw it, and a shared error handler sends the response.
+ */
 export class Refused extends Error {
   readonly status: number;
 

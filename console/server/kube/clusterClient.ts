@@ -104,7 +104,7 @@ class Access {
     ).catch(unavailable);
   }
 
-  /** Uses a connection of its own, which ends with the socket. */
+  /** Opens a WebSocket on a dedicated connection, which closes with the socket. */
   async upgrade(
     identity: Identity,
     { path, signal, protocols }: Parameters<Upgrades['upgrade']>[1],

@@ -77,7 +77,7 @@ export interface KubeCallRequest {
   readonly body: unknown;
 }
 
-/** The call for the API server, or the reason why it is refused. */
+/** Returns the call to forward to the API server, or the reason why the request is refused. */
 export function decideKubeCall({
   method,
   path,

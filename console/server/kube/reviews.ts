@@ -36,7 +36,7 @@ export async function whoIs(cluster: Cluster, identity: Identity): Promise<Perso
     kind: 'SelfSubjectReview',
   });
   const { username: user, groups } = parsed(UserReview, reply).status.userInfo;
-  // A cluster that allows anonymous calls treats a wrong token as none.
+  // A cluster that allows anonymous calls treats a request with an invalid token as anonymous.
   if (user === 'system:anonymous') throw new SessionEnded(NOT_ACCEPTED);
   return { user, groups };
 }

@@ -8,7 +8,7 @@ const changes = (...keys: string[]): RowChanges =>
 const keysOf = (all: RowChanges | undefined) =>
   all && [...(all.get('agents') ?? [])].map(([key]) => key);
 
-test('keeps changes for two minutes; an older revision needs a new snapshot', () => {
+test('keeps changes for two minutes; a client that is further behind needs a new snapshot', () => {
   const log = new ChangeLog();
   log.add(changes('a'), 0);
   log.add(changes('b'), 60_000);

@@ -17,7 +17,7 @@ export class ChangeLog {
   #batches: Batch[] = [];
   #size = 0;
   #revision = 0;
-  /** Browsers that have read up to this revision may resume. */
+  /** The oldest revision from which a browser can resume. */
   #oldest = 0;
 
   get revision(): number {
@@ -40,8 +40,8 @@ export class ChangeLog {
   }
 
   /**
-   * The changes since a revision, with the previous values of the rows; undefined if they were
-   * dropped.
+   * Returns the changes since a revision, with the previous value of each row. Returns undefined if
+   * those changes have already been dropped from the log.
    */
   since(revision: number): RowChanges | undefined {
     if (revision < this.#oldest || revision > this.#revision) return undefined;

@@ -11,9 +11,9 @@ export interface ChangeFilter {
 }
 
 /**
- * Returns the changes for one page. Rows that were never visible to the user are omitted. Other
- * rows that the page does not show are reported as gone even if it may never have had them, because
- * it may have read rows newer than its position.
+ * Returns the changes for one page. Rows that were never visible to the user are omitted. Any other
+ * changed row that the page does not show is reported as gone, whether or not the page had it. This
+ * is necessary because the page may have read rows that are newer than its position.
  */
 export function decideChanges(
   now: TableMaps,

@@ -16,7 +16,10 @@ export interface LivePagesOptions {
   readonly clock: Clock;
   readonly feed: Pick<FeedFollower, 'tables' | 'state' | 'listen'>;
   readonly visibilities: Pick<VisibilityCache, 'of'>;
-  /** Unique for each process: positions of another process are not valid here. */
+  /**
+   * Unique id of this process. It is part of each position, because a position from another process
+   * is not valid here.
+   */
   readonly epoch: string;
 }
 
@@ -49,8 +52,8 @@ const EVERY_MS = 1_000;
 /** Interval in which the permissions of open pages are checked again. */
 const REVIEW_MS = 5_000;
 /**
- * Maximum size of one batch of changes; beyond that the page reads a new snapshot. A browser with
- * twice this much unread data would be disconnected.
+ * Maximum size of one batch of changes. If a batch is larger, the page reads a new snapshot
+ * instead. A browser is disconnected at twice this much unread data.
  */
 const MAX_CHARS = 4 * 1024 * 1024;
 /** Without changes the position is still sent this often, so that a browser can resume from it. */
@@ -90,8 +93,8 @@ export class LivePages {
   }
 
   /**
-   * Sends the changes since the position, then each new one. Returns a function to call when the
-   * stream closes.
+   * Sends the changes since the browser's position, then streams new changes. Returns a function to
+   * call when the stream closes.
    */
   open(stream: EventStream, { session, visibility, selection, since }: OpenRequest): () => void {
     this.#sendState(stream);
@@ -162,8 +165,8 @@ export class LivePages {
   }
 
   /**
-   * Serializes a page's pending changes. Returns undefined if they were dropped or are too large;
-   * the page then reads a new snapshot.
+   * Serializes a page's pending changes. Returns undefined if the changes are too large or no
+   * longer in the log; the page then reads a new snapshot.
    */
   #changesFor({ revision, visibility, tables, filter }: Page): string | undefined {
     const changes = this.#log.since(revision);
@@ -187,8 +190,8 @@ export class LivePages {
   }
 
   /**
-   * If permissions cannot be checked, the previous ones stay valid, so that pages keep working
-   * without the API server.
+   * Checks a page's permissions again and resets the page if they changed. If the check fails, the
+   * previous permissions stay in effect, so that pages keep working without the API server.
    */
   async #review(page: Page): Promise<void> {
     const { visibilities } = this.#options;

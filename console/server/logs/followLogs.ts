@@ -28,7 +28,10 @@ interface FollowContext {
   readonly signal: AbortSignal;
 }
 
-/** Lines are sent in batches: after this time, or this many characters. */
+/**
+ * Lines are sent in batches. A batch is sent after `GATHER_MS`, or as soon as it has
+ * `GATHERED_CHARS` characters.
+ */
 const GATHER_MS = 100;
 const GATHERED_CHARS = 256 * 1024;
 /** Maximum length of an error message. */
@@ -111,8 +114,8 @@ class LineBatcher {
   #lines: LogLine[] = [];
   #chars = 0;
   /**
-   * The time up to which the browser has the log of each Pod. One per Pod, as nodes have separate
-   * clocks and logs arrive at different times.
+   * For each Pod, the time up to which the browser has received its log. Each Pod needs its own
+   * time, because nodes have separate clocks and logs arrive at different times.
    */
   readonly #reached: Map<string, number | undefined>;
   #cancel: CancelTimer | undefined;

@@ -16,8 +16,8 @@ export function logsIn(query: URLSearchParams, lastEventId = ''): LogsRequest {
   const wrong = pods.find((pod) => !POD.test(pod));
   if (wrong !== undefined)
     throw new Refused(400, `pod=${wrong} must be NAMESPACE/NAME or NAMESPACE/NAME/CONTAINER`);
-  // The event id holds one timestamp per Pod, which is empty if the browser has no lines of that
-  // Pod yet.
+  // The event id holds one timestamp per Pod. A timestamp is empty if the browser has no lines from
+  // that Pod yet.
   const reached = lastEventId.split(',').map(numberIn);
   const sinceMs = numberIn(query.get('since'));
   const tail = Math.min(numberIn(query.get('tail')) ?? DEFAULT_LINES, MAX_LINES);

@@ -21,7 +21,7 @@ test('lists the kinds whose watches are stale, oldest first', () => {
   ]);
 });
 
-test('a corrected ledger is shown for an hour', () => {
+test('reports a ledger correction for an hour after it happened', () => {
   const drifted = (lastAtMs: number) =>
     decideHealthProblems({ watches: {}, drifts: { count: 2, lastAtMs } }, NOW);
   expect(drifted(NOW - 59 * MINUTE)).toMatchObject([

@@ -4,7 +4,7 @@ import type { Problem } from '../../wire.ts';
 import { countText } from '../../words/numbers.ts';
 import { durationText } from '../../words/times.ts';
 
-/** How long a corrected ledger stays on the overview. */
+/** How long the overview reports that the ledger was corrected. */
 const DRIFT_SHOWN_MS = 3_600_000;
 const ABOUT = { text: 'About', path: 'about' };
 

@@ -20,7 +20,10 @@ export interface ProblemFacts {
 
 /** Minimum time a job must be pending before it is reported. */
 const WAITS_MS = 5 * 60_000;
-/** Fraction of its limit at which a role counts as full, since it can hardly start another task. */
+/**
+ * Fraction of its limit at which a role counts as full, because another task is then unlikely to
+ * fit.
+ */
 const FULL = 0.95;
 const MAX_NAMES = 3;
 
@@ -29,7 +32,10 @@ type Roles = ReadonlyMap<string, FeedRows['roles']>;
 type Facts = Omit<ProblemFacts, 'roles'> & { readonly roles: Roles };
 type Rule = (facts: Facts) => readonly Problem[];
 
-/** Problems that need attention, worst first; within one rule the oldest first. */
+/**
+ * Returns the problems that need attention, most severe first. Problems from the same rule are
+ * sorted oldest first.
+ */
 export function decideProblems(given: ProblemFacts): readonly Problem[] {
   const facts: Facts = { ...given, roles: new Map(given.roles.map((role) => [role.role, role])) };
   return RULES.flatMap((rule) =>
@@ -96,7 +102,10 @@ const silentAgents: Rule = ({ agents, nowMs }) => {
 const waitingFor = ({ jobs, nowMs }: Facts): readonly FeedRows['jobs'][] =>
   jobs.filter((job) => !job.paused && nowMs - (job.waitingSince ?? nowMs) >= WAITS_MS);
 
-/** Jobs that wait for the same limit are one problem, which links to the page of the role. */
+/**
+ * Reports all jobs that are blocked by the same role limit as one problem. The problem links to the
+ * role's page.
+ */
 const fullRoles: Rule = (facts) => {
   const byRole = Map.groupBy(waitingFor(facts), (job) => fullRoleOf(job.role, facts.roles)?.role);
   return [...byRole].flatMap(([role, jobs]) => {
@@ -166,7 +175,10 @@ const RULES: readonly Rule[] = [
   disconnectedFrameworks,
 ];
 
-/** The role, or its nearest parent, that has reached a limit. */
+/**
+ * Returns the role if it has reached a limit, or else its nearest ancestor that has reached a
+ * limit.
+ */
 function fullRoleOf(
   role: string,
   roles: Roles,

@@ -26,7 +26,10 @@ const TYPES: { readonly [extension: string]: string } = {
 const HASHED = /-[A-Z0-9]{8}\.[a-z0-9]+(?:\.map)?$/;
 const INDEX = '/index.html';
 
-/** The files of a folder by path; read once, so that requests need no disk access. */
+/**
+ * Reads the files of a folder into a map, keyed by path. They are read only once, so that requests
+ * need no disk access.
+ */
 export function readAssets(folder: string): ReadonlyMap<string, Asset> {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true });
   return new Map(
@@ -53,7 +56,8 @@ export function pagesHandler(assets: ReadonlyMap<string, Asset>): RequestHandler
       sendRefusal(response, 405, `${request.method} is not allowed for ${request.path}`);
       return;
     }
-    // Check for known extensions, because agent names in paths may contain dots too.
+    // Only a known extension marks a file request. A dot is not enough, because agent names in page
+    // paths may contain dots.
     const isPage = !(extname(request.path) in TYPES);
     const asset = assets.get(isPage ? INDEX : request.path);
     if (asset === undefined) {

@@ -18,8 +18,8 @@ const quoted = (text: string): string => JSON.stringify(text);
 const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 /**
- * Metrics and labels of an object such as `job:ServiceJob/shop/checkout`; undefined if it is of
- * another kind.
+ * Returns the metric name prefix and label selector for an object such as
+ * `job:ServiceJob/shop/checkout`. Returns undefined for an unknown kind.
  */
 function selectorOf(of: string): readonly [prefix: string, labels: string] | undefined {
   const kind = of.split(':', 1)[0] ?? '';
@@ -30,7 +30,8 @@ function selectorOf(of: string): readonly [prefix: string, labels: string] | und
     case 'agent':
       return ['mezzo_agent', `agent=${quoted(name)}`];
     case 'role':
-      // The series of a role do not include its sub-roles, but the pages do.
+      // A role's metrics exclude its sub-roles, but the pages show totals that include them, so
+      // select the sub-roles too.
       return ['mezzo_role', `role=~${quoted(`${literal(name)}(/.+)?`)}`];
     case 'job': {
       const [type = '', namespace = '', job = ''] = name.split('/');
@@ -48,9 +49,9 @@ function selectorOf(of: string): readonly [prefix: string, labels: string] | und
 }
 
 /**
- * Returns the chart queries for one object. The queries are fixed; a browser only chooses an object
- * that its user may see. Every operator replica exports the metrics, but only the leader's are
- * used.
+ * Returns the chart queries for one object. The queries are fixed; a browser only chooses the
+ * object, and its user must be allowed to see that object. Every operator replica exports the
+ * metrics, but only the leader's values are used.
  */
 export function queriesOf(of: string): readonly Query[] {
   const found = selectorOf(of);

@@ -4,7 +4,7 @@ import { readRange } from './readRange.ts';
 const HOUR = 3_600_000;
 const NOW = 1_000 * HOUR + 1_234;
 
-/** A Prometheus with the same values for each query. */
+/** A fake Prometheus that returns the same values for every query. */
 const withValues = (values: readonly (readonly [number, string])[], asked: string[] = []) => ({
   get: (path: string) => {
     asked.push(path);

@@ -23,8 +23,8 @@ interface Matrix {
 }
 
 /**
- * The history of an object such as `role:eng`; undefined if Prometheus has none. Throws if it does
- * not answer.
+ * Reads the history of an object such as `role:eng` from Prometheus. Returns undefined if there is
+ * no data, and throws if Prometheus does not answer.
  */
 export async function readRange(
   prometheus: Prometheus,
@@ -71,7 +71,9 @@ interface Steps {
   readonly unit: number;
 }
 
-/** Steps without a value stay null: Prometheus leaves them out. */
+/**
+ * Returns one value per step. Prometheus omits steps that have no value, so those steps are null.
+ */
 function valuesIn(
   { data }: Matrix,
   { from, stepMs, length, unit }: Steps,

@@ -20,8 +20,8 @@ export class LoginCode {
   }
 
   /**
-   * Whether this is the current code. It stays valid until it is spent, so that a failed login can
-   * be retried.
+   * Whether `code` is the current login code. A code stays valid until `spend` is called, so that a
+   * failed login can be retried.
    */
   isGood(code: string): boolean {
     return code === this.#code;

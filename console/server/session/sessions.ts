@@ -86,7 +86,7 @@ export class Sessions {
     return held;
   }
 
-  /** The session of a cookie; using it keeps it alive. */
+  /** Finds the session for a cookie and resets its idle timeout. */
   find(id: string): Session | undefined {
     const held = this.#all.get(id);
     if (held === undefined) return undefined;
@@ -117,7 +117,7 @@ export class Sessions {
     if (known !== undefined) return known;
     const refused = this.#refused.get(id);
     if (refused !== undefined) throw refused;
-    // A page sends several requests concurrently, so they share one login.
+    // A page sends several requests concurrently. Make them share one login.
     const beginning =
       this.#beginning.get(id) ??
       this.begin({ kind: 'token', token }, id, SENT_IDLE_MS).finally(() =>

@@ -22,7 +22,7 @@ export interface TasksRequest {
   readonly matches: (task: Task) => boolean;
 }
 
-/** One page of matching tasks, newest first, with sums over all of them. */
+/** Returns one page of matching tasks, newest first, with totals for all matching tasks. */
 export const decideTasksPage = (
   all: Iterable<Task>,
   { after, matches }: TasksRequest,
@@ -60,13 +60,13 @@ export function pageOf(
 
 type Mark = Pick<Task, 'created' | 'task'>;
 
-/** Whether a task follows the mark in the list. */
+/** Whether a task comes after `mark` in the list order. */
 const isAfter = (task: Mark, mark: Mark): boolean =>
   task.created === mark.created ? task.task > mark.task : task.created < mark.created;
 
 /**
- * The number of rows before the position, and the last of them; an invalid position means the
- * start.
+ * Parses a page position into the number of preceding rows and the last of those rows. An invalid
+ * position means the start of the list.
  */
 function positionOf(after = ''): readonly [before: number, mark: Mark | undefined] {
   const [, before, created, task] = /^(\d{1,9})\/(\d{1,15})\/(.+)$/.exec(after) ?? [];

@@ -14,8 +14,9 @@ const OWN_ENTRIES = '100';
 const ENTRIES = '1000';
 
 /**
- * Returns journal entries about a task, then about the other tasks of its job, each newest first
- * and all from the task's namespace. Returns none if there is no journal.
+ * Returns the journal entries about a task, followed by the entries about the other tasks of its
+ * job. Each group is sorted newest first, and all entries are from the task's namespace. Returns an
+ * empty list if there is no journal.
  */
 export async function entriesAbout(
   operator: JournalRequest['operator'],
@@ -26,10 +27,11 @@ export async function entriesAbout(
     return (await readJournalIfThere({ operator, takes: () => true, query }))?.entries ?? [];
   };
   const ofTask = { subject: pod, limit: OWN_ENTRIES };
-  // If the Pod was deleted, its entries name the job.
+  // If the Pod was deleted, take the job's name from the task's journal entries.
   const job = row === undefined ? (await ask(ofTask))[0]?.job : row.job;
   if (job) {
-    // Read separately, as the newest entries of a large job may include none of this task.
+    // Read the task's entries separately, because the newest entries of a large job may all be
+    // about other tasks.
     const [own, ofJob] = await Promise.all([ask(ofTask), ask({ job, limit: ENTRIES })]);
     const known = new Set(own.map(({ id }) => id));
     return [...own, ...ofJob.filter(({ id }) => !known.has(id))];

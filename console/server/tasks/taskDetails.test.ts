@@ -82,7 +82,7 @@ test('takes the last log lines from the journal when the Pod was deleted', () =>
   });
 });
 
-test('treats a terminal state as the latest, even if its node timestamp is earlier', () => {
+test('treats a terminal state as the latest state, even if the node gave it an earlier timestamp', () => {
   const end = entry('web-0-1', 8, 'FAILED', { lastLines: 'giving up', message: 'exit code 3' });
   const before = entry('web-0-1', 8.01, 'STARTING', { message: 'no longer ready' });
   const facts = { task: 'shop/web-0-1', row: undefined, siblings: [], entries: [before, end] };

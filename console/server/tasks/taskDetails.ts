@@ -12,7 +12,10 @@ export interface TaskFacts {
   readonly entries: readonly ActivityEntry[];
 }
 
-/** A task with the other tasks of its instance; undefined if it is unknown. */
+/**
+ * Returns the details of a task, including the other tasks of the same instance. Returns undefined
+ * if the task is unknown.
+ */
 export function decideTaskDetails(facts: TaskFacts): TaskDetails | undefined {
   const { task, row, siblings } = facts;
   const unsorted = withoutEarlierPods(facts);
@@ -51,8 +54,8 @@ function withoutEarlierPods({ task, row, entries }: TaskFacts): readonly Activit
   for (const [name, named] of Map.groupBy(entries, nameOf))
     for (const [uid, ofPod] of Map.groupBy(named, podUidOf)) {
       const sinceMs = Math.min(...ofPod.map(({ timestamp }) => Date.parse(timestamp)));
-      // Rows have no UID, and the journal may not have the row's Pod yet. Clocks differ, so the time
-      // alone does not prove that a Pod is an earlier one.
+      // Rows have no UID, and the journal may not have the row's Pod yet. Clocks differ, so the
+      // time alone does not prove that a Pod is an earlier one.
       const isReplaced =
         name === task &&
         row !== undefined &&

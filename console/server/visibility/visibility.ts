@@ -16,7 +16,10 @@ export interface Visibility {
   readonly missing: { readonly [Table in FeedTable]?: string };
 }
 
-/** The kinds that a user must be allowed to list everywhere to see all rows of a table. */
+/**
+ * For each table, the kinds that a user must be allowed to list cluster-wide in order to see all of
+ * its rows.
+ */
 const KINDS: { readonly [Table in FeedTable]: readonly AccessScope['ref'][] } = {
   roles: [ROLES],
   jobs: [...JOB_KINDS.values()],
@@ -92,12 +95,12 @@ function scopesIn(tables: TableMaps): readonly AccessScope[] {
 const nameOf = ({ ref, namespace = '' }: AccessScope): string => `${ref.plural}/${namespace}`;
 
 /**
- * The set of known namespaces is cleared above this size, which costs a few extra permission
- * checks.
+ * Size above which the set of known namespaces is cleared. Clearing it costs only a few extra
+ * permission checks.
  */
 const MAX_KNOWN = 10_000;
 
-/** Adds the scopes of changed rows to `known`; true if one was new. */
+/** Adds the scopes of changed rows to `known`. Returns true if any scope was new. */
 export function newNamespaces(tables: TableMaps, changes: RowChanges, known: Set<string>): boolean {
   if (known.size > MAX_KNOWN) known.clear();
   const before = known.size;

@@ -23,14 +23,14 @@ interface CachedVisibility {
 }
 
 /**
- * Cache lifetimes of a visibility and of a single allowed check. Revoking a permission takes effect
- * within their sum.
+ * How long a user's visibility and a single successful permission check are cached. A revoked
+ * permission stays usable for at most the sum of both times.
  */
 const VISIBILITY_TTL_MS = 60_000;
 const ALLOWED_MS = 30_000;
 /**
- * Denied checks are cached longer, because most users may list in only a few of many namespaces. A
- * new login checks them again.
+ * Denied checks are cached longer, because most users are denied in all but a few namespaces. A new
+ * login repeats the checks.
  */
 const DENIED_MS = 300_000;
 const MAX_ANSWERS = 8_192;
@@ -48,7 +48,8 @@ export class VisibilityCache {
     const { feed, clock } = options;
     feed.listen({
       onChanges: (changes) => {
-        // Users who may not list in all namespaces must be checked again for the new namespaces.
+        // When a namespace appears, users without cluster-wide list permission must be checked
+        // again.
         if (newNamespaces(feed.tables, changes, this.#namespaces))
           this.#grownMs = clock.monotonicMs();
       },
@@ -56,9 +57,11 @@ export class VisibilityCache {
   }
 
   /**
-   * Returns a user's visibility, or the previous one while the API server is unavailable. Throws
-   * `SessionEnded`; `ReviewUnavailable` if the user's permissions were never checked; `Refused`
-   * before the operator has sent any data.
+   * Returns a user's visibility. While the API server is unavailable, returns the last known
+   * visibility.
+   * Throws `SessionEnded` if the credentials are rejected, `ReviewUnavailable` if the API server is
+   * unavailable and the user was never checked, and `Refused` if the operator has not sent any data
+   * yet.
    */
   async of(session: Session): Promise<Visibility> {
     const { feed } = this.#options;

@@ -4,7 +4,10 @@ import { ActionForm } from './actionForm.tsx';
 import type { Action } from './plan.ts';
 import { useRefusal } from './rights.ts';
 
-/** Button for an action. If the user lacks the permission, the button names it. */
+/**
+ * Button for an action. If the user lacks the required permission, the button names that
+ * permission.
+ */
 export function ActionButton({ action }: { readonly action: Action }) {
   const refusal = useRefusal(action.right);
   if (session.value?.actions === false) return null;

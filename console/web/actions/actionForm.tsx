@@ -70,7 +70,8 @@ const PlanView = ({ plan }: { readonly plan: Plan }) => (
 );
 
 /**
- * Shows the changes of an action and its kubectl command, and asks for a message before it runs.
+ * Shows what an action will change and the equivalent kubectl command. Asks for a reason before
+ * running the action.
  */
 export function ActionForm(props: { readonly action: Action; readonly close: () => void }) {
   const { action, close } = props;

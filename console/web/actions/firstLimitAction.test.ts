@@ -15,7 +15,7 @@ test('creates a Quota with only the limits that were filled in', () => {
   });
 });
 
-test('works for the default role, which has no Role object and whose path is not a valid object name', () => {
+test('works for the default role *, although it has no Role object and * is not a valid object name', () => {
   const { fields, ...action } = firstLimitAction({ ...eng, role: '*', consumed: {} });
   expect(fields?.[0]?.label).toBe('CPU, 3 consumed');
   expect(action.decide({ cpus: '3' })).toMatchObject({

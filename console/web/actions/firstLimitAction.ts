@@ -9,13 +9,13 @@ import { created, MESSAGE, rightTo } from './writes.ts';
 
 const NAMES = ['cpus', 'mem', 'gpus'] as const;
 
-/** Creates the first Quota of a role, with limits for the filled-in fields. */
+/** Action that creates a role's first Quota, with a limit for each field that the user fills in. */
 export function firstLimitAction({
   role,
   consumed: counted,
   allocated,
 }: Pick<FeedRows['roles'], 'role' | 'consumed' | 'allocated'>): Action {
-  // Role paths may have characters that names of objects may not.
+  // Role paths may contain characters that are invalid in object names.
   const target: Target = { kind: 'Quota', name: objectNameFor(role.replaceAll('/', '-')) };
   // Without a Role object `consumed` is unknown.
   const consumed = max(counted, allocated);

@@ -13,7 +13,10 @@ export const targetOf = (kind: Target['kind'], object: KubeObject): Target => ({
   cause: causeOf(object),
 });
 
-/** Stopping more instances than this, or at least half of them, requires a typed confirmation. */
+/**
+ * The user must type a confirmation to stop more instances than this, or to stop at least half of a
+ * job's instances.
+ */
 const MAX_UNCONFIRMED_STOPS = 10;
 
 function scale(job: ServiceJobObject): Action {

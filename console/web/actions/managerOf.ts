@@ -11,7 +11,10 @@ interface Managed {
   readonly managedFields?: readonly { readonly manager?: string; readonly subresource?: string }[];
 }
 
-/** The program that manages an object from files, and may revert a manual change. */
+/**
+ * Returns the GitOps program that manages an object, if any. Such a program may revert a manual
+ * change.
+ */
 export function managerOf({ metadata }: KubeObject): string | undefined {
   const { managedFields = [] } = metadata as KubeObject['metadata'] & Managed;
   for (const { manager: writer = '', subresource } of managedFields) {

@@ -13,8 +13,8 @@ const MERGE = 'application/merge-patch+json';
 export const CHANGED_SINCE = 'somebody else has changed this object; review it, then try again';
 
 /**
- * Reports a change, and offers to undo it for half a minute. `back` throws if it cannot be undone
- * any more.
+ * Reports a change and offers to undo it for 30 seconds. `back` performs the undo, and throws if
+ * that is no longer possible.
  */
 export function showDone(done: string, back: () => Promise<unknown>): void {
   showToast(done, async () => {
@@ -38,7 +38,7 @@ const send = ({ method, path, body }: Write): Promise<KubeObject> =>
 
 function revertPatch(path: string, patch: object, found: KubeObject): Promise<KubeObject> {
   const { resourceVersion } = found.metadata;
-  // Clear the change cause, which does not describe the undo.
+  // Clear the change cause, because it describes the original change and not the undo.
   const annotations = causeOf(found) === undefined ? {} : { annotations: { [CHANGE_CAUSE]: null } };
   const body = { ...patch, metadata: { resourceVersion, ...annotations } };
   return send({ method: 'PATCH', path, body });

@@ -69,7 +69,7 @@ export type Values = { readonly [field: string]: string };
 
 export interface Action {
   readonly name: string;
-  /** Button label. In the menu it is followed by `…`. */
+  /** Button label. In the menu, an ellipsis is appended to it. */
   readonly title: string;
   readonly right: Right;
   readonly fields?: readonly Field[];

@@ -1,6 +1,6 @@
 import type { Right } from './plan.ts';
 
-/** Text of a missing permission, in the same form as the operator's (`AccessVerdict.missing`). */
+/** Formats a missing permission in the same way as the operator does in `AccessVerdict.missing`. */
 export function rightText({ verb, group, resource, subresource, namespace, name }: Right): string {
   const plural = subresource === undefined ? resource : `${resource}/${subresource}`;
   const what = group === '' ? plural : `${plural}.${group}`;

@@ -33,7 +33,10 @@ export function weightAction(role: RoleObject): Action {
 export const notAnAmount = (name: string): string =>
   `${name} must be an amount such as ${name === 'mem' ? '64Gi' : '100'}`;
 
-/** Changes the limits of a Quota, and warns of limits below what the role has consumed. */
+/**
+ * Action that changes the limits of a Quota. It warns if a new limit is below the role's current
+ * consumption.
+ */
 export function limitAction(quota: QuotaObject): Action {
   const target: Target = { kind: 'Quota', name: quota.metadata.name, cause: causeOf(quota) };
   const limits = parseResources(quota.spec.limits);

@@ -1,6 +1,6 @@
 import { closeToast, toasts } from './showToast.ts';
 
-/** Messages about completed actions, with a button to undo them. */
+/** Messages about completed actions, each with an Undo button if the action can be undone. */
 export const Toasts = () => (
   <div class="toasts" role="status">
     {toasts.value.map(({ id, text, undo }) => (

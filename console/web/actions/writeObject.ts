@@ -4,7 +4,10 @@ import { KINDS, type Kind, kubePath } from '../data/kinds.ts';
 import { writeBesideStatus } from './besideStatus.ts';
 import { dated, signed } from './signed.ts';
 
-/** A trial is a dry run: the API server validates it, unknown fields too, and stores nothing. */
+/**
+ * Returns the query string of a write. A trial is a dry run: the API server validates the object,
+ * rejects unknown fields, and stores nothing.
+ */
 const queryOf = (isTrial: boolean): string =>
   `fieldValidation=Strict${isTrial ? '&dryRun=All' : ''}`;
 

@@ -32,8 +32,8 @@ export const rightTo = (
 type WriteParts = Pick<Plan, 'write' | 'object' | 'kubectl'>;
 
 /**
- * Builds a merge patch that stores the reason in the change-cause annotation, which kubectl shows.
- * It replaces the previous reason.
+ * Builds a merge patch that stores the reason in the change-cause annotation, replacing the
+ * previous reason. kubectl shows this annotation.
  */
 export function patched(target: Target, patch: object, message = ''): WriteParts {
   const cause = message.trim() || null;

@@ -58,13 +58,16 @@ const PAGES: { readonly [Name in Route['page']]: ComponentType<PageProps> } = {
 };
 
 const OVERVIEW_MS = 5_000;
-/** Polling interval on other pages, which need only the counts in the navigation. */
+/**
+ * Polling interval for the overview data while another page is open. Other pages need that data
+ * only for the counts in the navigation.
+ */
 const COUNTS_MS = 60_000;
 
 const titleOf = ({ page, params }: Route): string =>
   params['name'] ?? params['pod'] ?? params['agent'] ?? params['role'] ?? page;
 
-/** Notice that explains why rows are not being updated. The page keeps its data. */
+/** Notice that explains why rows are not being updated. The page keeps showing its last data. */
 function Away() {
   const { isLive, text } = useLive();
   return isLive ? null : (
@@ -92,7 +95,7 @@ function Shell() {
       <div class="shell">
         <Top toggleMenu={() => setMenuOpen(!isMenuOpen)} />
         <Rail isOpen={isMenuOpen} close={() => setMenuOpen(false)} />
-        {/* It scrolls, so the keyboard must reach it also where it has no link. */}
+        {/* This element scrolls, so it must be focusable by keyboard even if it contains no link. */}
         <main class="page" tabIndex={0}>
           <Away />
           <Page key={`${shown.page} ${place}`} params={shown.params} />
@@ -104,7 +107,10 @@ function Shell() {
   );
 }
 
-/** Root component. When a session ends, the login form covers the page, which keeps its state. */
+/**
+ * Root component. When a session ends, the login form is shown over the page, and the page keeps
+ * its state.
+ */
 export function App() {
   const [wasHere, setWasHere] = useState(false);
   const who = session.value;

@@ -19,7 +19,7 @@ export interface LiveText {
 /** Shorter interruptions are not shown. */
 const MIN_OUTAGE_MS = 3_000;
 
-/** Whether the page is up to date, as text. */
+/** Returns the status texts that show whether the page is up to date. */
 export function liveText({ nowMs, operator, lostSince, failure }: LiveInput): LiveText {
   if (lostSince !== undefined && nowMs - lostSince > MIN_OUTAGE_MS)
     return {

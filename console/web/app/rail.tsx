@@ -10,7 +10,7 @@ interface Item {
   readonly page: Page;
   readonly title: string;
   readonly count?: keyof Counts;
-  /** Detail page that also highlights this entry. */
+  /** A detail page on which this navigation entry is also highlighted. */
   readonly with?: Page;
 }
 

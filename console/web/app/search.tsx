@@ -9,8 +9,8 @@ interface Hit extends SearchResult {
 }
 
 /**
- * Search results. Names are loaded only when the user starts searching, because no page needs all
- * of them.
+ * Search results. The full list of names is loaded only when the user starts searching, because no
+ * page needs that list.
  */
 function Results(props: {
   readonly text: string;

@@ -54,7 +54,10 @@ const POD = /^[a-z0-9][-a-z0-9]*\/[a-z0-9][-a-z0-9.]+$/;
 
 const MAX_RESULTS = 12;
 
-/** The best matches of a search. Tasks are searched by the server, on their own page. */
+/**
+ * Returns the best matches for a search. Tasks are not searched here; the tasks page searches them
+ * on the server.
+ */
 export function searchNames(text: string, names: Names): readonly SearchResult[] {
   const typed = text.trim();
   const words = typed

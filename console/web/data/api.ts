@@ -12,7 +12,9 @@ export const loginFault = signal('');
 
 const RETRY_MS = 3_000;
 
-/** Number of logins on this page. A 401 for a request from before the latest one ends no session. */
+/**
+ * Number of logins on this page. A 401 for a request from before the latest one ends no session.
+ */
 let logins = 0;
 
 /** An error response, with the server's message. */
@@ -111,8 +113,8 @@ export async function logIn(request: SessionRequest): Promise<void> {
 }
 
 /**
- * Logs in with the one-time code in the link of a local cluster, and removes the code from the
- * address.
+ * Logs in with the one-time code from a local cluster's login link, and removes the code from the
+ * URL.
  */
 export async function logInByLink(): Promise<void> {
   const code = new URLSearchParams(location.hash.slice(1)).get('code');

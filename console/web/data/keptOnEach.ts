@@ -3,8 +3,8 @@ import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 
 /**
- * Resources that a reservation holds on each agent. They differ from the spec while a change does
- * not fit.
+ * Returns the resources that a reservation holds on each agent. If a change to the spec does not
+ * fit on the agents, these amounts differ from the spec.
  */
 export const keptOnEach = ({
   spec,

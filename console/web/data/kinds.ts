@@ -38,13 +38,14 @@ export function kubePath({ kind, namespace, name }: Place): string {
   return `apis/${group}/${version}/${place}${plural}${name === undefined ? '' : `/${name}`}`;
 }
 
-/** API path of the Pod of a task `namespace/name`. */
+/** Returns the API path of a task's Pod. `task` is `namespace/name`. */
 export function podPath(task: string): string {
   const { namespace, name } = parseKey(task);
   return `api/v1/namespaces/${namespace}/pods/${name}`;
 }
 
 /**
- * Full name for kubectl, `servicejobs.mezzo.dev`: `role` and `cronjob` alone mean built-in kinds.
+ * Returns the full resource name for kubectl, such as `servicejobs.mezzo.dev`. The short names
+ * `role` and `cronjob` would refer to built-in kinds.
  */
 export const kubectlKind = (kind: Kind): string => `${KINDS[kind].plural}.${KINDS[kind].group}`;

@@ -8,8 +8,8 @@ export const useKube = <T>(path: string | undefined, when: When): Loaded<T> =>
   useLoaded<T>(path === undefined ? undefined : `${KUBE_PREFIX}${path}`, when);
 
 /**
- * Reads a full object, because its row has only some fields. `version` is the row's version, if it
- * has one.
+ * Reads a full object, for fields that its feed row lacks. Pass the row's version, if any, as
+ * `when.version`.
  */
 export const useObject = <T extends KubeObject>(place: Place | undefined, when: When): Loaded<T> =>
   useKube<T>(place === undefined ? undefined : kubePath(place), when);

@@ -112,8 +112,8 @@ const isBehind = (): boolean =>
   !isResting && (missing().length > 0 || lacksTasks() || stream?.query !== streamQuery());
 
 async function load(): Promise<void> {
-  // Changes received while loading cover only the previously followed tables, so remember the
-  // position.
+  // Save the position before loading. Changes that arrive during the load advance it, but cover
+  // only the tables that were already followed.
   const before = position;
   const names = missing();
   if (names.length > 0) {
@@ -157,7 +157,7 @@ async function loadTasks(filter: string | undefined): Promise<void> {
   });
 }
 
-/** Loads the rest of a long list while its beginning is already shown. */
+/** Loads the remaining pages of a long list while the first page is already shown. */
 async function loadFurther(list: TaskList): Promise<void> {
   if (list.next === null || tasks !== list) return;
   list.addPage(await call<TasksPage>(tasksPath(list.filter, list.next)));
@@ -240,7 +240,8 @@ export function useRows<Name extends Table>(
 }
 
 /**
- * The tasks that match a filter; a page follows one filter at a time. `revision` changes with them.
+ * Returns the tasks that match a filter. A page can follow only one filter at a time. `revision`
+ * changes whenever the tasks change.
  */
 export function useTasks(filter: string): {
   readonly list: TaskList | undefined;
@@ -261,8 +262,8 @@ export function useTasks(filter: string): {
 export const tableRevision = (name: FeedTable): number => revisionOf(name).value;
 
 /**
- * Closes the connection of a tab that has been hidden for half a minute, and resumes when it is
- * shown again.
+ * Closes the tab's connection after the tab has been hidden for 30 seconds, and reconnects when the
+ * tab is shown again.
  */
 export function restWhileHidden(): void {
   let timer: ReturnType<typeof setTimeout> | undefined;

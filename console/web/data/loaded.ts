@@ -2,7 +2,10 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { call, session } from './api.ts';
 
-/** A server response. After an error it retains the last data and their timestamp. */
+/**
+ * A server response. After an error, `data` and `asOf` keep their values from the last successful
+ * response.
+ */
 export interface Loaded<T> {
   readonly data?: T | undefined;
   readonly asOf?: number | undefined;
@@ -27,7 +30,7 @@ function remember(path: string, data: unknown): CacheEntry {
 export interface When {
   /** Polling interval while the tab is visible. */
   readonly everyMs?: number;
-  /** Reloads when this changes. */
+  /** The data is reloaded whenever this value changes. */
   readonly version?: string | number | undefined;
 }
 

@@ -1,6 +1,9 @@
 import { signal } from '@preact/signals';
 
-/** The current time, updated once a second while the tab is visible, for ages on the page. */
+/**
+ * The current time, used to show ages on the page. It is updated once a second while the tab is
+ * visible.
+ */
 export const now = signal(Date.now());
 
 export function tick(): void {

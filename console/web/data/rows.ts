@@ -1,6 +1,9 @@
 import type { Row, TableChange, TableRows } from '../../wire.ts';
 
-/** Rows of one table. The server sends values in the order of columns, and changes by key. */
+/**
+ * Rows of one table. The server sends each row as an array of values in column order, and
+ * identifies changed rows by key.
+ */
 export class Rows<T extends object> {
   readonly #columns: readonly string[];
   readonly #rows = new Map<string, T>();

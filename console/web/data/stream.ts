@@ -6,15 +6,15 @@ interface Listener {
   readonly state: (state: LiveEvents['state']) => void;
   readonly open: () => void;
   /**
-   * The stream was interrupted. `isOver`: the server refused it, and the browser will not
-   * reconnect.
+   * Called when the stream is interrupted. `isOver` is true if the server refused the stream, in
+   * which case the browser will not reconnect.
    */
   readonly lost: (isOver: boolean) => void;
 }
 
 /**
- * Opens the only stream of a page: browsers allow six connections to a server, for all tabs
- * together.
+ * Opens the page's event stream. A page has only one, because browsers allow just six connections
+ * per server across all tabs.
  */
 export function openStream(url: string, listener: Listener): () => void {
   const source = new EventSource(url);

@@ -44,7 +44,10 @@ export class TaskList {
     return counts;
   }
 
-  /** Adds a page without replacing newer rows from changes, or restoring deleted ones. */
+  /**
+   * Adds a page of rows. It neither overwrites rows that live changes have updated nor restores
+   * rows that they have deleted.
+   */
   addPage(page: TasksPage): void {
     this.#rows.add(
       page.rows.filter(([key]) => !this.rows.has(String(key)) && !this.#gone.has(String(key))),

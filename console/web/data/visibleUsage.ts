@@ -11,7 +11,7 @@ const MAX_TASKS = 200;
 interface Tools {
   /** Fetches the usage of the tasks. Rejects if the request fails. */
   readonly ask: (tasks: readonly string[]) => Promise<TaskUsage>;
-  /** Calls a function later; returns a function that cancels that. */
+  /** Schedules `act` to run after a delay. Returns a function that cancels the call. */
   readonly later: (afterMs: number, act: () => void) => () => void;
 }
 

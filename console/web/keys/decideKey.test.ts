@@ -7,7 +7,7 @@ test('g followed by j opens the jobs page, and j alone moves to the next row', (
   expect(decideKey('x', true)).toBeUndefined();
 });
 
-test('the help lists every navigation shortcut', () => {
+test('the help lists every navigation shortcut of the form g plus a letter', () => {
   const listed = KEY_HELP.map(([keys]) => keys);
   for (const key of Object.keys(GO)) expect(listed).toContain(`g ${key}`);
 });

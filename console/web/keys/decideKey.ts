@@ -1,6 +1,6 @@
 import type { Page } from '../route/route.ts';
 
-/** The action of a key on a page. */
+/** The action that a key press triggers. */
 export type KeyAction =
   | { readonly kind: 'go'; readonly page: Page }
   /** `g` was pressed: the next key names the page. */

@@ -21,7 +21,10 @@ export function switchKeys(on: boolean): void {
 const isField = (target: EventTarget | null): boolean =>
   target instanceof HTMLElement && target.closest('input, textarea, select') !== null;
 
-/** Rows are links, so that the browser scrolls to them and Enter opens them. */
+/**
+ * Moves the focus to the next or previous row. Rows are links, so the browser scrolls to the
+ * focused row and Enter opens it.
+ */
 function moveRow(by: 1 | -1): void {
   const rows = [...document.querySelectorAll<HTMLElement>('main [data-row]')];
   const at = rows.indexOf(document.activeElement as HTMLElement);
@@ -30,8 +33,8 @@ function moveRow(by: 1 | -1): void {
 }
 
 /**
- * Clicks the element marked for a shortcut, such as `data-key="edit"`. On pages without an actions
- * menu, focuses the first action button instead.
+ * Clicks the element that is marked for a shortcut, such as `data-key="edit"`. If the shortcut is
+ * for the actions menu and the page has no such menu, focuses the first action button instead.
  */
 function press(name: string): void {
   const target = document.querySelector<HTMLElement>(`[data-key="${name}"]`);

@@ -1,6 +1,9 @@
 import { showToast } from '../actions/showToast.ts';
 
-/** Browsers let a page copy only over HTTPS, or from the same machine. */
+/**
+ * Copies text to the clipboard. Browsers allow this only for pages served over HTTPS or from
+ * localhost.
+ */
 async function copy(text: string): Promise<void> {
   try {
     await navigator.clipboard.writeText(text);
@@ -10,7 +13,7 @@ async function copy(text: string): Promise<void> {
   }
 }
 
-/** Copies a text and confirms it. */
+/** Button that copies text to the clipboard and shows a confirmation. */
 export const CopyButton = (props: {
   readonly text: string;
   readonly title?: string;

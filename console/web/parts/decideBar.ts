@@ -36,7 +36,8 @@ export interface BarParts {
 }
 
 /**
- * Parts and marks in percent of the bar. Parts are cut at its end; marks beyond it are left out.
+ * Computes a bar's segments and marks as percentages of its length. Segments are clipped at the end
+ * of the bar, and marks past the end are omitted.
  */
 export function decideBar(amounts: BarAmounts): BarParts {
   const { total, allocated, offered = 0, guaranteed = 0, limit } = amounts;

@@ -2,8 +2,8 @@ import { liveFailure } from '../data/live.ts';
 import { Loading } from './states.tsx';
 
 /**
- * Loading indicator for live rows. Hidden after a failure, which the notice above the page
- * explains.
+ * Loading indicator for live rows. It is hidden after a failure, because the notice above the page
+ * then explains the error.
  */
 export const LoadingRows = ({ what }: { readonly what: string }) =>
   liveFailure.value === undefined ? <Loading what={what} /> : null;

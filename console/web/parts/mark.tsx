@@ -14,7 +14,7 @@ const SHAPES: { readonly [Name in MarkName]: string } = {
 };
 const LINES: ReadonlySet<MarkName> = new Set(['failed', 'lost', 'finished']);
 
-/** A shape for a state. Screen readers skip it, as the label is beside it. */
+/** Icon for a state. It is hidden from screen readers, because a text label is next to it. */
 export const Mark = ({ name }: { readonly name: MarkName }) => (
   <svg class={`mark ${name}`} viewBox="0 0 10 10" aria-hidden="true">
     {LINES.has(name) ? (

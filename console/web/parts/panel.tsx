@@ -8,8 +8,8 @@ const FOCUSABLE = 'input, select, textarea, button, a[href]';
 const MARGIN = 8;
 
 /**
- * Panels are right-aligned with their button. Shifts a panel that would overflow the left edge back
- * into the page.
+ * Moves a panel to the right if it would overflow the left edge of the page. This can happen
+ * because panels are right-aligned with their button.
  */
 function moveInside(panel: HTMLElement): void {
   if (getComputedStyle(panel).position === 'fixed') return;
@@ -19,8 +19,8 @@ function moveInside(panel: HTMLElement): void {
 }
 
 /**
- * A panel below its button; on a phone, at the bottom. Escape and a click outside close it, and the
- * focus returns to the previous element.
+ * A panel that opens below its button or, on a phone, at the bottom of the screen. Pressing Escape
+ * or clicking outside closes it and returns the focus to the previously focused element.
  */
 export function Panel(props: {
   readonly label: string;

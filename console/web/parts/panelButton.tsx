@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { showToast } from '../actions/showToast.ts';
 import { Panel, type PanelSize } from './panel.tsx';
 
-/** A button that opens a panel; with a `refusal` it shows that message instead. */
+/** A button that opens a panel. If `refusal` is set, that message is shown instead. */
 export function PanelButton(props: {
   readonly title: ComponentChildren;
   /** Name of the panel. */

@@ -2,7 +2,10 @@ type Values = readonly (number | null)[];
 
 const at = (value: number): string => String(Math.round(value * 10) / 10);
 
-/** The area below a line, from zero, as an SVG path of this size; with gaps for missing values. */
+/**
+ * Returns an SVG path of the given size for the area between zero and a line of values. Missing
+ * values leave gaps.
+ */
 export function sparkPath(values: Values, most: number, width: number, height: number): string {
   if (most <= 0 || values.length < 2) return '';
   const step = width / (values.length - 1);

@@ -23,7 +23,7 @@ export const Loading = ({ what = 'Loading' }: { readonly what?: string }) => (
   </p>
 );
 
-/** Error message for an input; hidden while it is empty. */
+/** Error message for an input. Renders nothing if the message is empty. */
 export const Fault = ({ text }: { readonly text: string }) =>
   text === '' ? null : (
     <p class="fault" role="alert">
@@ -31,7 +31,7 @@ export const Fault = ({ text }: { readonly text: string }) =>
     </p>
   );
 
-/** An error, with the time of the data that are still shown. */
+/** Shows an error, and when the data that is still on screen was loaded. */
 export const Failure = (props: {
   readonly text: string;
   readonly asOf?: number | undefined;
@@ -55,9 +55,9 @@ export const Failure = (props: {
 );
 
 /**
- * Renders loaded data, with any error above it, or a loading indicator. Data already shown remain
- * if their object is deleted; `missing` is rendered if the object was not found in the first place.
- * `title` is the page heading until data arrive.
+ * Renders a loading indicator, or the loaded data with any error above it. If the object is deleted
+ * later, the data already shown stays. If the object was never found, `missing` is rendered.
+ * `title` is the page heading until the data arrives.
  */
 export function Answer<T>(props: {
   readonly of: Loaded<T>;

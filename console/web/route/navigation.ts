@@ -22,8 +22,8 @@ export function setQuery(changes: { readonly [name: string]: string | undefined 
 }
 
 /**
- * Opens a link. A choice on the same page, such as a tab, adds no history entry and does not
- * scroll.
+ * Opens a link. A link to the same page, such as a tab, neither adds a history entry nor scrolls
+ * the page.
  */
 export function openHref(href: string): void {
   const isSamePage = new URL(href, location.href).pathname === location.pathname;
@@ -35,7 +35,9 @@ export function openHref(href: string): void {
 
 export const openPage = (path: string): void => openHref(hrefOf(path));
 
-/** Opens links within the console without a reload; the browser handles all others. */
+/**
+ * Makes links within the console open without a page reload. The browser handles all other links.
+ */
 export function followLinks(): void {
   addEventListener('popstate', read);
   document.addEventListener('click', (event) => {

@@ -1,4 +1,7 @@
-/** Base path of all pages, as `/tasks`, `/roles` and other root paths are endpoints of Mesos. */
+/**
+ * Base path of all pages. A prefix is needed because root paths such as `/tasks` and `/roles` are
+ * Mesos endpoints.
+ */
 export const BASE = '/console/';
 
 /**
@@ -65,7 +68,9 @@ export function routeOf(pathname: string): Route {
   return { page: 'unknown', params: {} };
 }
 
-/** Encodes a text, but keeps slashes of roles and job keys readable. */
+/**
+ * URL-encodes a text, but leaves slashes unencoded so that role paths and job keys stay readable.
+ */
 const encoded = (text: string): string => encodeURIComponent(text).replaceAll('%2F', '/');
 
 type Query = { readonly [name: string]: string | undefined };
@@ -89,7 +94,7 @@ function queryText(query: Query): string {
     .replaceAll('%20', '+');
 }
 
-/** The query of a page with some values changed. */
+/** Returns the query string `search` with `changes` applied. */
 export function withQuery(search: string, changes: Query): string {
   const query = { ...Object.fromEntries(new URLSearchParams(search)), ...changes };
   const text = queryText(query);

@@ -137,7 +137,9 @@ const snapshots: fc.Arbitrary<AllocatorSnapshot> = fc.record({
 const seeds = fc.integer();
 const modes = fc.constantFrom('mezzo' as const, 'mesos' as const);
 
-/** The snapshot after its plan was carried out: planned offers are outstanding. */
+/**
+ * Returns the snapshot after the plan is applied: each planned offer becomes an outstanding offer.
+ */
 function applyPlan(snapshot: AllocatorSnapshot, plan: AllocationPlan): AllocatorSnapshot {
   const offers = plan.offers.map((offer): Allocation => ({ ...offer, kind: 'offer' }));
   return { ...snapshot, allocations: [...snapshot.allocations, ...offers] };
@@ -159,7 +161,7 @@ function withoutZeros(share: RoleShare): RoleShare {
   };
 }
 
-/** The same offer with its reservations in order of their id. */
+/** Returns the offer with its reservations sorted by id. */
 function inOrder(offer: PlannedOffer): PlannedOffer {
   const byId = (left: { reservationId: string }, right: { reservationId: string }): number =>
     left.reservationId < right.reservationId ? -1 : 1;
@@ -173,7 +175,7 @@ function usedOn(snapshot: AllocatorSnapshot, agent: AllocatorAgent, kind: 'all' 
 }
 
 describe('allocate', () => {
-  test('never offers more than an agent has, even if it is already overcommitted', () => {
+  test('never offers more than an agent has, even if the agent is already overcommitted', () => {
     fc.assert(
       fc.property(snapshots, seeds, modes, (snapshot, seed, mode) => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode });
@@ -221,7 +223,7 @@ describe('allocate', () => {
     );
   });
 
-  test('offers reservations to the role and its sub-roles only', () => {
+  test("offers a reservation only to its role and that role's sub-roles", () => {
     fc.assert(
       fc.property(snapshots, seeds, modes, (snapshot, seed, mode) => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode });

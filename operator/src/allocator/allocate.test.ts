@@ -128,7 +128,7 @@ describe('holds', () => {
     expect(consumed.consumed.get('a')).toEqual({ cpus: 3000 });
   });
 
-  test('an earlier decline filter does not block the capacity held for the framework', () => {
+  test("a framework's earlier decline filter does not block offers of capacity held for that framework", () => {
     const filter = {
       framework: A.id,
       role: rolePath('a'),
@@ -186,7 +186,7 @@ describe('guarantees', () => {
 });
 
 describe('reasons', () => {
-  test('each withheld agent is counted under the first check it failed, with the nearest miss', () => {
+  test('counts each withheld agent under the first check it failed, and reports the agent that came closest to passing', () => {
     const { reasons } = plan(
       {
         agents: [
@@ -248,7 +248,7 @@ describe('wouldExceed', () => {
     consumed: new Map([['a', { cpus: 9 }]]),
   };
 
-  test('returns the nearest limit that would be exceeded, including those of ancestors', () => {
+  test('returns the nearest exceeded limit, checking the role first and then its ancestors', () => {
     expect(wouldExceed(tree, rolePath('a/b'), { cpus: 2 })).toEqual({
       role: 'a',
       resource: 'cpus',

@@ -35,7 +35,10 @@ export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): st
   );
 }
 
-/** Describes each framework whose amounts in the sorters differ from the sum of its allocations. */
+/**
+ * Describes each framework whose amounts in the sorters do not match the sum of the framework's
+ * allocations.
+ */
 export function faultsOfClients(core: Core, all: Iterable<AgentFacts>): readonly string[] {
   const { ledger } = core;
   const expected = new Map<number, Resources>();

@@ -10,8 +10,8 @@ import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import type { AgentReservation, Allocation, AllocatorAgent } from './types.ts';
 
 /**
- * An allocation as the ledger charges it. A hold excludes the offers made from it, and reserved
- * parts are capped at the size of their reservations.
+ * An allocation in the form that the ledger charges. A hold is reduced by the offers made from it.
+ * Each reserved part is capped at the size of its reservation.
  */
 export interface ChargedAllocation extends Allocation {
   readonly unreserved: Resources;
@@ -27,9 +27,9 @@ interface ReservationState {
 }
 
 /**
- * Charges an agent's allocations to its reservations. A volume is charged to its own reservation,
- * and other reserved amounts to the reservation of the nearest role first. The remainder counts as
- * unreserved.
+ * Charges an agent's allocations to the agent's reservations. A volume is charged to its own
+ * reservation. Other reserved amounts are charged to the nearest role's reservation first. The
+ * remainder counts as unreserved.
  *
  * Output: tasks and offers in input order, then one hold per framework and role.
  */

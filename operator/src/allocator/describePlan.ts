@@ -15,9 +15,7 @@ import {
 
 /** Converts the engine's columns to the parts of an `AllocationPlan`. */
 
-/**
- * Lists the reasons why agents were withheld, sorted by framework, role and order of the checks.
- */
+/** Lists the reasons why agents were withheld, sorted by framework, then role, then check order. */
 export function reasonsOf(
   core: Core,
   frameworks: readonly AllocatorFramework[],

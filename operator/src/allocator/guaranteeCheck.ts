@@ -54,16 +54,17 @@ export function clusterRoomOf(snapshot: AllocatorSnapshot): ClusterRoom {
 }
 
 /**
- * Returns the unreserved part of an allocation, minus the part taken from a hold, which is already
- * counted.
+ * Returns the unreserved part of an allocation. Amounts taken from a hold are excluded, because the
+ * hold already counts them.
  */
 const openPart = ({ resources, reserved = {}, fromHold = {} }: Allocation): Resources =>
   subtract(subtract(resources, reserved), fromHold);
 
 /**
- * Returns another role's guarantee that prevents `role` from taking `extra`, even if an agent has
- * that much free; null if there is none. Amounts covered by a guarantee of the role or of an
- * ancestor are always allowed. Offers follow the same rule (`QuotaColumns.heldFrom`).
+ * Checks whether another role's guarantee prevents `role` from taking `extra`, even if an agent has
+ * that much free. Returns the blocking guarantee, or null. Amounts covered by the role's own
+ * guarantee or an ancestor's are always allowed. Offers follow the same rule
+ * (`QuotaColumns.heldFrom`).
  */
 export function blockingGuarantee(
   { consumption: { roles, consumed }, free }: ClusterRoom,
@@ -104,7 +105,7 @@ function largestUnmetGuarantee(
 
 /**
  * Returns the sum of unmet guarantees. A role's guarantee overlaps with its sub-roles' guarantees,
- * so the larger amount counts.
+ * so only the larger of the two amounts counts.
  */
 export function unmetGuarantees(
   roles: readonly RoleSpec[],

@@ -54,7 +54,10 @@ const reserved = fc.array(
   },
 );
 
-/** Generates usage, sometimes of reservations that do not exist; such an agent must be rejected. */
+/**
+ * Generates an agent's usage. The usage sometimes names reservations that do not exist, and the
+ * agent must then be rejected.
+ */
 const someUse = fc.array(
   fc.record({
     framework,
@@ -236,7 +239,7 @@ function isNothing(parts: Parts): boolean {
   return Object.keys(parts).length === 0;
 }
 
-/** Replays histories and records the answers of a master, for comparison with another. */
+/** Replays a history on a master and records its results, so that two masters can be compared. */
 class Replay {
   readonly master: MesosMaster;
   readonly said: unknown[] = [];
@@ -290,7 +293,7 @@ function halved(of: Resources): Resources {
   );
 }
 
-/** Returns the amounts by which agents and limits are exceeded, as a flat map. */
+/** Returns a flat map of the amounts by which agent capacities and role limits are exceeded. */
 function excess(master: MesosMaster): ReadonlyMap<string, number> {
   const all = new Map<string, number>();
   for (const condition of master.view.conditions()) {
@@ -435,10 +438,13 @@ function outstanding(master: MesosMaster): readonly Outstanding[] {
 }
 
 /**
- * Strips the features that the reference allocator cannot model from a step: tier limits, whole
- * disks, ports (an offer with ports that were not declined passes a filter), and existing usage,
- * which it does not count as an earlier allocation. With filters, also strips reservations, because
- * the reference stores declined amounts as sums and the master stores them per reservation.
+ * Removes from a step the features that the reference allocator cannot model. These are tier
+ * limits, whole disks, ports and existing usage. Ports matter because an offer passes a filter if
+ * it has ports that were not declined. Existing usage matters because the reference does not count
+ * it as an earlier allocation.
+ *
+ * If the history has filters, reservations are removed too: the reference stores declined amounts
+ * as sums, but the master stores them per reservation.
  */
 function plainStep(current: Step, hasFilters: boolean): Step {
   if (current.kind !== 'event') return current;

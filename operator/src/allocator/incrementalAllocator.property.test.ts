@@ -32,7 +32,10 @@ type Step =
   | { readonly kind: 'refuse'; readonly filter: OfferFilter }
   | { readonly kind: 'clear'; readonly id: (typeof FRAMEWORKS)[number] }
   | { readonly kind: 'wait'; readonly ms: number }
-  /** A response to some offers: accept, or decline with or without a filter. */
+  /**
+   * A response to some of the offers: `use` accepts them, `return` declines them without a filter,
+   * and `refuse` declines them with a filter.
+   */
   | { readonly kind: 'answer'; readonly how: 'use' | 'return' | 'refuse'; readonly pick: number }
   | { readonly kind: 'run'; readonly seed: number };
 
@@ -319,7 +322,7 @@ describe('the incremental allocator', () => {
     ['without quotas', false],
     ['with quotas', true],
   ])(
-    'plans the same after any history as from a snapshot of the same facts, %s',
+    'makes the same plan after any history as it does from a snapshot of the final state, %s',
     (_, isLimited) => {
       fc.assert(
         fc.property(steps(isLimited), (history) => {

@@ -34,29 +34,34 @@ export interface OverLimit {
 }
 
 export interface AllocationRun {
-  /** Works on about `steps` agents or offers; true when the run is complete. */
+  /** Processes about `steps` agents or offers. Returns true when the run is complete. */
   step(steps: number): boolean;
   /** Returns the offers decided since the last call. */
   take(): readonly PlannedOffer[];
 }
 
-/** New agents are merged into the sorted order once more than this many are waiting. */
+/**
+ * Maximum number of new agents that wait unsorted. Above this number, they are merged into the
+ * sorted order.
+ */
 const MAX_UNPLACED = 2_000;
 const NOTHING: AgentFacts = { agent: undefined, allocations: [] };
 
 /**
  * The allocator's public interface. It decides offers based on roles, weights, quotas and
- * reservations. It keeps state between cycles, receives each change to agents, roles, frameworks
- * and decline filters, and produces the same plan as `allocate` does for a full snapshot.
+ * reservations. It keeps state between cycles and receives each change to agents, roles, frameworks
+ * and decline filters. Its plan is the same as the plan that `allocate` produces for a full
+ * snapshot.
  *
- * It is built on `engine/`: `enter*.ts` write changes into the columns of `Ledger`, `Run` visits
- * the agents that are due, and `Cycle` decides which clients get their free resources. Outside this
- * folder, only `test/support` may import the engine.
+ * It is built on `engine/`. `enter*.ts` write changes into the columns of `Ledger`, `Run` visits
+ * the agents that are due, and `Cycle` decides which clients get each agent's free resources.
+ * Outside this folder, only `test/support` may import the engine.
  *
- * A run visits the agents that changed. It visits all agents after a change to a framework, role or
- * filter, and always while any quota is set, because every agent counts against quotas.
- * Guarantees: after a run, `allocate` over a snapshot of the same facts would offer nothing more;
- * the same facts in the same order with the same seeds give the same plans.
+ * A run normally visits only the agents that changed. It visits all agents after a change to a
+ * framework, role or filter. It also visits all agents while any quota is set, because every agent
+ * counts against quotas.
+ * Guarantees: after a run, `allocate` would offer nothing more for a snapshot of the same facts.
+ * The same facts, order and seeds give the same plans.
  * Assumes: a run's offers stay outstanding until `setAgent` replaces them; nothing is changed
  * during a run.
  */
@@ -97,8 +102,8 @@ export class IncrementalAllocator {
     }
     if (agent === undefined && allocations.length === 0) this.#agents.delete(id);
     else if (facts !== before) this.#agents.set(id, facts);
-    // Sort a new cluster's agents in batches as they arrive, instead of all together at the start
-    // of a run.
+    // Sort a new cluster's agents in batches as they arrive, so that the next run does not have to
+    // sort them all.
     if (core.ledger.agents.unplaced > MAX_UNPLACED) core.ledger.agents.inOrder();
   }
 
@@ -184,8 +189,8 @@ export class IncrementalAllocator {
   }
 
   /**
-   * Adds a decline filter. It applies until it expires, and to at least one run that visits the
-   * agent.
+   * Adds a decline filter. The filter applies until it expires. Even if it expires sooner, it
+   * applies to at least one run that visits the agent.
    */
   refuse(filter: OfferFilter): void {
     this.#assertNotRunning();
@@ -217,8 +222,8 @@ export class IncrementalAllocator {
   }
 
   /**
-   * Returns the wall-clock time at which a framework's last filter in a role expires; undefined if
-   * it has none.
+   * Returns the wall-clock time at which a framework's last filter in a role expires. Returns
+   * undefined if the framework has no filter in that role.
    */
   lastExpiryMs(id: FrameworkId, role: RolePath): number | undefined {
     const client = this.#core.findClient(id, role);
@@ -277,14 +282,17 @@ export class IncrementalAllocator {
     };
   }
 
-  /** The offers of the last run; shares, reasons and counts are computed when they are read. */
+  /**
+   * Returns the last run's plan. Its shares, reasons and counts are computed lazily, when they are
+   * read.
+   */
   plan(): AllocationPlan | undefined {
     return this.#plan;
   }
 
   /**
-   * Explains why a framework was not offered agents in its roles, from the state after the last
-   * run. Visits every agent.
+   * Explains why agents were not offered to a framework, for each of its roles. Uses the state
+   * after the last run, and visits every agent.
    */
   whyNot(id: FrameworkId): readonly HeldBack[] {
     const framework = this.#frameworks.get(id);
@@ -324,7 +332,10 @@ function lazy<T>(make: () => T): () => T {
   return () => (made ??= { value: make() }).value;
 }
 
-/** False when the change only reduces what a framework may be offered. */
+/**
+ * Whether a change to a framework may allow more offers to it. False if the change only restricts
+ * its offers.
+ */
 function maySeeMore(before: AllocatorFramework | undefined, now: AllocatorFramework): boolean {
   if (!now.active) return false;
   if (before === undefined || !before.active) return true;

@@ -88,7 +88,7 @@ describe('an answer to an inverse offer', () => {
     expect(again.issued).toHaveLength(1);
     expect(inverseAnswers(again.book)).toMatchObject([{ answer: 'declined' }]);
   });
-  test('is discarded when the maintenance window moves', () => {
+  test("is discarded when the agent's maintenance window moves", () => {
     const moved = refresh(answer(first.book, '7-I1', 9e9), 200, { a: JUNE });
     expect(moved.issued).toHaveLength(1);
     expect(inverseAnswers(moved.book)).toMatchObject([{ answer: 'unknown' }]);
@@ -97,7 +97,7 @@ describe('an answer to an inverse offer', () => {
     expect(answer(first.book, '7-I1', 0, frameworkId('g'))).toEqual(first.book);
     expect(answer(first.book, '7-I9')).toEqual(first.book);
   });
-  test('is removed together with its framework', () => {
+  test('is removed when its framework is removed', () => {
     const book = forgetInverseOffersOf(first.book, F);
     expect([book.offers.size, book.answers.size]).toEqual([0, 0]);
   });

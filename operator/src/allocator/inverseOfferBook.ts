@@ -22,13 +22,18 @@ interface AnswerRecord {
   readonly answer: InverseAnswer;
   /** The unavailability that was announced. */
   readonly unavailability: Unavailability;
-  /** Monotonic time at which the framework was asked or answered. */
+  /**
+   * Monotonic time of the framework's answer, or of the inverse offer if there is no answer yet.
+   */
   readonly atMs: number;
   /** The framework is not asked again before this time. */
   readonly untilMs: number;
 }
 
-/** Outstanding inverse offers of one leader, and the answers to earlier ones. In memory only. */
+/**
+ * One leader's outstanding inverse offers, and the answers to its earlier inverse offers. Stored
+ * only in memory.
+ */
 export interface InverseOfferBook {
   readonly epoch: number;
   readonly nextSequence: number;
@@ -40,7 +45,7 @@ export interface InverseAnswerRow {
   readonly framework: FrameworkId;
   readonly agent: AgentId;
   readonly answer: InverseAnswer;
-  /** When the framework was asked or answered. */
+  /** Time of the framework's answer, or of the inverse offer if there is no answer yet. */
   readonly atMs: number;
 }
 
@@ -67,8 +72,8 @@ export interface InverseRefresh {
 }
 
 /**
- * Updates the book so that each framework with resources on an agent that will be unavailable gets
- * an inverse offer.
+ * Issues and rescinds inverse offers. A framework gets an inverse offer for each agent on which it
+ * has resources, if that agent will be unavailable.
  *
  * Guarantees: at most one inverse offer is outstanding per framework and agent. A changed schedule
  * rescinds the offer and removes its answer. Ids are never reused.
@@ -177,7 +182,10 @@ export function inverseAnswers(book: InverseOfferBook): readonly InverseAnswerRo
   });
 }
 
-/** Returns when the next inverse offer is due or expires, or infinity if there is none. */
+/**
+ * Returns the next time at which an inverse offer must be reissued or expires. Returns infinity if
+ * there is no such time.
+ */
 export function nextInverseChangeMs(
   book: InverseOfferBook,
   nowMs: number,

@@ -89,8 +89,8 @@ class Cluster {
   readonly running = new Map<string, { readonly want: Want; readonly agent: AgentId }>();
   #seed = 0;
   /**
-   * Number of wanted tasks submitted so far. They arrive one at a time, so that later tasks find
-   * the cluster full.
+   * Number of tasks submitted so far. Tasks arrive one at a time, so that later tasks find the
+   * cluster full.
    */
   arrived = 0;
 
@@ -120,8 +120,8 @@ class Cluster {
   }
 
   /**
-   * Performs one run. Each framework launches the tasks that fit, highest rank first, and declines
-   * the rest.
+   * Performs one allocation run. Each framework launches the tasks that fit, highest rank first,
+   * and declines the remaining resources.
    */
   launchFromOffers(): number {
     let launched = 0;
@@ -231,7 +231,10 @@ class Cluster {
   }
 }
 
-/** Negative when `left` comes first in the order of A1. */
+/**
+ * Compares two lists of ranks in the lexicographic order that A1 above uses. Negative if `left`
+ * comes first.
+ */
 function compareRanks(left: readonly number[], right: readonly number[]): number {
   for (let at = 0; at < Math.max(left.length, right.length); at++) {
     const difference = (left[at] ?? -1) - (right[at] ?? -1);
@@ -240,7 +243,7 @@ function compareRanks(left: readonly number[], right: readonly number[]): number
   return 0;
 }
 
-/** More steps than any setting of this size can take. */
+/** Step limit. No generated scenario needs this many steps to converge. */
 const MAX_STEPS = 400;
 
 describe('fair shares and preemption in a role tree', () => {
@@ -311,7 +314,7 @@ describe('guarantees', () => {
             },
             0,
           );
-        // A greedy framework without a guarantee sorts first.
+        // Add a greedy framework that has no guarantee and sorts first.
         master.apply({ kind: 'addFramework', id: frameworkId('0'), roles: [rolePath('0')] }, 0);
         for (const role of ROLES)
           master.apply({ kind: 'addFramework', id: frameworkId(role), roles: [role] }, 0);
@@ -332,7 +335,7 @@ describe('guarantees', () => {
 
   /**
    * Builds quotas whose guarantees fit within the limits. A parent's guarantee is at least the sum
-   * of its children's.
+   * of its children's guarantees.
    */
   function consistentQuotas(
     guarantees: readonly number[],

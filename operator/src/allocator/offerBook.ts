@@ -42,13 +42,13 @@ export interface Unavailability {
 
 /**
  * All outstanding offers of one leader, and the next offer's sequence number. Only `stepOfferBook`
- * changes it. It does so in place, because copying the book for each framework response would be
- * too slow.
+ * changes the book. It mutates the book in place, because a copy for each framework response would
+ * be too slow.
  */
 export interface OfferBook {
   /**
-   * The leader's epoch. Offers of other epochs are unknown, so an accept of a former leader's offer
-   * is refused.
+   * The leader's epoch. Offers from other epochs are unknown, so a framework cannot accept a former
+   * leader's offer.
    */
   readonly epoch: number;
   nextSequence: number;
@@ -81,7 +81,10 @@ export type OfferEnd =
   | 'frameworkRemoved'
   | 'agentRemoved';
 
-/** Why an id cannot be used: it is unknown, its offer has ended, or it is another framework's. */
+/**
+ * An offer id that cannot be used, and the reason. For example, the id is unknown, the offer has
+ * ended, or the offer belongs to another framework.
+ */
 export interface RefusedOffer {
   readonly id: OfferId;
   readonly why: 'OfferUnknown' | 'OtherFramework' | 'OtherAgent' | 'OtherRole' | 'Repeated';
@@ -238,7 +241,7 @@ function endAll(
   return { issued: [], ended, refused };
 }
 
-/** The message to a framework about an id that could not be used. */
+/** Returns the error message that a framework gets for an unusable offer id. */
 export function refusalSentence(refused: RefusedOffer | undefined): string {
   if (refused === undefined) return 'the call names no offer';
   switch (refused.why) {

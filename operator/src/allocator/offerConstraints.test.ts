@@ -35,12 +35,32 @@ describe('a single offer constraint', () => {
       rack({ kind: 'textNotEquals', value: 'r1' }, 'ssd'),
       true,
     ],
-    ['a pattern of all of it', rack({ kind: 'textMatches', pattern: 'r[0-9]' }), true],
-    ['a pattern of a part of it', rack({ kind: 'textMatches', pattern: 'r' }), false],
-    ['absent matches nothing', rack({ kind: 'textMatches', pattern: '.*' }, 'ssd'), false],
-    ['not a pattern', rack({ kind: 'textNotMatches', pattern: 'r.' }), false],
-    ['absent is not a pattern', rack({ kind: 'textNotMatches', pattern: '.*' }, 'ssd'), true],
-    ['a name of the prototype is no attribute', rack({ kind: 'exists' }, 'constructor'), false],
+    [
+      'textMatches accepts a whole-value match',
+      rack({ kind: 'textMatches', pattern: 'r[0-9]' }),
+      true,
+    ],
+    ['textMatches rejects a partial match', rack({ kind: 'textMatches', pattern: 'r' }), false],
+    [
+      'textMatches rejects an absent attribute',
+      rack({ kind: 'textMatches', pattern: '.*' }, 'ssd'),
+      false,
+    ],
+    [
+      'textNotMatches rejects a matching value',
+      rack({ kind: 'textNotMatches', pattern: 'r.' }),
+      false,
+    ],
+    [
+      'textNotMatches matches an absent attribute',
+      rack({ kind: 'textNotMatches', pattern: '.*' }, 'ssd'),
+      true,
+    ],
+    [
+      'exists ignores properties of Object.prototype',
+      rack({ kind: 'exists' }, 'constructor'),
+      false,
+    ],
   ])('%s', (_name, constraints, expected) => {
     expect(meetsConstraints(AGENT, constraints)).toBe(expected);
   });

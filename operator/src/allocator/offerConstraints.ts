@@ -1,7 +1,8 @@
 import { type LinearPattern, linearPattern } from '../../../common/model/linearPattern.ts';
 
 /**
- * What a constraint checks: an attribute of the agent (the first of that name), or its location.
+ * The value that a constraint checks: either the agent's first attribute with the given name, or
+ * the agent's location.
  */
 export type ConstraintSelector =
   | { readonly attribute: string }
@@ -36,14 +37,16 @@ interface AgentAttributes {
 
 type Test = (agent: AgentAttributes) => boolean;
 
-/** Attributes for the location of a node. */
+/**
+ * Maps each pseudo-attribute to the agent attribute that holds that part of the node's location.
+ */
 const PSEUDO_ATTRIBUTES = {
   HOSTNAME: 'hostname',
   REGION: 'topology.kubernetes.io/region',
   ZONE: 'topology.kubernetes.io/zone',
 } as const satisfies Record<'HOSTNAME' | 'REGION' | 'ZONE', string>;
 
-/** Caches parsed patterns as long as the constraints exist. */
+/** Cache of parsed patterns. An entry lives as long as its constraints object. */
 const compiled = new WeakMap<RoleConstraints, Test>();
 
 /**
@@ -104,7 +107,10 @@ function predicateOf(predicate: ConstraintPredicate): (text: string | undefined)
   }
 }
 
-/** Invalid patterns match nothing; `constraintsFault` refuses them earlier. */
+/**
+ * Compiles a pattern. An invalid pattern matches nothing, but `constraintsFault` normally rejects
+ * it earlier.
+ */
 function patternOf(source: string): LinearPattern {
   const read = linearPattern(source);
   return read.ok ? read.value : { matches: () => false };

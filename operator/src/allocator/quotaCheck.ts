@@ -16,7 +16,10 @@ export interface RoleConsumption {
 }
 
 export interface QuotaExcess {
-  /** The role whose limit would be exceeded: the requesting role or its nearest such ancestor. */
+  /**
+   * The role whose limit would be exceeded: the requesting role or one of its ancestors. If there
+   * are several, this is the nearest.
+   */
   readonly role: RolePath;
   readonly resource: string;
   readonly limit: number;
@@ -84,5 +87,8 @@ export function wouldExceed(
   return null;
 }
 
-/** Snapshots are immutable, so the roles of each are indexed once. */
+/**
+ * Index of role specs by path, cached per snapshot. Snapshots are immutable, so each index is built
+ * once.
+ */
 const specsByPath = new WeakMap<readonly RoleSpec[], ReadonlyMap<string, RoleSpec>>();

@@ -4,7 +4,8 @@ import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.
 import type { RoleSpec, TierAmounts } from './types.ts';
 
 /**
- * A task as tier limits count it: all of its resources, including reserved and revocable resources.
+ * A task's data for tier limits. These limits count all of a task's resources, including reserved
+ * and revocable resources.
  */
 export interface TierTask {
   readonly role: string;
@@ -13,11 +14,14 @@ export interface TierTask {
   readonly revocable: Resources;
 }
 
-/** The resources that tasks of each tier use, by role, sub-roles included. */
+/** Maps each role to the resources that its tasks use in each tier. Sub-roles are included. */
 export type TierUse = ReadonlyMap<string, TierAmounts>;
 
 export interface TierExcess {
-  /** The role whose limit would be exceeded: the task's role or its nearest such ancestor. */
+  /**
+   * The role whose limit would be exceeded: the task's role or one of its ancestors. If there are
+   * several, this is the nearest.
+   */
   readonly role: string;
   readonly tier: Tier;
   readonly resource: string;
@@ -46,7 +50,9 @@ function charge(use: Map<string, { [One in Tier]?: Resources }>, task: TierTask)
 const held = (task: Pick<TierTask, 'resources' | 'revocable'>): Resources =>
   add(task.resources, task.revocable);
 
-/** The first tier limit that one more task would exceed; null when it may start. */
+/**
+ * Returns the first tier limit that starting `task` would exceed, or null if the task may start.
+ */
 export function tierExcess(
   roles: readonly RoleSpec[],
   use: TierUse,

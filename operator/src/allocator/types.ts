@@ -10,8 +10,8 @@ export interface AgentReservation {
   readonly resources: Resources;
   readonly reservationId: string;
   /**
-   * Set for a persistent volume, which only tasks that name it can use. Several tasks may use a
-   * shared volume.
+   * Set if the reservation is a persistent volume. Only tasks that name the volume can use it.
+   * Several tasks may use a shared volume.
    */
   readonly volume?: { readonly shared: boolean };
 }
@@ -29,14 +29,14 @@ export interface AllocatorAgent {
   readonly reservations: readonly AgentReservation[];
   readonly attributes: Readonly<Record<string, string>>;
   /**
-   * False: the agent is not offered (frozen, not ready, dedicated to others). Its tasks still
-   * count.
+   * If false, the agent is not offered, for example because it is frozen, not ready or dedicated to
+   * other workloads. Its tasks still count.
    */
   readonly schedulable: boolean;
   readonly unschedulableReason?: string;
   /**
-   * Set if taints are the only reason the agent is unschedulable. Frameworks that tolerate them
-   * still get offers for it.
+   * Set if taints are the only reason the agent is unschedulable. Frameworks that tolerate these
+   * taints still get offers for the agent.
    */
   readonly taints?: readonly Taint[];
   /** Agents with GPUs are hidden from frameworks without the `gpu` capability. */
@@ -97,7 +97,7 @@ export interface AllocatorFramework {
   readonly minAllocatableByRole?: Readonly<Record<string, readonly Resources[]>>;
   /** Offer constraints per role. They restrict which agents may be offered. */
   readonly constraints?: Readonly<Record<string, RoleConstraints>>;
-  /** Tolerations of the framework's tasks for node taints. */
+  /** The node taints that the framework's tasks tolerate. */
   readonly tolerations?: readonly Toleration[];
 }
 
@@ -117,13 +117,13 @@ export interface Allocation {
    */
   readonly reserved?: Resources;
   /**
-   * IDs of the allocation's volumes. They are included in `reserved`, except shared volumes, which
-   * count towards no total.
+   * IDs of the allocation's volumes. A volume's amounts are included in `reserved`. Shared volumes
+   * are the exception: they count towards no total.
    */
   readonly volumes?: readonly string[];
   /**
-   * The part of an offer that came from a hold. The hold is listed too, so this part must not be
-   * counted twice.
+   * The part of an offer that came from a hold. The hold is also listed as an allocation, so this
+   * part must not be counted twice.
    */
   readonly fromHold?: Resources;
   readonly kind: 'task' | 'offer' | 'hold';
@@ -139,8 +139,8 @@ export interface AgentFacts {
 }
 
 /**
- * A decline filter. Until `untilMs`, the framework gets no offer on this agent that fits within the
- * declined resources.
+ * A decline filter. Until `untilMs`, it suppresses offers of this agent to the framework if they
+ * fit within the declined resources.
  */
 export interface OfferFilter {
   readonly framework: FrameworkId;
@@ -152,8 +152,9 @@ export interface OfferFilter {
 }
 
 /**
- * How often a framework was allocated something in a role: the second sort key of the DRF sorter.
- * Taken from the last `AllocationPlan.counts`; losing it (a restart) only resets tie-breaking.
+ * Number of allocations that a framework has received in a role. This is the DRF sorter's second
+ * sort key. It comes from the last `AllocationPlan.counts`. A restart loses the counts, which
+ * affects only tie-breaking.
  */
 export interface AllocationCount {
   readonly role: RolePath;
@@ -222,8 +223,8 @@ export const HOLD_BACK_CHECKS = [
 export type HoldBackCheck = (typeof HOLD_BACK_CHECKS)[number];
 
 /**
- * The number of agents that one check excluded for a framework and role, and the agent that came
- * closest to passing.
+ * The result of one check for a framework and role: how many agents the check excluded, and which
+ * agent came closest to passing.
  */
 export interface HeldBack {
   readonly framework: FrameworkId;

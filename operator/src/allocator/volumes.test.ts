@@ -25,7 +25,8 @@ const task = (more: Partial<Allocation>): Allocation => ({
 });
 
 /**
- * One agent of 4 cpus and 100 disk; 40 of the disk are reserved for the role, in the parts given.
+ * Returns the offers for one agent with 4 CPUs and 100 units of disk. 40 units of disk are reserved
+ * for the role, split into the given `reservations`.
  */
 function offersOf(
   reservations: readonly AgentReservation[],
@@ -74,11 +75,11 @@ const shown = (offers: readonly PlannedOffer[]): readonly unknown[] =>
 describe('a persistent volume', () => {
   const volume = reserved('v', 16, { shared: false });
 
-  test('is offered as a separate part next to the rest of its reservation', () => {
+  test('is listed in the offer separately from the rest of its reservation', () => {
     expect(shown(offersOf([reserved('r', 24), volume]))).toEqual([['F', 100, { r: 24, v: 16 }]]);
   });
 
-  test('is not offered while a task uses it, and its use is not charged to other resources', () => {
+  test('is not offered while a task uses it, and its usage is not charged to the rest of the reservation', () => {
     const held = task({ resources: { disk: 16 }, reserved: { disk: 16 }, volumes: ['v'] });
     expect(shown(offersOf([reserved('r', 24), volume], [held]))).toEqual([['F', 84, { r: 24 }]]);
   });

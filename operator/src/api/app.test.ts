@@ -347,7 +347,7 @@ describe('limits', () => {
 });
 
 describe('callers without credentials', () => {
-  test('become the anonymous principal if it is configured, while wrong credentials are still rejected', async () => {
+  test('become the anonymous principal if one is configured, but callers with wrong credentials are still rejected', async () => {
     await api.stop();
     api = await ApiHarness.start({ anonymous: 'local' });
     const send = async (headers: object): Promise<Response> =>
@@ -505,7 +505,7 @@ describe('POST /agent/v1/report', () => {
     expect(api.reports).toEqual([]);
   });
 
-  test('an actuator reports a CPU shortage and receives the borrowers, only for its own node', async () => {
+  test('an actuator can report a CPU shortage and get the list of borrowers, but only for its own node', async () => {
     const lending = { node: 'node-1', need: { kind: 'cpu', wantedMillis: 500 } };
     const response = await api.post(lending, agentOf('node-1'), '/agent/v1/lending');
     expect(await response.json()).toEqual({ borrowers: [{ uid: 'aaaaaaaa', terminating: false }] });
@@ -515,7 +515,7 @@ describe('POST /agent/v1/report', () => {
     expect(api.lending).toHaveLength(1);
   });
 
-  test("an agent whose node lends memory receives the memory's owners and borrowers", async () => {
+  test('a node agent that lends memory gets the lists of tasks that own and borrow that memory', async () => {
     const memory = { freeBytes: 1, owners: [], borrowers: [] };
     await api.stop();
     api = await ApiHarness.start({

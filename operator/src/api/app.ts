@@ -21,8 +21,8 @@ import { whatIfRoutes } from './routes/whatIf.ts';
 import { whyNoOffersRoutes } from './routes/whyNoOffers.ts';
 
 /**
- * Creates the operator's HTTP application. Each listener gets its own, because listeners trust
- * different callers.
+ * Creates the operator's HTTP application. Each listener gets its own application, because
+ * listeners trust different callers.
  */
 export function createApp(options: AppOptions): RequestListener & Pick<Express, 'router'> {
   const context: RouteContext = { ...options, limits: { ...DEFAULT_LIMITS, ...options.limits } };
@@ -64,8 +64,8 @@ export function createApp(options: AppOptions): RequestListener & Pick<Express, 
 }
 
 /**
- * Serves `/path/` as `/path`, which the Mesos command line requires. Source: Mesos
- * `3rdparty/libprocess/src/process.cpp`.
+ * Strips a trailing slash, so that `/path/` is served as `/path`. The Mesos CLI requires this.
+ * Source: Mesos `3rdparty/libprocess/src/process.cpp`.
  */
 const withoutLastSlash = (url = '/'): string => url.replace(/^([^?]*[^/?])\/(?=\?|$)/, '$1');
 

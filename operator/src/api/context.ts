@@ -34,7 +34,7 @@ export interface ApiLimits {
    */
   readonly streamRecords: number;
   readonly maxStreams: number;
-  /** Maximum number of streams per principal, so that one principal cannot use them all. */
+  /** Maximum number of streams per principal, so that one principal cannot use up `maxStreams`. */
   readonly maxStreamsPerPrincipal: number;
   /**
    * Maximum subscriptions per second per principal. Each subscription may create a Kubernetes
@@ -75,7 +75,10 @@ export interface AppOptions {
   readonly authenticator: Authenticator;
   /** Version of the program. If absent, no version is reported. */
   readonly version?: string;
-  /** This process's `host:port`. `/redirect` points to it while this process is the leader. */
+  /**
+   * This process's `host:port`. `/redirect` points to this address while this process is the
+   * leader.
+   */
   readonly advertisedAddress: string;
   readonly probes: { readonly live: () => ProbeResult; readonly ready: () => ProbeResult };
   readonly metrics: () => Promise<{ readonly contentType: string; readonly body: string }>;
@@ -101,8 +104,8 @@ export interface AppOptions {
     readonly onReport: (report: AgentReport) => void;
     readonly onLending: (report: LendingReport) => LendingAnswer;
     /**
-     * Returns how a node's memory is divided, for its agent. If this is absent or returns
-     * undefined, the node lends no memory.
+     * Returns how a node's memory is divided between owners and borrowers, for the node agent. If
+     * this function is absent or returns undefined, the node lends no memory.
      */
     readonly memoryOn?: (node: string) => MemoryShares | undefined;
   };

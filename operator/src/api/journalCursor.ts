@@ -2,23 +2,24 @@ import { shortHash } from '../../../common/model/hash.ts';
 import type { Journal, JournalPosition, JournalQuery } from '../../../common/ports/journal.ts';
 
 /**
- * A page may end with an entry that its reader may not see, and ids contain the names of objects.
- * So the cursor of the next page has a hash in place of the id.
+ * The cursor for the next page contains a hash of the last entry's id, not the id itself. Ids
+ * contain object names, and a page may end with an entry that the caller is not allowed to see.
  */
 
-/** No id begins with this character. */
+/** Prefix that marks a hashed id. No real id begins with this character. */
 const HASHED = '~';
 const PAGE_SIZE = 1_000;
 
 const hashOf = (id: string): string => `${HASHED}${shortHash(id, 11)}`;
 
-/** The value of `next`: `milliseconds/~hash`. */
+/** Returns the cursor for the response's `next` field, in the form `milliseconds/~hash`. */
 export const cursorOf = ({ timestampMs, id }: JournalPosition): string =>
   `${timestampMs}/${hashOf(id)}`;
 
 /**
- * The query with the real position in `after`, found among the entries of the same millisecond.
- * A cursor with a plain id, as earlier versions wrote it, is used as it is.
+ * Returns the query with the hashed id in `after` replaced by the real id. The real id is found
+ * among the entries with the same timestamp. A cursor with a plain id, as written by earlier
+ * versions, is used unchanged.
  */
 export async function resolveCursor(
   journal: Pick<Journal, 'read'>,
@@ -34,7 +35,7 @@ export async function resolveCursor(
     if (entry !== undefined) return { ...query, after: { timestampMs, id: entry.id } };
     after = page.next;
   } while (after !== undefined);
-  // The entry has been pruned: continue with older ones.
+  // The cursor's entry has been pruned, so continue with older entries.
   const untilMs = Math.min(timestampMs, query.untilMs ?? timestampMs);
   return { ...query, after: undefined, untilMs };
 }

@@ -20,7 +20,9 @@ export interface JournalStoreOptions {
   readonly log: Logger;
 }
 
-/** Maximum request size. It exceeds a batch in which every entry has the maximum length. */
+/**
+ * Maximum request size. It is large enough for a batch in which every entry has the maximum length.
+ */
 const MAX_BYTES = 32 * 1024 * 1024;
 
 /**

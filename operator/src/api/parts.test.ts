@@ -45,7 +45,7 @@ describe('isShallow', () => {
     value === null || typeof value !== 'object'
       ? 0
       : 1 + Math.max(0, ...Object.values(value).map(depthOf));
-  test('agrees with the depth of any JSON value', () => {
+  test('agrees with the actual nesting depth for any JSON value and limit', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 6 }), fc.integer({ min: 0, max: 7 }), (value, limit) => {
         const bytes = Buffer.from(JSON.stringify(value));
@@ -105,7 +105,10 @@ test('ExpiringCache evicts entries when they expire and when it is full', async 
   expect([cache.get('b'), cache.get('c'), cache.get('d')]).toEqual([undefined, 3, 4]);
 });
 
-/** Fake API server that answers reviews with the status set by the test and records them. */
+/**
+ * Fake API server that records each review request and responds with the status that the test has
+ * set.
+ */
 class Reviews implements Pick<KubeApi, 'create'> {
   asked: { spec: { token?: string; audiences?: string[]; user?: string } }[] = [];
   status: unknown = {};
@@ -220,7 +223,7 @@ test('the authorization scheme selects the check, case-insensitively', async () 
 
 describe('access review', () => {
   const alice = { name: 'alice', groups: ['g'], extra: { k: ['v'] } };
-  test('checks the verb offer on the role and the permission to create Pods', async () => {
+  test('checks the `offer` permission on the role, and the permission to create Pods', async () => {
     const reviews = new Reviews();
     reviews.status = { allowed: true };
     const review = createAccessReview({ kube: reviews, clock, log: silentLog });

@@ -103,10 +103,20 @@ describe('the stream in protobuf', () => {
   });
 
   test.each([
-    ['protobuf asks for JSON', PROTOBUF, 'application/json', 'application/json'],
-    ['protobuf takes both', PROTOBUF, `${PROTOBUF}, application/json`, 'application/json'],
-    ['protobuf takes anything', PROTOBUF, '*/*', 'application/json'],
-    ['JSON asks for protobuf', 'application/json', PROTOBUF, PROTOBUF],
+    [
+      'a protobuf call that accepts JSON gets JSON',
+      PROTOBUF,
+      'application/json',
+      'application/json',
+    ],
+    [
+      'a protobuf call that accepts both types gets JSON',
+      PROTOBUF,
+      `${PROTOBUF}, application/json`,
+      'application/json',
+    ],
+    ['a protobuf call that accepts any type gets JSON', PROTOBUF, '*/*', 'application/json'],
+    ['a JSON call that accepts protobuf gets protobuf', 'application/json', PROTOBUF, PROTOBUF],
   ])('%s', async (_name, type, accept, reply) => {
     const body =
       type === PROTOBUF ? CALL_CODEC.toProto(SUBSCRIBE) : Buffer.from(JSON.stringify(SUBSCRIBE));

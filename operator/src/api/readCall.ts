@@ -9,7 +9,10 @@ import {
 import { type Result, refuse } from '../../../common/model/result.ts';
 import { sendError } from './errors.ts';
 
-/** The calls of one endpoint: their name in error messages, and a parser for each wire type. */
+/**
+ * Describes the calls of one endpoint: the name used for them in error messages, and a parser for
+ * each wire type.
+ */
 export interface CallForm<Call> {
   /** The name used in `Failed to validate <name>: …`. */
   readonly name: string;

@@ -119,8 +119,8 @@ test('disconnects a stalled reader without affecting another subscriber', async 
   stalled.socket.pause();
   const isConnected = (): boolean =>
     api.world.hub.frameworks().find((framework) => framework.id === slowId)?.connected === true;
-  // Enough to fill the kernel buffer, the 1 MB stream buffer and the record queue, but far less
-  // than an unbounded buffer would accept.
+  // This many events fill the kernel buffer, the 1 MB stream buffer and the record queue. An
+  // unbounded buffer would accept far more.
   const most = 60_000;
   for (let sent = 0; isConnected() && sent < most; ) {
     for (let count = 0; count < 200 && isConnected(); count += 1, sent += 1)
@@ -150,7 +150,10 @@ describe('arbitrary input', () => {
     'SHUTDOWN',
     'UNKNOWN',
   ];
-  /** JSON with the field names of the contract, so that it gets past the first check. */
+  /**
+   * Generates JSON that uses the scheduler API's field names, so that it passes the first
+   * validation step.
+   */
   const value: fc.Arbitrary<unknown> = fc.letrec<{ node: unknown }>((tie) => ({
     node: fc.oneof(
       { depthSize: 'small', withCrossShrink: true },

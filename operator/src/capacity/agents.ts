@@ -36,13 +36,13 @@ export interface AgentInput {
  */
 export const REVOCABLE_MAX_AGE_MS = 120_000;
 
-/** Not-ready reasons which mean that the node agent sends no heartbeat or no usage. */
+/** Not-ready reasons for a node agent that sends no heartbeats or no usage reports. */
 export const SILENT_REASONS = ['NodeAgentSilent', 'UsageNotReported'] as const;
 export type SilentReason = (typeof SILENT_REASONS)[number];
 
 /**
- * Also false for a timestamp far in the future (clock skew), which would otherwise count as recent
- * long after the node agent has stopped.
+ * Whether a timestamp is recent. A timestamp far in the future (clock skew) is not recent.
+ * Otherwise it would stay valid long after the node agent has stopped.
  */
 export const isRecent = (observedMs: number, nowMs: number): boolean =>
   Math.abs(nowMs - observedMs) <= REVOCABLE_MAX_AGE_MS;
@@ -50,7 +50,10 @@ export const isRecent = (observedMs: number, nowMs: number): boolean =>
 /** Allocatable resources of a node that are not offered. */
 const NOT_OFFERED: ReadonlySet<string> = new Set(['pods', REVOCABLE_CPU, REVOCABLE_MEMORY]);
 
-/** One node as the allocator sees it: its allocatable capacity minus the requests of other Pods. */
+/**
+ * Returns the allocator's view of a node. Its capacity is the node's allocatable resources minus
+ * the requests of non-Mezzo Pods.
+ */
 export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   const id = agentId(input.node.metadata.name);
   const capacity = nodeCapacity(input.node);
@@ -98,8 +101,8 @@ function readCapacity(allocatable: Allocatable): Resources {
 }
 
 /**
- * Hardware and labels of the node, overridden by the attributes of its Agent object; always
- * contains `hostname`.
+ * Returns a node's attributes: its hardware features and labels, overridden by the attributes in
+ * its Agent object. The result always contains `hostname`.
  */
 export function attributesOf(node: Node, agent: AgentObject | undefined): Record<string, string> {
   return {
@@ -111,8 +114,8 @@ export function attributesOf(node: Node, agent: AgentObject | undefined): Record
 }
 
 /**
- * Returns the CamelCase reason why a task with these tolerations cannot start on the node, or
- * undefined if it can.
+ * Checks whether a task with these tolerations can start on the node. Returns the CamelCase reason
+ * if it cannot, and undefined if it can.
  */
 export function nodeFault(
   node: Node,
@@ -140,7 +143,7 @@ const closingTaints = (node: Node): readonly Taint[] =>
 
 function unschedulableReason(input: AgentInput, id: AgentId): string | undefined {
   const fault = nodeFault(input.node, input.agent);
-  // Taints come last, since some tasks tolerate them; no other reason can be tolerated.
+  // Check taints last, because some tasks tolerate taints. No other reason can be tolerated.
   if (fault !== undefined && !isTolerable(fault)) return fault;
   if (input.inMaintenance) return 'InMaintenance';
   if (input.isSuspect === true) return 'AgentSuspect';
@@ -149,8 +152,8 @@ function unschedulableReason(input: AgentInput, id: AgentId): string | undefined
 }
 
 /**
- * Returns the resources that the node may lend; zero if its estimate is missing or stale, or its
- * policy disables lending.
+ * Returns the resources that the node may lend. Returns zero if the node's estimate is missing or
+ * stale, or if its overcommit policy disables lending.
  */
 export function revocableTarget(
   node: Node,
@@ -173,8 +176,8 @@ export function revocableTarget(
 }
 
 /**
- * Returns the revocable target, capped at the amount the node has published, because the kubelet
- * admits Pods against that amount.
+ * Returns the revocable target, capped at the amount published in the node's status. The kubelet
+ * admits Pods only up to the published amount.
  */
 function revocableOf(input: AgentInput): Resources {
   const target = revocableTarget(input.node, input.agent, input.nowMs);

@@ -1,7 +1,7 @@
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 
-/** Capacity freed by a preemption and held for the instance that caused it. */
+/** Capacity that a preemption freed. It is held for the instance that triggered the preemption. */
 export interface CapacityHold {
   readonly agent: AgentId;
   readonly role: RolePath;

@@ -8,7 +8,8 @@ export const isCapacityChange = (event: CacheEvent<AgentObject>): boolean =>
   isSpecChange(event) || isFieldChange(event, (agent) => agent.status?.revocable);
 
 /**
- * True if a Quota's spec changed, or its effective amounts did because it was accepted or refused.
+ * True if a Quota's spec changed. Also true if its effective amounts changed because the spec was
+ * accepted or rejected.
  */
 export const isQuotaChange = (event: CacheEvent<QuotaObject>): boolean =>
   isSpecChange(event) || isFieldChange(event, (quota) => quota.status?.inEffect);

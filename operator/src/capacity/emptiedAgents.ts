@@ -1,15 +1,18 @@
 import type { MaintenanceWindowObject } from '../../../common/schema/mezzoKinds.ts';
 import type { World } from '../runtime/world.ts';
 
-/** Returns the agents that a window is draining while respecting the SLAs of their jobs. */
+/**
+ * Returns the agents that a maintenance window is draining. Only drains that respect the jobs' SLAs
+ * count.
+ */
 export function emptiedBy({ spec, status }: MaintenanceWindowObject): readonly string[] {
   if (status?.phase !== 'Active' || spec.slaPolicy === 'Ignore') return [];
   return (status.agents ?? []).filter(({ state }) => state === 'Draining').map(({ name }) => name);
 }
 
 /**
- * Returns the agents that any window is draining. Cached until a window changes, because every job
- * reconcile calls it.
+ * Returns the agents that any maintenance window is draining. Every job reconcile calls this, so
+ * the result is cached until a window changes.
  */
 export function emptiedAgents({
   maintenanceWindows,

@@ -5,8 +5,8 @@ type Hardware = z.infer<typeof HardwareInventory>;
 type Labels = { readonly [name: string]: string };
 
 /**
- * Label prefix of node-feature-discovery. Mezzo uses the same label names so that constraints work
- * with either.
+ * Label prefix of node-feature-discovery. Mezzo uses the same label names, so a constraint works
+ * whether the labels come from Mezzo or from node-feature-discovery.
  */
 export const FEATURE_PREFIX = 'feature.node.kubernetes.io/';
 
@@ -32,11 +32,12 @@ const VENDORS: { readonly [vendor: string]: string } = {
 const FLAGS_WITHOUT_LABEL: ReadonlySet<string> = new Set(['constant_tsc', 'pdpe1gb']);
 
 const NO_LABELS: Labels = {};
-/** Cache of labels. Objects are immutable, so each is parsed once. */
+/** Cache of labels. Hardware objects are immutable, so each is converted once. */
 const labelCache = new WeakMap<Hardware, Labels>();
 
 /**
- * The hardware of a node as labels, named as by node-feature-discovery.
+ * Returns a node's hardware features as labels. The label names are the same as in
+ * node-feature-discovery.
  * Source: https://kubernetes-sigs.github.io/node-feature-discovery/stable/usage/features.html
  */
 export function hardwareLabels(hardware: Hardware | undefined): Labels {

@@ -25,13 +25,15 @@ export interface KeptRoom {
   readonly resources: Resources;
 }
 
-/** The caches from which kept room is computed. */
+/** The caches from which `KeptRoom` is computed. */
 export type KeptRoomSources = Pick<World, 'serviceJobs' | 'pods' | 'roles' | 'quotas'>;
 
 /**
- * Returns the quota headroom that running updates set aside: each job's resources at the start of
- * the update, minus its current resources. Empty for roles without a quota.
- * Source: Aurora `QuotaManager`, which charges an update the larger of old and new.
+ * Returns the quota headroom that running updates set aside. For each job, this is its resources at
+ * the start of the update minus its current resources. Nothing is set aside in roles without a
+ * quota.
+ * Source: Aurora `QuotaManager`, which charges an update for the larger of its old and new
+ * resources.
  */
 export function keptForUpdates(world: KeptRoomSources): readonly KeptRoom[] {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());

@@ -13,7 +13,7 @@ import { reservedForOthers } from './reservedForOthers.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1, 12);
 
-/** A Pod that Mezzo did not create, such as a DaemonSet's, another operator's or a user's. */
+/** A Pod that Mezzo did not create. It may belong to a DaemonSet, another operator or a user. */
 const foreign = (name: string, cpu: string, more: Partial<Pod> = {}): Pod => ({
   metadata: { name, namespace: 'kube-system' },
   spec: {
@@ -60,7 +60,7 @@ describe('the ledger', () => {
       ledgerOf([foreign('job', '1', { status: { phase: 'Succeeded' } })], []).foreign.size,
     ).toBe(0);
   });
-  test('counts a Pod being created until it appears in the cache in any state', () => {
+  test('counts a Pod that is being created until the cache has that Pod, whatever its state', () => {
     const made = taskPod({ agent: 'node-2' });
     expect(ledgerOf([], [made]).tasks).toHaveLength(1);
     expect(ledgerOf([taskPod()], [made]).tasks.map((task) => task.agent)).toEqual(['node-1']);
@@ -150,8 +150,7 @@ describe('a node as the allocator sees it', () => {
     const agent = seen(input);
     expect(agent.schedulable).toBe(reason === undefined);
     expect(agent.unschedulableReason).toBe(reason);
-    // The agent is still offered to frameworks that tolerate its taints, if nothing else is wrong
-    // with it.
+    // If taints are the agent's only problem, it is still offered to frameworks that tolerate them.
     expect(agent.taints !== undefined).toBe(reason === 'NodeTainted' || reason === 'NodeCordoned');
   });
   test('attributes of its Agent object override labels', () => {

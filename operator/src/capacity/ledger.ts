@@ -11,16 +11,19 @@ import { chargedTaskOf, isCreatedByMezzo, type TaskView } from '../tasks/taskVie
 export interface Ledger {
   /** Mezzo's tasks that use resources. */
   readonly tasks: readonly TaskView[];
-  /** Requests of other Pods per agent, including Pods that kube-scheduler has nominated for it. */
+  /**
+   * Requests of non-Mezzo Pods on each agent. Includes Pods that kube-scheduler has nominated for
+   * the agent.
+   */
   readonly foreign: ReadonlyMap<AgentId, Resources>;
   /** Number of Pods of any kind on each agent, needed for the kubelet's Pod limit. */
   readonly podCount: ReadonlyMap<AgentId, number>;
 }
 
 /**
- * Counts every Pod on its agent (`agentOfPod`) until it has ended, including terminating Pods.
- * `assumed` holds Pods that are being created or whose create request got no reply; a cached Pod of
- * the same launch takes precedence.
+ * Builds the ledger. Each Pod counts on its agent (`agentOfPod`) until the Pod has ended, even
+ * while it is terminating. `assumed` holds Pods that are being created, and Pods whose create
+ * request got no reply. If the cache has a Pod of the same launch, that Pod counts instead.
  */
 export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger {
   const tasks: TaskView[] = [];
@@ -44,15 +47,16 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
 }
 
 /**
- * Identifies a launch: a framework may reuse a task id, and so the name of a Pod, while the old Pod
- * still exists.
+ * Returns a key that identifies one launch. The Pod name is not enough: a framework may reuse a
+ * task id, and thus a Pod name, while the old Pod still exists.
  */
 export function launchKeyOf({ metadata: { namespace = '', name, annotations } }: Pod): string {
   return `${namespace}/${name}/${annotations?.[ANNOTATION.launch] ?? ''}`;
 }
 
 /**
- * As in Kubernetes, resources are free when the phase is terminal, not when the object is deleted.
+ * Whether a Pod has ended. As in Kubernetes, its resources are free as soon as its phase is
+ * terminal, even if the Pod object still exists.
  */
 export function hasEnded(pod: Pod): boolean {
   return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed' || neverRuns(pod);

@@ -10,7 +10,7 @@ export const podLimitOf = ({ status }: Node): number =>
 
 /**
  * Tracks how many more Pods each agent accepts. Pod slots are not part of offers, because
- * frameworks have no such resource. They are checked and counted when tasks are placed.
+ * frameworks know no such resource. Instead, slots are checked and counted when tasks are placed.
  */
 export class PodPlaces {
   readonly #world: Pick<World, 'nodes' | 'pods'>;

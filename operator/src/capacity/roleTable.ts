@@ -12,14 +12,14 @@ export interface RoleTable {
   readonly roleOf: ReadonlyMap<RolePath, RoleObject>;
   readonly quotaOf: ReadonlyMap<RolePath, QuotaObject>;
   /**
-   * Objects that have no effect because an older object has the same path, mapped to the name of
-   * that older object.
+   * Maps each shadowed object to the name of the object that shadows it. A shadowed object has no
+   * effect, because an older object has the same path.
    */
   readonly shadowed: ReadonlyMap<string, string>;
 }
 
 /**
- * The default role, which any job or framework may use. It exists without an object, with weight 1
+ * The default role, which any job or framework may use. It needs no Role object, and has weight 1
  * and no quota.
  */
 export const DEFAULT_ROLE: RolePath = rolePath('*');
@@ -39,8 +39,8 @@ export function unknownRole(
 }
 
 /**
- * Cache of tables, keyed by their input lists. The object caches return the same list until it
- * changes.
+ * Cache of role tables, keyed by their input lists. This works because an object cache returns the
+ * same list instance until its contents change.
  */
 const tableCache = new WeakMap<readonly RoleObject[], WeakMap<readonly QuotaObject[], RoleTable>>();
 
@@ -80,8 +80,8 @@ export interface QuotaValues {
 }
 
 /**
- * Returns the quota values currently in effect. While a spec is rejected or not yet validated, the
- * previous values in the status stay in effect. If there are no previous values, the spec applies
+ * Returns the quota values currently in effect. If the spec is rejected or not yet validated, the
+ * previous values from the status stay in effect. If there are no previous values, the spec applies
  * immediately.
  */
 export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
@@ -93,7 +93,7 @@ export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
   return holds ? quotaAsked(quota) : valuesOf(judged);
 }
 
-/** The values in the spec of a quota, in effect or not. */
+/** Returns the values in a quota's spec, whether or not they are in effect. */
 export const quotaAsked = (quota: QuotaObject): QuotaValues => valuesOf(quota.spec);
 
 /**

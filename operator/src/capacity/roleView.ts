@@ -2,8 +2,8 @@ import type { Resources } from '../../../common/model/resources.ts';
 import type { Sums } from './sums.ts';
 
 /**
- * One role. Its share and its reserved and consumed amounts include all sub-roles; the other
- * amounts cover only the role itself.
+ * The view of one role. The share, the reserved amounts and the consumed amounts include all
+ * sub-roles. The other amounts cover only the role itself.
  */
 export interface RoleView extends Sums {
   readonly role: string;

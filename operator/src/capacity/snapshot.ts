@@ -38,7 +38,10 @@ export interface GatheredSnapshot {
   readonly ledger: Ledger;
 }
 
-/** The allocations of one node, as in the snapshot but read from its Pods only. */
+/**
+ * The allocations of one node. They match the full snapshot, but are computed from that node's Pods
+ * only.
+ */
 export interface AgentFigures {
   readonly agent: AllocatorAgent;
   readonly ledger: Ledger;
@@ -79,7 +82,10 @@ function agentOf(input: SnapshotInput, node: Node, ledger: Ledger): AllocatorAge
   });
 }
 
-/** Returns the holds whose instance has no task yet. Once it has a task, the Pod counts instead. */
+/**
+ * Returns the holds whose instance has no task yet. Once the instance has a task, the task's Pod
+ * counts instead of the hold.
+ */
 export function openHolds(
   holds: readonly CapacityHold[],
   tasks: readonly TaskView[],
@@ -104,7 +110,7 @@ export function openHoldsNow(
   return openHolds(holds, ledgerOf(pods, [...assumed]).tasks);
 }
 
-/** All allocations: of tasks, offers and holds, in this order. */
+/** Returns the allocations for all tasks, offers and holds, in that order. */
 export function allocationsOn(of: {
   readonly tasks: readonly TaskView[];
   readonly offers: Iterable<OutstandingOffer>;

@@ -3,10 +3,11 @@ import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import type { UsageBoard } from './usage.ts';
 
-// The one definition of the sums of a role, job, framework or agent. Statuses, metrics and the API
-// add them up on demand; the console's feed keeps a `Tally` for each row while it has a reader.
+// This file is the single definition of the totals for a role, job, framework or agent. Statuses,
+// metrics and the API compute the totals on demand. The console's feed maintains a `Tally` for each
+// row while the feed has a reader.
 
-/** Sums over live tasks and outstanding offers. Sums of sums are again `Sums`. */
+/** Totals over live tasks and outstanding offers. Adding several `Sums` gives another `Sums`. */
 export interface Sums {
   readonly tasks: number;
   /** Non-revocable resources of the tasks. */
@@ -99,7 +100,10 @@ export function countSums(
   return tally.sums();
 }
 
-/** Takes the roles' own sums, and returns a function that gives a role's with its sub-roles. */
+/**
+ * Takes each role's own totals. Returns a function that gives a role's totals including its
+ * sub-roles.
+ */
 export function withSubRoles(
   roles: readonly (Sums & { readonly role: string })[],
 ): (role: string) => Sums {

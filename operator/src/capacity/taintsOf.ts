@@ -1,7 +1,7 @@
 import type { Taint } from '../../../common/model/taints.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 
-/** The taint that Kubernetes adds to a cordoned node with a short delay. */
+/** The taint that Kubernetes adds to a node shortly after the node is cordoned. */
 const CORDONED: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
 
 /**

@@ -15,9 +15,10 @@ interface TierGateOptions {
 }
 
 /**
- * Applies tier limits at launch, because Pods have a tier but the allocator's offers do not.
- * Cost: each call reads every Pod if the role or an ancestor has a tier limit, and is free for
- * other roles.
+ * Enforces tier limits at launch. The allocator cannot enforce them alone, because Pods have a tier
+ * but offers do not.
+ * Cost: each call reads every Pod if the role or an ancestor has a tier limit. Calls for other
+ * roles cost nothing.
  */
 export class TierGate {
   readonly #options: TierGateOptions;
@@ -26,7 +27,10 @@ export class TierGate {
     this.#options = options;
   }
 
-  /** Counts live and launching tasks; undefined if no limit applies to the role. */
+  /**
+   * Returns a meter that counts live and launching tasks. Returns undefined if no tier limit
+   * applies to the role.
+   */
   meter(role?: string): TierMeter | undefined {
     const { world, assumed } = this.#options;
     const { specs } = this.#table();
@@ -38,7 +42,8 @@ export class TierGate {
   }
 
   /**
-   * Returns the reason why the Pod may not start. If it may start, counts it and returns undefined.
+   * Checks a Pod against the tier limits. If it may start, counts it and returns undefined.
+   * Otherwise returns the reason.
    */
   admit(meter: TierMeter | undefined, pod: Pod): string | undefined {
     if (meter === undefined) return undefined;
@@ -59,8 +64,8 @@ export class TierGate {
 }
 
 /**
- * Cache of the roles with tier limits. Every call needs them, and they only change with a Role or
- * Quota.
+ * Cache of the roles with tier limits. Every call needs this set, and it changes only when a Role
+ * or Quota changes.
  */
 const limitedRolesCache = new WeakMap<readonly RoleSpec[], ReadonlySet<string>>();
 function limitedRoles(specs: readonly RoleSpec[]): ReadonlySet<string> {

@@ -28,7 +28,7 @@ test('a measurement expires after a minute', async () => {
   await clock.advance(1);
   expect(board.usedBy('a')).toBeUndefined();
 });
-test('a Pod reported by a second node keeps its usage when the first node stops reporting it', () => {
+test('a Pod reported by two nodes keeps its usage when the first node stops reporting the Pod', () => {
   board.report('node-1', [pod('a', 100)]);
   board.report('node-2', [pod('a', 300)]);
   board.report('node-1', []);

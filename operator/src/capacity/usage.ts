@@ -9,8 +9,8 @@ export interface PodUsage {
 }
 
 /**
- * Usage of running Pods as node agents measured it. In memory only, since it is outdated within
- * seconds.
+ * The resource usage of running Pods, as measured by node agents. It is stored only in memory,
+ * because it is outdated within seconds.
  */
 export interface UsageBoard {
   /**
@@ -26,7 +26,7 @@ export interface UsageBoard {
 
 const MAX_AGE_MS = 60_000;
 /**
- * Maximum number of nodes whose reports are stored. When it is exceeded, the oldest report is
+ * Maximum number of nodes whose reports are stored. Above this number, the oldest report is
  * dropped.
  */
 const MAX_NODES = 10_000;

@@ -13,7 +13,7 @@ interface Options extends Omit<JobContext, 'snapshot' | 'pace' | 'trials'>, Prep
   readonly allocation: Pick<AllocationState, 'snapshot'>;
 }
 
-/** Maximum age of the snapshot from which jobs report why their instances wait. */
+/** Maximum age of the snapshot that jobs use to explain why their instances are pending. */
 const REPORT_SNAPSHOT_MS = 500;
 
 /** Builds the controllers of ServiceJobs, AdhocJobs and CronJobs. */

@@ -58,7 +58,7 @@ describe('JournalBuffer', () => {
   });
 
   test.each<Answer>(['refused', 'silent'])(
-    'buffers entries up to its limit while the journal is %s, then writes them and the number lost',
+    'buffers entries up to its limit while the journal is %s, then writes them along with the number of lost entries',
     async (answer) => {
       const { clock, state, buffer, batches, written } = harness();
       state.answer = answer;

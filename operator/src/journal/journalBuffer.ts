@@ -24,8 +24,8 @@ interface Gap {
 }
 
 /**
- * A gap and its entry in the next batch. It is kept until written, because a retried entry must not
- * change.
+ * A gap, and the entry that reports it in the next batch. The report is kept until it is written,
+ * because a retried entry must not change.
  */
 interface Report {
   readonly gap: Gap;
@@ -34,7 +34,7 @@ interface Report {
 
 const MAX_ENTRIES = 50_000;
 /**
- * Entries per batch. Copying them to the thread of the journal blocks the event loop for a
+ * Entries per batch. Copying a batch to the journal's thread blocks the event loop for a
  * millisecond or two.
  */
 const BATCH = 500;
@@ -49,13 +49,13 @@ const STOP_MS = 2_000;
 
 /**
  * Collects entries and writes them in batches. `record` never throws or waits: while the journal is
- * slow or unavailable, entries wait here. Entries beyond the limit are lost, as are those that the
- * database refuses; the journal then gets an entry about the gap.
+ * slow or unavailable, entries are buffered. Entries are lost if the buffer is full or the database
+ * refuses them. The journal then gets an entry about the gap.
  */
 export class JournalBuffer {
   readonly #options: JournalBufferOptions;
   readonly #waiting: JournalEntry[] = [];
-  /** When the oldest waiting entry arrived, or the journal last accepted some. */
+  /** When the oldest waiting entry arrived, or when the journal last accepted a batch. */
   #waitingSinceMs = 0;
   #gap: Gap | undefined;
   #report: Report | undefined;
@@ -83,7 +83,10 @@ export class JournalBuffer {
     return this.#waiting.length;
   }
 
-  /** How long entries have waited since the journal last accepted some; 0 while none wait. */
+  /**
+   * How long the waiting entries have gone without the journal accepting a batch; 0 if no entries
+   * are waiting.
+   */
   behindMs(): number {
     if (this.#waiting.length === 0) return 0;
     return this.#options.clock.monotonicMs() - this.#waitingSinceMs;
@@ -104,7 +107,7 @@ export class JournalBuffer {
     return { scheduler, sinceMs, untilMs: nowMs, lost };
   }
 
-  /** Writes the waiting entries for up to two seconds, until the first failure. */
+  /** Writes the waiting entries. Stops after two seconds or at the first failure. */
   async flush(): Promise<void> {
     this.#planned?.();
     this.#planned = undefined;
@@ -187,7 +190,8 @@ export class JournalBuffer {
     if (first === undefined) return;
     const { id, reason } = first;
     this.#options.log.warn('the journal refused entries', { count: refused.length, id, reason });
-    // A refused entry about a gap does not count as a new gap, whose entry would be refused too.
+    // If the entry about a gap is refused, that does not count as a new gap, because the entry
+    // about the new gap would be refused too.
     const lost = refused.filter((entry) => entry.id !== this.#report?.entry.id).length;
     if (lost > 0) this.#lose('refused', lost);
   }

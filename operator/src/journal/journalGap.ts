@@ -9,7 +9,7 @@ export interface JournalGap {
   readonly lost: number;
 }
 
-/** The entry about a gap. `recorder`: the process that reports it. */
+/** Returns the entry about a gap. `recorder` is the process that reports the gap. */
 export function gapEntry(
   { scheduler, sinceMs, untilMs, lost }: JournalGap,
   why: string,

@@ -14,7 +14,9 @@ const EVERY_MS = 10 * 60_000;
 const BATCH_SIZE = 5_000;
 const PAUSE_MS = 200;
 
-/** Removes entries older than `keepMs` in small batches. Returns a function that stops it. */
+/**
+ * Removes entries older than `keepMs` in small batches. Returns a function that stops the removal.
+ */
 export function startJournalRetention(options: JournalRetentionOptions): () => void {
   const { journal, clock, log, keepMs } = options;
   let isStopped = false;

@@ -67,7 +67,7 @@ function weigh({ api }: OperatorWorld, weight: number): void {
   api.update(ROLES, changed);
 }
 
-test('records a change cause with its own change, and not with the next change', () => {
+test('records a change cause only with the change that it describes, not with the next change', () => {
   const { all, entries, source } = setUp();
   const stop = source.follow(all.world);
   all.make(ROLES, 'web', { path: 'web' });
@@ -98,7 +98,7 @@ test.each([
   },
 );
 
-test('deletions by the operator are distinguished from those by others', async () => {
+test('distinguishes deletions by the operator from deletions by other clients', async () => {
   const { clock, entries, source, ownDeletions } = setUp();
   const all = new OperatorWorld(clock);
   for (const name of ['a', 'b']) all.make(ROLES, name, { path: name });
@@ -154,7 +154,7 @@ test('records tasks at startup, when they change, and when their Pod is removed'
   expect(entries.map(({ status }) => status)).toEqual(['ASSIGNED', 'RUNNING', 'LOST']);
 });
 
-test('records who deleted a Pod, even if it ended before the kill reason was written', () => {
+test('records who deleted a Pod, even if the task ended before the kill reason was written', () => {
   const { clock, entries, source } = setUp();
   const all = new OperatorWorld(clock);
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };

@@ -38,7 +38,7 @@ interface EntryContext {
   readonly scheduler: string;
 }
 
-/** A repeat within this time is not recorded. */
+/** An entry that repeats within this time is not recorded again. */
 const REPEAT_WINDOW_MS = 6 * 60_000;
 const MAX_RECENT = 4_096;
 
@@ -78,8 +78,9 @@ export class JournalSource {
   }
 
   /**
-   * Records tasks and specs as they are now, since they may have changed while there was no leader,
-   * and then each change. Returns a function that stops it. Assumes that the caches are complete.
+   * Records the current state of tasks and specs, which may have changed while there was no leader.
+   * Then records each further change. Returns a function that stops the recording. Assumes that the
+   * caches are complete.
    */
   follow(world: World): () => void {
     const stops = [

@@ -63,7 +63,7 @@ export class OperatorJournal {
     return this.#ownDeletions.through(api);
   }
 
-  /** Assumes that the caches are complete. */
+  /** Starts recording. Assumes that the caches are complete. */
   start(): void {
     this.#unwritten.start();
     this.#unfollow = this.source.follow(this.#world);

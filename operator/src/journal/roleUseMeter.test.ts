@@ -30,7 +30,7 @@ test("records each role's allocation and usage every hour, and the partial hour 
   ]);
 });
 
-test('does not record the time during which the process was paused, which the next leader records', async () => {
+test('leaves the time during which the process was paused for the next leader to record', async () => {
   const world = new FakeClock();
   const clock = world.forProcess();
   const hours: number[] = [];

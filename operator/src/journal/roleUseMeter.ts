@@ -24,8 +24,8 @@ interface RoleHours {
 const HOUR_MS = 3_600_000;
 const SAMPLE_MS = 60_000;
 /**
- * Maximum time between two samples that is counted. After a longer pause this process was no longer
- * the leader, and the next leader records that time.
+ * Maximum time between two samples that still counts. A longer pause means that this process lost
+ * leadership, and the next leader records that time.
  */
 const MAX_SAMPLE_GAP_MS = 2 * SAMPLE_MS;
 const NO_HOURS: Hours = { cpu: 0, memoryGib: 0, gpu: 0 };
@@ -52,7 +52,7 @@ export class RoleUseMeter {
     this.#cancel = repeat(clock, SAMPLE_MS, () => this.#update());
   }
 
-  /** Records the hour up to now; the next leader records the rest. */
+  /** Records the elapsed part of the current hour; the next leader records the rest. */
   stop(): void {
     if (this.#cancel === undefined) return;
     this.#cancel();

@@ -48,7 +48,7 @@ test('the next leader records a gap for the journal entries that its predecessor
   expect([...annotations.values()]).toEqual(['']);
 });
 
-test('the third leader records the entries that two successive leaders could not write', async () => {
+test('the third leader records a gap for the entries that the two previous leaders could not write', async () => {
   const { clock, entries, lead, lost } = setUp();
   for (const name of ['one', 'two']) {
     const note = lead(name, () => lost(5, name));

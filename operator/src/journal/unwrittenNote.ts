@@ -26,7 +26,9 @@ export interface UnwrittenNoteOptions {
  */
 export class UnwrittenNote {
   readonly #options: UnwrittenNoteOptions;
-  /** The gap left by a previous leader. Cleared once the journal contains the entry about it. */
+  /**
+   * The gap left by a previous leader. Cleared once the journal contains the entry about that gap.
+   */
   #left: JournalGap | undefined;
   #noted = '';
   #cancel: CancelTimer = () => undefined;

@@ -24,7 +24,10 @@ export class ControllerQueues {
     );
   }
 
-  /** Enqueues all existing objects and starts reconciling. Returns a function that stops it. */
+  /**
+   * Enqueues all existing objects and starts reconciling. Returns a function that stops
+   * reconciling.
+   */
   start(): () => void {
     const stops = [...this.#queues].flatMap(([{ watches }, queue]) =>
       watches.map((watch) => watch((key) => queue.add(key))),

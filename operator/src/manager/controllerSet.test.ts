@@ -43,7 +43,7 @@ function listen(): void {
     stopTriggers();
   };
 }
-/** The keys that a change enqueues, without those of earlier changes. */
+/** Returns the keys that a change enqueues, excluding keys from earlier changes. */
 function after(change: () => unknown): string[] {
   listen();
   asked.length = 0;

@@ -70,7 +70,7 @@ export interface ControllerSetOptions {
   readonly signal: AbortSignal;
   /** Puts a Pod that was read from the server into the cache. */
   readonly observePod: (pod: Pod) => void;
-  /** Makes the cache of Pods equal to a fresh list. */
+  /** Replaces the contents of the Pod cache with a fresh list. */
   readonly relistPods: () => Promise<unknown>;
 }
 
@@ -172,7 +172,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   };
 }
 
-/** Builds the allocation cycle, and the parts that tell it which capacity is not free. */
+/** Builds the allocation cycle, and the components that report which capacity is not free. */
 function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads) {
   const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
   const launcher = createLauncher({

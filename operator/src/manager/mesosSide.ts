@@ -81,7 +81,10 @@ export class MesosSide {
     });
   }
 
-  /** Calls the listener for every change of `cluster`; returns a function that stops it. */
+  /**
+   * Calls the listener whenever `cluster` changes. Returns a function that unsubscribes the
+   * listener.
+   */
   onChange(listener: ClusterListener): () => void {
     const { world, usage } = this.#options;
     const { pods, nodes, frameworks, agents } = world;

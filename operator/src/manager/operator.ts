@@ -63,7 +63,7 @@ export interface Operator {
   /** The leader's address, as recorded in the lease. */
   leaderAddress(): string | undefined;
   readonly usage: UsageBoard;
-  /** Handles an actuator's report of how much CPU the owners on its node lack. */
+  /** Handles an actuator's report of a CPU shortage among the owners on its node. */
   readonly onLending: ControllerSet['revoker']['answer'];
   /** Returns the memory shares for a node agent whose node lends memory. */
   readonly memoryOn: ControllerSet['sizing']['memoryOn'];
@@ -79,9 +79,12 @@ export interface Operator {
   readonly kube: KubeApi;
   /** The cluster as a Mesos master describes it. */
   cluster(): ClusterView;
-  /** Calls the listener for every change of `cluster`; returns a function that stops it. */
+  /**
+   * Calls the listener whenever `cluster` changes. Returns a function that unsubscribes the
+   * listener.
+   */
   onChange(listener: ClusterListener): () => void;
-  /** Records a call of the operator API in the journal, if there is one. */
+  /** Records a call to the operator API, if a journal is configured. */
   onWritten(call: WrittenCall): void;
   /** The current term of leadership; undefined while this process does not lead. */
   term(): { readonly epoch: number; readonly sinceMs: number } | undefined;
@@ -91,7 +94,7 @@ export interface Operator {
   readiness(): readonly string[];
 }
 
-/** Work on one key that takes longer than this is stuck. */
+/** A reconcile of one key counts as stuck if it takes longer than this. */
 const STUCK_MS = 180_000;
 /** Epoch of a lease that has never been held before. */
 const FIRST_EPOCH = 1;
@@ -128,7 +131,7 @@ class OperatorProcess implements Operator {
   readonly #kube: KubeApi;
   #electedMs: number | undefined;
   #acting = false;
-  /** Each stops something that runs only on the leader. */
+  /** Functions that stop the components that run only on the leader. */
   #stops: readonly (() => void)[] = [];
 
   constructor(options: OperatorOptions) {

@@ -14,16 +14,19 @@ export interface OperatorConfig {
   readonly retryPeriodMs: number;
   /** Changes within this time are batched into one allocation cycle. */
   readonly batchMs: number;
-  /** An allocation cycle yields to the event loop after about this long; 0: at every step. */
+  /**
+   * An allocation cycle yields to the event loop after about this long. With 0, it yields at every
+   * step.
+   */
   readonly sliceMs: number;
   /** A cycle runs at least this often. */
   readonly safetyNetMs: number;
   readonly offerTimeoutMs: number;
   /** How long the Pod of an ended task is kept. */
   readonly retentionMs: number;
-  /** Tasks of a node that is not ready for longer are lost and replaced. */
+  /** If a node is not ready for longer than this, its tasks count as lost and are replaced. */
   readonly lostAfterMs: number;
-  /** Whether nodes carry their hardware as labels. */
+  /** Whether nodes get labels that describe their hardware. */
   readonly labelNodes: boolean;
   /** Whether the nodes run node agents, so that missing reports are an error. */
   readonly expectsReports: boolean;
@@ -31,15 +34,18 @@ export interface OperatorConfig {
   readonly preemptionDelayMs: number;
   /** No task is killed for this long after the API server was restored from a backup. */
   readonly quarantineMs: number;
-  /** A watch without an event or bookmark for this long is restarted, after a new list. */
+  /**
+   * If a watch gets no event or bookmark for this long, its objects are listed again and the watch
+   * restarts.
+   */
   readonly watchSilentMs: number;
   /** The process gives up leadership when a watch had no event or bookmark for this long. */
   readonly watchStaleMs: number;
-  /** How long the use of a job is measured before it is reported as oversized. */
+  /** How long a job's usage is measured before the job can be reported as oversized. */
   readonly sizingWindowMs: number;
   /**
-   * Persistent volumes of frameworks: where they are on agents, and the image of the Pods that
-   * manage their folders.
+   * Settings for the persistent volumes of frameworks: the root folder on agents, and the image for
+   * the Pods that manage the volumes' folders.
    */
   readonly volumes: Pick<VolumeConfig, 'root' | 'image'>;
   /** URLs of the webhooks that are allowed to gate updates, including their subpaths. */

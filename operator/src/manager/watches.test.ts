@@ -46,7 +46,7 @@ test('whenGone resolves once the cache shows the deletion', async () => {
   await watches.whenGone(QUOTAS, { name: 'web' }, 60_000);
 });
 
-test('a delete returns after one second if no watch reports it, and immediately for a dry run', async () => {
+test('a delete returns after one second if no watch reports the deletion; a dry run returns immediately', async () => {
   await watches.stop();
   await kube.delete(QUOTAS, { name: 'web' }, { dryRun: true });
   const seen: string[] = [];

@@ -31,7 +31,10 @@ export interface WatchesOptions {
   readonly metrics: Pick<Metrics, 'watchRestart' | 'poisonObject'>;
   /** Called when an object cannot be decoded and is left out of the cache. */
   readonly onUnreadable: (unreadable: Unreadable) => void;
-  /** The API server was restored from a backup: tasks must not be killed based on this state. */
+  /**
+   * Called when the API server was restored from a backup. Tasks must not be killed based on the
+   * restored state.
+   */
   readonly onHistoryWentBackwards: (kind: string) => void;
 }
 
@@ -113,8 +116,8 @@ export class Watches {
   }
 
   /**
-   * Resolves when the cache shows the object as deleted or being deleted, and after `withinMs` at
-   * the latest.
+   * Resolves when the cache shows the object as deleted or being deleted, or after `withinMs`,
+   * whichever comes first.
    */
   async whenGone(ref: ResourceRef, key: ObjectKey, withinMs: number): Promise<void> {
     const cache = this.#caches.get(keyOf(ref))?.cache;

@@ -10,7 +10,7 @@ import {
 import type { OutstandingOffer, ReservedPart } from '../allocator/offerBook.ts';
 import type { OfferPool } from '../reservations/planOperation.ts';
 
-/** How a reservation is used: in amounts, or as a volume, exclusive or shared. */
+/** How a reservation is used: as plain resources, as an exclusive volume, or as a shared volume. */
 export type PartKind = 'plain' | 'volume' | 'sharedVolume';
 
 /** The resources of a launch. */
@@ -23,7 +23,9 @@ interface LaunchResources {
 
 /** The remaining resources of accepted offers while their operations are applied in order. */
 export class AcceptedPool {
-  /** Returns the kind of each reservation; called once for all parts. */
+  /**
+   * Returns a function that looks up the kind of a reservation. One such function serves all parts.
+   */
   readonly #kinds: () => (reservation: string) => PartKind;
   #unreserved: Resources;
   #plain: readonly ReservedPart[] = [];
@@ -58,7 +60,7 @@ export class AcceptedPool {
     this.#setParts(pool.parts);
   }
 
-  /** The first volume of a launch that is not in the offers. */
+  /** Returns the first volume that the launch needs and the offers do not contain. */
   missingVolume({ volumes = [] }: LaunchResources): string | undefined {
     const here = new Set([...this.#volumes, ...this.#shared].map((part) => part.reservationId));
     return volumes.find((name) => !here.has(name));
@@ -70,7 +72,10 @@ export class AcceptedPool {
     return fits(plain, open) && fits(wanted.revocable, this.#revocable);
   }
 
-  /** Takes the resources of a task; returns those that come from reservations and volumes. */
+  /**
+   * Takes a task's resources from the pool. Returns the part that comes from reservations and
+   * volumes.
+   */
   take(wanted: LaunchResources): Resources {
     const own = this.#ownVolumes(wanted);
     const plain = subtract(wanted.resources, amountsIn(own));

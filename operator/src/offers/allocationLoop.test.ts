@@ -192,7 +192,7 @@ describe('offers', () => {
     expect(f.offers).toHaveLength(2);
   });
 
-  test('are not made while this process may not act', async () => {
+  test('are not made while this process is not allowed to act', async () => {
     mayAct = false;
     const f = join('f');
     await clock.advance(10_000);
@@ -250,7 +250,7 @@ describe('offers', () => {
     expect(mute.offers.length).toBeGreaterThan(4);
   });
 
-  test("resume immediately after a framework's pause, however many offers expired", async () => {
+  test('resume immediately after a framework was briefly unresponsive, however many offers expired', async () => {
     const f = join('f');
     await clock.advance(10);
     for (const name of ['node-2', 'node-3', 'node-4']) {
@@ -440,8 +440,8 @@ describe('decline', () => {
   test('withholds the same resources until the filter expires', async () => {
     const f = join('f');
     await clock.advance(10);
-    // Not a multiple of the periodic cycle's interval, so it is the filter's expiry that triggers
-    // the cycle.
+    // The duration is not a multiple of the periodic cycle's interval, so the filter's expiry must
+    // trigger the cycle.
     loop.scheduling.decline(F, ['3-1' as OfferId], 12_345);
     await clock.advance(12_300);
     expect(f.offers).toHaveLength(1);
@@ -484,7 +484,7 @@ describe('decline', () => {
 });
 
 describe('suppress and revive', () => {
-  test('suppressed roles get nothing until they are revived, which also clears filters', async () => {
+  test('suppressed roles get no offers until they are revived, and reviving also clears filters', async () => {
     const f = join('f', [WEB], [WEB]);
     await clock.advance(6_000);
     expect(f.offers).toEqual([]);
@@ -683,7 +683,7 @@ describe('accept', () => {
     expect(launcher.open).toEqual([]);
   });
 
-  test('offers the valid offers of a rejected call again immediately, without a filter', async () => {
+  test('after a rejected call, offers the resources of its valid offers again immediately, without a filter', async () => {
     const f = join('f');
     await clock.advance(10);
     accept(F, [...idsOf(f), offerId('3-99')], [], 600_000);

@@ -12,7 +12,7 @@ import type { Scheduling } from './types.ts';
 export class AllocationLoop {
   /** The interface for frameworks. */
   readonly scheduling: Scheduling;
-  /** The interface for readers. */
+  /** The read-only interface for the rest of the operator. */
   readonly state: AllocationState;
   readonly #parts: CycleParts;
   readonly #cycle: AllocationCycle;
@@ -58,7 +58,10 @@ export class AllocationLoop {
     return this.#cycle.count;
   }
 
-  /** Compares the allocator's state with the objects, repairs it, and returns the differences. */
+  /**
+   * Compares the allocator's state with the Kubernetes objects, repairs the state, and returns the
+   * differences.
+   */
   async audit(): Promise<readonly string[]> {
     const faults = await inSlices(this.#parts.updater.audit(), this.#parts.options);
     if (faults.length > 0) this.trigger();

@@ -10,7 +10,10 @@ import type { CycleParts } from './cycleParts.ts';
 import { decideOfferReasons, type RoleReasons } from './decideOfferReasons.ts';
 import type { Offer } from './types.ts';
 
-/** What the rest of the operator reads from the allocation cycle. No method changes an offer. */
+/**
+ * Read-only access to the allocation cycle's state for the rest of the operator. No method changes
+ * an offer.
+ */
 export class AllocationState {
   readonly #parts: CycleParts;
 
@@ -36,13 +39,15 @@ export class AllocationState {
     return new CachedCluster(world, () => launcher.assumed());
   }
 
-  /** Returns the resource figures of one node; cheaper than `snapshot`. */
+  /** Returns the capacity and allocations of one node; cheaper than `snapshot`. */
   agent(node: Node): AgentFigures {
     const offers = [...this.#parts.outstanding.onAgent(agentId(node.metadata.name))];
     return { ...this.#parts.agentCache.figures(node), offers };
   }
 
-  /** Returns the cached figures of an agent; undefined if it has no node. */
+  /**
+   * Returns the cached capacity and allocations of an agent; undefined if the agent has no node.
+   */
   lastFigures(id: AgentId): AgentFigures | undefined {
     const { facts, ledger } = this.#parts.agentCache.record(id) ?? {};
     const agent = facts?.agent;
@@ -51,8 +56,8 @@ export class AllocationState {
   }
 
   /**
-   * Calls `follower` for each agent immediately, and again whenever its cached figures change.
-   * Returns a function that unsubscribes. The callback must do no more than record the agent.
+   * Calls `follower` for each agent immediately, and again whenever an agent's cached record
+   * changes. Returns a function that unsubscribes. The follower must only note which agent changed.
    */
   followAgents(follower: (agent: AgentId) => void): () => void {
     return this.#parts.agentCache.follow(follower);
@@ -70,8 +75,8 @@ export class AllocationState {
   }
 
   /**
-   * Why a framework is offered nothing more, by role; undefined when it is not connected. Visits
-   * every agent.
+   * Returns, for each role, why a framework gets no further offers; undefined if the framework is
+   * not connected. Scans every agent.
    */
   whyNoOffers(framework: FrameworkId): readonly RoleReasons[] | undefined {
     const known = this.#parts.connected.rolesFor(framework);

@@ -45,7 +45,8 @@ export class ConnectedFrameworks {
   }
 
   /**
-   * Returns the roles that are no longer suppressed; undefined when the framework is not connected.
+   * Replaces a framework's registration. Returns the roles that are no longer suppressed, or
+   * undefined if the framework is not connected.
    */
   replace(registration: FrameworkRegistration): ReadonlySet<RolePath> | undefined {
     const found = this.#connected.get(registration.id);
@@ -86,7 +87,7 @@ export class ConnectedFrameworks {
     this.touch(framework);
   }
 
-  /** Returns the roles that are offered again. */
+  /** Ends the suppression of roles. Returns the roles that get offers again. */
   revive(framework: FrameworkId, roles: readonly RolePath[]): ReadonlySet<RolePath> {
     const revived = new Set(this.#rolesMeant(framework, roles));
     for (const role of revived) this.#connected.get(framework)?.suppressed.delete(role);
@@ -115,8 +116,8 @@ export class ConnectedFrameworks {
   }
 
   /**
-   * The framework as the allocator sees it, inactive while backed off; undefined when it is not
-   * connected.
+   * Returns the framework as the allocator sees it, or undefined if it is not connected. The
+   * framework is inactive during a back-off.
    */
   forAllocator(id: FrameworkId, isBackedOff: boolean): AllocatorFramework | undefined {
     const found = this.#connected.get(id);
@@ -138,8 +139,8 @@ export class ConnectedFrameworks {
   }
 
   /**
-   * Returns the roles that a call applies to. A call that names a role the framework does not have
-   * is ignored entirely.
+   * Returns the roles that a call applies to. If the framework lacks any of the named roles, the
+   * whole call is ignored.
    * Source: Mesos `Master::suppress`.
    */
   #rolesMeant(framework: FrameworkId, roles: readonly RolePath[]): readonly RolePath[] {

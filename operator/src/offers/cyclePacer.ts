@@ -2,7 +2,7 @@ import type { CancelTimer } from '../../../common/ports/clock.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 
 interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' | 'sliceMs'> {
-  /** Returns the steps of a cycle; undefined while none may run. */
+  /** Returns the steps of a cycle; undefined while no cycle may run. */
   readonly begin: (startedMs: number) => Generator<void, void> | undefined;
   /** Called after each cycle with the time that the cycle spent working. */
   readonly onDone: (busyMs: number) => void;
@@ -22,7 +22,7 @@ export class CyclePacer {
   /** The cycle under way. */
   #steps: Generator<void, void> | undefined;
   #busyMs = 0;
-  /** True if a change arrived during the current cycle, which may have missed it. */
+  /** True if a change arrived during the current cycle, so the cycle may have missed it. */
   #needsRerun = false;
   #batch: CancelTimer | undefined;
   #fallbackTimer: CancelTimer | undefined;
@@ -82,8 +82,8 @@ export class CyclePacer {
     this.#batch = undefined;
     if (this.#steps !== undefined) onDone(this.#busyMs);
     this.#steps = undefined;
-    // The pause is at least as long as the cycle's work: half of the time stays for everything
-    // else.
+    // Pause for at least as long as the cycle worked, so that half of the time is left for other
+    // work.
     this.#restUntilMs = Math.max(startedMs + batchMs, nowMs + this.#busyMs);
     this.#fallbackTimer?.();
     this.#fallbackTimer = clock.setTimer(untilNextMs(), () => this.trigger());

@@ -77,7 +77,7 @@ export class CycleParts {
     return this.#snapshots.now(specs, frameworks);
   }
 
-  /** Monotonic time, in which offers and back-offs are measured. */
+  /** Returns the monotonic time. Offer timeouts and back-offs use this clock. */
   nowMs(): number {
     return this.options.clock.monotonicMs();
   }

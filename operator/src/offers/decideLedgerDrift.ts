@@ -25,8 +25,8 @@ export type Drift =
 type Sums = Map<string, Map<string, number>>;
 
 /**
- * Returns the differences between the ledger's amounts on each agent and the requests of the same
- * Pods.
+ * Compares the ledger's amounts on each agent with the requests of that agent's Pods, and returns
+ * the differences.
  */
 export function driftOfAmounts(pods: readonly Pod[], ledger: Ledger): readonly Drift[] {
   const counted: Sums = new Map();
@@ -44,8 +44,8 @@ export function driftOfAmounts(pods: readonly Pod[], ledger: Ledger): readonly D
 }
 
 /**
- * Returns the Pods whose versions differ between the cache and the API server. A Pod that is just
- * changing also differs briefly.
+ * Returns the Pods whose versions differ between the cache and the API server. A Pod that has only
+ * just changed may also differ briefly.
  */
 export function driftOfPods(listed: readonly Pod[], cached: readonly Pod[]): readonly Drift[] {
   const versions = new Map(cached.map((pod) => [keyOf(pod), versionOf(pod)]));
@@ -64,7 +64,8 @@ export function driftOfPods(listed: readonly Pod[], cached: readonly Pod[]): rea
 }
 
 /**
- * Returns the differences found in two consecutive checks, which a late watch event cannot explain.
+ * Returns the differences found in two consecutive checks. A late watch event cannot explain such a
+ * difference.
  */
 export function confirmedDrifts(former: readonly Drift[], now: readonly Drift[]): readonly Drift[] {
   const seen = new Set(former.map(idOf));
@@ -145,8 +146,8 @@ function countedOf(
 }
 
 /**
- * Like `countedOf`, for Pod-level resources. The figures in the Pod's status include the overhead,
- * so it is subtracted.
+ * Like `countedOf`, for Pod-level resources. The amounts in the Pod's status include the Pod
+ * overhead, so the overhead is subtracted.
  */
 function countedOfWhole(pod: Pod, name: string, wanted: number): number {
   const overhead = amountOf(name, pod.spec.overhead?.[name] ?? '0');
@@ -172,7 +173,7 @@ function largest({ status }: Pod, wanted: number, held: number | undefined): num
 
 /**
  * Returns the non-revocable resources of a revocable task. They come from an annotation, because
- * its Pod cannot request them.
+ * the task's Pod cannot request them.
  */
 function annotatedAmounts({ metadata }: Pod): readonly (readonly [string, string])[] {
   const text =

@@ -26,7 +26,10 @@ export interface OfferReasonsInput {
   readonly heldBack: readonly HeldBack[];
   /** The unanswered offers of all frameworks. */
   readonly offers: readonly Pick<OutstandingOffer, 'framework' | 'role' | 'agent'>[];
-  /** Remaining back-off during which the framework gets no offers, because it let offers expire. */
+  /**
+   * Remaining time of the back-off that the framework got for letting offers expire. It gets no
+   * offers during this time.
+   */
   readonly backOffMs: number;
   /** Returns the time until the framework's last filter in a role expires. */
   readonly filterMs: (role: RolePath) => number;

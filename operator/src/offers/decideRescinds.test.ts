@@ -287,7 +287,7 @@ describe('a reservation', () => {
 });
 
 describe('a quota', () => {
-  test('lowered below usage rescinds the newest offers of the role and its sub-roles', () => {
+  test('rescinds the newest offers of the role and its sub-roles when it is lowered below their usage', () => {
     expect(
       rescinded({
         limits: { eng: { cpus: 1000 } },
@@ -299,7 +299,7 @@ describe('a quota', () => {
       }),
     ).toEqual(['1-2 LimitExceeded']);
   });
-  test("counts an offer rescinded for a child's limit towards the parent's limit too", () => {
+  test("counts an offer that is rescinded for a child role's limit as freed for the parent role's limit too", () => {
     expect(
       rescinded({
         limits: { eng: { cpus: 1000 }, 'eng/web': { cpus: 1000 } },
@@ -307,7 +307,7 @@ describe('a quota', () => {
       }),
     ).toEqual(['1-2 LimitExceeded']);
   });
-  test('does not rescind an offer of reserved resources, which count as consumed either way', () => {
+  test('does not rescind an offer of reserved resources, which count as consumed whether offered or not', () => {
     const mine = reservation('r', 'eng/web', { cpus: 3000 });
     expect(
       rescinded({
@@ -323,16 +323,16 @@ describe('a quota', () => {
     offer('1-1', 'a', { cpus: 2000 }, { at: 1 }),
     offer('1-2', 'a', { cpus: 1000 }, { at: 2 }),
   ];
-  test('that guarantees more than is free rescinds as many offers of other roles as needed', () => {
+  test('rescinds as many offers of other roles as needed when it guarantees more than is free', () => {
     expect(rescinded({ before: {}, guarantees: { ops: { cpus: 1500 } }, offers: others })).toEqual([
       '1-2 GuaranteeRaised',
     ]);
   });
-  test('with an unchanged guarantee rescinds no offer', () => {
+  test('rescinds no offer when its guarantee is unchanged', () => {
     const guarantees = { ops: { cpus: 1500 } };
     expect(rescinded({ before: { guarantees }, guarantees, offers: others })).toEqual([]);
   });
-  test("with a guarantee that the role's tasks already meet rescinds no offer", () => {
+  test("rescinds no offer when the role's tasks already meet its guarantee", () => {
     expect(
       rescinded({
         before: {},
@@ -366,10 +366,10 @@ describe('weights', () => {
   test('rescind no offer when no framework is waiting in a role whose share has grown', () => {
     expect(rescinded({ before, weights: { eng: 3 }, waiting: ['ops'], offers })).toEqual([]);
   });
-  test('changed on a sub-role do not affect offers at the levels above it', () => {
+  test('do not affect offers at higher levels when they change on a sub-role', () => {
     expect(rescinded({ before, weights: { 'eng/web': 3 }, waiting, offers })).toEqual([]);
   });
-  test('changed on a role with a waiting framework rescind all offers in mesos mode', () => {
+  test('rescind all offers in mesos mode when they change on a role with a waiting framework', () => {
     expect(rescinded({ before, weights: { eng: 3 }, waiting, offers }, 'mesos')).toEqual([
       '1-1 WeightsChanged',
       '1-2 WeightsChanged',

@@ -26,7 +26,7 @@ export type RescindReason = (typeof RESCIND_REASONS)[number];
 
 export interface RescindInput {
   readonly snapshot: AllocatorSnapshot;
-  /** Input of the previous cycle; undefined in the first. */
+  /** Input of the previous cycle; undefined in the first cycle. */
   readonly before: AllocatorSnapshot | undefined;
   readonly offers: readonly OutstandingOffer[];
   /** When agents will be unavailable, by name. */
@@ -49,9 +49,9 @@ type Rule = (
 ) => readonly OutstandingOffer[];
 
 /**
- * The rules for rescinding offers after a change. Mesos rescinds every offer the change may
- * concern; Mezzo only those that could do harm, newest first: a framework should not lose an offer
- * without need.
+ * The rules for rescinding offers after a change. Mesos rescinds every offer that the change may
+ * affect. Mezzo rescinds only offers that could do harm, newest first, so that frameworks do not
+ * lose offers needlessly.
  * Source: Mesos `Master::updateWeights`, `Master::QuotaHandler::rescindOffers`,
  * `Master::updateSlave`, `Master::updateUnavailability`.
  */
@@ -149,8 +149,8 @@ function allAfterWeightChange(
 }
 
 /**
- * Returns the offers of roles whose weight share among their siblings has shrunk, directly or
- * through an ancestor. Applies only if a role whose share has grown can use the freed resources.
+ * Returns the offers of roles that have lost weight relative to their siblings, directly or through
+ * an ancestor. Applies only if a role that gained weight can use the freed resources.
  */
 function ofRolesWithLessWeight(
   input: RescindInput,
@@ -187,8 +187,8 @@ const partOf = (
 };
 
 /**
- * Paths of one level that share resources: those with frameworks or allocations, in the role or in
- * its sub-roles.
+ * Returns the sibling role paths that compete for resources. A path competes if the role or one of
+ * its sub-roles has frameworks or allocations.
  */
 function siblingsIn(snapshot: AllocatorSnapshot, group: string): ReadonlySet<string> {
   const paths = new Set<string>();
@@ -217,7 +217,7 @@ const weightsOf = (roles: readonly RoleSpec[]): ReadonlyMap<string, number> =>
 const specsOf = (snapshot: AllocatorSnapshot | undefined): ReadonlyMap<string, RoleSpec> =>
   new Map(snapshot?.roles.map((role) => [role.path, role]));
 
-/** True when a framework accepts offers in the role or below it. */
+/** True if a framework accepts offers in the role or in one of its sub-roles. */
 function isActive(snapshot: AllocatorSnapshot, path: string): boolean {
   return snapshot.frameworks.some(
     (framework) =>

@@ -25,7 +25,7 @@ interface Loop {
 /** Maximum filter duration: one year. Source: Mesos `Filters.refuse_seconds`. */
 const MAX_REFUSE_MS = 31_536_000_000;
 
-/** Carries out the calls of frameworks, and triggers a cycle when one may change an allocation. */
+/** Executes the calls of frameworks, and triggers a cycle when a call may change an allocation. */
 export class FrameworkCalls implements Scheduling {
   readonly #parts: CycleParts;
   readonly #loop: Loop;
@@ -98,7 +98,7 @@ export class FrameworkCalls implements Scheduling {
     this.#loop.trigger();
     const [fault] = this.#parts.outstanding.refusals(framework, ids);
     if (fault !== undefined || ids.length === 0) {
-      // Offers that are still valid go back without a filter. Source: Mesos `Master::accept`.
+      // Offers that are still valid are declined without a filter. Source: Mesos `Master::accept`.
       this.#answer({ kind: 'decline', framework, ids }, 'declined');
       return { kind: 'invalidOffers', message: refusalSentence(fault) };
     }
@@ -107,7 +107,7 @@ export class FrameworkCalls implements Scheduling {
     const { agent, role } = first;
     const { verdicts, left } = this.#parts.operations.carryOut(framework, offers, operations);
     // A filter matches only amounts, so it would withhold the resources that this call has just
-    // reserved. Mesos does not filter those either.
+    // reserved. Mesos does not filter newly reserved resources either.
     const hasReserved = verdicts.some((verdict) => verdict.kind === 'reserving');
     this.#refuse(first, left.resources, left.revocable, hasReserved ? 0 : refuseMs);
     return { kind: 'accepted', agent, role, verdicts };
@@ -159,7 +159,7 @@ export class FrameworkCalls implements Scheduling {
     return ended;
   }
 
-  /** Sets a filter for refused resources, so that others are offered them first. */
+  /** Sets a filter for declined resources, so that they are offered to other frameworks first. */
   #refuse(offer: Offer, refused: Resources, refusedRevocable: Resources, refuseMs: number): void {
     if (refuseMs <= 0 || (isEmpty(refused) && isEmpty(refusedRevocable))) return;
     const untilMs = this.#parts.options.clock.nowMs() + Math.min(refuseMs, MAX_REFUSE_MS);

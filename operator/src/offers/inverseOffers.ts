@@ -20,7 +20,7 @@ interface InverseOffersOptions {
   readonly timeoutMs: number;
 }
 
-/** Asks frameworks to leave agents that will be unavailable, and keeps their answers. */
+/** Asks frameworks to leave agents that will be unavailable, and stores their answers. */
 export class InverseOffers {
   readonly #options: InverseOffersOptions;
   /** Created at first use: the epoch is not known earlier. */

@@ -39,8 +39,8 @@ export class LaunchRoom {
   }
 
   /**
-   * Returns the resources of the task that come from reservations and volumes, or why it may not
-   * start.
+   * Takes a task's resources from the pool. Returns the part that comes from reservations and
+   * volumes, or the reason why the task may not start.
    */
   take(launch: LaunchRequest): Result<Resources, RefusedLaunch> {
     const { task } = launch;

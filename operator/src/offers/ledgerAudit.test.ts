@@ -94,7 +94,7 @@ describe('the ledger and the independent recount agree', () => {
   });
 });
 
-test('a ledger that forgot a task, or counts one twice, is reported with both figures', () => {
+test('reports both amounts when the ledger omits a task or counts a task twice', () => {
   const pods = [taskPod({ job: 'a', cpus: '1' }), taskPod({ job: 'b', cpus: '2' })];
   const right = ledgerOf(pods, []);
   const forgot: Ledger = { ...right, tasks: right.tasks.slice(1) };

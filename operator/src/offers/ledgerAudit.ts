@@ -17,8 +17,8 @@ export interface LedgerAuditOptions {
   /** Computes the ledger that the allocator would have for these Pods. */
   readonly ledgerOf: (pods: readonly Pod[]) => Ledger;
   /**
-   * Checks the allocator's ledger, which receives only changes. Resolves with the errors it found
-   * and repaired.
+   * Checks the allocator's ledger, which is updated incrementally. Resolves with the errors that
+   * were found and repaired.
    */
   readonly allocator: () => Promise<readonly string[]>;
   /** Replaces the cache of Pods by a new list. */
@@ -49,8 +49,8 @@ const PAGE = 500;
 const LOGGED = 20;
 
 /**
- * Compares the ledger with the Pods periodically: a difference is a bug that is counted, logged and
- * repaired.
+ * Periodically compares the ledger with the Pods. Any difference is a bug, and is counted, logged
+ * and repaired.
  */
 export function createLedgerAudit(options: LedgerAuditOptions): LedgerAudit {
   return new Audit(options);

@@ -48,16 +48,17 @@ export interface LedgerChanges {
 }
 
 /**
- * Keeps the allocator's ledger up to date: passes on the changes before each run.
+ * Keeps the allocator's ledger up to date by applying changes before each run.
  *
  * The ledger changes only between runs. Changes that arrive during a run wait here or in the agent
- * cache, so that a run sees one consistent state. Reasons are those of the last run.
+ * cache, so that a run sees one consistent state. The reasons for withholding offers come from the
+ * last run.
  */
 export class LedgerUpdater {
   readonly #options: LedgerUpdaterOptions;
   #allocator: IncrementalAllocator;
   #waiting: RefusalStep[] = [];
-  /** Agents that must be loaded into the ledger again, since a run changed their part of it. */
+  /** Agents that must be reloaded into the ledger, because a run changed their ledger entries. */
   readonly #stale = new Set<AgentId>();
   #specs: readonly RoleSpec[] | undefined;
   #isWrong = false;
@@ -76,8 +77,8 @@ export class LedgerUpdater {
   }
 
   /**
-   * Passes the changes on to the ledger, and notes them in `changes`. Must be complete before the
-   * next run.
+   * Applies the pending changes to the ledger, and records them in `changes`. Must finish before
+   * the next run.
    */
   *update(changes: LedgerChanges): Generator<void, void> {
     const { agentCache, specs, takeFrameworks, framework } = this.#options;
@@ -97,9 +98,9 @@ export class LedgerUpdater {
   }
 
   /**
-   * Compares the agent cache with the objects, and the ledger with the facts it was given. Returns
-   * one message per difference; any difference is a bug. A wrong record is read again; a wrong
-   * ledger is replaced before the next run.
+   * Compares the agent cache with the Kubernetes objects, and the ledger with the facts it was
+   * given. Returns one message per difference; any difference is a bug. A wrong record is read
+   * again; a wrong ledger is replaced before the next run.
    */
   *audit(): Generator<void, readonly string[]> {
     const { agentCache } = this.#options;
@@ -164,7 +165,10 @@ export class LedgerUpdater {
     return this.#allocator.begin(run);
   }
 
-  /** Planned offers are on the ledger already; removes those that were not sent. */
+  /**
+   * Removes planned offers that were not sent from the ledger, which already contains all planned
+   * offers.
+   */
   confirmOffers(planned: readonly PlannedOffer[], issued: readonly OutstandingOffer[]): void {
     const sent = Map.groupBy(issued, (offer) => offer.agent);
     for (const [agent, offers] of Map.groupBy(planned, (offer) => offer.agent)) {
@@ -198,7 +202,7 @@ export class LedgerUpdater {
     return this.#allocator.whyNot(framework);
   }
 
-  /** When the last filter of a framework in a role expires, wall clock. */
+  /** Returns the wall-clock time at which a framework's last filter in a role expires. */
   lastExpiryMs(framework: FrameworkId, role: RolePath): number | undefined {
     return this.#allocator.lastExpiryMs(framework, role);
   }

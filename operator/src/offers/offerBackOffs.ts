@@ -6,7 +6,10 @@ interface Record {
   /** Number of consecutive offer timeouts with no answer to any offer in between. */
   readonly silences: number;
   readonly answeredAtMs: number;
-  /** When the last timeout was counted; it covers all offers that were outstanding then. */
+  /**
+   * When the last timeout was counted. That timeout covers all offers that were outstanding at the
+   * time.
+   */
   readonly countedAtMs: number;
   readonly untilMs: number;
   /**
@@ -24,7 +27,10 @@ export interface BackOff {
 
 /** Maximum back-off, regardless of the offer timeout. */
 const MAX_BACK_OFF_MS = 15 * 60_000;
-/** The first time-out in a row has no consequence: the framework may just have paused. */
+/**
+ * The first of several consecutive timeouts causes no back-off, because the framework may only have
+ * paused.
+ */
 const TOLERATED_TIMEOUTS = 1;
 
 const FRESH: Record = {
@@ -36,9 +42,9 @@ const FRESH: Record = {
 };
 
 /**
- * Stops offers to frameworks that repeatedly let them time out. Each further timeout doubles the
- * back-off. Any answer (including a decline) or a REVIVE call ends the back-off. A late answer, to
- * an offer that has already timed out, ends it only once.
+ * Stops sending offers to frameworks that repeatedly let offers time out. Each further timeout
+ * doubles the back-off. Any answer (including a decline) or a REVIVE call ends the back-off. An
+ * answer is late if its offer has already timed out; late answers end a back-off only once.
  */
 export class OfferBackOffs {
   readonly #records = new Map<FrameworkId, Record>();
@@ -52,7 +58,7 @@ export class OfferBackOffs {
     this.#records.set(framework, { ...FRESH, answeredAtMs: nowMs });
   }
 
-  /** The framework answered offers that had ended. */
+  /** Records that the framework answered offers that had already ended. */
   answeredLate(framework: FrameworkId): void {
     const record = this.#records.get(framework);
     if (record === undefined || record.wasLate) return;

@@ -32,12 +32,12 @@ interface OperationsOptions
   readonly frameworkReservations: FrameworkReservations;
   readonly metrics: Pick<Metrics, 'launch'>;
   readonly connected: ConnectedFrameworks;
-  /** Called when an operation ends; resources it did not use are free. */
+  /** Called when an operation ends. The resources that the operation did not use are then free. */
   readonly onDone: () => void;
 }
 
 interface OperationResults {
-  /** One per operation, in the same order. */
+  /** One verdict per operation, in the same order. */
   readonly verdicts: readonly OperationVerdict[];
   /** Resources that no operation used. */
   readonly left: { readonly resources: Resources; readonly revocable: Resources };
@@ -74,7 +74,8 @@ export class Operations {
   }
 
   /**
-   * Returns the current free Pod capacity of the agents; callers record the tasks they place in it.
+   * Returns how many more Pods each agent can run. Callers record the tasks they place in the
+   * returned object.
    */
   places(): PodPlaces {
     const { world, launcher } = this.#options;
@@ -141,7 +142,8 @@ export class Operations {
       onDone();
     };
     frameworkReservations.apply(plan, done, record);
-    // This must follow `apply`: only then is a newly created volume recognised as a volume.
+    // This must come after `apply`, because only then is a newly created volume recognised as a
+    // volume.
     pool.replace(plan.pool);
     return { kind: 'reserving', operation };
   }

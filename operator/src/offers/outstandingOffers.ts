@@ -54,7 +54,7 @@ export class OutstandingOffers {
     return oldest?.issuedAtMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Why these offers cannot be accepted; empty when they can. */
+  /** Returns the reasons why these offers cannot be accepted; empty if they can be accepted. */
   refusals(framework: FrameworkId, ids: readonly OfferId[]): readonly RefusedOffer[] {
     return refusedOffers(this.#bookNow(), framework, ids);
   }

@@ -8,9 +8,10 @@ import { isGated } from '../tasks/agentOfPod.ts';
 import type { LaunchRequest } from './types.ts';
 
 /**
- * Returns the Pod to create for a launch. It has `nodeName` set, or the chosen agent in an
- * annotation if kube-scheduler binds it later. It gets its tier's priority class unless it
- * specifies one, and annotations for the resources that come from reservations and volumes.
+ * Returns the Pod to create for a launch. The Pod has `nodeName` set; if kube-scheduler binds it
+ * later, an annotation names the chosen agent instead. The Pod gets its tier's priority class
+ * unless it specifies its own. Annotations record the resources that come from reservations and
+ * volumes.
  */
 export function placedPod(
   launch: LaunchRequest,
@@ -40,8 +41,8 @@ export function placedPod(
 }
 
 /**
- * Pins the Pod to the agent if rules unknown to kube-scheduler require it; otherwise kube-scheduler
- * may choose another agent.
+ * Pins the Pod to the agent if the choice depends on rules that kube-scheduler does not know.
+ * Otherwise kube-scheduler may choose another agent.
  */
 function specToBind({ pod: { spec }, isOnlyHere }: LaunchRequest, agent: AgentId): Pod['spec'] {
   if (isOnlyHere !== true) return spec;

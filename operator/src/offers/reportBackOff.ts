@@ -9,7 +9,9 @@ interface Reporters {
   readonly log: Logger;
 }
 
-/** Reports why a framework gets no offers: in the log and as an event on its object. */
+/**
+ * Reports why a framework gets no offers, both in the log and as an event on the Framework object.
+ */
 export function reportBackOff(
   { world, recorder, log }: Reporters,
   { framework, silences, forMs }: BackOff,

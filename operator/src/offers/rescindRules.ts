@@ -41,8 +41,8 @@ export function onClosedAgents(
 }
 
 /**
- * Finds offers that no longer fit their agent: it shrank, tasks grew into offered resources, or
- * revocable resources are needed again.
+ * Finds offers that no longer fit on their agent. This happens when the agent shrinks, when tasks
+ * grow into offered resources, or when revocable resources are needed again.
  */
 export function exceedingAgents(
   { snapshot }: RuleInput,
@@ -77,8 +77,8 @@ export function exceedingAgents(
 
 /**
  * Finds offers from a reservation that was deleted or shrank, and offers of unreserved resources
- * that have since been reserved. The latter applies even if the offer's own role got the
- * reservation: once accepted, the offer would count in addition to it.
+ * that have since been reserved. The second case applies even if the reservation is for the offer's
+ * own role, because the accepted offer would count in addition to the reservation.
  */
 export function exceedingReservations(
   { snapshot }: RuleInput,
@@ -159,8 +159,8 @@ export function offersToMeetLimits(
 }
 
 /**
- * Finds offers to other roles that hold resources needed for unmet guarantees, where the rest of
- * the cluster cannot meet them.
+ * Finds offers that block the unmet guarantees of other roles, if the rest of the cluster cannot
+ * meet those guarantees.
  */
 export function blockingGuarantees(
   { snapshot }: RuleInput,
@@ -219,9 +219,9 @@ function freeUnreserved(
 }
 
 /**
- * Sums the resources that count against limits: reservations, used or not, and allocations outside
- * them. If a reservation shrank, the reserved part of an allocation that exceeds it is not counted;
- * this allows a single pass.
+ * Sums the resources that count against limits: all reservations, used or not, and allocations of
+ * unreserved resources. After a reservation shrinks, its allocations may exceed it. That excess is
+ * not counted, so that a single pass is enough.
  */
 function consumedWith(
   snapshot: AllocatorSnapshot,
@@ -328,7 +328,9 @@ function unreservedPart(allocation: {
   return subtract(allocation.resources, min(allocation.reserved ?? {}, allocation.resources));
 }
 
-/** The part of an offer that is not from a hold, since holds are counted already. */
+/**
+ * Returns the part of an offer that does not come from a hold, because holds are already counted.
+ */
 const beyondHold = (allocation: Allocation | OutstandingOffer): Resources =>
   subtract(unreservedPart(allocation), allocation.fromHold ?? {});
 

@@ -18,11 +18,11 @@ export interface SchedulingOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly epoch: () => number;
-  /** False while this process may not act: no cycle runs. */
+  /** Returns false while this process is not allowed to act. No cycle runs during that time. */
   readonly mayAct: () => boolean;
   readonly holds: () => readonly CapacityHold[];
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
-  /** Carries out operations of frameworks on reservations. */
+  /** Executes the reservation operations of frameworks. */
   readonly frameworkReservations: FrameworkReservations;
   readonly inMaintenance: () => ReadonlySet<string>;
   /** Agents whose nodes may be down. Defaults to none. */
@@ -32,7 +32,7 @@ export interface SchedulingOptions {
   /** Called when a framework enters a back-off because it repeatedly let its offers time out. */
   readonly onBackOff: (backOff: BackOff) => void;
   readonly batchMs: number;
-  /** A cycle yields to the event loop after about this long; 0: at every step. */
+  /** A cycle yields to the event loop after about this long. With 0, it yields at every step. */
   readonly sliceMs: number;
   readonly safetyNetMs: number;
   readonly offerTimeoutMs: number;

@@ -3,7 +3,8 @@ import { isSpecChange } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
 
 /**
- * Calls `trigger` for each change that may alter an allocation. Returns a function that stops it.
+ * Calls `trigger` for each change that may alter an allocation. Returns a function that
+ * unsubscribes.
  */
 export function triggerOnChanges(world: World, trigger: () => void): () => void {
   const stops = [

@@ -20,11 +20,12 @@ import type { LaunchFailure } from '../tasks/launcher.ts';
  */
 
 /**
- * Resources of one agent, offered to one framework in one role until it answers or the offer ends.
+ * Resources of one agent, offered to one framework in one role until the framework answers or the
+ * offer ends.
  */
 export type Offer = OutstandingOffer;
 
-/** How a framework registers with the allocation cycle. */
+/** The data with which a framework registers with the allocation cycle. */
 export interface FrameworkRegistration {
   readonly id: FrameworkId;
   readonly roles: readonly RolePath[];
@@ -40,7 +41,7 @@ export interface FrameworkRegistration {
    * cycle's minimum.
    */
   readonly minAllocatableByRole?: Readonly<Record<string, readonly Resources[]>>;
-  /** Constraints per role on which agents may be offered. */
+  /** Per-role constraints that limit which agents may be offered. */
   readonly constraints?: Readonly<Record<string, RoleConstraints>>;
 }
 
@@ -82,8 +83,8 @@ export interface LaunchRequest {
   readonly revocable: Resources;
   readonly pod: Pod;
   /**
-   * The part of `resources` that the Pod does not request, because defaults and webhooks will add
-   * it.
+   * The part of `resources` that defaults and webhooks will add. The Pod does not request this part
+   * itself.
    */
   readonly added?: Resources;
   /**
@@ -99,8 +100,8 @@ export interface LaunchRequest {
   readonly impersonate?: string;
   /**
    * Called instead of creating the Pod, for a task that joins an existing Pod. Resolves with the
-   * failure, if any. It receives the Pod that would have been created, which the ledger counts
-   * until the call resolves.
+   * failure, if any. The argument is the Pod that would have been created; the ledger counts that
+   * Pod until the call resolves.
    */
   readonly instead?: (placed: Pod) => Promise<LaunchFailure | undefined>;
 }
@@ -137,7 +138,7 @@ export type PerformOutcome =
       readonly kind: 'accepted';
       readonly agent: AgentId;
       readonly role: RolePath;
-      /** One per operation, in the same order. */
+      /** One verdict per operation, in the same order. */
       readonly verdicts: readonly OperationVerdict[];
     }
   | { readonly kind: 'invalidOffers'; readonly message: string };
@@ -161,15 +162,15 @@ export interface Scheduling {
    */
   closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void;
   /**
-   * Ends every outstanding offer without RESCIND (the stream is gone) and stops offering until
-   * `register` again.
+   * Ends every outstanding offer without sending RESCIND, because the stream is gone. The framework
+   * gets no offers until `register` is called again.
    */
   unregister(framework: FrameworkId): void;
-  /** Empty `roles` means all. */
+  /** Suppresses offers in the given roles, or in all roles if `roles` is empty. */
   suppress(framework: FrameworkId, roles: readonly RolePath[]): void;
   /** Clears filters, lifts suppression and triggers an allocation immediately. */
   revive(framework: FrameworkId, roles: readonly RolePath[]): void;
-  /** Unknown ids are ignored. `refuseMs` 0 sets no filter. */
+  /** Declines offers, ignoring unknown ids. If `refuseMs` is 0, no filter is set. */
   decline(framework: FrameworkId, offers: readonly OfferId[], refuseMs: number): void;
   /**
    * Runs operations on accepted offers. The whole call fails if any offer is no longer valid, or if
@@ -190,10 +191,14 @@ export interface Scheduling {
   podPlaces(): Pick<PodPlaces, 'left'>;
   /** Nodes and Pods as the placement rules see them, including Pods being created. */
   cluster(): SeenCluster;
-  /** Reservations by name, including those being written: offers may already contain them. */
+  /**
+   * Reservations by name. Includes reservations that are still being written, because offers may
+   * already contain them.
+   */
   reservations(): ReadonlyMap<string, ReservationObject>;
   /**
-   * Unknown ids are ignored. The framework is not asked about the same agent again for `refuseMs`.
+   * Records answers to inverse offers, ignoring unknown ids. The framework is not asked about the
+   * same agent again for `refuseMs`.
    */
   answerInverseOffers(
     framework: FrameworkId,

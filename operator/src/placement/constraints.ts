@@ -3,9 +3,10 @@ import type { PlacementConstraint } from '../../../common/model/job.ts';
 type Attributes = Readonly<Record<string, string>>;
 
 /**
- * The first of `constraints` that an agent with these `attributes` breaks; undefined when the agent
- * is allowed.
- * `sameJobPerValue` counts live instances of the job by value of one attribute (for `MaxPerValue`).
+ * Returns the first of `constraints` that an agent with these `attributes` violates; undefined if
+ * the agent is allowed.
+ * `sameJobPerValue` counts the job's live instances for one value of an attribute (for
+ * `MaxPerValue`).
  */
 export function brokenConstraint(
   constraints: readonly PlacementConstraint[],

@@ -104,7 +104,7 @@ describe('the rules of a Pod template', () => {
   };
   const port = asking({ containers: [{ ports: [{ containerPort: 80, hostPort: 80 }] }] });
 
-  test('a placed instance counts against the next, so a host port is assigned once per agent', () => {
+  test('counts instances that were just placed, so that a host port is assigned only once per agent', () => {
     const foreign = {
       on: 'b',
       spec: { hostNetwork: true, containers: [{ ports: [{ containerPort: 80 }] }] },
@@ -179,7 +179,7 @@ describe('the rules of a Pod template', () => {
     { isFresh: true, alone: [] },
     { isFresh: false, alone: ['web-0 on on-a'] },
   ])(
-    'an agent that refused a task of a job is skipped if the refusal is fresh, and else ranked last (fresh: $isFresh)',
+    'skips an agent that recently refused a task of the job, and ranks it last after an older refusal (recent: $isFresh)',
     ({ isFresh, alone }) => {
       const refusedBy = (jobUid: string) =>
         new Map(jobUid === 'uid-web' ? [[agentId('a'), { reason: 'OutOfcpu', isFresh }]] : []);
@@ -242,7 +242,7 @@ describe('tiers', () => {
 });
 
 describe('placement order', () => {
-  test('production before preemptible before revocable, whatever their priority', () => {
+  test('places production before preemptible before revocable tasks, regardless of priority', () => {
     const order = [
       pending('lent', 1, { tier: 'revocable', priority: 9 }),
       pending('batch', 1, { priority: 5 }),
@@ -356,7 +356,7 @@ describe('capacity held by a preemption', () => {
   test.each([
     ['another job', pending('other', 1000)],
     ['another instance of the same job', pending('vip', 1000, { instance: 0, tier: 'production' })],
-  ])('is not given to %s, even if that is more urgent', (_who, other) => {
+  ])('is not given to %s, even if that task is more urgent', (_who, other) => {
     expect(match({ offers, pending: [other], holds: [hold] })).toEqual([]);
   });
   test('leaves the rest of the offer to other tasks', () => {
@@ -364,7 +364,7 @@ describe('capacity held by a preemption', () => {
       'other-0 on o1',
     ]);
   });
-  test('does not block tasks if it is on another agent or for another role', () => {
+  test('does not block tasks if the hold is on another agent or for another role', () => {
     const elsewhere = { ...hold, agent: agentId('a2') };
     const foreign = { ...hold, role: rolePath('batch') };
     expect(

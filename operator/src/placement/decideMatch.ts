@@ -35,9 +35,9 @@ export interface Placement {
 }
 
 /**
- * Places pending tasks on offers, ordered by priority and then by waiting time. Each task goes
- * where its job has the fewest instances (`TaskGroup.spread`), then to the offer that it fills
- * best.
+ * Places pending tasks on offers, ordered by priority and then by waiting time. Each task prefers
+ * the agents where its job has the fewest instances (`TaskGroup.spread`), and among them the offer
+ * that it fills best.
  * Guarantees: capacity held for one instance is given to that instance only; no tier exceeds its
  * limit; no task takes capacity that another job's update has set aside for a rollback.
  * Does not: consider agents without an offer; tasks that do not fit wait for further offers.
@@ -71,8 +71,8 @@ function quotaOf({ tiers, kept }: MatchInput): QuotaUse | undefined {
 }
 
 /**
- * Production first, then priority, then waiting time. The name comes last, so that the order is
- * total.
+ * Orders tasks by tier (production first), then priority, then waiting time. The name breaks any
+ * remaining tie.
  */
 export function byUrgency(left: PendingTask, right: PendingTask): number {
   return (

@@ -18,7 +18,10 @@ export interface PendingReport {
   /** True if a task passes all checks on some agent, so that it only waits for an offer. */
   readonly fits: boolean;
   readonly summary: string;
-  /** For each veto, the number of agents that get it first, and the nearest fit among them. */
+  /**
+   * For each veto: the number of agents for which it is the first veto, and which of those agents
+   * comes closest to fitting.
+   */
   readonly heldBack: readonly {
     readonly check: string;
     readonly agents: number;
@@ -31,7 +34,10 @@ export interface PendingReport {
 export interface PreemptionNotes {
   /** Description of the tasks that are being stopped to make room for the job. */
   readonly roomBeingMade?: string | undefined;
-  /** Why the job does not preempt other tasks although it could; called only when no agent fits. */
+  /**
+   * Returns why the job does not preempt other tasks even though preemption is possible. Called
+   * only when no agent fits.
+   */
   readonly whyNotPreempting?: () => string | undefined;
 }
 
@@ -71,7 +77,9 @@ export function decidePendingReport(
   };
 }
 
-/** Counts each agent under its first veto. Returns the most frequent veto first. */
+/**
+ * Counts each agent under its first veto. The result is sorted with the most frequent veto first.
+ */
 function countVetoes(
   simulation: Simulation,
   group: TaskGroup,
@@ -132,8 +140,9 @@ function describeRow({ veto, sentence, agents, nearest }: Row): string {
 }
 
 /**
- * Returns a message about the first requested resource that exceeds even the largest empty agent,
- * if there is any. Agents that are unschedulable count, because they may return.
+ * Returns a message if a requested resource exceeds even the largest empty agent. The message names
+ * the first such resource. Unschedulable agents are included, because they may become schedulable
+ * again.
  */
 export function largerThanAgents(simulation: Simulation, group: TaskGroup): string | undefined {
   const { rules } = simulation.contextOf(group);

@@ -5,10 +5,13 @@ import { quotaVeto } from './quotaChecks.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
 
 export interface ReplaceableInput<Task extends ExistingTask> {
-  /** Working old tasks, in the order in which to replace them. */
+  /** Old tasks that are working, in the order in which to replace them. */
   readonly candidates: readonly Task[];
   readonly count: number;
-  /** Tasks that are already being stopped. The capacity they free is for their own successors. */
+  /**
+   * Tasks that are already being stopped. The capacity that they free is set aside for their own
+   * successors.
+   */
   readonly leaving: readonly ExistingTask[];
   /** Number of successors that are not placed yet although their old tasks are gone. */
   readonly owed: number;
@@ -63,7 +66,7 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
   return (old?: ExistingTask): boolean => {
     if (quotaVeto(simulation.quota, group) !== undefined) return false;
     const own = old && simulation.hostOn(old.agent);
-    // If rules count tasks, removing one task may allow a successor on any agent.
+    // If a placement rule counts tasks, removing one task may allow a successor on any agent.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
     const host = own && fits(own) ? own : maySearch ? simulation.hosts.find(fits) : undefined;
     isFull = host === undefined;

@@ -23,7 +23,10 @@ export function decideStarts(
     .flatMap((task) => places.take(task)?.agent.id ?? []);
 }
 
-/** Finds by bisection how many of `count` tasks pass the quota checks, which visit every role. */
+/**
+ * Uses binary search to find how many of `count` tasks pass the quota checks, because each check
+ * scans every role.
+ */
 function admittedCount(quota: QuotaUse | undefined, group: TaskGroup, count: number): number {
   let [low, high] = [0, count];
   while (low < high) {

@@ -15,7 +15,10 @@ export interface Host {
   readonly revocable: Resources;
 }
 
-/** Everything besides the host that the checks read for one more task of a group. */
+/**
+ * All inputs, other than the host, that the checks need to decide whether one more task of a group
+ * fits.
+ */
 export interface FitContext {
   readonly group: TaskGroup;
   /** Rules of the Pod template and of other Pods. If unset, none apply. */
@@ -28,24 +31,31 @@ export interface FitContext {
   readonly podsLeft: (agent: AgentId) => number;
 }
 
-/** A predicate for one agent, and for several if it differs. `%` is the detail of the veto. */
+/**
+ * The verb phrase that describes a veto: the singular form, and the plural form if it differs. `%`
+ * is replaced by the veto's detail.
+ */
 export type Sentence = readonly [singular: string, plural?: string];
 
 export interface FitCheck {
   readonly name: string;
-  /** What the result depends on. Only `agent` stays constant while tasks come and go. */
+  /**
+   * The input that the result depends on. Only `agent` stays constant while tasks are added and
+   * removed.
+   */
   readonly reads: 'agent' | 'otherPods' | 'podCount' | 'resources';
   /** Returns `Code` or `Code:detail` if the check fails. A check that passes builds no text. */
   readonly veto: (host: Host, context: FitContext) => string | undefined;
   /** The sentence for each code that `veto` returns. */
   readonly sentences: { readonly [code: string]: Sentence };
-  /** Returns the missing amounts, for a check of resources. */
+  /** Returns the missing amounts. Only resource checks define it. */
   readonly lacks?: (host: Host, group: TaskGroup) => Resources;
 }
 
 /**
- * Whether a task may run on an agent. Placement, the pending report, updates and preemption all use
- * this list. The report counts an agent under the first check that it fails.
+ * The checks that decide whether a task may run on an agent. Placement, the pending report, updates
+ * and preemption all use this list. The report counts an agent under the first check that the agent
+ * fails.
  * Source: the order of Marathon's offer-match reasons.
  */
 const FIT_CHECKS: readonly FitCheck[] = [
@@ -158,7 +168,8 @@ const FIT_CHECKS: readonly FitCheck[] = [
 const POD_LIMIT = 'PodLimitReached';
 
 /**
- * A taint closes an agent only for tasks that do not tolerate it. The Pod limit has its own check.
+ * Returns why an agent is closed to a task group. A taint closes an agent only for tasks that do
+ * not tolerate the taint. The Pod limit has its own check.
  */
 function whyClosed(agent: Host['agent'], { placement }: TaskGroup): string | undefined {
   const { unschedulableReason: reason = 'AgentUnschedulable', taints } = agent;

@@ -8,10 +8,11 @@ import type { Simulation } from './simulation.ts';
 export const ZONE = 'topology.kubernetes.io/zone';
 
 /**
- * A host that fails one of these checks fails it for all further tasks. The cheapest come first.
+ * If a host fails one of these checks, it also fails for all further tasks of the group. The
+ * cheapest checks come first.
  */
 const ONCE_PER_GROUP = checksReading('resources', 'agent');
-/** These checks run only for a host that ranks above the best one so far. */
+/** These checks run only for a host that ranks above the best host so far. */
 const PER_TASK = checksReading('podCount', 'otherPods', 'resources');
 const RESOURCES = checksReading('resources');
 
@@ -24,7 +25,7 @@ interface Place<H> {
    */
   readonly onAgent: Count;
   readonly inZone: Count;
-  /** Size of the host's free resources if one more task were placed on it. */
+  /** Size of the free resources that the host would have left after one more task. */
   left: number;
   /** True if the agent refused a task of the job some time ago. */
   readonly isDoubted: boolean;
@@ -39,7 +40,9 @@ interface Count {
 
 const UNCOUNTED: Count = { instances: 0 };
 
-/** One shared count for each name, created on first use. */
+/**
+ * Returns a lookup function with one shared counter per name. Each counter is created on first use.
+ */
 function countsBy<Name>(known: (name: Name) => number): (name: Name) => Count {
   const made = new Map<Name, Count>();
   return (name) => {

@@ -40,7 +40,7 @@ test('a placed task uses up free quota, or the headroom set aside for its own jo
   expect(vetoOnOffer(withTask(initialUse(), task('a', 3), 1), 'b', 1)).toBeUndefined();
 });
 
-test('a role limit does not block a task on an offer, which may be capacity held for it', () => {
+test('a role limit does not block a task on an offer, because the offer may be capacity held for that task', () => {
   const full = withTask(initialUse(), task('a', 4), 1);
   expect(quotaVeto(full, task('a', 1))?.code).toBe('RoleLimit');
   expect(vetoOnOffer(full, 'a', 1)).toBeUndefined();

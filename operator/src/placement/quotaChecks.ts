@@ -15,7 +15,7 @@ import { type KeptRoom, withKeptRoom } from '../capacity/keptRoom.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
 import type { Sentence } from './fitChecks.ts';
 
-/** What the quota checks read. */
+/** The inputs of the quota checks. */
 export interface QuotaUse extends RoleConsumption {
   /** Headroom that updates have set aside for a rollback. It counts as consumed for other jobs. */
   readonly kept: readonly KeptRoom[];
@@ -23,7 +23,10 @@ export interface QuotaUse extends RoleConsumption {
   readonly free?: Resources;
 }
 
-/** A limit has a `summary` for the whole job. A guarantee has a `sentence` about the agents. */
+/**
+ * A veto by a limit has a `summary` for the whole job. A veto by a guarantee has a `sentence` about
+ * the agents.
+ */
 export type QuotaVeto =
   | { readonly code: string; readonly summary: string }
   | { readonly code: string; readonly sentence: Sentence };
@@ -37,7 +40,10 @@ interface QuotaCheck {
   readonly veto: (use: QuotaUse, request: QuotaRequest) => QuotaVeto | undefined;
 }
 
-/** Whether a role may start one more task on any agent, in the order of reporting. */
+/**
+ * The checks that decide whether a role may start one more task on any agent, in the order in which
+ * they are reported.
+ */
 const QUOTA_CHECKS: readonly QuotaCheck[] = [
   {
     name: 'RollbackHeadroom',
@@ -77,7 +83,7 @@ const HELD: Sentence = [
 /** The checks that remain for a task that is placed on an offer. */
 export const CHECKS_AFTER_OFFER = QUOTA_CHECKS.filter((check) => !check.isAppliedToOffers);
 
-/** Returns the veto of the first of `checks` that the request fails. */
+/** Runs `checks` in order, and returns the veto of the first check that fails. */
 export function quotaVeto(
   use: QuotaUse | undefined,
   request: QuotaRequest,
@@ -92,8 +98,9 @@ export function quotaVeto(
 }
 
 /**
- * True if only the headroom of another job's update blocks the task. A task that exceeds a limit
- * anyway is left to the allocator, which knows whether the consumed capacity is held for that task.
+ * True if the task is blocked only by the rollback headroom of another job's update. If the task
+ * exceeds a limit anyway, the allocator decides, because it knows whether the consumed capacity is
+ * held for that task.
  */
 export function isKeptForRollback(
   use: QuotaUse,
@@ -125,7 +132,7 @@ export interface ChargedTask extends TierTask {
   readonly jobUid: string | undefined;
 }
 
-/** Returns the use with one task added (1) or removed (-1). */
+/** Returns the quota usage with one task added (1) or removed (-1). */
 export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse {
   const [charge, release] = by === 1 ? [add, subtract] : [subtract, add];
   const consumed = new Map(use.consumed);

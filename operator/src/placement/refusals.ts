@@ -5,15 +5,17 @@ import { isOfTemplate, podFailureOf } from '../tasks/rules/podFailure.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
 export interface Refusal {
-  /** The reason of the kubelet, or `NotBound`. */
+  /** The reason that the kubelet reported, or `NotBound`. */
   readonly reason: string;
-  /** While true, the agent gets no other task of the job. Afterwards it is the last choice. */
+  /**
+   * While true, the agent gets no other task of the job. Afterwards the agent is the last choice.
+   */
   readonly isFresh: boolean;
 }
 
 /**
- * How long a refusal stays fresh. It exceeds the back-off after a first refusal, so that the next
- * attempt uses another agent.
+ * How long a refusal stays fresh. This is longer than the back-off after a first refusal, so that
+ * the next attempt uses another agent.
  */
 const FRESH_MS = 45_000;
 /** A task is not started again after this many consecutive refusals caused by its template. */
@@ -44,8 +46,8 @@ export function refusalsOf(
 }
 
 /**
- * Removes slots whose task was repeatedly refused because of its template, until the template
- * changes.
+ * Filters out slots whose task was repeatedly refused because of its template. Such slots stay
+ * excluded until the template changes.
  */
 export function withoutHopeless(
   slots: readonly PendingSlot[],

@@ -56,7 +56,7 @@ const tasksOf = (group: TaskGroup, length: number): PendingTask[] =>
     return { group, instance, generation: 0, podName: `shop-${instance}`, sinceMs: 0 };
   });
 
-/** Builds the cluster from scratch, with one more task of the group on each of `placed`. */
+/** Builds the cluster from scratch, with one more task of the group on each agent in `placed`. */
 function inputOf(given: Case, placed: readonly AgentId[] = []) {
   const group = groupOf(given);
   const countOn = (agent: AgentId): number => placed.filter((other) => other === agent).length;
@@ -121,7 +121,7 @@ function explain(simulation: Simulation, group: TaskGroup) {
 
 const OPTIONS = { numRuns: 1000 };
 
-test('a task is placed on an agent exactly if the pending report says that it fits there', () => {
+test('a task is placed on an agent if and only if the pending report finds that it fits there', () => {
   const outcomes = new Set<string>();
   const property = fc.property(anyCase, (given) => {
     const group = groupOf(given);
@@ -140,7 +140,7 @@ test('a task is placed on an agent exactly if the pending report says that it fi
   );
 });
 
-test('placement leaves a task pending only if the report then finds no agent for it', () => {
+test('placement leaves a task pending only if the pending report then also finds no agent for the task', () => {
   const property = fc.property(anyCase, (given) => {
     const group = groupOf(given);
     const placed = match(inputOf(given), tasksOf(group, 20));
@@ -158,7 +158,7 @@ test('after each place and undo, a simulation equals a cluster that is built fro
     for (let count = placed.length; count >= 0; count--) {
       const expected = explain(new Simulation(inputOf(given, placed.slice(0, count))), group);
       expect(explain(simulation, group)).toEqual(expected);
-      // The rules of a group that the simulation has not seen yet must include the earlier steps.
+      // The earlier steps must also apply to the rules of a group that is new to the simulation.
       expect(explain(simulation, { ...group })).toEqual(expected);
       simulation.undo();
     }

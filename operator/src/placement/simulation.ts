@@ -11,7 +11,7 @@ import { type ChargedTask, type QuotaUse, withTask } from './quotaChecks.ts';
 import type { Refusal } from './refusals.ts';
 import { seenPodOf } from './seenPod.ts';
 
-/** The state from which a simulation starts. The checks skip whatever is unset. */
+/** The state from which a simulation starts. A check is skipped if its input is unset. */
 export interface SimulationInput<H extends Host> {
   readonly hosts: readonly H[];
   readonly attributesOf: FitContext['attributesOf'];
@@ -20,7 +20,7 @@ export interface SimulationInput<H extends Host> {
   readonly refusedBy?: (jobUid: string) => ReadonlyMap<AgentId, Refusal>;
   /** The number of further Pods that each agent accepts. */
   readonly places?: { left(agent: AgentId): number } | undefined;
-  /** Nodes and Pods, for the rules of Pod templates. */
+  /** Nodes and Pods, needed to evaluate the placement rules of Pod templates. */
   readonly cluster?: SeenCluster | undefined;
   readonly quota?: QuotaUse | undefined;
 }
@@ -41,13 +41,16 @@ interface Step {
   readonly agent: AgentId;
   readonly jobUid: string | undefined;
   readonly pod: SeenPod | undefined;
-  /** Restores the host and the quota. Amounts stop at zero, so arithmetic cannot restore them. */
+  /**
+   * Restores the host and the quota. Subtraction stops at zero, so adding the amounts back would
+   * not restore them.
+   */
   readonly restore: () => void;
 }
 
 /**
- * The cluster as it would be after some tasks were placed or removed. It keeps everything that the
- * fit and quota checks read up to date, and never changes its input.
+ * The cluster as it would be after some tasks were placed or removed. The simulation keeps all
+ * inputs of the fit and quota checks up to date, and never modifies its own input.
  */
 export class Simulation<H extends Host = AgentHost> {
   readonly hosts: readonly H[];
@@ -75,7 +78,10 @@ export class Simulation<H extends Host = AgentHost> {
     return this.#hostsByAgent.get(agent);
   }
 
-  /** Returns the input of the fit checks for a group. It follows all later steps. */
+  /**
+   * Returns the input of the fit checks for a group. The returned context also reflects all later
+   * simulation steps.
+   */
   contextOf(group: TaskGroup): FitContext {
     const known = this.#contexts.get(group);
     if (known !== undefined) return known;
@@ -111,7 +117,7 @@ export class Simulation<H extends Host = AgentHost> {
     this.#apply(group, host, { by: 1, agent, pod });
   }
 
-  /** Removes a task that the input contains. */
+  /** Removes a task that is part of the simulation's input. */
   remove(task: ExistingTask): void {
     const { agent, pod } = task;
     this.#apply(task, this.hostOn(agent), { by: -1, agent, pod: pod && seenPodOf(pod) });

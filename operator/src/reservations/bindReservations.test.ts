@@ -179,7 +179,7 @@ describe('a refinement', () => {
     const bound = bind([finer('f'), base], [agent('a', 4000)]);
     expect([bound.get('base')?.reason, bound.get('f')?.reason]).toEqual(['Bound', 'Bound']);
   });
-  test('never exceeds its parent in total with other refinements', () => {
+  test('never takes more than its parent has, counted together with other refinements', () => {
     const bound = bind(
       [base, finer('f'), finer('g', { resources: { cpus: '3' } })],
       [agent('a', 9000)],
@@ -187,7 +187,7 @@ describe('a refinement', () => {
     expect(bound.get('f')?.reason).toBe('Bound');
     expect(bound.get('g')).toMatchObject({ agents: [], reason: 'NotEnoughFree' });
   });
-  test('does not take resources of its parent that tasks are using', () => {
+  test('does not take parent resources that tasks are using', () => {
     const used = [{ role: 'ops', resources: { cpus: 3000 } }];
     const busy = { ...agent('a', 4000), reservedUse: used };
     expect(bind([base, finer('f')], [busy]).get('f')?.reason).toBe('NotEnoughFree');
@@ -234,7 +234,7 @@ describe('the reservations passed to the allocator', () => {
       ['b', ['ops r 2000']],
     ]);
   });
-  test('exclude from a parent the resources that its refinements take', () => {
+  test('do not count resources for a parent if its refinements have taken them', () => {
     const parts = [
       reservation('base', { selector: {}, resources: { cpus: '4' } }, { on: ['a', 'b'] }),
       reservation('f', { selector: {}, role: 'ops/db', parent: 'base' }, { on: ['a'] }),

@@ -27,7 +27,9 @@ export type BindReason =
   | 'NotEnoughFree'
   | 'AgentAway';
 
-/** The agents that a reservation is bound to, and the reason if there are fewer than wanted. */
+/**
+ * The agents that a reservation is bound to. If there are fewer than wanted, `reason` explains why.
+ */
 export interface Binding {
   readonly agents: readonly string[];
   /** Resources bound on each of these agents. */
@@ -65,16 +67,17 @@ interface Board {
   /** Unreserved capacity by agent. */
   readonly open: Map<string, Resources>;
   readonly bindings: Map<string, Binding>;
-  /** The resources that no refinement or volume has taken, per reservation and agent. */
+  /** Resources that no refinement or volume has taken, by reservation and agent. */
   readonly unrefined: Map<string, Map<string, Resources>>;
   readonly byName: ReadonlyMap<string, ReservationObject>;
 }
 
 /**
- * Binds reservations to agents, oldest first. A bound reservation stays on its agent while it fits
- * there; new ones go to agents with free unreserved capacity, in order of name. A refinement uses
- * the resources of its parent, on the parent's agents.
- * Guarantees: reservations never exceed an agent's capacity in total, nor refinements their parent.
+ * Binds reservations to agents, oldest reservation first. A bound reservation stays on its agent
+ * while it fits there. New reservations go to agents with free unreserved capacity, in order of
+ * agent name. A refinement uses its parent's resources, on the parent's agents.
+ * Guarantees: the reservations on an agent never exceed its capacity in total, and refinements
+ * never exceed their parent.
  */
 export function bindReservations(input: BindInput): ReadonlyMap<string, Binding> {
   const board: Board = {
@@ -232,7 +235,7 @@ function shortfallMessage(
 }
 
 /**
- * The agents of the previous binding, split into present agents and missing ones that may come
+ * Splits the agents of the previous binding into present agents and missing agents that may come
  * back.
  */
 function formerAgents(
@@ -267,8 +270,8 @@ function matchingAgents(
 }
 
 /**
- * Resources of an agent available to a reservation. Resources it already has may be in use by
- * tasks; additional ones must be free.
+ * Returns the resources of an agent that are available to a reservation. Resources that the
+ * reservation already has may be in use by tasks, but additional resources must be free.
  */
 function availableOn(
   board: Board,
@@ -288,8 +291,8 @@ function availableOn(
 }
 
 /**
- * The capacity that provides the disk for a source of a volume: its reservation, or the agent if
- * that is gone.
+ * Returns the capacity from which a volume source takes its disk: the source's reservation, or the
+ * agent's unreserved capacity if that reservation is gone.
  */
 const openOf = (board: Board, source: VolumeSource, agent: string): Map<string, Resources> => {
   const own = board.unrefined.get(source.reservation);
@@ -297,8 +300,8 @@ const openOf = (board: Board, source: VolumeSource, agent: string): Map<string, 
 };
 
 /**
- * Disk available from a volume's sources. It may be in use, since the framework held it when it
- * created the volume.
+ * Returns the disk that is available from a volume's sources. The disk need not be free, because
+ * the framework held it when creating the volume.
  */
 function volumeRoom(
   board: Board,
@@ -314,8 +317,8 @@ function volumeRoom(
 }
 
 /**
- * Returns the reserved resources used by tasks that may use the parent. All of them are charged to
- * the parent, which may overestimate its usage.
+ * Sums the reserved resources of all tasks whose role may use the parent reservation. The whole sum
+ * is charged to the parent, so its usage may be overestimated.
  */
 function usedOfParent({ byName }: Board, parent: string, agent: BindAgent): Resources {
   const owner = byName.get(parent)?.spec.role ?? '';
@@ -346,15 +349,16 @@ function take(board: Board, reservation: ReservationObject, binding: Binding): v
 }
 
 /**
- * Number of ancestors of a reservation; a cycle counts as very deep, so that its members find no
- * bound parent.
+ * Returns the number of a reservation's ancestors. Reservations in a cycle count as very deep, so
+ * that they find no bound parent.
  */
 function depthOf(
   byName: ReadonlyMap<string, ReservationObject>,
   reservation: ReservationObject,
 ): number {
   const { parent, volume } = reservation.spec;
-  // A volume outlives its reservation, so it is bound first, before its disk is assigned to others.
+  // A volume can outlive its parent reservation. It is then bound first, before other reservations
+  // can take its disk.
   if (volume !== undefined && !byName.has(parent ?? '')) return -1;
   let depth = 0;
   let at: ReservationObject | undefined = reservation;

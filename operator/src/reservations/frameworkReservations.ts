@@ -41,16 +41,16 @@ export type OperationResult =
   | { readonly kind: 'failed'; readonly message: string };
 
 /**
- * Writes the reservation and volume operations of frameworks. A change counts as soon as it is
- * accepted: otherwise its resources would be offered to other frameworks before the object is
+ * Writes the reservation and volume operations of frameworks. A change takes effect as soon as it
+ * is accepted. Otherwise its resources would be offered to other frameworks before the object is
  * bound.
  */
 export interface FrameworkReservations {
   /** Reservations by name, from the cache and with all pending changes applied. */
   current(): ReadonlyMap<string, ReservationObject>;
   /**
-   * Writes a plan; `done` is called once, later. `record`: the operation to report, stored on the
-   * last object written.
+   * Writes a plan, and later calls `done` once. `record` identifies the operation to report, and is
+   * stored on the last object written.
    */
   apply(
     plan: AcceptedPlan,
@@ -104,7 +104,8 @@ class Writer implements FrameworkReservations {
     );
     for (const [name, { object, written }] of this.#making) {
       const seen = all.get(name);
-      // The controller has processed the object, or it was deleted: from now on the cache is right.
+      // The controller has processed the object, or the object was deleted. From here on the cache
+      // is up to date.
       if (seen?.status?.conditions !== undefined || (seen === undefined && written))
         this.#making.delete(name);
       else all.set(name, seen === undefined ? object : { ...seen, status: object.status });
@@ -269,7 +270,8 @@ class Writer implements FrameworkReservations {
 
 /**
  * Returns the record to store with the write at `index`. The record on the last object marks the
- * operation as finished. The record on the first of several objects marks it as begun.
+ * operation as finished. If there are several objects, the record on the first marks the operation
+ * as begun.
  */
 function keptAt(index: number, count: number, record: OperationRecord): StoredRecord | undefined {
   if (index === count - 1) return record;
@@ -284,8 +286,8 @@ interface PendingChange {
 }
 
 /**
- * True when the status, from which resources are counted, has been updated, or the object was
- * changed again.
+ * True if the reduction is no longer pending: either the status has been updated, or the object was
+ * changed again. The status matters because resources are counted from it.
  */
 function isOver(now: ReservationObject, changing: PendingChange): boolean {
   const { left } = changing;

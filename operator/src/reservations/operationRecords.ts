@@ -6,10 +6,13 @@ import { isDestroyed } from './volumeObjects.ts';
 export interface OperationRecord {
   readonly framework: string;
   /**
-   * Namespace and name of the framework's object; without that object, the record can be dropped.
+   * Namespace and name of the Framework object. Once that object is gone, the record can be
+   * dropped.
    */
   readonly object: string;
-  /** Unique name of the operation, also used for the objects it creates. */
+  /**
+   * Unique name of the operation. It is also used to name the objects that the operation creates.
+   */
   readonly operation: string;
   /** Operation id chosen by the framework. */
   readonly id: string;
@@ -18,24 +21,24 @@ export interface OperationRecord {
 /** A record as stored on an object that the operation wrote. */
 export interface StoredRecord extends OperationRecord {
   /**
-   * Set on the first of several objects: the operation is finished only if another object has a
-   * record without `begun`.
+   * Set on the first object if the operation writes several. The operation is finished only if
+   * another object has a record without `begun`.
    */
   readonly begun?: true;
 }
 
 /**
- * Operations that wrote the object and are not acknowledged by their frameworks yet, as a JSON
- * list. The record and the change of the object are one write, so that a crash leaves both or
- * neither.
+ * The annotation that lists, as JSON, the operations that wrote the object and that their
+ * frameworks have not acknowledged yet. The record is written together with the change to the
+ * object, so that a crash leaves both or neither.
  */
 export const UNACKNOWLEDGED = 'mezzo.dev/unacknowledged-operations';
 /** Marks a Reservation that is unreserved and exists only for its unacknowledged operations. */
 export const UNRESERVED = 'mezzo.dev/unreserved';
 
 /**
- * Maximum number of records on one object, because annotations are limited to 256 KiB. When it is
- * exceeded, the oldest record is dropped.
+ * Maximum number of records on one object, because annotations are limited to 256 KiB. Above this
+ * number, the oldest record is dropped.
  */
 const MAX_RECORDS_PER_OBJECT = 64;
 
@@ -60,7 +63,7 @@ export function recordsOn({ metadata }: Pick<KubeObject, 'metadata'>): readonly 
   }
 }
 
-/** The object's annotations with `record` added, if there is one. */
+/** Returns the object's annotations, with `record` added if it is given. */
 export function annotationsWith(
   object: Pick<KubeObject, 'metadata'>,
   record: StoredRecord | undefined,

@@ -133,7 +133,7 @@ describe('UNRESERVE', () => {
     ]);
     expect(pool).toEqual({ unreserved: { cpus: 3000 }, parts: [part('r2', 1000)] });
   });
-  test('of a refinement returns the resources to its parent', () => {
+  test('returns the resources of a refinement to its parent', () => {
     const finer = object('f', { role: 'ops/db', principal: 'p', parent: 'r1' });
     const { changes, pool } = planned(
       { parts: [part('r1', 500), part('f', 2000, 'ops/db')] },

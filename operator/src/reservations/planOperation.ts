@@ -36,7 +36,10 @@ export interface ReservationOperation {
   /** Unique name of the operation, which makes it idempotent. */
   readonly operation: string;
   readonly resources: Resources;
-  /** The reservation to create, or the one whose innermost level is removed. */
+  /**
+   * For RESERVE, the reservation to create. For UNRESERVE, the reservation whose innermost level is
+   * removed.
+   */
   readonly stack: ReservationStack;
   /** Set when the operation has an id, so that its outcome must be reported. */
   readonly record?: OperationRecord;
@@ -49,8 +52,8 @@ export interface OfferPool {
 }
 
 /**
- * Reduces an object to `left`. With nothing left, a reservation is deleted and a volume marked as
- * destroyed. Fails if the object has changed since planning.
+ * Reduces a Reservation object's resources to `left`. If nothing is left, a reservation is deleted,
+ * and a volume is marked as destroyed. Fails if the object has changed since planning.
  */
 export interface ReservationChange {
   readonly object: ReservationObject;
@@ -81,7 +84,7 @@ export interface OperationContext {
  */
 const MAX_PER_AGENT = 256;
 
-/** The levels of a reservation, outermost first; empty for an unknown one. */
+/** Returns the levels of a reservation, outermost first; empty if the reservation is unknown. */
 export function stackOf(
   name: string,
   reservations: ReadonlyMap<string, ReservationObject>,
@@ -90,7 +93,7 @@ export function stackOf(
   let at = reservations.get(name);
   while (at !== undefined && steps.length < 16) {
     const { role, principal, labels, parent } = at.spec;
-    // A volume is not a level, unless its reservation is gone.
+    // A volume counts as a level only if its parent reservation is gone.
     if (!isVolume(at) || parent === undefined || !reservations.has(parent))
       steps.unshift({ role, principal, labels });
     at = parent === undefined ? undefined : reservations.get(parent);
@@ -99,8 +102,8 @@ export function stackOf(
 }
 
 /**
- * Plans the changes of Reservation objects and the remaining offers. Object names are derived from
- * the operation only.
+ * Plans the changes to Reservation objects, and computes the resources that remain in the offers.
+ * Object names are derived only from the operation.
  */
 export function planOperation(
   pool: OfferPool,
@@ -174,8 +177,8 @@ interface DrawResult {
 }
 
 /**
- * Takes amounts from the parts with exactly this stack, in order of their reservation names; never
- * from volumes.
+ * Takes amounts from the offer parts that have exactly this stack, in order of reservation name.
+ * Never takes from volumes.
  */
 export function draw(
   pool: OfferPool,
@@ -251,8 +254,8 @@ export function joined(parts: readonly ReservedPart[]): readonly ReservedPart[] 
 }
 
 /**
- * The role of each level must be strictly below that of the previous level. Source: Mesos
- * `docs/reservation.md`.
+ * Checks that each level's role is strictly below the previous level's role.
+ * Source: Mesos `docs/reservation.md`.
  */
 function stackFault(stack: ReservationStack): string | undefined {
   for (const [index, step] of stack.entries()) {

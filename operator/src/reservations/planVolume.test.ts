@@ -32,7 +32,7 @@ const create = (...volumes: VolumeRequest[]): VolumeOperation => ({
   volumes,
 });
 
-/** Plans an operation with all disk of these reservations in the offers. */
+/** Plans an operation on offers that contain all the disk of these reservations. */
 function plan(
   objects: readonly ReservationObject[],
   operation: VolumeOperation,
@@ -94,7 +94,7 @@ const two = [base('r', '10Mi'), base('s', '10Mi')];
 const withVolume = written(two, plan(two, create(volume())));
 
 describe('CREATE', () => {
-  test('creates one volume object from the disk of several reservations, and leaves them the rest', () => {
+  test('creates one volume object from the disk of several reservations, which keep their remaining disk', () => {
     const made = planned(plan(two, create(volume())));
     expect(made.changes).toEqual([]);
     expect(made.creates).toMatchObject([
@@ -226,7 +226,7 @@ describe('DESTROY', () => {
     expect(refusal(plan(withVolume, destroy(volume({ shared: true }))))).toContain('not shared');
   });
 
-  test('of a volume whose reservation is gone frees its disk', () => {
+  test('frees the disk of a volume whose reservation is gone', () => {
     const alone = withVolume.slice(2);
     const stack = [{ role: 'eng', principal: 'alice' }];
     const { pool } = planned(plan(alone, destroy(volume({ stack }))));

@@ -46,8 +46,8 @@ export interface VolumeRequest {
 }
 
 /**
- * An operation on persistent volumes in accepted offers of one agent; applies to all of its volumes
- * or none.
+ * An operation on persistent volumes in accepted offers of one agent. It succeeds for all of its
+ * volumes or for none.
  */
 export type VolumeOperation = {
   /** Unique name of the operation, which makes it idempotent. */
@@ -62,7 +62,7 @@ export type VolumeOperation = {
   | {
       readonly kind: 'growVolume';
       readonly volume: VolumeRequest;
-      /** Added disk, from the reservation `stack`. */
+      /** Disk to add, taken from the reservation that `stack` describes. */
       readonly additionBytes: number;
       readonly stack: ReservationStack;
     }
@@ -85,7 +85,8 @@ export interface VolumeContext extends OperationContext {
 type AcceptedPlan = Extract<OperationPlan, { kind: 'planned' }>;
 
 /**
- * Plans the changes of the Reservation objects of volumes, and the remaining offers.
+ * Plans the changes to the volumes' Reservation objects, and computes the resources that remain in
+ * the offers.
  * Source: Mesos `src/master/validation.cpp`, `operation::validate` of `Create`, `Destroy`,
  * `GrowVolume`, `ShrinkVolume`.
  */
@@ -108,7 +109,9 @@ export function planVolume(
   }
 }
 
-/** Plans volumes one after the other, each on the remaining offers of the previous one. */
+/**
+ * Plans volumes in order. Each volume uses the offered resources that the previous volumes left.
+ */
 function planEach(
   pool: OfferPool,
   volumes: readonly VolumeRequest[],
@@ -281,8 +284,8 @@ function mismatch(
 }
 
 /**
- * Returns the disk of a volume to its reservations, or to the unreserved resources if a reservation
- * is gone.
+ * Gives a volume's disk back to the reservations that it came from. If a reservation is gone, its
+ * part becomes unreserved.
  */
 function giveBack(
   pool: OfferPool,
@@ -333,7 +336,10 @@ function objectOf(
   });
 }
 
-/** Names of the volumes that a CREATE makes; unique, since they are derived from the operation. */
+/**
+ * Returns the names of the volumes that a CREATE operation makes. The names are unique because they
+ * are derived from the operation.
+ */
 export const volumeNames = (
   framework: string,
   operation: string,

@@ -75,7 +75,7 @@ describe('a Reservation', () => {
     });
   });
 
-  test('is bound using current usage, not cached figures', async () => {
+  test('is bound using current usage, not cached values', async () => {
     make('first', { resources: { cpus: '1' } });
     await reconcile('first');
     await reconcile('first');

@@ -39,8 +39,8 @@ const RECONCILES_PER_SECOND = 20;
 const MAX_MISSING = 1_000;
 
 /**
- * Binds Reservation objects to agents and keeps the binding in their status, where it survives a
- * restart.
+ * Binds Reservation objects to agents. Each binding is stored in the object's status, so that it
+ * survives a restart.
  */
 export function createReservationController(options: ReservationOptions): Controller {
   const { world } = options;
@@ -52,8 +52,8 @@ export function createReservationController(options: ReservationOptions): Contro
       const reservation = world.reservations.get({ name });
       if (reservation === undefined) return { kind: 'awaitChange' };
       let view = figures();
-      // A new or changed binding is decided from current data; the cached view only refreshes
-      // figures.
+      // A new or changed binding is decided from current data. The cached view is only used to
+      // refresh the usage in the status.
       if (!isAsBound(reservation, view.bindings.get(name))) view = gather(options);
       const binding = view.bindings.get(name);
       if (binding === undefined) return { kind: 'awaitChange' };
@@ -70,7 +70,7 @@ export function createReservationController(options: ReservationOptions): Contro
 
 interface BindingsAndUsage {
   readonly bindings: ReadonlyMap<string, Binding>;
-  /** Resources that tasks use of each reservation. */
+  /** Resources that tasks use from each reservation. */
   readonly used: ReadonlyMap<string, Resources>;
 }
 
@@ -123,7 +123,8 @@ function bindAgents(world: World, ledger: Ledger): readonly BindAgent[] {
       total: nodeCapacity(node),
       taken: sumOf([
         foreignOf.get(name) ?? {},
-        // Tasks use unreserved resources only for the part that is not charged to reservations.
+        // Only the part of a task's resources that is not charged to reservations counts as
+        // unreserved usage.
         ...tasks.map((task) => subtract(task.resources, task.reserved)),
       ]),
       reservedUse: tasks.map((task) => ({
@@ -134,7 +135,7 @@ function bindAgents(world: World, ledger: Ledger): readonly BindAgent[] {
   });
 }
 
-/** Disk of volumes, which cannot be refined. */
+/** Returns the disk held in these volumes. That disk cannot be refined. */
 const heldInVolumes = (world: World, names: readonly string[]): Resources =>
   sumOf(
     names.flatMap((name): readonly Resources[] => {

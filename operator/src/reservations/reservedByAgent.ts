@@ -35,7 +35,10 @@ export function reservedByAgent(
   return byAgent;
 }
 
-/** `reservedByAgent` for the current reservations, calculated only after a change. */
+/**
+ * Returns a function that computes `reservedByAgent` for the current reservations. The result is
+ * cached until they change.
+ */
 export function reservedNow(
   current: () => ReadonlyMap<string, ReservationObject>,
 ): () => ReadonlyMap<string, readonly AgentReservation[]> {

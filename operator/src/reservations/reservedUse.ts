@@ -4,8 +4,8 @@ import type { AgentReservation } from '../allocator/types.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
 /**
- * Resources that tasks use of each reservation, by its id, over all agents. A task is charged to
- * the reservation of the nearest role first, as in the allocator.
+ * Sums the resources that tasks use from each reservation across all agents, keyed by reservation
+ * id. As in the allocator, a task is charged first to the reservation of the nearest role.
  */
 export function usedByReservation(
   reserved: ReadonlyMap<string, readonly AgentReservation[]>,

@@ -5,12 +5,13 @@ import { formatQuantity, parseQuantity } from '../../../common/schema/quantity.t
 /** Fields and annotations of a persistent volume on its Reservation object. */
 
 /**
- * Marks a destroyed volume: its disk is back in its reservations, its data are still to be removed.
+ * Marks a destroyed volume. Its disk has been returned to its reservations, but its data have not
+ * been removed yet.
  */
 export const DESTROYED = 'mezzo.dev/volume-destroyed';
 /** Marks a volume whose folder exists on its agent. */
 export const FOLDER_MADE = 'mezzo.dev/volume-folder';
-/** Keeps the object of a volume until its data are removed. */
+/** Finalizer that keeps a volume's object until the data are removed. */
 export const VOLUME_FINALIZER = 'mezzo.dev/volume';
 
 /** Disk that a volume takes from one reservation. */
@@ -38,7 +39,7 @@ export function volumeSize(object: Pick<ReservationObject, 'spec'>): Resources {
   return { disk: sourcesOf(object).reduce((sum, { bytes }) => sum + bytes, 0) };
 }
 
-/** Sources in the form of the spec: merged by reservation, without empty ones. */
+/** Converts sources to the spec's format: merges them by reservation, and drops empty sources. */
 export function writtenSources(
   sources: readonly VolumeSource[],
 ): { reservation: string; disk: string }[] {

@@ -105,7 +105,7 @@ describe('our own writes', () => {
     expect(events).toEqual(['added a@1', 'modified a@5']);
   });
 
-  test('a reply that comes after the watch reported the deletion does not bring the object back', () => {
+  test('a late write reply does not bring back an object whose deletion the watch has already reported', () => {
     const cache = setUp();
     cache.applyWatch({ kind: 'added', object: thing('a', '1') });
     cache.applyWatch({ kind: 'deleted', object: thing('a', '6') });
@@ -156,7 +156,7 @@ describe('relist', () => {
     expect(held(cache)).toEqual(['a@24', 'c@3', 'new@25']);
   });
 
-  test('keeps a listed object that we deleted before the list began, because a finalizer may hold it', () => {
+  test('keeps a listed object that we deleted before the list began, because a finalizer may be delaying its removal', () => {
     cache.observeDeleted({ namespace: 'ns', name: 'b' }, 'uid-b');
     relist(cache, '20', [thing('a', '1'), thing('b', '12'), thing('c', '3')]);
     expect(held(cache)).toEqual(['a@1', 'b@12', 'c@3']);
@@ -299,7 +299,7 @@ describe('readers', () => {
     expect(held(cache)).toEqual(['a@3']);
   });
 
-  test('all handlers receive a change made inside a handler in the same order', () => {
+  test('when a handler changes the cache, all handlers receive the events in the same order', () => {
     const cache = setUp();
     cache.subscribe((event) => {
       if (event.kind === 'added') cache.observe(thing('a', '9'));

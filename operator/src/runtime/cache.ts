@@ -23,9 +23,9 @@ export type CacheHandler<T> = (event: CacheEvent<T>) => void;
 export interface CacheOptions<T extends KubeObject> {
   readonly log: Logger;
   /**
-   * Validates and trims an object before it is stored; if it throws, the object is skipped, counted
-   * and logged.
-   * Must keep name, namespace, uid and resourceVersion. `former`: the stored version.
+   * Validates and trims an object before it is stored. If this function throws, the object is
+   * skipped, counted and logged.
+   * Must keep name, namespace, uid and resourceVersion. `former` is the currently stored version.
    */
   readonly decode?: (raw: KubeObject, former: T | undefined) => T;
   /**
@@ -37,8 +37,8 @@ export interface CacheOptions<T extends KubeObject> {
   readonly onUnreadable?: (unreadable: Unreadable) => void;
   readonly indexers?: { readonly [name: string]: Indexer<T> };
   /**
-   * Selects which of our own writes belong in this cache, if a selector limits the watch. Defaults
-   * to all.
+   * Selects which of our own writes belong in this cache. Needed if a selector limits the watch. By
+   * default, all writes are accepted.
    */
   readonly accepts?: (raw: KubeObject) => boolean;
 }
@@ -52,7 +52,8 @@ export interface Unreadable {
 export interface CacheStats {
   readonly objects: number;
   /**
-   * Objects whose newest version could not be decoded; an older good version stays in the cache.
+   * Number of objects whose newest version could not be decoded. An older good version stays in the
+   * cache.
    */
   readonly poisoned: number;
   readonly poisonSkips: number;
@@ -61,7 +62,10 @@ export interface CacheStats {
   readonly staleEvents: number;
 }
 
-/** The state when a relist began: later writes take precedence over the list. */
+/**
+ * The cache's state when a relist began. Writes made after that point take precedence over the
+ * list.
+ */
 export interface RelistStart {
   readonly sequence: number;
   readonly highestVersion: string;
@@ -76,14 +80,14 @@ export interface CacheReader<T> {
   readonly size: number;
   get(key: ObjectKey): T | undefined;
   /**
-   * All objects, in any order. Returns the same array until something changes, so results can be
-   * cached by it.
+   * Returns all objects, in any order. The same array is returned until something changes, so
+   * callers can use it as a cache key.
    */
   list(): readonly T[];
   byIndex(name: string, value: string): readonly T[];
   /**
-   * True while the newest version of an object cannot be decoded. Then `get` returns an older
-   * version, a substitute or nothing, and a missing object may still exist.
+   * True while the newest version of an object cannot be decoded. During that time `get` returns an
+   * older version, a substitute, or undefined even though the object may exist.
    */
   isUnreadable(key: ObjectKey): boolean;
   /**
@@ -224,9 +228,9 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
   }
 
   /**
-   * Replaces the contents with a complete list from the reflector, but keeps our own writes since
-   * the relist began. A list older than versions already seen means that the server was restored
-   * from a backup; then only the list is used.
+   * Replaces the contents with a complete list from the reflector, but keeps our own writes made
+   * since the relist began. If the list is older than versions already seen, the server was
+   * restored from a backup. In that case only the list is used.
    */
   finishRelist(
     start: RelistStart,
@@ -326,8 +330,8 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
   }
 
   /**
-   * Handlers may write and so change the cache again: those events are delivered after this one has
-   * reached all handlers.
+   * Delivers an event to all handlers. A handler may write and so change the cache again. The
+   * resulting events are delivered after the current event has reached all handlers.
    */
   #notify(event: CacheEvent<T>): void {
     this.#undelivered.push(event);

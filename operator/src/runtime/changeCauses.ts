@@ -15,9 +15,9 @@ interface LastChange {
 const SAME_WRITE_MS = 60_000;
 
 /**
- * Tracks why objects were changed, from their change-cause annotation. The annotation stays on the
- * object, so it explains only the change with which it appeared. Standby replicas track the objects
- * too, so the next leader knows when each cause was given.
+ * Tracks why objects were changed, using their change-cause annotation. The annotation stays on the
+ * object after later changes, so it is attributed only to the change that added it. Standby
+ * replicas track the objects too, so the next leader knows when each cause was given.
  * Bound: one entry per object in the caches.
  */
 export class ChangeCauses {
@@ -33,8 +33,8 @@ export class ChangeCauses {
   }
 
   /**
-   * Returns the cause given with the last spec change, or since the change before it; undefined if
-   * no cause is known to belong to that change.
+   * Returns the cause of the last spec change: an annotation that was set with that change, or at
+   * any time since the previous change. Returns undefined if no cause is known for the last change.
    */
   of(metadata: ObjectMeta): string | undefined {
     return this.#changeOf(metadata).cause;

@@ -8,12 +8,12 @@ export interface Controller {
   /** Name of the queue in metrics and logs. */
   readonly name: string;
   readonly watches: readonly Watch[];
-  /** Number of keys that are reconciled concurrently, if not the default. */
+  /** Number of keys that are reconciled concurrently. Omit it to use the default. */
   readonly concurrency?: number;
   reconcile(key: string): Promise<WorkResult>;
 }
 
-/** Enqueues the keys that changes affect, until the returned function is called. */
+/** Enqueues the keys affected by each change, until the returned function is called. */
 export type Watch = (enqueue: (key: string) => void) => () => void;
 
 /** A cache or a channel. */
@@ -35,14 +35,17 @@ export const ownKey = ({ object }: CacheEvent<KubeObject>): readonly string[] =>
 ];
 
 /**
- * True unless the event leaves the spec unchanged. The operator updates some statuses every few
- * seconds, and reconciling after each of those writes would loop forever.
+ * False for a modification that leaves the spec unchanged; true for all other events. The operator
+ * updates some statuses every few seconds, and reconciling after each of those writes would loop
+ * forever.
  */
 export const isSpecChange = (event: CacheEvent<KubeObject>): boolean =>
   event.kind !== 'modified' ||
   event.object.metadata.generation !== event.previous.metadata.generation;
 
-/** Reports changes that happen in memory, by key. A key sent without a subscriber is dropped. */
+/**
+ * Reports in-memory changes by key. A key is dropped if it is sent while there is no subscriber.
+ */
 export class Channel implements Source<string> {
   readonly #handlers = new Set<(key: string) => void>();
 

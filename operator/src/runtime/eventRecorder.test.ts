@@ -163,7 +163,7 @@ describe('EventRecorder', () => {
     expect(recorder.stats().dropped).toBe(1);
   });
 
-  test('a series whose event has expired starts again', async () => {
+  test('a series starts again if its stored event has expired', async () => {
     const { clock, client, recorder, stored } = setUp();
     recorder.record(preempted('batch-3'));
     await clock.settle();

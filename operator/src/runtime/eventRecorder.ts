@@ -56,8 +56,9 @@ const subjectKey = ({ regarding }: EventInput): string =>
 const MAX_QUEUED = 1_000;
 const MAX_SERIES = 4_096;
 /**
- * A repetition within this time increases the count of the stored event; a later one is a new
- * event. Source: client-go events v1.
+ * A repetition within this time increases the stored event's count. A later repetition creates a
+ * new event.
+ * Source: client-go events v1.
  */
 const SERIES_QUIET_MS = 6 * 60_000;
 /** Minimum interval between updates of the count. */
@@ -66,8 +67,8 @@ const ATTEMPTS = 3;
 const RETRY_MS = 1_000;
 
 /**
- * Records `events.k8s.io/v1` events. Best effort: it never throws or waits, and drops events
- * (counted) rather than use more memory or delay the caller.
+ * Records `events.k8s.io/v1` events on a best-effort basis. It never throws or waits. It drops and
+ * counts events rather than use more memory or delay the caller.
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
@@ -243,7 +244,8 @@ export class EventRecorder {
       });
     } catch (error) {
       if (!isKubeError(error, 'notFound')) throw error;
-      // Events are kept for about an hour: this one is gone, so the series starts again.
+      // The API server keeps events for about an hour. This event has expired, so the series starts
+      // again.
       series.stored = false;
       this.#series.delete(series.key);
     }

@@ -40,7 +40,10 @@ export const seriesKey = ({ regarding, related, type, reason, action, note }: Ev
     note,
   ]);
 
-/** Starts with the subject's name, so that `kubectl get events` sorts by it. */
+/**
+ * Returns an event name that starts with the subject's name, so that `kubectl get events` sorts by
+ * subject.
+ */
 export function eventName(subjectName: string, unique: string): string {
   const room = MAX_NAME_CHARS - unique.length - 1;
   return `${subjectName.slice(0, room).replace(/[^a-z0-9]+$/, '')}.${unique}`;
@@ -74,7 +77,7 @@ export const seriesPatch = (count: number, lastMs: number): unknown => ({
   series: { count, lastObservedTime: microTime(lastMs) },
 });
 
-/** Truncates by bytes, as the API server counts. */
+/** Truncates a note by bytes, because the API server's limit is in bytes. */
 function cut(note: string): string {
   const encoder = new TextEncoder();
   if (encoder.encode(note).length <= MAX_NOTE_BYTES) return note;

@@ -21,7 +21,7 @@ export interface GuardedApiOptions {
  * Guarantees: leadership is checked when a write is requested and again before it is sent; a write
  * in progress is aborted when the term ends (its outcome is then unknown); a written object is in
  * the cache before the call returns.
- * Errors: those of the port, and `OperatorError` `notLeader`.
+ * Errors: the errors of `KubeApi`, and `OperatorError` `notLeader`.
  */
 export function createGuardedApi(options: GuardedApiOptions): KubeApi {
   const { api, leadership, observe } = options;

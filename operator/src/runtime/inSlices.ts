@@ -2,7 +2,9 @@ import { type Clock, sleep } from '../../../common/ports/clock.ts';
 
 export interface Slices {
   readonly clock: Clock;
-  /** The steps yield to the event loop after about this time; 0: after every step. */
+  /**
+   * The steps yield to the event loop after about this long. With 0, they yield after every step.
+   */
   readonly sliceMs: number;
   /** Pause between slices. Defaults to one turn of the event loop. */
   readonly restMs?: number;

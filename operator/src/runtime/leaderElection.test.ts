@@ -28,7 +28,7 @@ class Contender {
   network: 'up' | 'refused' | 'replyLost' = 'up';
   /** How long each reply takes. */
   latencyMs = 0;
-  /** Replies wait for this. */
+  /** Replies are delayed until this promise resolves. */
   late: Promise<void> | undefined;
 
   constructor(
@@ -99,7 +99,7 @@ describe('LeaderElection', () => {
     expect((await lease()).spec?.renewTime).toMatch(/^2026-01-01T00:0[01]:\d\d\.\d{6}Z$/);
   });
 
-  test('a process with the address of a killed leader does not redirect callers to itself', async () => {
+  test('a process that has the same address as a killed leader does not redirect callers to itself', async () => {
     const { world, server } = setUp();
     const a = new Contender(world, server, 'a');
     await world.advance(100);
@@ -172,7 +172,7 @@ describe('LeaderElection', () => {
     expect(b.election.isLeader()).toBe(true);
   });
 
-  test('a short outage does not cost leadership', async () => {
+  test('the leader keeps its lease through a short outage', async () => {
     const { world, server } = setUp();
     const a = new Contender(world, server, 'a');
     await world.advance(5_000);
@@ -184,7 +184,7 @@ describe('LeaderElection', () => {
     expect(a.election.isLeader()).toBe(true);
   });
 
-  test('a server that takes 4.8 s for each reply does not cost leadership', async () => {
+  test('the leader keeps its lease when the server takes 4.8 s for each reply', async () => {
     const { world, server } = setUp();
     const a = new Contender(world, server, 'a');
     await world.advance(100);
@@ -219,7 +219,7 @@ describe('LeaderElection', () => {
     expect(a.election.isLeader()).toBe(false);
   });
 
-  test('renewals whose replies are lost keep the lease', async () => {
+  test('the leader keeps its lease when the replies to its renewals are lost', async () => {
     const { world, server, lease } = setUp();
     const a = new Contender(world, server, 'a');
     await world.advance(3_000);
@@ -267,7 +267,7 @@ describe('LeaderElection', () => {
     expect(a.election.noted('example.com/left')).toBe('five');
   });
 
-  test('a leader whose watches have failed releases the lease, and a standby without watches does not take it', async () => {
+  test('a leader whose watches have failed releases the lease, and a standby without working watches does not acquire the lease', async () => {
     const { world, server } = setUp();
     let healthy = true;
     const a = new Contender(world, server, 'a', { healthy: () => healthy });
@@ -386,7 +386,7 @@ describe('createGuardedApi', () => {
     expect(await call).toBe('unknownOutcome');
   });
 
-  test('a write that waited during a pause is not sent, even before a timer has reported that leadership ended', async () => {
+  test('a write that was queued during a process pause is not sent, even if no timer has reported the loss of leadership yet', async () => {
     const { world, a, api, hold, sent } = await guarded();
     await world.advance(1_000);
     const release: PromiseWithResolvers<void> = Promise.withResolvers();

@@ -15,13 +15,13 @@ import {
   renewedLease,
 } from './lease.ts';
 
-/** Whether this process may write, and a signal that aborts when it no longer may. */
+/** Whether this process may write, and a signal that aborts when it loses leadership. */
 export interface Leadership {
   /** Must be checked immediately before every write. */
   isLeader(): boolean;
   /** Aborts when this term ends; already aborted when not leading. */
   termSignal(): AbortSignal;
-  /** Grows with every change of leader; undefined when not leading. */
+  /** Returns the epoch, which increases with every change of leader; undefined when not leading. */
   epoch(): number | undefined;
 }
 
@@ -55,13 +55,13 @@ export interface LeaderElectionOptions {
    */
   readonly healthy?: () => boolean;
   /**
-   * Returns the namespace of an older Mezzo, which takes precedence: while there is one, this
-   * process does not lead.
+   * Returns the namespace of a Mezzo installation that was installed earlier. That installation
+   * takes precedence, so this process does not lead while it is running.
    */
   readonly olderMezzo?: (signal: AbortSignal) => Promise<string | undefined>;
   readonly onStartedLeading: (epoch: number) => void;
   /**
-   * Called once when leadership ends, except through `stop`. The process should exit, because its
+   * Called once when leadership ends, unless `stop` ended it. The process should exit, because its
    * in-memory state is stale.
    */
   readonly onLost: (reason: LossReason) => void;
@@ -73,15 +73,15 @@ const RENEW_DEADLINE_MS = 10_000;
 const RETRY_PERIOD_MS = 2_000;
 /** How often a leader checks for an older Mezzo. */
 const OLDER_MEZZO_CHECK_MS = 10_000;
-/** Minimum pause between two attempts, even if the first was slow. */
+/** Minimum pause between two attempts, even if the first attempt was slow. */
 const MIN_PAUSE_MS = 100;
 
 /**
  * Leader election on a Lease with the semantics of client-go.
  *
- * Guarantees: `isLeader` is false from `renewDeadlineMs` after the *start* of the last successful
- * renewal on, by the monotonic clock and regardless of timers; others may take the lease
- * `leaseDurationMs` after they saw it renewed.
+ * Guarantees: `isLeader` becomes false `renewDeadlineMs` after the *start* of the last successful
+ * renewal. This uses the monotonic clock and does not depend on timers. Other processes may take
+ * the lease `leaseDurationMs` after they last saw it renewed.
  * Does not fence: the lease may expire between the check and the arrival of a write, so every write
  * also has its own precondition.
  */
@@ -106,8 +106,8 @@ export class LeaderElection implements Leadership {
   #running: Promise<void> | undefined;
   #notes: Readonly<Record<string, string>> = {};
   /**
-   * True until the notes are written to the lease. A standby writes them too, because the leader
-   * may be a process that started later.
+   * True until the notes are written to the lease. A standby also writes its notes, because the
+   * leader may be a process that started later.
    */
   #hasUnwrittenNotes = false;
 
@@ -164,9 +164,9 @@ export class LeaderElection implements Leadership {
   }
 
   /**
-   * The address of the current leader, to which a standby redirects callers. Never our own unless
-   * we lead: after a restart, the lease may still name this address, and callers would be
-   * redirected in a circle.
+   * Returns the address of the current leader, to which a standby redirects callers. A standby
+   * never returns its own address. After a restart the lease may still name that address, and
+   * callers would be redirected in a loop.
    */
   leaderAddress(): string | undefined {
     const isHere = this.#leaderAddress === this.#claim.address;
@@ -174,8 +174,8 @@ export class LeaderElection implements Leadership {
   }
 
   /**
-   * Stores an annotation on the lease, with the next renewal, release or attempt to lead, so that
-   * any later leader sees it.
+   * Stores an annotation on the lease, so that any later leader sees it. The annotation is written
+   * with the next renewal, release or attempt to acquire the lease.
    */
   note(annotation: string, value: string): void {
     this.#notes = { ...this.#notes, [annotation]: value };
@@ -200,8 +200,8 @@ export class LeaderElection implements Leadership {
       if (this.#isEnded()) break;
       // Jitter, so that standbys do not all try to take the lease at the same time.
       const spread = this.#state.kind === 'standby' ? 1 + rng.next() / 2 : 1;
-      // A leader measures from start to start, so that a slow server leaves enough of the renew
-      // deadline.
+      // A leader measures the retry period between the starts of attempts, so that it still meets
+      // the renew deadline when the server is slow.
       const elapsedMs = this.#state.kind === 'leading' ? clock.monotonicMs() - startMs : 0;
       try {
         await sleep(
@@ -271,7 +271,7 @@ export class LeaderElection implements Leadership {
 
   #mayTake(held: Lease, nowMs: number): boolean {
     const holder = held.spec?.holderIdentity ?? '';
-    // Our own name while we do not lead means that the reply to our claim was lost.
+    // If the lease names this process but it does not lead, the reply to its claim was lost.
     return holder === '' || holder === this.#claim.identity || this.#observer.expired(nowMs);
   }
 

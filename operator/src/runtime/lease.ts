@@ -56,7 +56,7 @@ export function renewedLease(held: Lease, nowMs: number): Lease {
   return { ...held, spec: { ...held.spec, renewTime: microTime(nowMs) } };
 }
 
-/** The lease with these annotations; keeps all others. */
+/** Returns the lease with these annotations added. Other annotations are kept. */
 export function notedLease(lease: Lease, notes: Readonly<Record<string, string>>): Lease {
   const annotations = { ...lease.metadata.annotations, ...notes };
   return { ...lease, metadata: { ...lease.metadata, annotations } };
@@ -72,9 +72,9 @@ export function releasedLease(held: Lease, nowMs: number): Lease {
 }
 
 /**
- * Decides when the lease of another process may be taken: after its duration has passed since we
- * last saw it change, by our monotonic clock. The timestamps in the lease are from the holder's
- * clock and are never compared.
+ * Decides when another process's lease may be taken. That is allowed once the lease has not changed
+ * for its full duration, measured by our monotonic clock. The timestamps in the lease come from the
+ * holder's clock, so they are never compared with ours.
  */
 export class LeaseObserver {
   #record = '';

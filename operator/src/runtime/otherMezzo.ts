@@ -13,15 +13,15 @@ export interface OtherMezzoOptions {
 }
 
 /**
- * A Mezzo whose lease was not renewed for this long counts as not running. This exceeds both the
- * leaderless time while its Pods are replaced and any clock skew.
+ * A Mezzo whose lease was not renewed for this long counts as not running. This is longer than any
+ * clock skew, and longer than a Mezzo has no leader while its Pods are replaced.
  */
 const SILENT_MS = 60_000;
 
 /**
- * Returns the namespace of a running Mezzo that was installed in the cluster before this one, since
- * both would run every job.
- * Does not: find a Mezzo whose lease the operator may not list.
+ * Returns the namespace of a running Mezzo that was installed in the cluster before this
+ * installation. If both were active, both would run every job.
+ * Does not: find a Mezzo whose lease the operator has no permission to list.
  */
 export function createOlderMezzoCheck(
   options: OtherMezzoOptions,
@@ -50,7 +50,9 @@ export function createOlderMezzoCheck(
 const ageOf = ({ metadata }: Lease): string =>
   `${metadata.creationTimestamp ?? ''} ${metadata.namespace ?? ''}`;
 
-/** The lease of the Mezzo in `namespace`, and the leases of all running ones. */
+/**
+ * Returns the lease of the Mezzo in `namespace`, and the leases of all running Mezzo installations.
+ */
 export async function findMezzos(
   { api, clock, leaseName, namespace }: Omit<OtherMezzoOptions, 'log'>,
   signal?: AbortSignal,

@@ -3,8 +3,8 @@ import type { KubeApi, KubeObject, ObjectKey } from '../../../common/ports/kubeA
 import { GROUP } from '../../../common/schema/apiGroup.ts';
 
 /**
- * Maximum number of remembered deletions. Entries are never consumed if the process lost leadership
- * first, so the oldest are evicted.
+ * Maximum number of remembered deletions. If the process loses leadership before it reads an entry,
+ * that entry is never consumed, so the oldest entries are evicted.
  */
 const MAX_ENTRIES = 10_000;
 
@@ -28,8 +28,8 @@ export class OwnDeletions {
           return;
         }
         const name = nameOf(ref.kind, key);
-        // Record it before sending the request, because the object may be gone before the response
-        // arrives.
+        // Record the deletion before sending the request, because the object may be gone before the
+        // response arrives.
         this.#names.set(name, true);
         try {
           await api.delete(ref, key, options);

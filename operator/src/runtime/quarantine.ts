@@ -6,7 +6,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
 import type { LeaderElection } from './leaderElection.ts';
 
-/** Annotation of the lease: until this time no Pod is deleted. */
+/** Lease annotation with the time until which no Pod is deleted. */
 const ANNOTATION = 'mezzo.dev/quarantined-until';
 
 export interface QuarantineOptions {
@@ -51,8 +51,8 @@ export class Quarantine {
   }
 
   /**
-   * Continues a quarantine that the lease records, whether a former leader, a standby or a user
-   * wrote it.
+   * Resumes a quarantine that is recorded on the lease. A former leader, a standby or a user may
+   * have recorded it.
    */
   resume(): void {
     const { clock, log, quarantineMs, lease } = this.#options;
@@ -70,9 +70,8 @@ export class Quarantine {
 }
 
 /**
- * A KubeApi that deletes no Pods while in quarantine. After a restore of etcd, recently created
- * jobs may be missing:
- * deleting their Pods would stop healthy tasks.
+ * A KubeApi that deletes no Pods while in quarantine. After etcd is restored, recently created jobs
+ * may be missing, and deleting their Pods would stop healthy tasks.
  */
 export function quarantinedApi(api: KubeApi, inQuarantine: () => boolean): KubeApi {
   const refusal = (what: string): OperatorError =>

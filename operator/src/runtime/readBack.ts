@@ -1,8 +1,8 @@
 import type { KubeApi, ObjectKey, ResourceRef } from '../../../common/ports/kubeApi.ts';
 
 /**
- * Wraps a KubeApi so that a delete returns only once the cache shows it. Other writes are cached
- * from their response (`createGuardedApi`), but a delete returns no object to cache.
+ * Wraps a KubeApi so that a delete returns only after the cache reflects the deletion. Other writes
+ * are cached from their response (`createGuardedApi`), but a delete returns no object to cache.
  */
 export function readBackApi(
   api: KubeApi,

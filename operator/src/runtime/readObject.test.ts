@@ -18,31 +18,26 @@ function errorOf(ref: ResourceRef, raw: KubeObject): unknown {
   return undefined;
 }
 
-describe('an object on its way into the cache', () => {
+describe('validation of an object before it is cached', () => {
   test.each<[string, ResourceRef, KubeObject]>([
     ['that matches its schema', SERVICE_JOBS, object(JOB)],
     ['with a field of a newer version', SERVICE_JOBS, object({ ...JOB, colour: 'blue' })],
     ['of a built-in kind', PODS, taskPod()],
-  ])('%s passes unchanged', (_what, ref, raw) => {
+  ])('an object %s passes unchanged', (_what, ref, raw) => {
     expect(readObject(ref)(raw)).toBe(raw);
   });
 
   test.each<[string, ResourceRef, KubeObject, string]>([
     [
-      'a field of another type',
+      'a field of the wrong type',
       SERVICE_JOBS,
       object({ ...JOB, instances: 'two' }),
       'spec.instances: ',
     ],
     ['a field that is missing', SERVICE_JOBS, object({ template: JOB.template }), 'spec.role: '],
     ['no spec at all', ROLES, object(undefined), 'spec: '],
-    [
-      'a status nobody wrote like that',
-      ROLES,
-      object({ path: 'web' }, { tasks: 'many' }),
-      'status.tasks: ',
-    ],
-  ])('with %s is refused, and the field is named', (_what, ref, raw, path) => {
+    ['a malformed status', ROLES, object({ path: 'web' }, { tasks: 'many' }), 'status.tasks: '],
+  ])('an object with %s is refused, and the error names the field', (_what, ref, raw, path) => {
     expect((errorOf(ref, raw) as Error).message).toMatch(new RegExp(`^${path}`));
   });
 });
@@ -56,11 +51,11 @@ describe('the substitute for an invalid object', () => {
       spec: { role: 'web', limits: { cpus: '0', mem: '0' } },
     });
   });
-  test('there is none for a Quota without a role, or for other kinds', () => {
+  test('no substitute exists for a Quota without a role, or for other kinds', () => {
     expect(standIn(QUOTAS, object({ limits: {} }))).toBeUndefined();
     expect(standIn(SERVICE_JOBS, object({}))).toBeUndefined();
   });
-  test('an Agent is frozen, or only loses its status if only the status is invalid', () => {
+  test('an Agent with an invalid spec is frozen, while an Agent with an invalid status only loses that status', () => {
     expect(standIn(AGENTS, object({ freeze: 'maybe' }))).toMatchObject({ spec: { freeze: true } });
     const reportWrong = object({ mode: 'Shared' }, { tasks: 'many' });
     const standing = standIn(AGENTS, reportWrong);

@@ -6,8 +6,8 @@ import {
 } from '../../../common/schema/schemaFault.ts';
 
 /**
- * An object that does not match the schema of this operator: another version wrote it, or it was
- * edited without validation.
+ * The error for an object that does not match this operator's schema. Either another operator
+ * version wrote the object, or it was edited without validation.
  */
 export class UnreadableObject extends Error {
   readonly fault: SchemaFault;
@@ -20,8 +20,8 @@ export class UnreadableObject extends Error {
 }
 
 /**
- * Validates objects of Mezzo's kinds before they enter the cache. Returns them unchanged, without a
- * copy.
+ * Returns a function that validates objects of Mezzo's kinds before they enter the cache. The
+ * function returns valid objects unchanged, without copying them.
  * Errors: throws `UnreadableObject`.
  */
 export function readObject(ref: ResourceRef): (raw: KubeObject) => KubeObject {
@@ -39,9 +39,9 @@ const isBadSpec = (error: unknown): boolean =>
   !(error instanceof UnreadableObject) || error.fault.part === 'spec';
 
 /**
- * Substitutes for invalid objects whose absence would allow what they forbid. Invalid objects of
- * other kinds are left out:
- * nothing new starts for them, and running tasks stay.
+ * Substitutes for invalid objects of kinds that impose a restriction. Dropping such an object would
+ * lift the restriction. Invalid objects of other kinds are left out of the cache: no new tasks
+ * start for them, and their running tasks stay.
  */
 const SUBSTITUTES: { readonly [plural: string]: Substitute } = {
   /** An invalid limit must not count as no limit: the role gets no new tasks. */
@@ -52,8 +52,8 @@ const SUBSTITUTES: { readonly [plural: string]: Substitute } = {
     return withParts(raw, limits === undefined ? spec : { role: spec.role, limits });
   },
   /**
-   * The freeze may be in the invalid part, so the agent counts as frozen. If only the report is
-   * invalid, nothing is lent.
+   * An invalid spec may contain a freeze, so the agent counts as frozen. If only the status is
+   * invalid, the agent lends nothing.
    */
   agents: (raw, error) =>
     withParts(raw, isBadSpec(error) ? { freeze: true } : (raw as { spec?: object }).spec),
@@ -64,7 +64,10 @@ function withParts(raw: KubeObject, spec: object | undefined): KubeObject {
   return { ...rest, spec } as KubeObject;
 }
 
-/** See `SUBSTITUTES`; undefined when the object is left out. */
+/**
+ * Returns a function that looks up the substitute in `SUBSTITUTES`. The function returns undefined
+ * if the object is left out of the cache.
+ */
 export function substituteFor(
   ref: ResourceRef,
 ): (raw: KubeObject, error: unknown) => KubeObject | undefined {

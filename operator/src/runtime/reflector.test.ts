@@ -59,14 +59,14 @@ class OpenWatch {
 }
 
 /**
- * A fake API server that the test controls. Lists return `answers` first, then `objects`; the test
- * drives each watch.
+ * A fake API server that the test controls. List calls return the entries of `answers` first, and
+ * then `objects`. The test drives each watch.
  */
 class HandApi {
   readonly listed: ListOptions[] = [];
   readonly watches: OpenWatch[] = [];
   readonly answers: (ListPage<KubeObject> | Error)[] = [];
-  /** Errors with which the next watch requests fail before they open. */
+  /** Errors that make the next watch requests fail before they open. */
   readonly refusals: Error[] = [];
   objects: readonly KubeObject[] = [];
   version = '10';

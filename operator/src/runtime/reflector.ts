@@ -31,7 +31,8 @@ export interface ReflectorOptions<T extends KubeObject> {
    */
   readonly silentLimitMs?: number;
   /**
-   * Called when the server was restored from a backup, after the cache was replaced by the list.
+   * Called when a restore from a backup is detected, after the list has replaced the cache's
+   * contents.
    */
   readonly onHistoryWentBackwards?: (step: HistoryStep & { readonly kind: 'backward' }) => void;
 }
@@ -46,21 +47,24 @@ export interface ReflectorStats {
 }
 
 const PAGE_SIZE = 500;
-/** kube-apiserver sends a bookmark about every minute; 1.31 may send none for an unchanged kind. */
+/**
+ * kube-apiserver sends a bookmark about every minute. Version 1.31 may send none for a kind that
+ * does not change.
+ */
 const SILENT_LIMIT_MS = 5 * 60_000;
 /** The maximum back-off is also how long the cache may stay stale after the API server recovers. */
 const RETRY: BackOff = { firstMs: 800, longestMs: 10_000, jitter: [1, 2] };
 const MIN_WATCH_SECONDS = 300;
 const WATCH_SPREAD_SECONDS = 301;
 /**
- * A watch that ends sooner without an event counts as a failure; otherwise a broken server would be
- * called in a tight loop.
+ * A watch that ends sooner than this without an event counts as a failure. Otherwise a broken
+ * server would be called in a tight loop.
  */
 const USEFUL_AFTER_MS = 1_000;
 
 /**
- * Keeps a cache up to date with the objects of one kind: lists them in pages, then watches from
- * there.
+ * Keeps a cache up to date with the objects of one kind. It lists them in pages, then watches from
+ * the list's resource version.
  *
  * Guarantees: every error is retried with a back-off; after `stop` no watch is open and the cache
  * no longer changes.
@@ -102,7 +106,10 @@ export class Reflector<T extends KubeObject> {
     this.#synced.resolve(false);
   }
 
-  /** True once the first list is in the cache; false when stopped before that. */
+  /**
+   * Resolves with true once the first list is in the cache, or with false if the reflector is
+   * stopped before that.
+   */
   whenSynced(): Promise<boolean> {
     return this.#synced.promise;
   }
@@ -255,8 +262,9 @@ export class Reflector<T extends KubeObject> {
   }
 
   /**
-   * After an outage the server may have been restored from a backup. It accepts a watch from a
-   * version in its future, but sends no events, so its current version is checked first.
+   * True if the server's current resource version is older than the given version. After an outage,
+   * the server may have been restored from a backup. It would then accept a watch from a version
+   * that it has not reached yet, but send no events.
    */
   async #isBehind(resourceVersion: string): Promise<boolean> {
     const { api, ref } = this.#options;
@@ -285,7 +293,8 @@ export class Reflector<T extends KubeObject> {
   }
 
   /**
-   * Silence is normal for a kind that does not change; it is a fault if the list has newer objects.
+   * Warns if a silent watch missed changes. Silence is normal for a kind that does not change, but
+   * is an error if the next list has newer objects.
    */
   #warnIfMissed(items: readonly KubeObject[]): void {
     const seen = this.#silentAtVersion;

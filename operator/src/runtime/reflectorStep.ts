@@ -1,6 +1,6 @@
 import type { KubeErrorCode } from '../../../common/ports/kubeApi.ts';
 
-/** The state of a reflector. `failures`: number of failed attempts in a row. */
+/** The state of a reflector. `failures` is the number of consecutive failed attempts. */
 export type ReflectorState =
   | { readonly kind: 'listing'; readonly failures: number }
   | {

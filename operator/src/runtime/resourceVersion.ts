@@ -1,6 +1,7 @@
 /**
- * Compares two resource versions of one kind: negative when `left` is older. They are decimal
- * integers that may exceed 2^53, so they are compared as text: first by length, then in order.
+ * Compares two resource versions of one kind. The result is negative if `left` is older. Versions
+ * are decimal integers that may exceed 2^53, so they are compared as text: first by length, then
+ * lexicographically.
  * Source: Kubernetes KEP-5504 (comparable resource versions).
  */
 export function compareVersions(left: string, right: string): number {

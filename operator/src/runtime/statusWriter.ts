@@ -2,9 +2,9 @@ import { equalJson } from '../../../common/model/hash.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 
 /**
- * Writes `status` when it differs from that of the object; returns the current object.
- * Guarantees: no write without a change; the write requires the resourceVersion from which the
- * decision was made, so a stale decision fails with `conflict` and is repeated.
+ * Writes `status` if it differs from the object's status. Returns the current object.
+ * Guarantees: no write without a change. The write is conditional on the resourceVersion that the
+ * decision was based on, so a stale decision fails with `conflict` and is made again.
  */
 export async function writeStatus<T extends KubeObject & { readonly status?: unknown }>(
   kube: KubeApi,

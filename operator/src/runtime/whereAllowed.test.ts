@@ -39,7 +39,7 @@ test('treats a kind as empty while listing it is forbidden, and lists it once pe
   expect((await reading.list(NAMESPACES, {}, signal)).items).toHaveLength(1);
 });
 
-test('does not mistake a permission lost between two leaders for a restored backup', async () => {
+test('does not mistake a permission lost during a change of leader for a restore from a backup', async () => {
   const clock = new FakeClock();
   const { kube, api } = new OperatorWorld(clock);
   api.create(NAMESPACES, { metadata: { name: 'apps' } });

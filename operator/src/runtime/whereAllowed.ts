@@ -6,8 +6,8 @@ type Reading = Pick<KubeApi, 'list' | 'watch'>;
 
 /**
  * Wraps list and watch for a kind that the RBAC roles of an earlier release do not cover. While
- * listing is forbidden, the kind is treated as empty so that nothing waits for it. The reflector
- * lists again later.
+ * listing is forbidden, the kind is treated as empty, so that nothing waits for its cache to sync.
+ * The reflector lists again later.
  */
 export function whereAllowed(
   api: Reading,
@@ -24,8 +24,8 @@ export function whereAllowed(
       } catch (error) {
         if (!isKubeError(error, 'forbidden')) throw error;
         isForbidden = true;
-        // Returning an older resource version would be mistaken for an API server restored from a
-        // backup.
+        // An older resource version would make the cache assume that the API server was restored
+        // from a backup.
         return { items: [], resourceVersion: cache.beginRelist().highestVersion };
       }
     },

@@ -10,7 +10,10 @@ import {
 } from '../../../common/system/errors.ts';
 import { FairKeys } from './fairKeys.ts';
 
-/** Result of the work on a key. `awaitChange`: nothing to do until the key is added again. */
+/**
+ * Result of processing a key. `awaitChange` means that there is nothing to do until the key is
+ * added again.
+ */
 export type WorkResult = (
   | { readonly kind: 'awaitChange' }
   | { readonly kind: 'requeueAfter'; readonly delayMs: number }
@@ -27,11 +30,14 @@ export interface WorkQueueOptions {
   readonly work: (key: string) => Promise<WorkResult>;
   /** Number of keys processed at the same time. */
   readonly concurrency: number;
-  /** What to do after a failure; `failures`: number of failures in a row, this one included. */
+  /**
+   * Decides what to do after a failure. `failures` is the number of consecutive failures, including
+   * this failure.
+   */
   readonly onFailure?: (error: OperatorError, failures: number) => RequeueRule;
   /**
-   * Keys of one group are processed in order, and groups take turns. Default: the part before the
-   * first slash.
+   * Returns a key's group. Keys of one group are processed in order, and groups take turns. By
+   * default, the group is the part of the key before the first slash.
    */
   readonly groupOf?: (key: string) => string;
   readonly retry?: BackOff;
@@ -78,7 +84,7 @@ export class WorkQueue {
   readonly #ready: FairKeys;
   readonly #delayed = new Map<string, Delayed>();
   readonly #running = new Map<string, number>();
-  /** Keys added again while running. */
+  /** Keys that were added again while they were being processed. */
   readonly #again = new Set<string>();
   readonly #failures = new Map<string, number>();
   /**
@@ -96,7 +102,7 @@ export class WorkQueue {
     this.#ready = new FairKeys(options.groupOf ?? namespaceOfKey);
   }
 
-  /** Starts processing; keys may be added before. */
+  /** Starts processing. Keys may be added before this call. */
   start(): void {
     if (this.#state !== 'filling') return;
     this.#state = 'working';

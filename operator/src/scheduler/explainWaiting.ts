@@ -32,8 +32,9 @@ export interface WaitingGroup {
 }
 
 /**
- * Explains why a workload's tasks wait: the checks that agents fail, and what preemption does about
- * it. It evaluates every agent, so the workload calls it only when it is about to report.
+ * Explains why a workload's tasks wait: which checks the agents fail, and whether preemption is
+ * making room. This evaluates every agent, so a workload calls it only when it is about to write a
+ * report.
  */
 export function explainWaiting(
   sources: ClusterSources,

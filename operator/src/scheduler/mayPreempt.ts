@@ -2,8 +2,8 @@ import { isoTime } from '../../../common/model/timestamps.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 
 /**
- * Returns the time from which an instance pending since `sinceMs` may preempt other tasks, or
- * undefined if its role may never preempt.
+ * Returns the earliest time at which an instance may preempt other tasks, given that it has been
+ * pending since `sinceMs`. Returns undefined if its role may never preempt.
  */
 export function preemptsFromMs(
   role: RoleObject | undefined,
@@ -14,7 +14,10 @@ export function preemptsFromMs(
   return enabled ? sinceMs + Math.max(minDelayMs, delaySeconds * 1000) : undefined;
 }
 
-/** The setting of a role that prevents an instance from preempting others now. */
+/**
+ * Describes the role setting that currently prevents an instance from preempting other tasks, if
+ * any.
+ */
 export function whyNotPreempting(
   role: RoleObject | undefined,
   { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },

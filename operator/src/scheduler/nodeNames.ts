@@ -8,7 +8,8 @@ const MAX_NAMESPACES = 1_000;
 const REFUSAL_TTL_MS = 10 * 60_000;
 
 /**
- * Tracks the namespaces in which Pods may not set nodeName. kube-scheduler binds the tasks there.
+ * Tracks the namespaces in which Pods may not set nodeName. In those namespaces, kube-scheduler
+ * binds the tasks.
  */
 export class NodeNames {
   readonly #refused: ExpiringCache<true>;

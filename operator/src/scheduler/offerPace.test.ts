@@ -29,7 +29,7 @@ test('after only a few offers, revives immediately', () => {
   expect(asked).toEqual(['web']);
 });
 
-test('repeated offers to jobs that do not fit do not delay the request of another job', async () => {
+test("repeated offers for jobs that do not fit do not delay another job's request for offers", async () => {
   const clock = new FakeClock();
   const asked: string[] = [];
   const pace = new OfferPace(clock, (roles) =>

@@ -10,12 +10,13 @@ const MAX_REST_MS = 5_000;
 
 /**
  * Rate-limits requests for offers by pausing after many offers. Each request makes the allocator
- * offer all agents again, which would use a whole core while hundreds of jobs change.
+ * offer all agents again. Without a limit, that would use a whole core while hundreds of jobs are
+ * changing.
  */
 export class OfferPace {
   readonly #clock: Clock;
   readonly #revive: (roles: readonly RolePath[]) => void;
-  /** Roles requested during the pause. */
+  /** Roles for which offers were requested during the pause. */
   readonly #late = new Set<RolePath>();
   #restUntilMs = Number.NEGATIVE_INFINITY;
   #requestedMs = Number.NEGATIVE_INFINITY;
@@ -26,8 +27,8 @@ export class OfferPace {
   }
 
   /**
-   * Extends the pause for the answered offers. The offers of one cycle may arrive in several
-   * batches.
+   * Extends the pause according to the number of answered offers. The offers of one cycle may
+   * arrive in several batches.
    */
   answered(offers: number): void {
     const nowMs = this.#clock.monotonicMs();

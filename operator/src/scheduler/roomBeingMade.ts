@@ -3,7 +3,10 @@ import type { Preemption } from './workload.ts';
 /** Phases in which victims are being stopped. */
 const LEAVING: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting']);
 
-/** Describes the tasks that are being stopped for pending instances, if there are any. */
+/**
+ * Describes the tasks that are being stopped to make room for pending instances. Returns undefined
+ * if no tasks are being stopped.
+ */
 export function roomBeingMade(
   preemptions: readonly Pick<Preemption, 'phase' | 'agent' | 'victims'>[],
 ): string | undefined {

@@ -16,7 +16,9 @@ interface WantedTask {
   readonly notBeforeMs: number | undefined;
 }
 
-/** Maximum number of starting Pods that are tracked. When it is reached, the oldest is dropped. */
+/**
+ * Maximum number of starting Pods that are tracked. Above this number, the oldest entry is dropped.
+ */
 const MAX_STARTING = 50_000;
 
 /**
@@ -28,7 +30,7 @@ export class StartTimes {
   /** When each pending task could have started, by job key and Pod name. */
   readonly #waiting = new Map<string, ReadonlyMap<string, number>>();
   /**
-   * Time from which each created but not yet running Pod could have started, keyed by
+   * Earliest possible start time of each Pod that was created but is not running yet, keyed by
    * `namespace/name`.
    */
   readonly #starting = new BoundedMap<string, number>(MAX_STARTING);

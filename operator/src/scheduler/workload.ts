@@ -6,8 +6,9 @@ import type { PreemptedRecord, PreemptionRecord } from '../../../common/schema/c
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 
 /**
- * An object whose tasks the scheduler places, explains and preempts for. A `Workload` is an
- * immutable view of one version of that object; `Workloads.get` returns the current one.
+ * An object whose tasks the scheduler manages: the scheduler places them, explains why they wait,
+ * and preempts other tasks for them. A `Workload` is an immutable view of one version of that
+ * object; `Workloads.get` returns the current version.
  *
  * Source: Kueue, `GenericJob` in `pkg/controller/jobframework/interface.go`.
  */
@@ -24,20 +25,20 @@ export interface Workload<Task extends Demand = Demand> {
   /** The tasks that need an agent. Call `WorkloadScheduler.sync` after they change. */
   readonly pending: readonly Task[];
   /**
-   * Builds the Pod that starts a placed task, complete except for its node. `jobOfPod` must return
-   * the workload's key and uid, and the task's instance, for that Pod.
+   * Builds the Pod that starts a placed task, complete except for its node. For that Pod,
+   * `jobOfPod` must return the workload's key and uid, and the task's instance.
    */
   buildPod(task: Task): Pod;
   /**
-   * Asks the workload to report again why its tasks wait, because the API server has started or
-   * stopped refusing their Pods. The workload gets the reason from `WorkloadScheduler.rejectionOf`
-   * or `explainWaiting`, and writes it where its users look for it.
+   * Asks the workload to update its report of why its tasks wait. Called when the API server starts
+   * or stops refusing their Pods. The workload gets the reason from `WorkloadScheduler.rejectionOf`
+   * or `explainWaiting`, and writes it where users will see it.
    */
   requestReport(): void;
 
   /**
-   * False once the workload will not run this instance. It must be answered from stored state: a
-   * new leader continues preemptions before it knows the pending tasks.
+   * False once the workload will not run this instance. The answer must come from stored state,
+   * because a new leader continues preemptions before it knows the pending tasks.
    */
   needs(instance: number): boolean;
   readonly records: PreemptionRecords;
@@ -55,7 +56,7 @@ export interface Workloads {
   preempting(): readonly Workload[];
 }
 
-/** A pending task, and the conditions under which it is tried. */
+/** A pending task, and the conditions that decide when its launch is attempted. */
 export interface Demand {
   readonly task: PendingTask;
   readonly notBeforeMs: number | undefined;

@@ -352,7 +352,7 @@ describe('a Pod that the API server refuses', () => {
     await clock.advance(200);
     expect(waiting()).toEqual(['shop-0-0']);
   });
-  test("is retried every ten seconds indefinitely, and the job's other tasks are retried once it succeeds", async () => {
+  test("is retried every ten seconds indefinitely, and the job's other tasks are retried once that Pod is accepted", async () => {
     setPending(SHOP, [demand(0, { cpus: 3000 }), demand(1, { cpus: 3000 })]);
     for (let attempt = 0; attempt < 12; attempt += 1) {
       for (const _task of waiting()) await refuseOnce();
@@ -386,7 +386,7 @@ describe('a Pod that the API server refuses', () => {
     expect(scheduler.rejectionOf(SHOP)).toBeUndefined();
     expect(waiting()).toEqual(next.map((entry) => entry.task.podName));
   });
-  test('is left to kube-scheduler if refused for setting nodeName, as are later Pods in its namespace for a while', async () => {
+  test('is left to kube-scheduler if it was refused for setting nodeName; for a while, so are later Pods in its namespace', async () => {
     const gates = (): readonly number[] =>
       ([...all.api.all(PODS)] as Pod[]).map(({ spec }) => spec.schedulingGates?.length ?? 0);
     setPending(SHOP, [demand(0)]);

@@ -34,16 +34,22 @@ import type { Demand, Workload, Workloads } from './workload.ts';
  * receives offers for them like any other framework.
  */
 export interface WorkloadScheduler {
-  /** Queues the current pending tasks of a workload, or none if the workload no longer exists. */
+  /**
+   * Queues the current pending tasks of a workload. If the workload no longer exists, removes its
+   * tasks from the queue.
+   */
   sync(key: string): void;
   /** Returns the tasks that may start now and are not placed yet, most urgent first. */
   waiting(): readonly PendingTask[];
   /**
-   * Returns the time since which the workload's instances have been pending, according to its last
-   * demand. Undefined if none are pending.
+   * Returns when the workload's instances became pending, as of its last `sync`. Returns undefined
+   * if no instance is pending.
    */
   pendingSinceMs(key: string): number | undefined;
-  /** Why the API server refused the last Pod of the workload; undefined when it did not. */
+  /**
+   * Returns why the API server refused the workload's last Pod; undefined if the Pod was not
+   * refused.
+   */
   rejectionOf(key: string): JobFault | undefined;
   /**
    * Requests offers for this role in one of the next cycles, since capacity was freed for one of
@@ -72,8 +78,8 @@ export interface WorkloadSchedulerOptions {
  */
 const REFUSE_MS = 5_000;
 /**
- * Maximum number of tasks being created concurrently. With more, workloads would start slowly, each
- * workload would update its status many times, and an urgent task would have to wait for all the
+ * Maximum number of tasks being created concurrently. With a higher limit, workloads would start
+ * slowly and update their statuses many times, and an urgent task would have to wait for all the
  * others.
  */
 const MAX_LAUNCHING = 500;
@@ -81,18 +87,19 @@ const MAX_LAUNCHING = 500;
 const NEXT_LAUNCHING = MAX_LAUNCHING / 2;
 const REJECTION_BASE_MS = 2_000;
 /**
- * Maximum back-off of the one task that probes for a refused workload. Probing is needed because no
- * watch reports a granted permission or freed quota.
+ * Maximum back-off of the probe: the single task that is retried when a workload's Pods are
+ * refused. Probing is needed because no watch reports that a permission was granted or quota was
+ * freed.
  */
 const PROBE_MAX_MS = 10_000;
 /**
- * Maximum back-off while the API server or a webhook is failing. The first delays are shorter, and
- * this value keeps the first hour to at most 60 attempts.
+ * Maximum back-off while the API server or a webhook is failing. The first delays are shorter. This
+ * value limits the first hour to 60 attempts.
  */
 const UNAVAILABLE_MAX_MS = 66_000;
 /**
- * Maximum back-off of a refused workload's other tasks, which are also retried as soon as the first
- * task succeeds.
+ * Maximum back-off of a refused workload's other tasks. They are also retried as soon as the
+ * probing task succeeds.
  */
 const REJECTION_MAX_MS = 120_000;
 
@@ -126,7 +133,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   #inbox: Offer[] = [];
   #drainPlanned = false;
   #roles: readonly RolePath[] = [];
-  /** Tolerations of all pending workloads, as JSON to detect a change. */
+  /** Tolerations of all pending workloads, stored as JSON so that changes are easy to detect. */
   #tolerated = NO_TOLERATIONS;
   #wake: CancelTimer | undefined;
   /** Time at which the timer fires, or infinity if no timer is set. */
@@ -297,7 +304,10 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     });
   }
 
-  /** False when no task uses the offer, which must then be declined. */
+  /**
+   * Accepts an offer for the placed tasks. Returns false if no task uses the offer; the caller must
+   * then decline it.
+   */
   #accept(offer: Offer, placements: readonly Placement[]): boolean {
     const launches = placements.flatMap((placement) => this.#launchRequest(placement));
     if (launches.length === 0) return false;
@@ -349,8 +359,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /**
-   * A launch is complete once its Pod is in the cache; then the workload's controller decides
-   * again.
+   * True if the task's Pod is in the cache. The launch is then complete, and the workload's
+   * controller decides the next step.
    */
   #exists(task: PendingTask): boolean {
     const namespace = namespaceOf(task.group.jobKey);
@@ -381,8 +391,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /**
-   * Requests offers of tainted agents while a pending workload tolerates their taints. Each offer
-   * is still checked against each workload.
+   * Requests offers of tainted agents while any pending workload tolerates their taints. Each offer
+   * is still checked against each workload's own tolerations.
    */
   #tolerate(): void {
     const tolerations = new Map<string, Toleration>();
@@ -411,8 +421,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /**
-   * Sets the timer for throttled and refused tasks. `changed`: tasks that may be due earlier than
-   * the current timer.
+   * Sets the timer for throttled and refused tasks. `changed` lists the tasks that may be due
+   * before the current timer fires.
    */
   #planWake(changed: readonly Demand[]): void {
     const nowMs = this.#options.clock.nowMs();
@@ -458,7 +468,10 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     return this.#options.world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
   }
 
-  /** The agents of a workload's instances, including those whose Pods are being created. */
+  /**
+   * Returns the agents of a workload's instances, including instances whose Pods are still being
+   * created.
+   */
   #agentsOf(jobUid: string): readonly AgentId[] {
     const tasks = this.#tasksOf(jobUid);
     const seen = new Set(tasks.map((task) => task.pod.metadata.name));

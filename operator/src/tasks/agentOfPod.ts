@@ -3,16 +3,17 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ownerOf } from './jobOfPod.ts';
 
 /**
- * Returns the agent that a Pod is charged to: the node it is bound to. Before binding, this is the
- * agent that Mezzo chose or, for other Pods, the node that kube-scheduler nominated. Mezzo's tasks
- * have a nominated node too; Mezzo's choice takes precedence, so each Pod counts once.
+ * Returns the agent that a Pod is charged to: the node it is bound to. Before binding, a Mezzo task
+ * is charged to the agent that Mezzo chose, and any other Pod to the node that kube-scheduler
+ * nominated. Mezzo's tasks have a nominated node too, but Mezzo's choice takes precedence, so each
+ * Pod counts once.
  */
 export const agentOfPod = (pod: Pod): string | undefined =>
   pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || undefined;
 
 /**
  * Returns the agent that Mezzo chose. Applies only to Pods that a job owns, because the job stops
- * them if they are not bound in time.
+ * such Pods if they are not bound in time.
  */
 function chosenAgentOf(pod: Pod): string | undefined {
   const chosen = pod.metadata.annotations?.[ANNOTATION.agent];
@@ -25,8 +26,8 @@ export const hasNode = ({ spec }: Pod): boolean => Boolean(spec.nodeName);
 export const isUnbound = (pod: Pod): boolean => !hasNode(pod) && chosenAgentOf(pod) !== undefined;
 
 /**
- * Name (and only value) of the index of tasks that are waiting for kube-scheduler to allocate
- * devices.
+ * Name of the index of tasks that are waiting for kube-scheduler to allocate devices. It is also
+ * the only key in that index.
  */
 export const WAITS_FOR_DEVICES = 'waitsForDevices';
 
@@ -44,8 +45,8 @@ export const foreignGateOf = ({ spec }: Pod): string | undefined =>
   spec.schedulingGates?.find(({ name }) => name !== AGENT_GATE)?.name;
 
 /**
- * True for a Pod that was deleted before it had a node: it is never bound, and no kubelet will
- * report its end.
+ * True for a Pod that was deleted before it had a node. Such a Pod is never bound, so no kubelet
+ * will report that it ended.
  */
 export const neverRuns = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp !== undefined && !hasNode(pod);

@@ -7,7 +7,7 @@ const podOn = (name: string, nodeName: string): Pod => ({
   spec: { nodeName, containers: [] },
 });
 
-test('a Pod that is launched again on another agent counts only there', () => {
+test('a Pod that is launched again on another agent counts only on the new agent', () => {
   const pods = new AssumedPods();
   const [first, other, again] = [podOn('a', 'node-1'), podOn('b', 'node-1'), podOn('a', 'node-2')];
   for (const pod of [first, other, again]) pods.add(pod);

@@ -11,7 +11,7 @@ export class AssumedPods {
   readonly #all = new Map<string, Pod>();
   readonly #byAgent = new Map<string | undefined, Set<Pod>>();
 
-  /** Replaces a Pod of the same name. */
+  /** Adds a Pod, replacing any Pod with the same name. */
   add(pod: Pod): void {
     this.delete(pod);
     this.#all.set(keyOf(pod), pod);

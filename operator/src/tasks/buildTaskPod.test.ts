@@ -101,7 +101,7 @@ describe('every Pod of a job', () => {
     const amounts = { cpu: '500m', memory: '1Gi' };
     expect(task?.resources).toEqual({ requests: amounts, limits: amounts });
   });
-  test("gets job and instance variables; parameters follow the template's variables, so they take precedence", () => {
+  test("gets job and instance environment variables, and parameters override the template's variables", () => {
     const env = build(
       { env: [{ name: 'A', value: 'template' }] },
       { extraEnv: [{ name: 'P', value: 'parameter' }] },

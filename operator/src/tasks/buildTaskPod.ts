@@ -31,9 +31,7 @@ export interface JobTaskInput {
    * `isDiscoverable`.
    */
   readonly isCalled?: boolean;
-  /**
-   * Whether kube-scheduler binds the Pod, together with its claims, to the agent that Mezzo chose.
-   */
+  /** Whether kube-scheduler binds the Pod and its claims to the agent that Mezzo chose. */
   readonly isBoundLater?: boolean;
   readonly extraEnv?: readonly { readonly name: string; readonly value: string }[];
 }
@@ -41,7 +39,7 @@ export interface JobTaskInput {
 /** The Kubernetes default. */
 const DEFAULT_GRACE_SECONDS = 30;
 
-/** The grace period must include the time before SIGTERM. */
+/** Returns a Pod's grace period. It must include the drain time before SIGTERM. */
 export function graceSecondsOf({ spec }: PodTemplateSpec, isCalled = false): number {
   const drains = isCalled && spec.containers.some(isWithoutPreStop);
   return (
@@ -82,7 +80,7 @@ export function buildTaskPod(input: JobTaskInput): Pod {
     spec: {
       ...spec,
       ...(input.isBoundLater === true ? { schedulingGates: [{ name: AGENT_GATE }] } : {}),
-      // Mezzo retries the instances of an AdhocJob, since it counts their failures.
+      // Mezzo itself retries the instances of an AdhocJob, because it has to count their failures.
       ...(input.jobKind === 'AdhocJob' ? { restartPolicy: 'Never' } : {}),
       terminationGracePeriodSeconds: graceSecondsOf(template, leavesFirst(input)),
       ...(input.isDiscoverable === true ? nameOf(input) : {}),
@@ -129,10 +127,12 @@ const markedFor = (container: Container, input: JobTaskInput): Container => ({
 });
 
 /**
- * Chooses a policy that stores the last output of a failed container, so that
- * `status.recentFailures` can show it after the log is gone. `File` is kept only if the user chose
- * it; exported templates contain both fields with their defaults. The policy is not written into
- * the template, so that upgrading Mezzo creates no new revisions.
+ * Chooses a termination message policy that stores a failed container's last output.
+ * `status.recentFailures` can then show the output after the log is gone.
+ *
+ * `File` is kept only if the user chose it. A template that has both the default policy and the
+ * default path was probably exported, so that does not count as a choice. The policy is not written
+ * into the template, so that upgrading Mezzo creates no new revisions.
  */
 function messagePolicyOf(container: Container): MessagePolicy {
   const { terminationMessagePath: path, terminationMessagePolicy: policy } = container;
@@ -197,8 +197,8 @@ export function groupLabels({
 }
 
 /**
- * A role path as a label value, which begins and ends with a letter or digit: `eng/web` →
- * `eng.web`, `*` → `default`.
+ * Converts a role path to a label value: `eng/web` → `eng.web`, `*` → `default`. A label value must
+ * begin and end with a letter or digit.
  */
 export function roleLabel(role: string): string {
   return role === '*'
@@ -224,8 +224,8 @@ export const OWNS_NOTHING = {
 
 /**
  * Returns container resources with requests equal to limits. A revocable task requests only the
- * extended resources that its node publishes, so it is BestEffort and gets only the capacity that
- * other Pods leave unused.
+ * extended resources that its node publishes. It is therefore BestEffort, and gets only capacity
+ * that other Pods leave unused.
  */
 export function containerResources(
   plain: Resources,

@@ -9,9 +9,9 @@ export interface PodReason {
 const COLLECTED = 'DeletionByPodGC';
 
 /**
- * Why a Pod failed as a whole. When a node is gone, the garbage collector of Kubernetes marks its
- * Pods as failed just before it deletes them: their containers never ended, and only a condition
- * has the reason.
+ * Returns why a Pod failed as a whole. When a node is gone, the Kubernetes garbage collector marks
+ * the node's Pods as failed just before deleting them. Their containers never ended, so only a Pod
+ * condition has the reason.
  * Source: Kubernetes `pkg/controller/podgc/gc_controller.go`, markFailedAndDeletePodWithCondition.
  */
 export function podReasonOf({ spec, status = {} }: Pod): PodReason {

@@ -11,7 +11,7 @@ import { CONTAINER_UNKNOWN } from './rules/podFailure.ts';
 /** Helpers that read one container of a Pod. */
 
 /**
- * Name of the container of a task that has its own Pod. Admission webhooks may add other
+ * Name of the task's container, if the task has its own Pod. Admission webhooks may add other
  * containers.
  */
 export const TASK_CONTAINER = 'task';
@@ -22,7 +22,7 @@ export const specOf = (pod: Pod, container: string): Container | undefined =>
 export const statusOf = (pod: Pod, container: string): ContainerStatus | undefined =>
   pod.status?.containerStatuses?.find((entry) => entry.name === container);
 
-/** Returns the statuses of the init containers, followed by those of the other containers. */
+/** Returns the statuses of all containers, init containers first. */
 export function allStatusesOf({ status }: Pod): readonly ContainerStatus[] {
   const { initContainerStatuses: inits = [], containerStatuses: own = [] } = status ?? {};
   return inits.length === 0 ? own : [...inits, ...own];
@@ -96,8 +96,8 @@ export function startedAtOf(state: ContainerState | undefined): string | undefin
 }
 
 /**
- * True when restarts, its last state or the acknowledged state show that the container ran; ignores
- * its current state.
+ * True if the container has run before, judging by its restart count, its last state or the
+ * acknowledged state. Ignores the container's current state.
  */
 export function hasRun(pod: Pod, container: string): boolean {
   const { lastState, restartCount = 0 } = statusOf(pod, container) ?? {};
@@ -116,7 +116,7 @@ export function wasEndRequested(pod: Pod, container: string): boolean {
   return marked?.split(',').includes(container) ?? false;
 }
 
-/** Waiting reasons for which Mesos would fail the task; the kubelet retries for ever. */
+/** Waiting reasons for which Mesos would fail the task, whereas the kubelet retries forever. */
 const FATAL_WAITING_REASONS: ReadonlySet<string> = new Set([
   'ImagePullBackOff',
   'ErrImageNeverPull',
@@ -126,7 +126,7 @@ const FATAL_WAITING_REASONS: ReadonlySet<string> = new Set([
   'RunContainerError',
 ]);
 
-/** Why a waiting Pod will never start; undefined if it still may. */
+/** Returns why a waiting Pod will never start; undefined if the Pod may still start. */
 export function launchFailureOf(pod: Pod): string | undefined {
   for (const { state } of allStatusesOf(pod)) {
     const waiting = state?.waiting;

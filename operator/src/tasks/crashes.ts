@@ -1,7 +1,7 @@
 import type { Container, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
 import { CONTAINER_UNKNOWN } from './rules/podFailure.ts';
 
-/** A container that exited and is restarted in place, while its Pod lives on. */
+/** A container exit after which the container is restarted in the same Pod. */
 export interface Crash {
   readonly container: string;
   /** How many times containers of the Pod have exited. */
@@ -9,7 +9,7 @@ export interface Crash {
   readonly ranMs: number;
   readonly atMs: number;
   readonly reason: string;
-  /** The kubelet killed it, probably after a failed health check. */
+  /** True if the kubelet killed the container, probably after a failed health check. */
   readonly isUnhealthy: boolean;
   /** The container, its exit code and its last output. */
   readonly message: string;
@@ -28,7 +28,8 @@ const AGENT_FAULTS: ReadonlySet<string> = new Set(['Unknown', CONTAINER_UNKNOWN]
 export const KILL_CODES: ReadonlySet<number> = new Set([137, 143]);
 
 /**
- * The last crash in a Pod whose containers are restarted in place; undefined when there was none.
+ * Returns the last crash in a Pod whose containers are restarted in place; undefined if no
+ * container has crashed.
  */
 export function lastCrashOf({ spec, status }: Pod): Crash | undefined {
   if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return undefined;
@@ -89,5 +90,8 @@ function crashOf(
   ];
 }
 
-/** Maximum number of output characters in a message; `status.recentFailures` has more. */
+/**
+ * Maximum number of characters of container output in a message. `status.recentFailures` shows more
+ * of the output.
+ */
 const MAX_LINE_LENGTH = 200;

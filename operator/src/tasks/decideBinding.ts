@@ -4,11 +4,11 @@ import { timeOf } from './podTimes.ts';
 
 /** The next step for a task that kube-scheduler binds. */
 export type BindingStep =
-  /** Nothing to do: it has a node, or is being deleted. */
+  /** Nothing to do: the task has a node, or is being deleted. */
   | { readonly kind: 'none' }
   /** Nominate the chosen agent, and let kube-scheduler begin. */
   | { readonly kind: 'handOver' }
-  /** kube-scheduler is binding it. */
+  /** kube-scheduler is binding the task. */
   | { readonly kind: 'wait'; readonly untilMs: number }
   /**
    * Stop the task to free its capacity. If `isAgentsFault` is set, its replacement should use
@@ -20,7 +20,9 @@ export type BindingStep =
  * Binding timeout. It exceeds the 600 s that kube-scheduler waits for a volume to be provisioned.
  */
 export const BIND_LIMIT_MS = 11 * 60_000;
-/** Interval of checks, since no event reports that a claim or an agent is gone. */
+/**
+ * Polling interval. Polling is needed because no event reports that a claim or an agent is gone.
+ */
 const CHECK_MS = 30_000;
 
 /**

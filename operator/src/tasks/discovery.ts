@@ -11,9 +11,9 @@ export const instancesServiceOf = (job: string): string => `${job}-instances`;
 export const DRAIN_SECONDS = 5;
 
 /**
- * True for a running task that must be removed from its Services before it is stopped. Either its
- * template's preStop hook may stop the program immediately, or it has no hook because it was
- * created before discovery was enabled.
+ * True for a running task that must be removed from its Services before it is stopped. There are
+ * two cases: the template has its own preStop hook, which may stop the program immediately; or the
+ * task has no hook, because it was created before discovery was enabled.
  */
 export const mustLeaveFirst = (pod: Pod): boolean =>
   pod.metadata.labels?.[LABEL.jobUid] !== undefined &&
@@ -28,6 +28,9 @@ export const mustLeaveFirst = (pod: Pod): boolean =>
 export const hasLeft = ({ metadata: { labels, annotations } }: Pod): boolean =>
   labels?.[LABEL.jobUid] === undefined && annotations?.[ANNOTATION.killedAt] !== undefined;
 
-/** Containers with a preStop hook of their own are not changed. */
+/**
+ * True if a container has no preStop hook. Mezzo does not change containers that have their own
+ * hook.
+ */
 export const isWithoutPreStop = ({ lifecycle }: Container): boolean =>
   lifecycle?.preStop === undefined;

@@ -19,8 +19,8 @@ import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './rules/podFai
 import { diedUnhealthy } from './taskHealth.ts';
 
 /**
- * All ways a task can end, as far as its Pod shows them. `JOB_ENDINGS` translates them for jobs,
- * `ENDINGS` for frameworks.
+ * All the ways in which a Pod can show that its task ended. `JOB_ENDINGS` translates them for jobs,
+ * and `ENDINGS` for frameworks.
  */
 export type EndCause =
   | PodFailure
@@ -69,8 +69,8 @@ export function endOf(pod: Pod, container: string, gone: boolean): TaskEnd | und
 }
 
 /**
- * Returns how a Pod ended as a whole, or undefined if it has not ended. The container that ended
- * last stands for the Pod, but only the Pod's phase decides between success and failure.
+ * Returns how a Pod ended as a whole, or undefined if it has not ended. The details come from the
+ * container that ended last, but only the Pod's phase decides between success and failure.
  */
 export function endOfPod(pod: Pod): EndCause | undefined {
   if (!hasPodEnded(pod)) return isLost(pod) ? UNREACHABLE.cause : undefined;
@@ -90,7 +90,7 @@ const REMOVED: TaskEnd = { cause: 'removed', message: 'the Pod was removed befor
 
 const isLost = (pod: Pod): boolean => pod.metadata.annotations?.[ANNOTATION.lost] !== undefined;
 
-/** What a Pod shows about a task that has ended. */
+/** The information in a Pod about a task that has ended. */
 interface Evidence {
   readonly container: string;
   readonly state: ContainerState | undefined;
@@ -99,7 +99,10 @@ interface Evidence {
   readonly isStopped: boolean;
 }
 
-/** The first cause that applies: a stop, a deadline, a failure of the Pod, the container's exit. */
+/**
+ * Returns the first cause that applies, in this order: a stop, a deadline, a Pod-level failure, the
+ * container's exit.
+ */
 function classify(pod: Pod, { container, state, why, isStopped }: Evidence): TaskEnd {
   const { reason = '', message = '' } = why;
   const text = message === '' ? reason : `${reason}: ${message}`;
@@ -116,15 +119,15 @@ const hasKillTime = (pod: Pod): boolean =>
 
 /**
  * Returns true if a container of a deleted Pod ended because of the deletion. Before Mezzo deletes
- * a Pod, it writes an annotation with a resourceVersion precondition, so timestamps are compared
- * only for deletions by other clients.
+ * a Pod, it annotates the Pod, using a resourceVersion precondition. Timestamps are therefore
+ * compared only for deletions by other clients.
  */
 function wasContainerStopped(pod: Pod, container: string): boolean {
   if (pod.metadata.annotations?.[ANNOTATION.killing] !== undefined)
     return wasEndRequested(pod, container);
   if (hasKillTime(pod) && isSingle(container)) return true;
   const finishedMs = timeOf(stateOf(pod, container)?.terminated?.finishedAt);
-  // A Pod that its node refused has no container status.
+  // If the node refused the Pod, there is no container status.
   return finishedMs === undefined
     ? pod.status?.reason === undefined
     : isAfterDeletion(pod, finishedMs);
@@ -134,22 +137,26 @@ function wasContainerStopped(pod: Pod, container: string): boolean {
  * Returns true if a Pod ended because it was stopped. `last` is the state of its last container.
  */
 function wasPodStopped(pod: Pod, last: ContainerState | undefined, why: PodReason): boolean {
-  // To keep a task's logs, Mezzo stops it by its deadline instead of deleting its Pod.
+  // To keep a task's logs, Mezzo stops the task through the Pod's deadline instead of deleting the
+  // Pod.
   if (pod.metadata.deletionTimestamp === undefined || hasPodEndedFirst(pod))
     return why.reason === DEADLINE_EXCEEDED && hasKillTime(pod);
   const finishedMs = timeOf(last?.terminated?.finishedAt);
-  // A Pod that its node refused or evicted has no container with an end time.
+  // If the node refused or evicted the Pod, no container has an end time.
   if (finishedMs === undefined) return podFailureOf(why.reason, why.message) === undefined;
   return !isAmbiguousEnd(pod) || isAfterDeletion(pod, finishedMs);
 }
 
 /**
- * Maximum time from the end of a container to the kubelet's final update, which resets the grace
- * period and deletion time.
+ * Maximum time between a container's end and the kubelet's final update. That update resets the
+ * Pod's grace period and deletion time.
  */
 const FINAL_STEP_MS = 3_000;
 
-/** Compares with the time of the delete request, which is one grace period before the timestamp. */
+/**
+ * True if the container finished after the delete request. The request was made one grace period
+ * before the deletion timestamp.
+ */
 function isAfterDeletion({ metadata, spec }: Pod, finishedMs: number): boolean {
   const graceSeconds = Math.max(
     metadata.deletionGracePeriodSeconds ?? 0,
@@ -159,7 +166,10 @@ function isAfterDeletion({ metadata, spec }: Pod, finishedMs: number): boolean {
   return finishedMs >= deletionMs - graceSeconds * 1000 - FINAL_STEP_MS;
 }
 
-/** True for a Pod that is being deleted without a record of Mezzo that its task was alive then. */
+/**
+ * True if a Pod is being deleted and Mezzo has not recorded that the task was alive at the
+ * deletion.
+ */
 const isDeletedUnrecorded = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp !== undefined && !hasKillTime(pod);
 
@@ -171,15 +181,15 @@ const wasAliveWhenDeleted = (pod: Pod): boolean =>
   !hasPodEnded(pod) || (pod.metadata.deletionGracePeriodSeconds ?? 0) > 0;
 
 /**
- * True for a live Pod that another client deleted. Detectable only until the kubelet's final
- * deletion.
+ * True for a live Pod that another client deleted. This can be detected only until the kubelet
+ * finally deletes the Pod.
  */
 export const isUnexplainedDeletion = (pod: Pod): boolean =>
   isDeletedUnrecorded(pod) && wasAliveWhenDeleted(pod);
 
 /**
- * True if only timestamps can show whether a task ended before its Pod was deleted, so its state is
- * uncertain.
+ * True if only timestamps can show whether a task ended before its Pod was deleted. The task's
+ * final state is then uncertain.
  */
 export const isAmbiguousEnd = (pod: Pod): boolean =>
   isDeletedUnrecorded(pod) && !wasAliveWhenDeleted(pod) && !hasPodEndedFirst(pod);
@@ -254,7 +264,7 @@ function containerEnd(pod: Pod, container: string, state: ContainerState | undef
   return { cause: 'failed', message: `${how}${detail}` };
 }
 
-/** Returns a launch failure, with the message of the failed init container if there is any. */
+/** Returns a launch failure. If an init container failed, its message is included. */
 function neverStarted(pod: Pod): TaskEnd {
   const init = pod.status?.initContainerStatuses?.find(
     ({ state }) => (state?.terminated?.exitCode ?? 0) !== 0,

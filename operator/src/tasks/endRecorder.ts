@@ -16,13 +16,13 @@ export interface EndRecorderOptions {
 }
 
 /**
- * Delay before recording. Pods that Mezzo deletes itself are gone by then, which saves the write.
+ * Delay before recording. Pods that Mezzo deletes itself are gone by then, so they need no write.
  */
 const RECORD_DELAY_MS = 1_000;
 
 /**
- * Records on a Pod that its task had ended before the deletion (`withEarlierEnds`), so that the
- * next leader knows too. Keys are `namespace/name`.
+ * Records on a Pod that its task ended before the Pod was deleted (`withEarlierEnds`), so that the
+ * next leader knows this too. Keys are `namespace/name`.
  */
 export function createEndRecorder({ world, kube }: EndRecorderOptions): Controller {
   const seen = new WeakSet<Pod>();
@@ -50,7 +50,10 @@ export function createEndRecorder({ world, kube }: EndRecorderOptions): Controll
   };
 }
 
-/** True when the deletion of a Pod, some of whose containers had ended, is first seen. */
+/**
+ * True for the first event that shows a Pod as being deleted, if some of its containers had already
+ * ended.
+ */
 const isDeletedAfterEnd = (event: CacheEvent<Pod>): boolean =>
   event.object.metadata.annotations?.[ANNOTATION.endedFirst] !== undefined &&
   (event.kind === 'added' ||
@@ -59,8 +62,8 @@ const isDeletedAfterEnd = (event: CacheEvent<Pod>): boolean =>
 const DONE: WorkResult = { kind: 'awaitChange' };
 
 /**
- * True for a task Pod with Mezzo's finalizer. A Pod without it disappears on deletion, so there is
- * nothing to record.
+ * True for a task Pod with Mezzo's finalizer. A Pod without the finalizer disappears on deletion,
+ * so there is nothing to record.
  */
 const isHeldTask = (pod: Pod): boolean =>
   isCreatedByMezzo(pod) && pod.metadata.finalizers?.includes(TASK_FINALIZER) === true;

@@ -2,9 +2,9 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 
 /**
- * Annotates a Pod that is being deleted with the containers that had already ended in an earlier
- * version of it. The Pod alone does not show whether they exited on their own, because deletion
- * changes its timestamps and clocks are skewed.
+ * Annotates a Pod that is being deleted with the containers that had already ended in the Pod's
+ * previous version. The current version alone does not show whether they exited on their own,
+ * because deletion changes the Pod's timestamps and clocks are skewed.
  */
 export function withEarlierEnds(pod: Pod, former: Pod | undefined): Pod {
   const { metadata } = pod;
@@ -23,8 +23,8 @@ export function withEarlierEnds(pod: Pod, former: Pod | undefined): Pod {
 }
 
 /**
- * True for a container that had ended before its Pod was deleted, so that the deletion did not
- * cause its end.
+ * True for a container that ended before its Pod was deleted. The deletion therefore did not cause
+ * the container to end.
  */
 export const hasEndedFirst = ({ metadata }: Pod, container: string): boolean =>
   metadata.annotations?.[ANNOTATION.endedFirst]?.split(',').includes(container) ?? false;
@@ -38,8 +38,8 @@ const isOver = ({ status }: Pod): boolean =>
 
 /**
  * Returns the containers that the kubelet reported as terminated and that will not restart. The
- * phase alone is not proof, because other controllers also mark Pods as failed when they delete
- * them.
+ * Pod's phase alone is not proof, because other controllers also mark a Pod as failed when deleting
+ * it.
  */
 function endedContainersOf(pod: Pod): readonly string[] {
   if (!isOver(pod) && pod.spec.restartPolicy !== 'Never') return [];

@@ -6,8 +6,8 @@ import { agentOfPod } from './agentOfPod.ts';
 
 /**
  * Nominates the chosen agent for a Pod, then removes Mezzo's scheduling gate so that kube-scheduler
- * can bind it. If interrupted in between, the Pod still has its gate, and the next reconcile
- * continues. Other controllers' gates are kept.
+ * can bind the Pod. If this is interrupted between the two steps, the Pod still has its gate, and
+ * the next reconcile continues. Other controllers' gates are kept.
  * Source: Kubernetes, `pkg/scheduler/schedule_one.go`, evaluateNominatedNode.
  */
 export async function handOver(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<void> {

@@ -4,9 +4,9 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 
 /**
- * Whether a Pod was rejected only because it sets `nodeName`. A policy may forbid that, or a
- * webhook may add a scheduling gate. The error does not show this reliably, so a dry run is made
- * without the node.
+ * True if a Pod was rejected only because it sets `nodeName`. A policy may forbid `nodeName`, or a
+ * webhook may add a scheduling gate, which conflicts with it. The error does not show this
+ * reliably, so the check makes a dry run without `nodeName`.
  */
 export async function isNodeRefused(kube: Pick<KubeApi, 'create'>, pod: Pod): Promise<boolean> {
   const { nodeName, ...spec } = pod.spec;

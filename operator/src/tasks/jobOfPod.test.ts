@@ -41,7 +41,7 @@ test.each([
   }
 });
 
-test('a Pod that another client created with the job as owner is not an instance', () => {
+test('a Pod is not an instance if another client created it with the job as its owner', () => {
   const pod = made({ app: 'helper' }, 'shop-helper');
   expect([isCreatedByMezzo(pod), jobOfPod(pod)]).toEqual([false, undefined]);
 });

@@ -18,8 +18,8 @@ const SLOT = /-(\d+)-(\d+)$/;
 /**
  * Returns the job, instance and generation of a Pod; undefined for Pods that belong to no job.
  *
- * Uses the owner and name, which cannot change, because users can edit labels. Labels are used only
- * for a Pod without an owner, as after `kubectl delete --cascade=orphan`.
+ * Uses the Pod's owner and name, because they cannot change, whereas users can edit labels. Labels
+ * are used only for a Pod without an owner, as after `kubectl delete --cascade=orphan`.
  */
 export function jobOfPod(pod: Pod): JobOfPod | undefined {
   const { name: podName, namespace = '', labels = {} } = pod.metadata;

@@ -110,7 +110,7 @@ describe('a launch', () => {
     expect(assumed()).toEqual([]);
   });
 
-  test('assumes for two minutes after a lost response that the Pod may still appear', async () => {
+  test('assumes that the Pod may still appear for two minutes after a lost response', async () => {
     const coming = (): string[] => launcher.coming().map((pod) => pod.metadata.name);
     faults = ['lost'];
     const { name } = taskPod().metadata;
@@ -217,7 +217,7 @@ describe('a launch', () => {
     expect(observed).toEqual([]);
   });
 
-  describe('of a task that reuses the id of an earlier launch', () => {
+  describe('for a task that reuses the id of an earlier launch', () => {
     const ofLaunch = (name: string): TaskShape => ({
       annotations: { [ANNOTATION.frameworkId]: 'fw-1', [ANNOTATION.launch]: name },
     });
@@ -305,7 +305,7 @@ describe('a launch', () => {
     expect(assumed()).toEqual(['shop-0-0']);
   });
 
-  test('runs at most 24 create requests concurrently, and queue time does not count against the deadline', async () => {
+  test('runs at most 24 create requests concurrently, and does not count queue time against the deadline', async () => {
     const answers: (() => void)[] = [];
     held = (): Promise<void> => new Promise((resolve) => answers.push(resolve));
     const many = Array.from({ length: 40 }, (_, index) =>
@@ -322,7 +322,7 @@ describe('a launch', () => {
     expect([creates, launcher.waiting(), assumed().length]).toEqual([40, 0, 0]);
   });
 
-  test('is retried behind the queued launches after a transient error', async () => {
+  test('goes to the back of the launch queue when it is retried after a transient error', async () => {
     faults = Array.from({ length: 24 }, () => 'unavailable' as const);
     const many = Array.from({ length: 30 }, (_, index) =>
       launch({ metadata: { name: `shop-${index}-0`, namespace: 'apps' } }),

@@ -19,7 +19,8 @@ export interface Launch {
   /** The complete Pod, including `spec.nodeName`. */
   readonly pod: Pod;
   /**
-   * Resources that defaults and webhooks will add to its requests; counted until the Pod exists.
+   * Resources that defaults and webhooks will add to the Pod's requests. The ledger counts them
+   * until the Pod exists.
    */
   readonly added?: Resources | undefined;
   readonly impersonate?: string | undefined;
@@ -50,8 +51,8 @@ export type LaunchResult =
 export interface Launcher {
   launch(launch: Launch, done: (result: LaunchResult) => void): void;
   /**
-   * Returns the Pods that are being created, or whose creation has no known result yet, optionally
-   * for one agent. The ledger counts them.
+   * Returns the Pods that are being created or whose creation has no known result yet. If `agent`
+   * is given, returns only that agent's Pods. The ledger counts these Pods.
    */
   assumed(agent?: string): readonly Pod[];
 }
@@ -73,9 +74,12 @@ export interface LauncherOptions {
   readonly log: Logger;
   readonly epoch: () => number;
   readonly signal: AbortSignal;
-  /** Adds a Pod that already existed to the cache, which then counts it in place of `assumed`. */
+  /**
+   * Caches a Pod that turned out to exist already. The cached Pod then counts instead of the
+   * assumed Pod.
+   */
   readonly observe: (pod: Pod) => void;
-  /** The Pod of this name in the cache. */
+  /** Returns the cached Pod with the same name. */
   readonly cached: (pod: Pod) => Pod | undefined;
   /**
    * How long to remember an unanswered create request. Must exceed the longest possible request.
@@ -91,13 +95,14 @@ const RETRY: BackOff = { firstMs: 200, longestMs: 5_000 };
  */
 export const CONCURRENT_CREATIONS = 24;
 /**
- * After the API server answers a write with an internal error, the write takes effect within this
- * time or never. The server aborts writes after 34 s and responds at that point.
+ * After the API server answers a write with an internal error, the write either takes effect within
+ * this time or never does. The server aborts a write after 34 s and sends its response at that
+ * point.
  */
 const WRITE_LIMIT_MS = 15_000;
 /**
- * A launch fails when the API server does not answer for this long; its resources are offered
- * again.
+ * A launch fails if the API server does not answer for this long. The launch's resources are then
+ * offered again.
  */
 const UNAVAILABLE_LIMIT_MS = 30_000;
 
@@ -133,8 +138,8 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
 }
 
 /**
- * Marks a failure that was caused by setting `nodeName`. Only Pods of jobs can do without it; an
- * external framework has accepted an offer for that specific node.
+ * Marks a failure that was caused by setting `nodeName`. Only the Pods of jobs can be launched
+ * without `nodeName`, because an external framework has accepted an offer for that specific node.
  */
 async function withNodeRefusalFlag(
   kube: KubeApi,
@@ -175,7 +180,10 @@ interface AttemptOptions extends LauncherOptions {
   readonly onDoubt: () => void;
 }
 
-/** Pods whose creation got no reply, for as long as the request may still take effect. */
+/**
+ * Remembers Pods whose create request got no reply, for as long as the request may still take
+ * effect.
+ */
 class UnansweredCreates {
   readonly #options: Pick<LauncherOptions, 'clock' | 'retentionMs'>;
   readonly #pods: { readonly pod: Pod; readonly untilMs: number }[] = [];
@@ -235,13 +243,13 @@ async function createOrFind(
   launch: Launch,
   inDoubt: boolean,
 ): Promise<Attempt> {
-  // Once the Pod has been seen, the launch is complete. The Pod may end and disappear before a
-  // further attempt, which would then create it again.
+  // Once the Pod has been seen, the launch is complete. Otherwise the Pod could end and disappear
+  // before the next attempt, and that attempt would create it again.
   const seen = options.cached(launch.pod);
   if (seen !== undefined && isSameSlot(seen, launch.pod)) return { kind: 'created', pod: seen };
   const tried = await tryOnce(options, launch);
-  // A refusal after a lost reply does not mean that the first attempt failed: quotas are checked
-  // before names.
+  // A refusal after a lost reply does not prove that the first attempt failed, because the API
+  // server checks quotas before name conflicts.
   return tried.kind === 'failed' && inDoubt ? await findOut(options, launch, tried) : tried;
 }
 
@@ -263,7 +271,7 @@ interface ServerFault {
 }
 
 /**
- * Searches for the Pod instead of creating it again, until it is certain that it was not created.
+ * Looks up the Pod instead of creating it again, until it is certain that the Pod was not created.
  */
 async function findAfterFault(
   options: LauncherOptions,
@@ -323,7 +331,7 @@ async function adopt(options: LauncherOptions, launch: Launch): Promise<Attempt>
   }
 }
 
-/** Finds out whether an earlier attempt created the Pod although the last one was refused. */
+/** After a refused attempt, checks whether an earlier attempt created the Pod. */
 async function findOut(
   options: LauncherOptions,
   launch: Launch,
@@ -396,7 +404,7 @@ function verdictOf(error: unknown): Attempt {
       return { kind: 'failed', failure: { reason: 'Invalid', message: error.message } };
     case 'quotaExceeded':
       return { kind: 'failed', failure: { reason: 'QuotaExceeded', message: error.message } };
-    // Not retried immediately: the result would be the same, and other tasks can use the capacity
+    // Do not retry immediately: the result would be the same, and other tasks can use the capacity
     // in the meantime.
     case 'undecided':
       return { kind: 'failed', failure: { reason: 'Unavailable', message: error.message } };

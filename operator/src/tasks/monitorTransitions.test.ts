@@ -31,7 +31,7 @@ describe('a Pod that a kubelet refused', () => {
     all.report(pod.metadata.name, { ...refused, message: 'still no room' });
     expect(refusals).toEqual(['OutOfcpu']);
   });
-  test('does not include a Pod that ran and failed', () => {
+  test('does not count a Pod that ran and then failed as refused', () => {
     const pod = all.pod(taskPod({ status: RUNNING }));
     const terminated = {
       exitCode: 1,

@@ -7,8 +7,9 @@ import { isReachable } from './rules/taskLifecycle.ts';
 import { isCreatedByMezzo, taskViewOf } from './taskView.ts';
 
 /**
- * Counts the Pods that kubelets refuse, and reports illegal task transitions, which mean that a
- * Pod's previous or current state was misjudged. Returns a function that stops it.
+ * Counts the Pods that kubelets refuse, and reports illegal task transitions. An illegal transition
+ * means that a Pod's previous or current state was misjudged. Returns a function that stops the
+ * monitoring.
  */
 export function monitorTransitions(
   pods: CacheReader<Pod>,
@@ -30,7 +31,7 @@ export function monitorTransitions(
   });
 }
 
-/** The reason, if the Pod failed before any of its containers had started. */
+/** Returns the failure reason if the Pod failed before any of its containers had started. */
 function kubeletRefusal(pod: Pod): string | undefined {
   if (pod.status?.phase !== 'Failed') return undefined;
   const { state, startedAtMs } = taskViewOf(pod);

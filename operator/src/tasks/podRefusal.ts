@@ -18,7 +18,7 @@ const ASKS_NOTHING =
  */
 const NO_VOLUME = /volumeMounts\[\d+\]\.name: Not found: "(?<volume>[^"]+)"/;
 
-/** Why the API server refused the Pod of a job, and what to do if that is known. */
+/** Explains why the API server refused a job's Pod, and includes the remedy if one is known. */
 export function podRefusal(message: string, tier?: Tier): string {
   const volume = NO_VOLUME.exec(message)?.groups?.['volume'];
   if (volume !== undefined)

@@ -12,10 +12,10 @@ import type { Container, ContainerStatus, Pod } from '../../../common/schema/kub
 import { resourcesFromKube } from '../../../common/schema/quantity.ts';
 
 /**
- * Returns the resources that a Pod needs on its node, as kube-scheduler and the kubelet count them:
- * the maximum of the sum of the containers and of each init container plus the sidecars started
- * before it. Pod-level requests replace this value, and overhead is added. During a resize, the
- * larger of the old and new requests counts.
+ * Returns the resources that a Pod needs on its node, as kube-scheduler and the kubelet count them.
+ * The result is the larger of two amounts: the sum of the containers, or the largest init container
+ * together with the sidecars started before it. Pod-level requests replace this value, and overhead
+ * is added. During a resize, the larger of the old and new requests counts.
  * Source: Kubernetes `component-helpers/resource/helpers.go`, `PodRequests`.
  */
 export function podRequests(pod: Pod): Resources {
@@ -27,8 +27,8 @@ export function podRequests(pod: Pod): Resources {
 }
 
 /**
- * A Pod in its first generation was never resized, so its requests are cached by its spec, which
- * stays the same across status updates.
+ * A Pod in its first generation was never resized. Its requests are therefore cached with the spec
+ * as key, since the spec stays the same across status updates.
  */
 const FIRST_GENERATION = 1;
 const asked = new WeakMap<Pod['spec'], Resources>();
@@ -70,7 +70,10 @@ function readingOf({ spec, status = {} }: Pod): Reading {
   };
 }
 
-/** Resources allocated by the kubelet, or still in use; undefined if it does not report them. */
+/**
+ * Returns the resources that the kubelet has allocated or that are still in use; undefined if the
+ * kubelet does not report them.
+ */
 function heldBy(
   status: Pick<ContainerStatus, 'resources' | 'allocatedResources'> | undefined,
 ): Resources | undefined {

@@ -20,8 +20,8 @@ function readTime(text: string): number {
 }
 
 /**
- * When the first container started. Not `status.startTime`, which a kubelet also sets when it
- * refuses a Pod: a refusal must not count as a run.
+ * Returns when the first container started. Does not use `status.startTime`, because a kubelet also
+ * sets that field when it refuses a Pod, and a refusal must not count as a run.
  */
 export function startOf(pod: Pod): number | undefined {
   let firstMs: number | undefined;
@@ -32,8 +32,8 @@ export function startOf(pod: Pod): number | undefined {
 }
 
 /**
- * Undefined for a container that could not be started, for which the kubelet writes the year 1970
- * or 1.
+ * Returns a container's start time, or undefined if it could not be started. In that case the
+ * kubelet writes a time in the year 1970 or the year 1.
  */
 function startedMs(state: ContainerStatus['state']): number | undefined {
   const ms = timeOf(state?.running?.startedAt ?? state?.terminated?.startedAt);
@@ -41,8 +41,8 @@ function startedMs(state: ContainerStatus['state']): number | undefined {
 }
 
 /**
- * Returns the Pod's start time for a container that the kubelet lost track of, because it most
- * likely ran.
+ * Returns the Pod's start time if the kubelet lost track of the container, because such a container
+ * most likely ran.
  */
 function startOfUnknown(pod: Pod, state: ContainerStatus['state']): number | undefined {
   const isUnknown = state?.terminated?.reason === CONTAINER_UNKNOWN;
@@ -50,8 +50,8 @@ function startOfUnknown(pod: Pod, state: ContainerStatus['state']): number | und
 }
 
 /**
- * True if the Pod was ready and no longer is. Pods start unready, so a later transition means that
- * it was ready in between.
+ * True if the Pod was ready earlier but is not ready now. Pods start unready, so a later transition
+ * to unready means that the Pod was ready in between.
  */
 export function wasReady(pod: Pod): boolean {
   const ready = pod.status?.conditions?.find((condition) => condition.type === 'Ready');

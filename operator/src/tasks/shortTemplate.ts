@@ -11,7 +11,7 @@ import { envSource, envVar, fileGroupOf, podVolume, volumeMount } from './taskIn
 
 type Template = z.infer<typeof TaskTemplate>;
 
-/** User of task containers whose template names none: `nobody`. */
+/** The user id for task containers if the template sets no user. It is the id of `nobody`. */
 const DEFAULT_USER = 65534;
 /** As in Aurora: 30 s between SIGTERM and SIGKILL. */
 const DEFAULT_GRACE_SECONDS = 30;

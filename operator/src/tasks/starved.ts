@@ -10,9 +10,9 @@ export const hasHealthCheck = ({ spec }: Pod): boolean =>
   spec.containers.some((container) => container.livenessProbe !== undefined);
 
 /**
- * True if a task with a health check was killed after its CPU was limited in favour of the CPU's
- * owners. The Pod does not show why the kubelet killed it; without such a limit, the kill counts as
- * a failure.
+ * True if a task with a health check was killed after its CPU was limited so that the CPU's owners
+ * could use it. The Pod does not show why the kubelet killed the task, so the limit is assumed to
+ * be the cause. Without such a limit, the kill counts as a failure.
  */
 export function wasStarved(pod: Pod): boolean {
   const { metadata, status } = pod;

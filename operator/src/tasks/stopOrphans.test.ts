@@ -48,7 +48,7 @@ test('removes the finalizers of orphans one by one, and deletes the Pods in batc
   expect(count('delete pods')).toBe(1);
 });
 
-test('stops thousands of orphans with the same write concurrency as launches, and never more', async () => {
+test('stops thousands of orphans with the same write concurrency as launches, and never exceeds that concurrency', async () => {
   const clock = all.api.clock as FakeClock;
   const writeMs = 10;
   const pods = some(1_200);
@@ -66,7 +66,7 @@ test('stops thousands of orphans with the same write concurrency as launches, an
       if (name === 'patch')
         return (...call: Parameters<KubeApi['patch']>) => slowly(1, () => target.patch(...call));
       if (name !== 'deleteAll') return target[name].bind(target);
-      // The API server deletes them one after the other.
+      // The API server deletes the Pods of one request sequentially.
       return (...call: Parameters<KubeApi['deleteAll']>) =>
         slowly(instancesIn(call[1].labelSelector), () => target.deleteAll(...call));
     },
@@ -99,7 +99,7 @@ test("deletes Pods individually if unrelated Pods carry the job's labels", async
   expect([count('delete pods'), count('deletecollection')]).toEqual([3, 0]);
 });
 
-test('deletes a Pod individually if its label names a different job than its owner', async () => {
+test('deletes a Pod individually if its label and its owner name different jobs', async () => {
   const owner = { apiVersion: API_VERSION, kind: 'ServiceJob', name: 'shop', uid: 'own' };
   const edited = runs(3, { ownerReferences: [owner] });
   await stop([...some(3), edited]);

@@ -19,9 +19,9 @@ interface StopOptions {
 }
 
 /**
- * Maximum number of Pods per delete request. The API server deletes them sequentially, so larger
- * batches would give less write concurrency than launches have, and a busy server could miss the
- * request's deadline.
+ * Maximum number of Pods per delete request. The API server deletes them sequentially. With larger
+ * batches, deletions would have less write concurrency than launches, and a busy server could miss
+ * the request's deadline.
  */
 export const MAX_DELETE_BATCH = 25;
 
@@ -34,11 +34,11 @@ const SERVER_UNAVAILABLE = ['tooManyRequests', 'unavailable', 'unauthorized'] as
 const deleted = new WeakSet<Pod>();
 
 /**
- * Stops tasks of one namespace whose jobs were deleted. Removes their finalizers first, so that
- * each Pod disappears once its kubelet is done, without further writes. Deletes many Pods per
- * request, which costs the API server a quarter less than single requests.
- * Guarantees: a Pod that cannot be deleted does not block others.
- * Errors: as `tryEach`.
+ * Stops the tasks of deleted jobs in one namespace. Removes the finalizers first, so that each Pod
+ * disappears without further writes once its kubelet is done. Deletes many Pods per request, which
+ * puts a quarter less load on the API server than single requests.
+ * Guarantees: a Pod that cannot be deleted does not block other Pods.
+ * Errors: the same as `tryEach`.
  */
 export async function stopOrphans(options: StopOptions, pods: readonly Pod[]): Promise<void> {
   const running = pods.filter((pod) => !deleted.has(pod));
@@ -53,7 +53,7 @@ async function stopBatch(options: StopOptions, batch: readonly Pod[]): Promise<v
   const free: Pod[] = [];
   const release = async (pod: Pod): Promise<void> => {
     const left = await removeTaskFinalizer(options.kube, pod);
-    // The garbage collector of Kubernetes deletes them too, one by one.
+    // The Kubernetes garbage collector also deletes these Pods, one by one.
     if (left !== undefined && left.metadata.deletionTimestamp === undefined) free.push(left);
   };
   const steps = [() => tryEach(batch, release, options.atOnce), () => deleteFree(options, free)];
@@ -74,9 +74,9 @@ function labelledJobUid(pod: Pod): string | undefined {
 }
 
 /**
- * Deletes Pods of a job with one request, selected by labels: other Pods with these labels belong
- * to the same deleted job.
- * Output: false when each must be deleted separately.
+ * Deletes several Pods of a job with one request, using a label selector. Any other Pod with these
+ * labels belongs to the same deleted job.
+ * Output: false if the Pods must be deleted separately.
  */
 async function deleteTogether(
   { kube, labelMatchesOwner }: StopOptions,

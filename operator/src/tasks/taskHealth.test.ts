@@ -63,7 +63,7 @@ describe('the reported health of a running task', () => {
     });
   });
 
-  test('includes only whether a check passed, and no details that Kubernetes does not report', () => {
+  test('includes only whether a check passed, and invents no details that Kubernetes does not report', () => {
     const check = (more: object, ready: boolean) =>
       lastOf({ task: { check: more }, ready, changedAt: 5 });
     const tcp = { type: 'TCP', tcp: { port: 80 } };
@@ -86,7 +86,8 @@ describe('the reported health of a running task', () => {
 
 describe('how a task with a health check ended', () => {
   test.each([
-    // Three failures five seconds apart: at the earliest ten seconds after the first.
+    // With three failures five seconds apart, the kill comes at least ten seconds after the first
+    // failure.
     ['killed after three failures', 20, { exitCode: 137, at: 31 }, 'TASK_KILLED', false],
     ['killed, and it exited 0', 20, { exitCode: 0, at: 31 }, 'TASK_KILLED', false],
     ['it exited on its own while unhealthy', 20, { exitCode: 1, at: 24 }, 'TASK_FAILED', undefined],

@@ -16,15 +16,16 @@ import { timeOf } from './podTimes.ts';
 export interface HealthVerdict {
   readonly kind: 'healthCheck' | 'check';
   readonly passing: boolean;
-  /** Identifies this result among those of the Pod, also after a restart of the operator. */
+  /** Distinguishes this result from the Pod's other results, even after the operator restarts. */
   readonly key: string;
   readonly atMs: number | undefined;
   readonly checkStatus?: WireCheckStatus;
 }
 
 /**
- * The result for a running container; undefined while there is none. A container that was never
- * ready is not unhealthy: its check has not run yet, or is still in its grace period.
+ * Returns the check result for a running container; undefined while there is no result yet. A
+ * container that was never ready does not count as unhealthy, because its check has not run yet or
+ * is still in its grace period.
  */
 export function verdictOf(pod: Pod, container: string): HealthVerdict | undefined {
   const probe = specOf(pod, container)?.readinessProbe;
@@ -53,8 +54,8 @@ function wasReady(pod: Pod, container: string): boolean {
 }
 
 /**
- * Kubernetes reports whether a check passed, not its result: exit codes and HTTP statuses of
- * failures are unknown.
+ * Kubernetes reports only whether a check passed. The exit code or HTTP status of a failed check is
+ * unknown.
  */
 function checkStatusOf(probe: Probe, passing: boolean): WireCheckStatus {
   if (probe.tcpSocket !== undefined) return { type: 'TCP', tcp: { succeeded: passing } };
@@ -84,7 +85,7 @@ export function diedUnhealthy(pod: Pod, container: string): boolean {
   const wasOnceReady = changedMs > startedMs;
   const sinceMs = Math.max(changedMs, startedMs);
   const patienceMs = wasOnceReady ? failingMs(spec) : startupMs(spec);
-  // A container that was ready until its end becomes unready only afterwards.
+  // A container that was ready until it ended becomes unready only after its end time.
   return sinceMs < finishedMs && finishedMs - sinceMs >= patienceMs - SLACK_MS;
 }
 

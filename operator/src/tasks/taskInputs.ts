@@ -11,7 +11,7 @@ import { literal } from './literal.ts';
 type Template = z.infer<typeof TaskTemplate>;
 type TaskVolume = NonNullable<Template['volumes']>[number];
 
-/** Converts environment and volumes of a job's template to those of its Pod. */
+/** Converts the environment variables and volumes of a job's template to the Pod's format. */
 
 export function envVar({ name, value, valueFrom }: NonNullable<Template['env']>[number]): EnvVar {
   if (valueFrom === undefined) return { name, value: literal(value ?? '') };
@@ -69,8 +69,8 @@ export function volumeMount({ name, mountPath, subPath, readOnly }: TaskVolume):
 }
 
 /**
- * Sets `fsGroup` so that file ownership changes only on a mismatch. Changing all files would delay
- * every start.
+ * Sets `fsGroup`, with a policy that changes file ownership only on a mismatch. Changing the
+ * ownership of all files would delay every start.
  */
 export const fileGroupOf = ({ fsGroup }: Template): { readonly [field: string]: unknown } =>
   fsGroup === undefined ? {} : { fsGroup, fsGroupChangePolicy: 'OnRootMismatch' };

@@ -36,7 +36,7 @@ describe('a task', () => {
       readySinceMs: Date.UTC(2026, 0, 1, 0, 0, 2),
     });
   });
-  test('that is revocable gets its borrowed CPU from an extended resource and its memory from an annotation', () => {
+  test('gets its borrowed CPU from an extended resource and its memory from an annotation if it is revocable', () => {
     const requests = { [REVOCABLE_CPU]: '500', [REVOCABLE_MEMORY]: '1048576' };
     const pod = taskPod({
       tier: 'revocable',
@@ -73,7 +73,7 @@ describe('a task', () => {
     });
     expect(task).toMatchObject({ flaps: 0, failures: 0, priority: 0 });
   });
-  test('without a role annotation uses its role label, and the default role if both are missing', () => {
+  test('uses its role label if it has no role annotation, and the default role if both are missing', () => {
     const pod = taskPod();
     const bare = (labels: Record<string, string>): Pod => ({
       ...pod,
@@ -135,9 +135,9 @@ describe('a run', () => {
     expect(view(taskPod({ status })).startedAtMs).toBeUndefined();
   });
   test.each([
-    ['was lost with its node, which is no failure of it', RUNNING, 'LOST'],
-    ['had failed before its node went', ended(3), 'FAILED'],
-  ])('that %s', (_how, before, state) => {
+    ['counts as lost, not failed, if its node was removed while it ran', RUNNING, 'LOST'],
+    ['counts as failed if it failed before its node was removed', ended(3), 'FAILED'],
+  ])('%s', (_how, before, state) => {
     const gone = { type: 'DisruptionTarget', status: 'True', reason: 'DeletionByPodGC' };
     const status = { ...before, phase: 'Failed' as const, conditions: [gone] };
     expect(view(taskPod({ status })).state.state).toBe(state);

@@ -42,7 +42,7 @@ export interface TaskView {
   readonly revocable: Resources;
   /** The part of `resources` that is charged to reservations. */
   readonly reserved: Resources;
-  /** Names of its persistent volumes. */
+  /** Names of the task's persistent volumes. */
   readonly volumes: readonly string[];
   readonly flaps: number;
   readonly failures: number;
@@ -67,9 +67,9 @@ export interface TaskView {
 const views = new WeakMap<Pod, TaskView>();
 
 /**
- * Answers which role pays for a Pod: the `role` of the returned task. Such a Pod counts towards the
- * role's share and quota, is listed as a task, and can be preempted. Returns undefined if no role
- * pays; the Pod then only reduces the capacity of its agent.
+ * Returns the task that a Pod is charged as; the task's `role` pays for the Pod. Such a Pod counts
+ * towards the role's share and quota, is listed as a task, and can be preempted. Returns undefined
+ * if no role pays; the Pod then only reduces its agent's capacity.
  */
 export const chargedTaskOf = (pod: Pod): TaskView | undefined =>
   isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
@@ -137,8 +137,8 @@ function readTask(pod: Pod): TaskView {
 }
 
 /**
- * The resources of a task: its requests, or the annotation of a revocable task, which has no
- * requests.
+ * Returns a task's resources from its Pod's requests. A revocable task has no ordinary requests, so
+ * its other resources come from an annotation.
  */
 function taskAmounts(pod: Pod): { resources: Resources; revocable: Resources } {
   const requested = splitRevocable(podRequests(pod));
@@ -160,7 +160,7 @@ function parseAnnotation(text: string | undefined): Resources {
   }
 }
 
-/** Names of the persistent volumes of a Pod; none if its annotation is invalid. */
+/** Returns the names of a Pod's persistent volumes; empty if the Pod's annotation is invalid. */
 export function volumesOf({ metadata }: Pod): readonly string[] {
   const text = metadata.annotations?.[ANNOTATION.volumes];
   if (text === undefined) return NO_VOLUMES;
@@ -189,8 +189,8 @@ function tierOf(label: string | undefined): Tier {
 }
 
 /**
- * Returns when the task ended, by the node's clock if known. Never earlier than the Pod's creation,
- * because a dead Pod's name must stay taken for long enough.
+ * Returns when the task ended, by the node's clock if known. The result is never earlier than the
+ * Pod's creation, because a dead Pod's name must stay taken for long enough.
  */
 function terminalTime(pod: Pod): number {
   const lostAtMs = timeOf(pod.metadata.annotations?.[ANNOTATION.lost]);
@@ -205,7 +205,8 @@ function terminalTime(pod: Pod): number {
 }
 
 /**
- * The only sign of when an evicted Pod ended: its containers are gone before their state is read.
+ * Returns when the Pod became unready. This is the only sign of when an evicted Pod ended, because
+ * its containers are gone before their state is read.
  */
 function unreadySince({ status }: Pod): number | undefined {
   const unready = status?.conditions?.find(
@@ -214,7 +215,10 @@ function unreadySince({ status }: Pod): number | undefined {
   return timeOf(unready?.lastTransitionTime);
 }
 
-/** When the Pod was deleted; undefined if it was not, or if its task had ended before. */
+/**
+ * Returns when the Pod was deleted. Returns undefined if the Pod was not deleted, or if its task
+ * had ended before the deletion.
+ */
 function deletionTime(pod: Pod): number | undefined {
   const { deletionTimestamp, annotations } = pod.metadata;
   if (deletionTimestamp === undefined || hasPodEndedFirst(pod)) return undefined;
@@ -234,8 +238,8 @@ export const isStoppedByDeadline = ({ spec }: Pod): boolean =>
 export const DELETED_BY_OTHERS = 'its Pod was deleted by somebody else';
 
 /**
- * True for a terminating Pod whose grace period is longer than its job's current grace period,
- * unless the delete request set that period.
+ * True if a terminating Pod has a longer grace period than its job currently specifies. Does not
+ * apply if the delete request set the Pod's grace period.
  */
 export function isEndingSlowerThan({ metadata, spec, status }: Pod, graceSeconds: number): boolean {
   const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';

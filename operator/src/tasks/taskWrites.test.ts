@@ -90,7 +90,7 @@ describe('a task that is stopped', () => {
   });
 
   test.each(['kill', 'preempt'] as const)(
-    '(%s) counts as exiting on its own if it ends between writing the kill reason and the deletion',
+    'counts as exiting on its own if it ends after the kill reason is written but before the deletion (%s)',
     async (intent) => {
       const pod = runs();
       const kube: Parameters<typeof killTask>[0] = {
@@ -216,9 +216,9 @@ describe('a task whose Pod is deleted by another client', () => {
   const SLOW = isoTime(SIMULATION_START_MS - 120_000);
 
   test.each([
-    ['while it runs', []],
-    ['and that has ended since', [() => all.report(key.name, ended(0, SLOW))]],
-  ])('%s is recorded as alive at that time', async (_when, steps) => {
+    ['if it is still running', []],
+    ['even if it has ended since', [() => all.report(key.name, ended(0, SLOW))]],
+  ])('is recorded as alive at the time of the deletion, %s', async (_when, steps) => {
     const pod = runs();
     all.api.delete(PODS, key);
     for (const step of steps) step();
@@ -254,7 +254,7 @@ describe('a task whose Pod is deleted by another client', () => {
     ['DeletionByTaintManager', 'it does not tolerate a NoExecute taint of its node'],
     ['EvictionByEvictionAPI', 'its Pod was evicted, for example by kubectl drain'],
     ['SomethingNew', 'its Pod was deleted by somebody else'],
-  ])('is killed with the reason of its disruption %s', async (disruption, reason) => {
+  ])('is killed with a reason that describes the disruption %s', async (disruption, reason) => {
     const pod = runs();
     const conditions = [{ type: 'DisruptionTarget', status: 'True', reason: disruption }];
     all.report(key.name, { ...RUNNING, conditions });
@@ -353,7 +353,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
     expect(stateOf(pod)).toBe('RUNNING');
   });
 
-  test("is returned to its job's Services if the eviction is blocked after it left them", async () => {
+  test("is added back to its job's Services if the eviction is blocked after it was removed from them", async () => {
     const owner = { apiVersion: API_VERSION, kind: 'ServiceJob', name: 'shop', uid: 'uid-shop' };
     const pod = all.pod(taskPod({ status: RUNNING, metadata: { ownerReferences: [owner] } }));
     const order = { ...ORDER, intent: 'drain' } as const;
@@ -367,7 +367,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
     expect(stored(pod).metadata.labels?.[LABEL.jobUid]).toBe('uid-shop');
   });
 
-  test('has a stop intent cleared that an earlier process wrote', async () => {
+  test('is cleared of a stop intent that an earlier process wrote', async () => {
     const pod = runs();
     all.api.patch(PODS, { name: pod.metadata.name, namespace: 'apps' }, 'merge', {
       metadata: { annotations: { [ANNOTATION.intent]: 'drain' } },

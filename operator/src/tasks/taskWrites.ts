@@ -13,20 +13,20 @@ import type { Intent } from './rules/podState.ts';
 import { DELETED_BY_OTHERS, STOP_DEADLINE_SECONDS, type TaskView } from './taskView.ts';
 
 /**
- * Value for the `managedFields` of a Pod that will be deleted soon. The API server then no longer
- * tracks who wrote which field, which makes the last writes considerably cheaper.
+ * Value for the `managedFields` of a Pod that will be deleted soon. It stops the API server from
+ * tracking who wrote which field, and so makes the last writes considerably cheaper.
  * Source: Kubernetes, Server-Side Apply, "Clearing managedFields".
  */
 const UNTRACKED = [{}] as const;
 
 /**
- * Stops a task: writes the kill reason on its Pod, then deletes the Pod. Changes only the Pod
- * version on which the decision was based. A Pod that is gone counts as stopped.
- * Guarantees: a Pod that has a kill reason and is being deleted had not ended before, so it does
- * not count as exiting on its own. Timestamps cannot show this, because the operator's and the
- * node's clocks differ.
+ * Stops a task: writes the kill reason on its Pod, then deletes the Pod. The writes succeed only on
+ * the Pod version that the decision was based on. A Pod that is gone counts as stopped.
+ * Guarantees: if a Pod has a kill reason and is being deleted, it was still alive at the deletion,
+ * so it does not count as exiting on its own. Timestamps cannot show this, because the operator's
+ * and the node's clocks differ.
  * Preemptions and drains respect the PodDisruptionBudget, and are retried by the next reconcile.
- * Kills by the owning job ignore it.
+ * Kills by the owning job ignore the budget.
  * Errors: `conflict` when the Pod has changed; the next reconcile decides again.
  */
 export async function killTask(
@@ -51,13 +51,13 @@ export interface KillTaskOrder {
   readonly annotations?: { readonly [key: string]: string };
   readonly graceSeconds?: number;
   /**
-   * Stops a started task by the deadline of its Pod instead of a deletion, so that its logs stay as
-   * long as the Pod.
+   * Stops a started task through its Pod's deadline instead of deleting the Pod. The logs then stay
+   * available for as long as the Pod exists.
    */
   readonly keepsLogs?: boolean;
   /**
-   * Only writes the reason and removes the task from the Services of its job; a later order stops
-   * it.
+   * Only writes the kill reason and removes the task from its job's Services. A later order stops
+   * the task.
    */
   readonly leavesFirst?: boolean;
   /** Called when the task may be stopped, before any change. */
@@ -67,14 +67,14 @@ export interface KillTaskOrder {
 export type KillOutcome =
   | { readonly kind: 'stopped' }
   /**
-   * A PodDisruptionBudget, a webhook or a missing permission prevents it for now; nothing was
-   * changed.
+   * A PodDisruptionBudget, a webhook or a missing permission currently prevents the eviction.
+   * Nothing was changed.
    */
   | { readonly kind: 'blocked'; readonly message: string };
 
 /**
- * Whether each intent uses the eviction API. It does when the task is stopped for something other
- * than its own job.
+ * Whether each intent uses the eviction API. An intent uses it if the task is stopped for the
+ * benefit of something other than its own job.
  */
 const IS_EVICTION = {
   kill: false,
@@ -105,11 +105,13 @@ async function evictTask(
   task: TaskView,
   order: KillTaskOrder,
 ): Promise<KillOutcome> {
-  // A reason from an earlier attempt that was interrupted before it could be cleared.
+  // The Pod may still have a kill reason from an earlier attempt that was interrupted before
+  // clearing it.
   let marked =
     task.pod.metadata.annotations?.[ANNOTATION.intent] === undefined ? undefined : task.pod;
   try {
-    // A dry run comes first: a Pod with a kill reason that keeps running would be misread.
+    // Do a dry run first. If the eviction were refused after the kill reason was written, the
+    // running Pod would look as if it were stopping.
     await kube.evict(keyOf(task.pod), { ...deletionOf(task.pod, order), dryRun: true });
     await order.onAllowed?.();
     marked = await writeKillReason(kube, task, order);
@@ -157,8 +159,8 @@ async function writeKillReason(
 }
 
 /**
- * Clears the kill reason and returns the task to the Services of its job. If interrupted, the next
- * reconcile stops the task or clears it again.
+ * Clears the kill reason and adds the task back to its job's Services. If this is interrupted, the
+ * next reconcile either stops the task or clears the reason again.
  */
 async function clearKillReason(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<void> {
   const { uid, resourceVersion } = pod.metadata;
@@ -203,8 +205,8 @@ export async function explainDeletion(
 }
 
 /**
- * Shortens the grace period of a task that is being stopped; Kubernetes counts it from the first
- * request.
+ * Shortens the grace period of a task that is being stopped. Kubernetes counts the period from the
+ * first delete request.
  */
 export async function shortenGracePeriod(
   kube: Pick<KubeApi, 'delete'>,
@@ -223,11 +225,11 @@ export async function shortenGracePeriod(
 }
 
 /**
- * Releases a dead Pod whose end was recorded. Deletes it first, so that it disappears when its
- * finalizer is removed. Uses no grace period, because nothing is running and the kubelet may be
- * gone.
- * A task that exited on its own after its kill reason was written, but before the deletion, does
- * not count as killed.
+ * Releases a dead Pod whose end was recorded. The Pod is deleted first, so that it disappears when
+ * its finalizer is removed. The deletion has no grace period, because nothing is running and the
+ * kubelet may be gone.
+ * A task does not count as killed if it exited on its own between the writing of its kill reason
+ * and the deletion.
  */
 export async function releaseTask(
   kube: Pick<KubeApi, 'patch' | 'delete'>,
@@ -246,7 +248,7 @@ export async function releaseTask(
   done.add(pod);
 }
 
-/** True when only finalizers keep the Pod: the kubelet is done, or it never ran. */
+/** True if only finalizers keep the Pod: either the kubelet is done, or the Pod never ran. */
 const isDeletedForGood = ({ metadata }: Pod): boolean =>
   metadata.deletionTimestamp !== undefined && metadata.deletionGracePeriodSeconds === 0;
 
@@ -273,8 +275,8 @@ export async function removeTaskFinalizer(
       { op: 'add', path: '/metadata/managedFields', value: UNTRACKED },
     ]);
   } catch (error) {
-    // The API server reports a failed JSON patch test as invalid. It means that the finalizers
-    // changed after the Pod was read.
+    // The API server reports a failed JSON patch test as `invalid`. Here, a failed test means that
+    // the finalizers changed after the Pod was read.
     if (isKubeError(error, 'invalid'))
       throw new OperatorError('conflict', error.message, { cause: error });
     if (!isGoneOrReplaced(error)) throw error;
@@ -291,7 +293,7 @@ const hasUnusedKillReason = ({ metadata, status }: Pod): boolean =>
   status?.reason !== 'DeadlineExceeded';
 
 /**
- * True when the Pod is gone or was replaced by another one with the same name, so that nothing is
+ * True if the Pod is gone or was replaced by another Pod with the same name, so that nothing is
  * left to do.
  */
 export function isGoneOrReplaced(error: unknown): boolean {

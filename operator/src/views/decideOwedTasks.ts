@@ -12,8 +12,8 @@ export interface WaitingInstances {
 }
 
 /**
- * Counts, for each role with a guarantee, the pending instances of that role and its descendants
- * that would fit in the unused guarantee.
+ * For each role with a guarantee, counts the pending instances that would fit in the unused part of
+ * the guarantee. Instances of descendant roles are included.
  *
  * Does not count instances that are blocked by a limit, or that request none of the guaranteed
  * resources.

@@ -15,7 +15,7 @@ import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorW
 import type { RoleConsumption } from '../allocator/quotaCheck.ts';
 import { type ClusterHealth, clusterHealth } from './gatherHealth.ts';
 
-/** Tests of the figures on which cluster alerts are based. */
+/** Tests of the values on which cluster alerts are based. */
 
 const MINUTE_MS = 60_000;
 const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
@@ -63,7 +63,7 @@ test('counts pending non-revocable instances as owed to their role, for both tem
   expect([...health([web]).owedTasks]).toEqual([['web', 4]]);
 });
 
-test('counts a deleted task as held ten minutes after it should have been gone', async () => {
+test('counts a deleted task as held if its Pod still exists ten minutes after it should have been removed', async () => {
   const { name } = all.pod(taskPod({ status: RUNNING })).metadata;
   await clock.advance(60 * MINUTE_MS);
   expect(health().heldTasks).toBe(0);

@@ -21,17 +21,17 @@ export interface WaitingTasks {
   readonly oldestSeconds: number;
 }
 
-/** Figures for the alerts of the platform team, read from the objects of the cluster. */
+/** Values for the platform team's alerts, read from the cluster's objects. */
 export interface ClusterHealth {
   readonly waiting: readonly WaitingTasks[];
   /**
-   * Number of pending instances that fit in the guarantee of each role that has one, including
-   * instances of descendant roles.
+   * For each role with a guarantee, the number of pending instances that fit in that guarantee.
+   * Includes instances of descendant roles.
    */
   readonly owedTasks: ReadonlyMap<string, number>;
   /**
-   * Sum of all roles' guarantees, without counting a child role's guarantee again within its
-   * parent's.
+   * Sum of all roles' guarantees. A child role's guarantee is not counted twice if its parent's
+   * guarantee covers it.
    */
   readonly guaranteed: Resources;
   /**
@@ -43,7 +43,9 @@ export interface ClusterHealth {
     readonly cronJob: string;
     readonly runs: number;
   }[];
-  /** Number of deleted tasks whose Pods still exist although they can no longer be running. */
+  /**
+   * Number of deleted tasks whose Pods still exist, even though the tasks can no longer be running.
+   */
   readonly heldTasks: number;
   /** Number of agents whose node agent does not report at all, or reports no usage. */
   readonly silentAgents: number;
@@ -54,7 +56,7 @@ export interface ClusterHealth {
 const SILENT: ReadonlySet<string> = new Set(SILENT_REASONS);
 const SUSPECT: ReadonlySet<string> = new Set(['AgentSuspect']);
 
-/** A Pod that should have been gone for this long is stuck. */
+/** A Pod counts as stuck if it still exists this long after it should have been removed. */
 const HELD_MS = 10 * 60_000;
 
 export function clusterHealth(

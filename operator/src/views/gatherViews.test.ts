@@ -94,7 +94,7 @@ describe('roles', () => {
     const idle = roleViews(operator.set.viewInput()).find((view) => view.role === 'idle');
     expect(idle).toMatchObject({ offered: offer.resources, dominantSharePpm: 0 });
   });
-  test('without tasks use nothing', () => {
+  test('show zero usage if they have no tasks', () => {
     expect(roleViews(input).find((view) => view.role === '*')).toMatchObject({
       tasks: 0,
       used: {},
@@ -159,7 +159,7 @@ test.each([agentViews, roleViews, jobViews, taskRows])(
   },
 );
 
-test('one row per task, with its state', () => {
+test("lists one row per task, with the task's state", () => {
   expect(taskRows(input).find((row) => row.name === 'shop-0-0')).toEqual({
     namespace: 'apps',
     name: 'shop-0-0',
@@ -185,7 +185,7 @@ test('a framework stays live while disconnected, until it is torn down', () => {
   expect([...liveFrameworks(all.world)]).toEqual(['mezzo-jobs', 'away']);
 });
 
-test('a framework is visible to its own principal and to users who may list it', () => {
+test('a framework is visible to its own principal, and to users with permission to list its Framework object', () => {
   all.make(FRAMEWORKS, 'one', { frameworkId: 'f-1', principal: 'alice' });
   const access = { ref: FRAMEWORKS, namespace: 'apps', owner: 'alice' };
   expect(frameworkAccesses(all.world).get('f-1')).toEqual(access);

@@ -147,8 +147,8 @@ export function liveFrameworks({ frameworks }: Pick<World, 'frameworks'>): Reado
 }
 
 /**
- * Maps each framework id to who may see it: users who may list it, and its own principal. Mezzo's
- * own framework has no object.
+ * Maps each framework id to the users who may see the framework: its own principal, and users with
+ * permission to list its Framework object. Mezzo's own framework has no Framework object.
  */
 export function frameworkAccesses({
   frameworks,

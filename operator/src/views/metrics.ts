@@ -6,8 +6,8 @@ import { processFigures } from './processFigures.ts';
 import type { JobView, Views } from './types.ts';
 
 /**
- * Maximum number of jobs with their own series, which keeps scrapes small. Jobs with the largest
- * allocations are chosen.
+ * Maximum number of jobs that get their own series. The limit keeps scrapes small. Jobs with the
+ * largest allocations are chosen.
  */
 const JOB_SERIES_LIMIT = 2_000;
 
@@ -40,8 +40,8 @@ export interface PromMetrics extends Metrics {
   /** Records that the journal has lost `count` entries. */
   journalLost(count: number): void;
   /**
-   * Registers `behindMs`, which is called on each scrape and returns how long entries have waited
-   * to be written to the journal.
+   * Registers the `behindMs` callback, which is called on each scrape. It returns how long entries
+   * have been waiting to be written to the journal.
    */
   followJournal(behindMs: () => number): void;
 }
@@ -62,7 +62,9 @@ function makersIn(registry: Registry) {
   };
 }
 
-/** Uses a separate registry for each instance, so that several operators fit in one process. */
+/**
+ * Creates the metrics with their own registry, so that several operators can run in one process.
+ */
 export function createMetrics(figures = processFigures): PromMetrics {
   const registry = new Registry();
   const { counter, gauge, histogram } = makersIn(registry);
@@ -140,8 +142,8 @@ export function createMetrics(figures = processFigures): PromMetrics {
 }
 
 /**
- * Removes the series of frameworks that are gone: otherwise every restart of a framework without an
- * id would add more.
+ * Removes the series of frameworks that are gone. Otherwise a framework without a fixed id would
+ * add more series on every restart.
  */
 async function forgetOthers(counter: Counter, known: ReadonlySet<string>): Promise<void> {
   const { values } = await counter.get();
@@ -166,7 +168,8 @@ class StateFigures {
   read(views: ScrapedViews): void {
     for (const [name, metric] of this.#known) {
       metric.reset();
-      // `reset` alone would leave a metric without labels at zero instead of removing it.
+      // For a metric without labels, `reset` alone would set the value to zero instead of removing
+      // the series.
       if (OPERATOR_METRICS[name].labels.length === 0) metric.remove();
     }
     this.#set('mezzo_leader', {}, views.isLeader() ? 1 : 0);
@@ -268,7 +271,7 @@ class StateFigures {
   }
 }
 
-/** Prefixes of metrics for both CPU and memory. */
+/** The name prefixes for which both a CPU metric and a memory metric exist. */
 type PairPrefix = {
   [Name in OperatorMetric]: Name extends `${infer Prefix}_memory_bytes`
     ? `${Prefix}_cpu_cores` extends OperatorMetric

@@ -1,7 +1,10 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 
 const RESOLUTION_MS = 20;
-/** Node reports a number near 2^64 when there is no limit. */
+/**
+ * Threshold for detecting that there is no memory limit. Node.js reports a number near 2^64 in that
+ * case.
+ */
 const NO_LIMIT_BYTES = 2 ** 50;
 
 let delays: ReturnType<typeof monitorEventLoopDelay> | undefined;

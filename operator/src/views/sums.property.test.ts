@@ -23,7 +23,10 @@ const taskShape = fc.record({
   role: fc.constantFrom(...PATHS),
   agent: fc.constantFrom(...AGENTS),
   cpus: fc.integer({ min: 1, max: 2 }),
-  /** In two consecutive reports; 0 is no measurement. Small enough that the feed does not round. */
+  /**
+   * Usage in two consecutive reports; 0 means no measurement. The values are small enough that the
+   * feed does not round them.
+   */
   usedMillis: fc.tuple(fc.integer({ min: 0, max: 5 }), fc.integer({ min: 0, max: 5 })),
   ends: fc.constantFrom(false, true),
 });
@@ -51,7 +54,10 @@ function recount(tasks: readonly Task[], offers: readonly { resources: Sums['off
   };
 }
 
-/** Starts the tasks, measures them twice, ends some, and leaves the rest of the cluster offered. */
+/**
+ * Starts the tasks, measures their usage twice, and ends some of them. The remaining capacity of
+ * the cluster stays in outstanding offers.
+ */
 async function runCluster(tasks: readonly Task[], offeredRole: string) {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);

@@ -47,7 +47,7 @@ export interface PodScope {
 export interface ProcessHealth {
   /** Undefined while another process leads. */
   readonly leaderChanges: number | undefined;
-  /** Remaining time of the quarantine, in which no Pod is deleted. */
+  /** Remaining time of the quarantine, during which no Pod is deleted. */
   readonly quarantineSeconds: number;
   readonly connectedFrameworks: number;
   /** Differences between the ledger and the Pods. */
@@ -70,7 +70,7 @@ export interface Views {
   tasks(): readonly TaskRow[];
   /** Returns one task's usage without scanning other tasks; undefined if it is not measured. */
   usageOf(task: { readonly namespace: string; readonly name: string }): Resources | undefined;
-  /** Finds a Pod by its name or uid; undefined if there is none. */
+  /** Finds a Pod by its name or uid; undefined if no such Pod exists. */
   podScope(
     pod: { readonly namespace: string; readonly name: string } | { readonly uid: string },
   ): PodScope | undefined;
@@ -78,7 +78,10 @@ export interface Views {
   frameworks(): ReadonlySet<string>;
   /** Who may see a framework, by its id. */
   frameworkAccesses(): ReadonlyMap<string, AccessScope>;
-  /** Why the framework with this id gets no further offers; undefined when it is not connected. */
+  /**
+   * Returns why the framework with this id gets no further offers; undefined if the framework is
+   * not connected.
+   */
   whyNoOffers(framework: string): readonly RoleReasons[] | undefined;
   /** Seconds since the newest event or bookmark of each watch. */
   watchStalenessSeconds(): ReadonlyMap<string, number>;

@@ -5,7 +5,7 @@ import { OFFER_PROOFS } from './offers.ts';
 import { OPERATOR_PROOFS } from './operator.ts';
 import { TASK_PROOFS } from './tasks.ts';
 
-/** The injected faults that prove that each rule can fail. */
+/** All injected faults. Together they prove that each rule can fail. */
 export const ALL_PROOFS: readonly Proof[] = [
   ...ANSWER_PROOFS,
   ...TASK_PROOFS,

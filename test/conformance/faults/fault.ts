@@ -1,21 +1,23 @@
 import type { Json } from '../wire/protobuf.ts';
 import type { Fault, StreamHistory } from '../wrongServer.ts';
 
-/** A fault, the rules that it breaks, and what they report. */
+/** A fault, the rules that it breaks, and the failure text that those rules report. */
 export interface Proof {
   /** A sentence that describes the server's faulty behaviour. */
   readonly wrong: string;
   /** Ids of the rules that the fault breaks. A trailing `*` matches any suffix. */
   readonly breaks: readonly string[];
   /**
-   * Pattern that the failure text `expected …; got …` must match. A rule that fails for another
-   * reason is not proven.
+   * Pattern that the failure text `expected …; got …` must match. If a rule fails for another
+   * reason, the failure does not count as proof.
    */
   readonly report: RegExp;
   readonly fault: Fault;
 }
 
-/** Changes the body of events of one type; an event may become several, or none. */
+/**
+ * Changes the body of events of one type. An event may be dropped, or replaced by several events.
+ */
 export const events = (
   type: string,
   change: (body: Json, event: Json, passed: StreamHistory) => Json | readonly Json[],

@@ -10,7 +10,7 @@ const isReserved = (resource: Json): boolean => resource['reservations'] !== und
 const isVolume = (resource: Json): boolean => resource['disk'] !== undefined;
 
 /**
- * Returns the offer with every matching resource that was ever offered added, even if it is in use.
+ * Adds every matching resource that was ever offered to the offer, even resources that are in use.
  */
 const withAllEver = (
   offer: Json,
@@ -31,8 +31,8 @@ const withFilter =
   });
 
 /**
- * Keeps only the last constraint of each group, which the suite adds to restrict a rule to its
- * host.
+ * Keeps only the last constraint of each group. The suite adds that constraint to restrict a rule
+ * to its host.
  */
 const onlyTheHost = (body: Json): Json => {
   const constraints = body['offer_constraints'] as
@@ -51,7 +51,10 @@ const onlyTheHost = (body: Json): Json => {
   return { ...body, offer_constraints: { role_constraints } };
 };
 
-/** Corrects an invalid update so that the server applies it, but still reports it as rejected. */
+/**
+ * Corrects an invalid update so that the server applies it, but still reports the update as
+ * rejected.
+ */
 const refusedAndDone: Fault = {
   ...calls('UPDATE_FRAMEWORK', (body) => ({
     ...body,

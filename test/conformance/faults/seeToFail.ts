@@ -10,9 +10,9 @@ export interface Unproven {
 }
 
 /**
- * Timeout factors, tried in order, for responses that a faulty server never sends. On a busy
- * machine a rule may time out before it reaches the fault, and is then retried with a longer
- * timeout.
+ * Timeout factors, tried in order. They shorten the wait for responses that a faulty server never
+ * sends. On a busy machine a rule may time out before it reaches the fault, and is then retried
+ * with a longer timeout.
  */
 const PATIENCE = [0.05, 0.25, 1];
 
@@ -46,8 +46,8 @@ export async function seeToFail(
       if (why !== undefined) unproven.push({ rule: job.rule.id, why });
     }
   };
-  // Run these first, because failing rules leave reservations behind, which count as consumed
-  // quota.
+  // Run these rules first, because other failing rules leave reservations behind that count as
+  // consumed quota.
   await runAt(
     jobs.filter(({ rule }) => rule.everywhere === true),
     undefined,

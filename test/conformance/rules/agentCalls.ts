@@ -86,8 +86,8 @@ const UNKNOWN_AGENT = [
 ] as const;
 
 /**
- * §2.12: calls that take an agent out of service, and their effects on frameworks with offers and
- * tasks there.
+ * §2.12: calls that take an agent out of service, and how they affect frameworks that have offers
+ * or tasks on that agent.
  */
 export const AGENT_CALL_RULES: readonly Rule[] = [
   ...UNKNOWN_AGENT.map(
@@ -220,7 +220,8 @@ export const AGENT_CALL_RULES: readonly Rule[] = [
   },
   {
     id: '2.13/set-logging-level',
-    title: 'SET_LOGGING_LEVEL is answered 200, and GET_LOGGING_LEVEL reports the level for so long',
+    title:
+      'SET_LOGGING_LEVEL is answered 200, and GET_LOGGING_LEVEL reports that level for the given duration',
     wires: ['json'],
     async run(c) {
       const level = async (): Promise<unknown> =>

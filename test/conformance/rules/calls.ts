@@ -6,8 +6,8 @@ const ID = { value: 'conformance-nobody' };
 const UUID_BYTES = Buffer.alloc(16, 7).toString('base64');
 
 /**
- * A well-formed body for every call except SUBSCRIBE and UPDATE_FRAMEWORK, with its required
- * fields.
+ * A well-formed body and the list of required fields for every call except SUBSCRIBE and
+ * UPDATE_FRAMEWORK.
  */
 export const CALLS: Readonly<
   Record<string, { readonly body?: Json; readonly required?: readonly string[] }>
@@ -88,7 +88,7 @@ export const CALL_RULES: readonly Rule[] = [
       const session = await c.subscribe();
       const call = { type: 'SUPPRESS', framework_id: { value: session.frameworkId } };
       const text = JSON.stringify({ ...call, type: 'DANCE' });
-      // In protobuf: type 99.
+      // Protobuf has no names for types, so send the unknown number 99.
       const body =
         c.wire === 'json'
           ? Buffer.from(text)

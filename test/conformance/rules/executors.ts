@@ -8,7 +8,7 @@ import { declineAll } from './filters.ts';
 
 const SCRIPT = join(import.meta.dirname, '../customExecutor.sh');
 
-/** An executor of the suite with the tasks it was given. */
+/** An executor that the suite started, and the tasks it was given. */
 interface Running {
   readonly executor: string;
   readonly offer: Offer;

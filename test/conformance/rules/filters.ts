@@ -48,7 +48,7 @@ const attribute = (predicate: Json): Json => ({
   predicate,
 });
 
-/** Constraints that no agent meets, or that all do. */
+/** Offer constraints. Each is met either by every agent or by none. */
 const CONSTRAINTS: readonly (readonly [string, Json, boolean])[] = [
   ['hostname-equals-none', hostname({ text_equals: { value: 'no-such-host' } }), false],
   ['hostname-not-equals', hostname({ text_not_equals: { value: 'no-such-host' } }), true],

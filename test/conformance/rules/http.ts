@@ -96,7 +96,7 @@ export const HTTP_RULES: readonly Rule[] = [
   },
   {
     id: '1.2/accept-other',
-    title: 'the stream may have the other type than the request',
+    title: 'the stream may use a different content type from the request',
     run: (c) => expectStreamOf(c, CONTENT_TYPE[both(c.wire)], both(c.wire)),
   },
   {
@@ -125,7 +125,8 @@ export const HTTP_RULES: readonly Rule[] = [
   },
   {
     id: '1.2/stream-head',
-    title: 'the answer to SUBSCRIBE is 200, chunked, without Content-Length, of exactly the type',
+    title:
+      'the answer to SUBSCRIBE is 200, chunked, without Content-Length, and has exactly the requested content type',
     async run(c) {
       const { response } = await c.subscribe();
       expectEqual('status', response.status, 200);
@@ -136,7 +137,7 @@ export const HTTP_RULES: readonly Rule[] = [
   },
   {
     id: '1.2/stream-id',
-    title: 'Mesos-Stream-Id is a UUID, and another one for each subscription',
+    title: 'Mesos-Stream-Id is a UUID that differs for each subscription',
     async run(c) {
       const ids = [(await c.subscribe()).streamId, (await c.subscribe()).streamId];
       for (const id of ids) expectThat('a UUID', UUID.test(id), id);
@@ -153,7 +154,7 @@ export const HTTP_RULES: readonly Rule[] = [
   },
   {
     id: '1.2/one-line-feed',
-    title: 'a JSON record has no line feed, and characters count like bytes',
+    title: 'a JSON record has no line feed, and has as many characters as bytes',
     wires: ['json'],
     async run(c) {
       const session = await c.subscribe(c.info({ name: 'größe \u2028 \n' }));

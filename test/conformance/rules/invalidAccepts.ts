@@ -223,7 +223,7 @@ export const ACCEPT_RULES: readonly Rule[] = [
   },
   {
     id: '1.12/offers-operation-error',
-    title: 'operations with an id of an invalid ACCEPT become OPERATION_ERROR',
+    title: 'in an invalid ACCEPT, operations that have an id become OPERATION_ERROR',
     offers: true,
     async run(c) {
       const session = await c.subscribe();

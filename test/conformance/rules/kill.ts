@@ -48,7 +48,7 @@ export const KILL_RULES: readonly Rule[] = [
   },
   {
     id: '1.9/kill-wrong-agent',
-    title: "KILL with another agent than the task's is ignored",
+    title: "KILL that names an agent other than the task's agent is ignored",
     offers: true,
     async run(c) {
       const session = await c.subscribe();

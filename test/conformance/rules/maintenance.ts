@@ -30,8 +30,8 @@ const tomorrow = (machines: readonly Json[]): Json => ({
 });
 
 /**
- * Adds a maintenance window starting tomorrow for an offer's agent, and restores the schedule
- * afterwards.
+ * Adds a maintenance window that starts tomorrow to the schedule of the offer's agent. Restores the
+ * schedule afterwards.
  */
 export async function withWindow(
   c: Context,
@@ -60,7 +60,7 @@ async function inverseOffer(session: Session, agent: string): Promise<InverseOff
   return inverseOffersOf(event).find(isMine) as InverseOffer;
 }
 
-/** The answer of a framework as the maintenance status reports it. */
+/** Returns a framework's answer to an inverse offer, as GET_MAINTENANCE_STATUS reports it. */
 async function answerOf(c: Context, framework: string): Promise<unknown> {
   const reply = (await ask(c, 'GET_MAINTENANCE_STATUS'))['get_maintenance_status'] as Json;
   const machines = listOf((reply['status'] as Json)['draining_machines']);

@@ -15,8 +15,8 @@ import { declineAll } from './filters.ts';
 const MARK = 'mezzo-conformance';
 
 /**
- * Matches resources reserved by the rule with this mark, or by any rule of the suite if no mark is
- * given.
+ * Matches resources whose reservation has this mark, which identifies a rule. Without a mark, it
+ * matches the reservations of every rule in the suite.
  */
 const isMarked =
   (mark = '') =>
@@ -58,7 +58,7 @@ export const marked = (c: Context, offer: Offer, name: string): readonly Resourc
     (resource) => resource.name === name && isMarked(c.mark)(resource),
   );
 
-/** Reserves and waits for the offer that holds the reservation. */
+/** Reserves resources, and waits for the offer that contains the reservation. */
 export async function reserve(
   c: Context,
   session: Session,

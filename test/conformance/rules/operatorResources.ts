@@ -29,8 +29,8 @@ const order = (
 ): Promise<Json> => ask(c, type, { agent_id, [LISTS[type]]: list }, expected);
 
 /**
- * Runs the body, and releases its reservation on the agent if the rule fails before doing so
- * itself.
+ * Runs the body. If the body fails before it has released its reservation on the agent, releases
+ * that reservation.
  */
 async function reserving(
   c: Context,
@@ -191,7 +191,7 @@ export const OPERATOR_RESOURCE_RULES: readonly Rule[] = [
         await session.ok('SUPPRESS');
         await declineAll(session, offer, { refuse_seconds: 5 });
         const other = await c.subscribe(c.multiRole({ roles: [c.roles[1]] }));
-        // On a full agent little else than the reserved CPUs may be left.
+        // On a full agent, the reserved CPUs may be almost the only free resources.
         const theirs = await other.offer({}, OFFER_LIMIT_MS);
         expectEqual('reserved cpus in it', marked(c, theirs, 'cpus').length, 0);
       });

@@ -45,7 +45,7 @@ async function weightOf(c: Context, role: string): Promise<number> {
 const setWeight = (c: Context, role: string, weight: number): Promise<Json> =>
   ask(c, 'UPDATE_WEIGHTS', { weight_infos: [{ role, weight }] });
 
-/** Gives a role another weight for as long as the body runs. */
+/** Changes a role's weight while the body runs. */
 async function weighing(
   c: Context,
   role: string,
@@ -114,7 +114,7 @@ export const QUOTA_RULES: readonly Rule[] = [
   ),
   {
     id: '2.13/update-weights-rescinds',
-    title: 'offers are rescinded when another role that has a framework weighs more',
+    title: 'offers are rescinded when the weight of another role with a framework is raised',
     wires: ['json'],
     offers: true,
     everywhere: true,

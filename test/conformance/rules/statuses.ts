@@ -8,7 +8,7 @@ const isUpdateOf =
   ({ update }: { readonly update?: { readonly status: Status } }): boolean =>
     update?.status.task_id.value === id;
 
-/** Starts a task and stops before the first acknowledgement. */
+/** Launches a task and returns its first status update without acknowledging it. */
 async function starting(session: Session, more: Json = {}): Promise<Status> {
   const offer = await session.offer();
   const id = uniqueId('task');
@@ -206,7 +206,7 @@ export const STATUS_RULES: readonly Rule[] = [
   },
   {
     id: '1.8/id-again',
-    title: 'the id of a task that has ended may be used again as soon as that is acknowledged',
+    title: 'a task id may be reused as soon as the terminal update of its task is acknowledged',
     offers: true,
     async run(c) {
       const session = await c.subscribe();

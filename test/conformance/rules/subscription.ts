@@ -4,7 +4,7 @@ import { type Session, task, uniqueId } from '../session.ts';
 
 const KEPT = { failover_timeout: 60 };
 
-/** Subscribes again under the id of a session. */
+/** Subscribes again with the framework id of an earlier session. */
 const again = (c: Context, session: Session, more: object = {}): Promise<Session> =>
   c.subscribe(c.info({ ...KEPT, id: { value: session.frameworkId }, ...more }));
 

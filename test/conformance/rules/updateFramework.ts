@@ -37,7 +37,7 @@ export const UPDATE_FRAMEWORK_RULES: readonly Rule[] = [
   },
   {
     id: '1.10/ids-differ',
-    title: 'framework_info.id that is not framework_id is refused with 400',
+    title: 'a framework_info.id that differs from framework_id is refused with 400',
     async run(c) {
       const session = await c.subscribe();
       const { status } = await session.send('UPDATE_FRAMEWORK', { framework_info: c.info() });

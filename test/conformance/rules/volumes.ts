@@ -15,7 +15,7 @@ import { marked, operation, reserve, reservedOf, reserver, volumeOf } from './op
 
 const SHARED = { shared: {} };
 
-/** A framework of one role that may see shared volumes. */
+/** Subscribes a single-role framework that can be offered shared volumes. */
 const sharer = (c: Context): Promise<Session> =>
   c.subscribe(
     c.multiRole({
@@ -189,7 +189,7 @@ const REFUSED: readonly (readonly [
   ],
 ];
 
-/** §1.12: persistent volumes, shared ones (§2.11), and tasks that hold them. */
+/** §1.12: persistent volumes, shared volumes (§2.11), and tasks that use them. */
 export const VOLUME_RULES: readonly Rule[] = [
   ...REFUSED.map(
     ([name, what, type, body]): Rule => ({

@@ -17,7 +17,10 @@ export interface WireRequest {
 export class WireResponse {
   status = 0;
   readonly headers = new Map<string, string>();
-  /** The chunk bodies in order, or the received parts of a body with a Content-Length. */
+  /**
+   * The body as received: its chunks in order or, if it has a Content-Length, the parts that have
+   * arrived.
+   */
   readonly chunks: Buffer[] = [];
   /** True once the final chunk or the last byte of the Content-Length has arrived. */
   isComplete = false;
@@ -59,7 +62,7 @@ export class WireResponse {
     this.#socket.destroy();
   }
 
-  /** Waits until `condition` holds; false when it did not within `limitMs`. */
+  /** Waits until `condition` holds. Returns false if `limitMs` passes first. */
   async until(condition: () => boolean, limitMs: number): Promise<boolean> {
     if (condition()) return true;
     return await new Promise((resolve) => {
@@ -187,9 +190,9 @@ export async function exchange(base: URL, request: WireRequest): Promise<WireRes
 }
 
 /**
- * Sends two GETs on one connection with an idle period between them, and returns the first line of
- * each response. If the server announces that it closes the connection, the first response's line
- * is returned twice.
+ * Sends two GETs on one connection with an idle period between them, and returns the status line of
+ * each response. If the server announces that it will close the connection, returns the first
+ * status line twice.
  */
 export async function twice(base: URL, path: string, idleMs: number): Promise<readonly string[]> {
   const socket = await connect(base);

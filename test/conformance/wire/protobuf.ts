@@ -4,8 +4,8 @@ import type { FieldLine, WireTables } from '../../../common/schema/mesos/proto/t
 
 /**
  * A second, independent protobuf codec, because the server's codec would not detect its own
- * mistakes. The tables are generated from Mesos's descriptors, so they are independent of both
- * codecs.
+ * mistakes. The field tables are generated from Mesos's descriptors, so neither codec influences
+ * them.
  */
 
 interface Field {

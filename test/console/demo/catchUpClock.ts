@@ -4,8 +4,8 @@ import { FakeClock } from '../../support/fakeClock.ts';
 const TICK_MS = 10;
 
 /**
- * A clock that starts in the past and runs at the speed of the machine's clock. `catchUp` skips
- * ahead, so that an hour of history takes seconds and ends at the time that the browser has.
+ * A clock that starts in the past and runs at real speed. `catchUp` skips ahead, so that an hour of
+ * history takes only seconds and ends at the browser's current time.
  */
 export class CatchUpClock extends FakeClock {
   #lagMs: number;

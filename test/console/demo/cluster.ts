@@ -12,23 +12,24 @@ import { exec, logOf, reportUsage, stepsOf } from './workloads.ts';
 
 const MINUTE_MS = 60_000;
 
-/** This user may only read the namespace `shop`. All others may do everything. */
+/** This user may only read the namespace `shop`. All other users have every permission. */
 export const GUEST = 'guest';
 const may = (user: string, what: string): boolean =>
   user !== GUEST || /^(get|list) \S+ in shop$/.test(what);
 
 const CONFIG = {
-  // Ended tasks and silent agents stay as they are while tests and screenshots run.
+  // Long timeouts, so that ended tasks and silent agents do not change during tests and
+  // screenshots.
   retentionMs: 30 * MINUTE_MS,
   lostAfterMs: 30 * MINUTE_MS,
   sizingWindowMs: 10 * MINUTE_MS,
-  // The API server in memory sends no bookmarks, so idle watches would be reported as stale.
+  // The in-memory API server sends no bookmarks, so idle watches would be reported as stale.
   watchSilentMs: MINUTE_MS,
-  // Fewer idle allocation cycles make the story cheaper.
+  // Fewer idle allocation cycles make the story faster to play.
   safetyNetMs: MINUTE_MS,
 };
 
-/** The operator over an API server in memory, with a journal. */
+/** The operator with a journal, running against an in-memory API server. */
 export interface DemoCluster {
   readonly clock: CatchUpClock;
   readonly operator: WholeOperator;
@@ -40,7 +41,7 @@ export interface DemoCluster {
   stop(): Promise<void>;
 }
 
-/** Starts empty, a minute before the story begins. */
+/** Starts an empty cluster whose clock is set to one minute before the story begins. */
 export async function startDemoCluster(story: Story): Promise<DemoCluster> {
   const clock = new CatchUpClock(((story[0]?.[0] ?? 0) + 1) * MINUTE_MS);
   const journal = createSqlJournal({ kind: 'file', path: ':memory:' });

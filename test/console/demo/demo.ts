@@ -11,9 +11,13 @@ import { type DemoCluster, startDemoCluster } from './cluster.ts';
 import { CALM_STORY, STORY, type Story } from './story.ts';
 
 /**
- * What is behind a console. `normal`: a cluster with an hour of history and some problems; `calm`:
- * one without problems; `empty`: one without nodes; `large`: 12,000 tasks; `away`: the connection
- * to the operator has broken; `broken`: the console has never reached the operator.
+ * The situations that a demo console can show.
+ * `normal`: a cluster with an hour of history and some problems.
+ * `calm`: a cluster without problems.
+ * `empty`: a cluster without nodes.
+ * `large`: a cluster with 12,000 tasks.
+ * `away`: the console has lost its connection to the operator.
+ * `broken`: the console has never reached the operator.
  */
 export const SCENES = ['normal', 'calm', 'empty', 'large', 'away', 'broken'] as const;
 export type Scene = (typeof SCENES)[number];
@@ -21,12 +25,12 @@ export type Scene = (typeof SCENES)[number];
 export interface DemoConsole {
   /** URL of the overview. */
   readonly url: string;
-  /** Stops the console's server. Returns a function that starts a new one on the same port. */
+  /** Stops the console's server. Returns a function that starts a new server on the same port. */
   readonly interrupt: () => Promise<() => Promise<void>>;
   stop(): Promise<void>;
 }
 
-/** The real console, with its pages, over the real operator in memory. */
+/** The real console and its pages, connected to the real operator on an in-memory cluster. */
 export interface Demo {
   /** The cluster of the scene `normal`. */
   readonly cluster: DemoCluster;
@@ -63,7 +67,7 @@ export async function startDemo(story = STORY): Promise<Demo> {
   };
 }
 
-/** Builds into a folder of its own, because other processes may build at the same time. */
+/** Builds the pages into a temporary folder, because other processes may build at the same time. */
 async function buildAssets(): Promise<Assets> {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-pages-'));
   try {
@@ -74,7 +78,9 @@ async function buildAssets(): Promise<Assets> {
   }
 }
 
-/** The console starts before the story, so that it measures its charts. */
+/**
+ * Starts the console before the story is played, so that the console collects data for its charts.
+ */
 async function serveStory(
   story: Story,
   assets: Assets,
@@ -115,7 +121,7 @@ async function serveCutOff(
     log: silentLog,
   });
   const operatorUrl = `http://127.0.0.1:${link.port}`;
-  // Pages show only an outage that began some seconds ago.
+  // Pages show an outage only after it has lasted some seconds.
   const options = {
     assets,
     apiServerUrl,

@@ -8,7 +8,10 @@ export interface OperatorAddress {
   readonly stopped: AbortSignal;
 }
 
-/** A Mesos framework of the namespace `data`. It launches its tasks, then declines offers. */
+/**
+ * Starts a Mesos framework in the namespace `data`. The framework launches its tasks, then declines
+ * further offers.
+ */
 export async function startFramework(
   { url, stopped }: OperatorAddress,
   name: string,
@@ -33,7 +36,7 @@ export async function startFramework(
         for (const offer of offers) {
           const resources = launched < tasks ? take(TASK, offer.resources ?? [])?.taken : undefined;
           if (resources === undefined) {
-            // One offer stays unanswered, for the pages to show.
+            // Leave one offer unanswered, so that the pages have an offer to show.
             if (offer.hostname !== 'node-00') unused.push(offer);
             continue;
           }

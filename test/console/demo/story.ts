@@ -21,7 +21,10 @@ import { type OperatorAddress, startFramework } from './frameworks.ts';
 type Api = FakeApiServer;
 type Act = (api: Api, operator: OperatorAddress) => Promise<void> | void;
 
-/** What users and machines do, in order. The operator derives all the rest. */
+/**
+ * The actions of users and machines, in order. Everything else results from the operator's
+ * reactions.
+ */
 export type Story = readonly (readonly [minutesAgo: number, act: Act])[];
 
 export const CALM_STORY: Story = [
@@ -41,7 +44,7 @@ export const STORY: Story = [
   [35, addMaintenance],
   [8, (api) => make(api, ADHOC_JOBS, 'data/reindex', REINDEX)],
   [8, (api) => release(api, 'checkout', '4.14.0', 'retry failed payments', SLOW_UPDATE)],
-  // The quota of eng/web has no room for all new instances.
+  // The new instances do not all fit within the quota of eng/web.
   [6, (api) => changeJob(api, 'checkout', { spec: { instances: 40 } })],
   // The GPUs are taken, so `chat` preempts `finetune`, and `train-large` waits.
   [6, (api) => make(api, SERVICE_JOBS, 'ml/chat', work('chat:1.0.0', 'ml/serve', 4, GPU_TASK))],
@@ -51,14 +54,17 @@ export const STORY: Story = [
   [1, (api) => silence(api, 'node-07', 'node-08')],
 ];
 
-/** The same events within 13 minutes, which is cheaper to play. Only the charts are shorter. */
+/**
+ * The same events within 13 minutes, which is faster to play. The only difference is that the
+ * charts cover less time.
+ */
 export const SHORT_STORY: Story = STORY.map(([minutesAgo, act]) => [
   minutesAgo <= 8 ? minutesAgo : 8 + (minutesAgo - 8) / 10,
   act,
 ]);
 
 const GPU_TASK = { cpus: '8', mem: '64Gi', gpus: '4' };
-/** The update is still running when a user opens the page. */
+/** A slow update, which is still running when a user opens the page. */
 const SLOW_UPDATE = {
   instances: 32,
   update: { batchSize: 4, watchSeconds: 1_800, maxFailedInstances: 5 },

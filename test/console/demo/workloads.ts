@@ -8,11 +8,14 @@ import type { HttpFrontOptions } from '../../support/fakeApi/httpFront.ts';
 import type { PodStep } from '../../support/pretendKubelet.ts';
 import type { WholeOperator } from '../../support/wholeOperator.ts';
 
-/** What the programs in the demo's containers do: how they end, what they use and what they log. */
+/** Simulates the programs in the demo's containers: their exits, resource usage and logs. */
 
 const REFUSED = '\u001b[1;31mERROR\u001b[0m cannot reach payments:8443: connection refused';
 
-/** One instance of the new `checkout` fails, as do all of the new `landing`; batch tasks end. */
+/**
+ * Returns the simulated steps of a Pod. The new version of `checkout` fails on one instance, and
+ * the new version of `landing` on all instances. Batch tasks run to an end.
+ */
 export function stepsOf({ metadata, spec }: Pod): readonly PodStep[] {
   const image = spec.containers[0]?.image ?? '';
   const instance = Number(metadata.labels?.[LABEL.instance]);
@@ -24,7 +27,10 @@ export function stepsOf({ metadata, spec }: Pod): readonly PodStep[] {
   return [];
 }
 
-/** Reports usage as the node agents do: each job uses its own part of its request, in waves. */
+/**
+ * Reports usage as the node agents do. Each job uses a different fraction of its request, and the
+ * usage rises and falls in waves.
+ */
 export function reportUsage({ api, usage }: WholeOperator): void {
   const running = [...(api.all(PODS) as Iterable<Pod>)].filter(
     ({ status }) => status?.phase === 'Running',
@@ -44,7 +50,10 @@ export function reportUsage({ api, usage }: WholeOperator): void {
     usage.report(node, pods.map(usageOf));
 }
 
-/** With colours, markup that must stay text, and a character that reverses the text after it. */
+/**
+ * Log lines that include colours, markup that must be shown as plain text, and a character that
+ * reverses the text after it.
+ */
 const LINES = [
   'listening on :8080',
   '\u001b[32mINFO\u001b[0m order 48113 accepted',
@@ -59,7 +68,10 @@ const LINES = [
 const linesAt = (timeMs: number): string =>
   LINES.map((line) => `${new Date(timeMs).toISOString()} ${line}\n`).join('');
 
-/** A running task goes on logging: one of `gateway` 2,000 lines a second, any other one 8. */
+/**
+ * Streams a task's log. A running task keeps logging: 2,000 lines a second for `gateway`, and 8 for
+ * any other job.
+ */
 export async function* logOf({ metadata, status }: Pod): AsyncIterable<string> {
   const startedMs = Date.parse(status?.startTime ?? '');
   for (let second = 0; second < 20; second += 4) yield linesAt(startedMs + second * 1_000);
@@ -71,7 +83,7 @@ export async function* logOf({ metadata, status }: Pod): AsyncIterable<string> {
   }
 }
 
-/** A shell that echoes its command and finds no program. */
+/** A fake shell that echoes each command and reports that the program was not found. */
 export const exec: NonNullable<HttpFrontOptions['exec']> = (command) => ({
   stdout: `${command.at(-1)}\n`,
   stderr: '\u001b[31mnot found\u001b[0m\n',

@@ -40,7 +40,7 @@ export function deletionContract(env: () => ContractEnv): void {
       });
     });
 
-    test('with another uid or a stale resourceVersion is a conflict', async () => {
+    test('fails with a conflict for a wrong uid or a stale resourceVersion', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('precondition')));
       const uid = '00000000-0000-4000-8000-000000000000';
@@ -64,7 +64,7 @@ export function deletionContract(env: () => ContractEnv): void {
       });
     });
 
-    test('a finalizer keeps the object until it is removed; deletion raises the generation', async () => {
+    test('an object stays until its finalizer is removed, and the delete request raises its generation', async () => {
       const { kube, namespace } = env();
       const asked = serviceJob(namespace, freshName('held'));
       const made = await kube.create(jobRef, {
@@ -98,7 +98,7 @@ export function deletionContract(env: () => ContractEnv): void {
       await kube.patch(jobRef, made.metadata, 'merge', { metadata: { finalizers: [] } });
     });
 
-    test('removing the last finalizer of an object not being deleted keeps it', async () => {
+    test('removing the last finalizer does not remove an object that is not being deleted', async () => {
       const { kube, namespace } = env();
       const asked = podOf(namespace, freshName('kept'), { finalizers: [FINALIZER] });
       const made = await kube.create(PODS, asked);
@@ -170,14 +170,14 @@ export function deletionContract(env: () => ContractEnv): void {
   });
 
   describe('delete of a Pod', () => {
-    test('not bound to a node is immediate', async () => {
+    test('is immediate if the Pod is not bound to a node', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(PODS, podOf(namespace, freshName('unbound')));
       await kube.delete(PODS, made.metadata);
       expect(await gone(made.metadata)).toBe(true);
     });
 
-    test('on a node waits until the kubelet removes the Pod', async () => {
+    test('waits for the kubelet to remove the Pod if the Pod is bound to a node', async () => {
       const { kube, namespace } = env();
       const asked = podOf(namespace, freshName('bound'), { nodeName: NODE, graceSeconds: 20 });
       const made = await kube.create(PODS, asked);
@@ -239,7 +239,7 @@ export function deletionContract(env: () => ContractEnv): void {
       await kubeletRemoves(kube, made);
     });
 
-    test('that has ended is immediate, even on a node', async () => {
+    test('is immediate if the Pod has ended, even if it is bound to a node', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(
         PODS,
@@ -251,7 +251,7 @@ export function deletionContract(env: () => ContractEnv): void {
       expect(await gone(made.metadata)).toBe(true);
     });
 
-    test('with a finalizer keeps the Pod after the kubelet is done, until the finalizer is removed', async () => {
+    test('keeps a Pod with a finalizer after the kubelet is done, until the finalizer is removed', async () => {
       const { kube, namespace } = env();
       const asked = podOf(namespace, freshName('both'), {
         nodeName: NODE,

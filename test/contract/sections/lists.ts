@@ -105,7 +105,7 @@ export function listContract(env: () => ContractEnv): void {
       expect(last.resourceVersion).toBe(first.resourceVersion);
     });
 
-    test('of a cluster-scoped kind needs no namespace', async () => {
+    test('needs no namespace for a cluster-scoped kind', async () => {
       const { kube } = env();
       const name = freshName('listed');
       await kube.create(NODES, nodeOf(name));
@@ -115,7 +115,7 @@ export function listContract(env: () => ContractEnv): void {
       await removeNode(kube, name);
     });
 
-    test('returns a resourceVersion at least as high as that of every item', async () => {
+    test("returns a list resourceVersion that is no lower than any item's resourceVersion", async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('version')));
       for (const resourceVersion of [undefined, '0']) {

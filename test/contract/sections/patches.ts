@@ -26,7 +26,7 @@ export function patchContract(env: () => ContractEnv): void {
       expect(patched.metadata.annotations).toEqual({ note: 'x' });
     });
 
-    test('is a conflict when it names a stale resourceVersion, notFound for a missing object', async () => {
+    test('fails with a conflict for a stale resourceVersion, and with notFound for a missing object', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('stale')));
       const { resourceVersion } = made.metadata;
@@ -42,7 +42,7 @@ export function patchContract(env: () => ContractEnv): void {
       await expect(missing).rejects.toMatchObject({ code: 'notFound' });
     });
 
-    test('that changes nothing keeps the resourceVersion', async () => {
+    test('keeps the resourceVersion if it changes nothing', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(
         CONFIG_MAPS,
@@ -69,7 +69,7 @@ export function patchContract(env: () => ContractEnv): void {
       ]);
     });
 
-    test("of a Pod's status sets the phase and leaves the spec and labels unchanged", async () => {
+    test("a patch of a Pod's status sets the phase and leaves the spec and labels unchanged", async () => {
       const { kube, namespace } = env();
       const made = await kube.create(
         PODS,
@@ -83,7 +83,7 @@ export function patchContract(env: () => ContractEnv): void {
       expect(patched.metadata.labels).toEqual({ a: 'b' });
     });
 
-    test('of scale changes the number of instances', async () => {
+    test('a patch of the scale subresource changes the number of instances', async () => {
       const { kube, namespace } = env();
       const { metadata } = await kube.create(jobRef, serviceJob(namespace, freshName('scale')));
       const patch = { spec: { replicas: 4 } };
@@ -111,7 +111,7 @@ export function patchContract(env: () => ContractEnv): void {
       expect(patched.metadata.annotations).toEqual({ 'x.test/y': 'z' });
     });
 
-    test('a failed test and a missing path are invalid and change nothing', async () => {
+    test('fails as invalid and changes nothing if a test operation fails or a path is missing', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(
         CONFIG_MAPS,
@@ -172,7 +172,7 @@ export function patchContract(env: () => ContractEnv): void {
       expect(left.data).toEqual({ a: '1', c: '3' });
     });
 
-    test("another manager's field is a conflict unless forced", async () => {
+    test('fails with a conflict for a field that another manager owns, unless forced', async () => {
       const { kube, namespace } = env();
       const name = freshName('owned');
       const key = { name, namespace };

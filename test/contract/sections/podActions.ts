@@ -171,7 +171,7 @@ export function podActionContract(env: () => ContractEnv): void {
       });
     });
 
-    test('of a Pod that is gone is notFound', async () => {
+    test('fails with notFound for a Pod that no longer exists', async () => {
       const { kube, namespace } = env();
       const gone = { name: freshName('gone'), namespace };
       await expect(kube.evict(gone)).rejects.toMatchObject({ code: 'notFound' });
@@ -194,7 +194,7 @@ export function podActionContract(env: () => ContractEnv): void {
       expect((await now(pod)).spec.nodeName).toBe(NODE);
     });
 
-    test('with another uid or a stale resourceVersion is a conflict', async () => {
+    test('fails with a conflict for a wrong uid or a stale resourceVersion', async () => {
       const { kube } = env();
       const pod = await unbound();
       const uid = '00000000-0000-4000-8000-000000000000';

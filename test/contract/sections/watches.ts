@@ -55,7 +55,7 @@ export function watchContract(env: () => ContractEnv): void {
       expect(await log.stop()).toMatchObject({ code: 'unavailable' });
     });
 
-    test('reports an object as added when it starts to match the selector, and as deleted when it stops', async () => {
+    test('reports an object as added when it starts to match the selector, and as deleted when it stops matching', async () => {
       const { kube, namespace } = env();
       const stem = freshName('enter');
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, stem));
@@ -74,7 +74,7 @@ export function watchContract(env: () => ContractEnv): void {
       await log.stop();
     });
 
-    test('by spec.nodeName sees only Pods of that node', async () => {
+    test('with a spec.nodeName selector, reports only the Pods on that node', async () => {
       const { kube, namespace } = env();
       const node = freshName('watch-node');
       const start = await kube.create(

@@ -123,7 +123,7 @@ export function writeContract(env: () => ContractEnv): void {
       expect(kept.metadata.uid).toBe(object.metadata.uid);
     });
 
-    test('a name that was deleted can be used again, with another uid', async () => {
+    test('the name of a deleted object can be used again, and the new object gets a new uid', async () => {
       const { kube, namespace } = env();
       const object = configMap(namespace, freshName('again'));
       const first = await kube.create(CONFIG_MAPS, object);
@@ -137,7 +137,7 @@ export function writeContract(env: () => ContractEnv): void {
   });
 
   describe('update', () => {
-    test('replaces the object under a new resourceVersion; the old one is then a conflict', async () => {
+    test('replaces the object and assigns a new resourceVersion; an update with the old version is then a conflict', async () => {
       const { kube, namespace } = env();
       const first = await kube.create(
         CONFIG_MAPS,
@@ -171,8 +171,8 @@ export function writeContract(env: () => ContractEnv): void {
       await expect(kube.update(CONFIG_MAPS, other)).rejects.toMatchObject({ code: 'conflict' });
     });
 
-    // Older versions return a conflict, because the uid does not match the empty uid of a missing
-    // object.
+    // Older Kubernetes versions return a conflict, because they compare the given uid with the
+    // missing object's empty uid.
     testFrom(34)('a missing object is notFound', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('missing')));

@@ -24,7 +24,9 @@ type HelmVersion = 'helm' | 'helm3';
 export interface ChartCluster extends TestCluster {
   readonly scratch: string;
   readonly reader: Reader;
-  /** Values that fit this cluster: its image, its cgroups, and an address in place of DNS. */
+  /**
+   * Helm values for this cluster: its image, its cgroups, and an IP address because it has no DNS.
+   */
   readonly values: readonly string[];
   helm(version: HelmVersion, ...args: readonly string[]): Promise<string>;
   /** Like `helm`, but returns a failure instead of throwing. */
@@ -36,8 +38,8 @@ export interface ChartCluster extends TestCluster {
 const HELM_TIMEOUT_MS = 6 * 60_000;
 
 /**
- * Real kubelets with the image built from local files, and the scheduler that Deployments and
- * DaemonSets need.
+ * Starts a cluster with real kubelets, an image built from local files, and kube-scheduler, which
+ * Deployments and DaemonSets need.
  */
 export async function startChartCluster(options: TestClusterOptions = {}): Promise<ChartCluster> {
   const binaries = await ensureAssets(['helm', 'helm3']);
@@ -111,7 +113,10 @@ async function describe(cluster: TestCluster): Promise<string> {
   ].join('\n');
 }
 
-/** Kills a program in the Pod with this uid, as a crash would: the Pod stays, with its address. */
+/**
+ * Simulates a crash by killing a program in the Pod with this uid. The Pod stays and keeps its
+ * address.
+ */
 export async function killInPod(cluster: TestCluster, uid: string, program: string): Promise<void> {
   const found: number[] = [];
   for (const { cgroupRoot } of cluster.realNodes?.nodes ?? [])
@@ -134,7 +139,7 @@ export async function installChart(
   return await cluster.helm('helm', ...install, ...waiting, ...cluster.values, ...flags);
 }
 
-/** Installs the chart unless an earlier suite left a release, which is then not changed. */
+/** Installs the chart. If an earlier suite left a release, does nothing. */
 export async function needChart(cluster: ChartCluster): Promise<void> {
   const { code } = await cluster.tryHelm('helm', 'status', RELEASE, `--namespace=${NAMESPACE}`);
   if (code !== 0) await installChart(cluster);

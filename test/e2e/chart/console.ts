@@ -18,7 +18,10 @@ const VIEWER = [
   `create clusterrolebinding viewer-mezzo --clusterrole=${NAMESPACE}-mezzo-platform-viewer ${ACCOUNT}`,
 ];
 
-/** Tests the web console as the chart deploys it, enabled and accessed as its guide describes. */
+/**
+ * Tests the web console that the chart deploys. The tests enable and open the console as its guide
+ * describes.
+ */
 export function consoleSuite(cluster: () => ChartCluster): void {
   let forward: ManagedProcess | undefined;
   let browser: Browser | undefined;

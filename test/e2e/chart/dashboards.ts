@@ -26,8 +26,7 @@ interface Target {
 }
 
 /**
- * Range and step that Grafana uses for a five-minute view of a Prometheus that scrapes every
- * second.
+ * The range and step that Grafana uses for a five-minute view when Prometheus scrapes every second.
  */
 const SPAN = { seconds: 300, step: 5 };
 const BUILT_IN = [['__rate_interval', '6s']] as const;
@@ -48,8 +47,8 @@ export class Dashboards {
   }
 
   /**
-   * Returns the queries that have had no data so far, keyed by `Dashboard / Panel / A`, each with
-   * its expression and result.
+   * Returns the queries that have had no data so far. The key is `Dashboard / Panel / A`, and the
+   * value has the query's expression and result.
    */
   async silent(): Promise<ReadonlyMap<string, string>> {
     const silent = new Map<string, string>();

@@ -14,8 +14,8 @@ import { MesosHttpClient, type PlannedTask } from '../../support/mesosHttpClient
 import { OwnExecutor } from '../ownExecutor.ts';
 import { CHART, type ChartCluster, eventually, killInPod, NAMESPACE, RELEASE } from './cluster.ts';
 
-// Tests frameworks, Mesos UIs and Mesos operator API clients against a chart installed with TLS and
-// the Mesos agent endpoints, using real tokens and permissions.
+// Tests frameworks, Mesos UIs and Mesos operator API clients with real tokens and permissions. The
+// chart is installed with TLS and the Mesos agent endpoints enabled.
 
 const MINUTE = 60_000;
 const OBJECTS = `
@@ -355,7 +355,7 @@ function suite(shared: () => ChartCluster): void {
     3 * MINUTE,
   );
 
-  test("the node agent hides a task's state and files from all other callers", async () => {
+  test("the node agent hides a task's state and files from every caller except the task's framework", async () => {
     const directory = await directoryOf('fetched');
     const path = `/files/read?path=${directory}/out.txt&offset=0`;
     expect((await askAgent('fetched', path)).status).toBe(401);
@@ -430,7 +430,7 @@ function suite(shared: () => ChartCluster): void {
     5 * MINUTE,
   );
 
-  test('the logs of the operator and the agents contain no forbidden errors', async () => {
+  test('the logs of the operator and the agents contain no "forbidden" errors', async () => {
     const logs = ['logs', '-n', NAMESPACE, '--prefix', '--tail=-1', '-l'];
     for (const component of ['operator', 'agent']) {
       const text = await cluster.kubectl([...logs, `app.kubernetes.io/component=${component}`]);
@@ -471,7 +471,7 @@ function suite(shared: () => ChartCluster): void {
   );
 }
 
-/** Pods of node 10.n.255.1k are 10.n.k.*, see nodeNetwork.ts. */
+/** The Pods on node 10.n.255.1k have addresses 10.n.k.*. See nodeNetwork.ts. */
 function podPrefixOf(nodeAddress: string): string {
   const [a, b, , d] = nodeAddress.split('.');
   return `${a}.${b}.${Number(d) - 10}.`;

@@ -82,7 +82,7 @@ export function installedSuite(shared: () => ChartCluster): void {
     });
 
     test(
-      'a job reports that its namespace is no longer watched, and resumes within seconds once it is watched again',
+      'a job reports when its namespace is no longer watched, and resumes within seconds when the namespace is watched again',
       async () => {
         const before = await jobs.runs();
         const serve = (namespaces: string): Promise<string> => {
@@ -111,8 +111,8 @@ export function installedSuite(shared: () => ChartCluster): void {
 }
 
 /**
- * Waits for a permission change. The API server applies a binding some time after Helm writes it,
- * much later on a busy machine.
+ * Waits for a permission change. The API server applies a role binding with a delay after Helm
+ * writes it, and the delay is long on a busy machine.
  */
 async function expectRight(answer: 'yes' | 'no'): Promise<void> {
   const operator = `--as=system:serviceaccount:${NAMESPACE}:mezzo-operator`;

@@ -22,7 +22,7 @@ const FAILING = {
   },
 };
 
-/** Tests the journal that both operators share, stored in a Pod that the chart adds. */
+/** Tests the journal that both operators share. The chart adds a Pod that stores it. */
 export function journalSuite(cluster: () => ChartCluster): void {
   let authorization: string;
 

@@ -44,8 +44,8 @@ export class LastingJobs {
   }
 
   /**
-   * Returns, by Pod name, a value that changes on any kind of restart. A Pod removed by scaling
-   * down keeps its name for a while.
+   * Maps each Pod name to a value that changes on any kind of restart. Leaves out Pods that are
+   * being removed by a scale-down, because they stay listed for a while.
    */
   async runs(): Promise<Readonly<Record<string, string>>> {
     const pods = await this.pods();

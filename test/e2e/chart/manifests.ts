@@ -23,7 +23,7 @@ export const quotaOf = (role: string, amounts: object): object => ({
 interface Sleepers {
   readonly name: string;
   readonly role: string;
-  /** Omit to leave the count to whatever scales the job. */
+  /** Omit this if something else, such as an autoscaler, sets the instance count. */
   readonly instances?: number;
   /** CPU per instance. Defaults to 20m. */
   readonly cpus?: string;

@@ -14,7 +14,10 @@ async function readiness(operator: Pod | undefined): Promise<string> {
   return await fetch(`http://${address}:8081/readyz`).then((reply) => reply.text(), String);
 }
 
-/** Tests that additional releases do not disturb the jobs of the first. Removes them afterwards. */
+/**
+ * Tests that additional releases do not disturb the first release's jobs. Uninstalls the additional
+ * releases afterwards.
+ */
 export function otherReleasesSuite(cluster: () => ChartCluster): void {
   const jobs = new LastingJobs(cluster);
   /** Installs a release in a namespace with the same name. */
@@ -48,7 +51,7 @@ export function otherReleasesSuite(cluster: () => ChartCluster): void {
         return pods.includes('ErrImageNeverPull') || pods;
       });
       const { stderr } = await cluster().tryHelm('helm', 'uninstall', 'broken', '-n', 'broken');
-      // The hook fails, but it had nothing to clean up.
+      // The uninstall hook fails, which is harmless because it had nothing to clean up.
       expect(stderr).toContain('uninstallation completed with 1 error');
       const left = await cluster().kubectl(['get', 'deploy,svc', '-n', 'broken', '-o', 'name']);
       expect(left).toBe('');

@@ -7,10 +7,10 @@ import { CHART, type ChartCluster, eventually, NAMESPACE, needChart, RELEASE } f
 import { Dashboards } from './dashboards.ts';
 import { listOf, quotaOf, roleOf, sleepers } from './manifests.ts';
 
-// Tests a few alerts as the chart installs them. The drills `alerts` and `waste` make the others
-// fire and resolve.
+// Tests a few alerts as the chart installs them. The drills `alerts` and `waste` test that the
+// remaining alerts fire and resolve.
 
-/** Role `idle` holds 1.2 cores and sleeps; role `small` does the same with a tenth of it. */
+/** Jobs that only sleep. Role `idle` holds 1.2 cores, and role `small` holds 0.12. */
 const JOBS = ['idle', 'small'].flatMap((role) => {
   const cpus = role === 'idle' ? '600m' : '60m';
   return [roleOf(role), sleepers('ServiceJob', { name: role, role, instances: 2, cpus })];
@@ -29,8 +29,8 @@ const VARIETY = [
 ];
 
 /**
- * Job status as an operator would have written it after a week of measuring. The next operator
- * continues from it.
+ * The job status that an operator would have written after a week of measuring. The running
+ * operator continues from this status.
  */
 const MEASURED = {
   measuredSeconds: 8 * 86_400,
@@ -71,7 +71,10 @@ async function rendered<T>(name: string, ...sets: readonly string[]): Promise<T>
   return load(text) as T;
 }
 
-/** The rules as the chart renders them, each alert with its values but a shorter wait. */
+/**
+ * Renders the chart's rules. Alerts keep their configured values, but wait for a shorter time
+ * before they fire.
+ */
 async function renderedRules(): Promise<string> {
   const short = ['AllocatedCpuUnused', 'MezzoNoLeader'].map(
     (alert) => `prometheusRule.alerts.${alert}.for=5s`,

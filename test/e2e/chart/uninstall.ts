@@ -14,7 +14,7 @@ import { LastingJobs } from './lastingJobs.ts';
 
 const STEP_MS = 400_000;
 const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=4m'];
-/** Release name for the second installation, different from the first. */
+/** Release name for the second installation. It differs from the first release's name. */
 const AGAIN = 'again';
 
 let cluster: ChartCluster;
@@ -56,11 +56,11 @@ export function uninstallSuite(shared: () => ChartCluster): void {
     }, STEP_MS);
 
     test(
-      'uninstalling a release without CRDs keeps jobs and tasks, and leaves nothing blocked on the operator',
+      'uninstalling a release without CRDs keeps jobs and tasks, and leaves no object waiting for the operator',
       async () => {
         const before = await jobs.runs();
         await cluster.helm('helm', 'uninstall', RELEASE, ...WAITING);
-        // Helm does not wait for the Pods of what it deleted.
+        // Helm does not wait for the Pods of deleted workloads to end.
         await eventually('nothing of the release left', 60_000, async () => {
           const left = await leftovers(RELEASE);
           return left.length === 0 || left.join(', ');

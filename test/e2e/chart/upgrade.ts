@@ -15,7 +15,7 @@ import { LastingJobs } from './lastingJobs.ts';
 const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=4m'];
 const STEP_MS = 400_000;
 
-/** The oldest release, or the one that MEZZO_UPGRADE_FROM names. */
+/** Returns the release named in MEZZO_UPGRADE_FROM, or the oldest release by default. */
 function chosenRelease(): Release {
   const name = process.env['MEZZO_UPGRADE_FROM'] ?? RELEASES[0];
   if (isRelease(name)) return name;
@@ -48,8 +48,8 @@ export function upgradeSuite(cluster: () => ChartCluster): void {
       await jobs.start();
     }, STEP_MS);
 
-    // Permissions change while two versions overlap. That must not be mistaken for a restored
-    // backup, after which no task is stopped.
+    // Permissions change while two versions overlap. The operator must not mistake that for a
+    // restored backup, because it stops no tasks after a restore.
     afterAll(async () => {
       const lease = ['lease', 'mezzo-operator', '-n', NAMESPACE];
       expect(await cluster().kubectl(['get', ...lease, '-o', 'yaml'])).not.toContain('quarantine');

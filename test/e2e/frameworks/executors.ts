@@ -10,8 +10,9 @@ import { until } from '../until.ts';
 import { type FrameworkPod, type HostMezzo } from './hostMezzo.ts';
 
 /**
- * Custom executors on a real kubelet: one of our own that speaks JSON, and mesos-go's, which speaks
- * protobuf and reads the environment. The agent and the operator are killed in the middle.
+ * Tests two custom executors on a real kubelet. Our own executor speaks JSON. The mesos-go executor
+ * speaks protobuf and reads its settings from the environment. The agent and the operator are
+ * killed while the executors run.
  */
 
 const MINUTE = 60_000;
@@ -58,7 +59,9 @@ const podsOf = async (executor: string): Promise<readonly FrameworkPod[]> =>
     ({ metadata }) => metadata.annotations['mezzo.dev/executor-id'] === executor,
   );
 
-/** Serves the executor's program to the fetcher, at the host's end of the nodes' bridge. */
+/**
+ * Serves the executor's program to the fetcher, on the host's address on the nodes' bridge network.
+ */
 async function serveGo(): Promise<void> {
   const { 'example-executor': program } = await ensureAssets(['example-executor']);
   files = createServer((_request, response) => {

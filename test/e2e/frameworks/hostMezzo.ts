@@ -24,7 +24,7 @@ interface Parts {
   readonly cluster: TestCluster;
   readonly reader: Reader;
   readonly accounts: Accounts;
-  /** Reference of the image with operator, agent and fetcher. */
+  /** Reference to the image that contains the operator, agent and fetcher. */
   readonly image: string;
   readonly dir: string;
   readonly httpPort: number;
@@ -39,13 +39,14 @@ export type FrameworkPod = Pod & {
 };
 
 /**
- * A command that runs until `letEnd` is called. With a fixed duration, the Pod could be gone before
- * a slow machine reads its log.
+ * A command that runs until `letEnd` is called. If the command ran for a fixed time, its Pod could
+ * be gone before a slow machine has read the log.
  */
 export const UNTIL_STOPPED = 'until [ -f stop ]; do sleep 0.2; done';
 
 /**
- * Runs Mezzo from the working tree, next to one real kubelet. Suites share it and kill parts of it.
+ * Runs Mezzo from the working tree, next to one real kubelet. The suites share this installation,
+ * and kill its processes.
  */
 export class HostMezzo {
   #parts: Parts | undefined;

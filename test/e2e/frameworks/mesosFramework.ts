@@ -114,7 +114,7 @@ function suite(): void {
       await until('the survivor to be known', () =>
         ofSurvivor().some((status) => status.state === 'TASK_RUNNING' && status.uuid === undefined),
       );
-      // If an acknowledgement was lost with the operator, the same update is resent, and no other.
+      // If the operator died before storing an acknowledgement, only that same update is resent.
       const again = ofSurvivor().filter((status) => status.uuid !== undefined);
       expect(again.every((status) => status.uuid === uuid)).toBe(true);
       await mezzo.letEnd(before?.metadata.name ?? '');

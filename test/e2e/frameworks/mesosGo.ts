@@ -21,7 +21,7 @@ let mezzo: HostMezzo;
 let binaries: Record<'msh' | 'example-scheduler' | 'example-executor', string>;
 const programs: ForeignProgram[] = [];
 let npm: MesosFrameworkClient | undefined;
-/** All Pods ever seen for each task, by task id. */
+/** Every Pod seen so far, keyed by task id. */
 const pods = new Map<string, Set<string>>();
 
 async function taskPods(): Promise<readonly FrameworkPod[]> {
@@ -63,8 +63,8 @@ const runMsh = (...words: readonly string[]): ForeignProgram => {
   return started(new ForeignProgram(binaries.msh, ['-master', master, ...words]));
 };
 /**
- * Runs mesos-go's example scheduler. It serves its own custom executor, whose tasks report RUNNING
- * and FINISHED immediately.
+ * Runs mesos-go's example scheduler, which serves its own custom executor. That executor
+ * immediately reports each task as RUNNING and then FINISHED.
  */
 async function runExampleScheduler(codec: string): Promise<ForeignProgram> {
   const [metricsPort] = await freePorts(1);
@@ -84,7 +84,7 @@ async function runExampleScheduler(codec: string): Promise<ForeignProgram> {
   return started(new ForeignProgram(binaries['example-scheduler'], [...words, '-verbose']));
 }
 
-/** Tasks of ACCEPT calls that example-scheduler could not send. */
+/** Returns the tasks in the ACCEPT calls that example-scheduler failed to send. */
 function notLaunched(lines: readonly string[]): readonly string[] {
   const lost: string[] = [];
   let meant: string[] = [];
@@ -97,7 +97,10 @@ function notLaunched(lines: readonly string[]): readonly string[] {
   return lost;
 }
 
-/** Tasks of custom executors that are persisted, so the next operator will know them. */
+/**
+ * Returns the custom executors' tasks that are already stored on their Pods, and so will be known
+ * to the next operator.
+ */
 const storedTasks = (all: readonly FrameworkPod[]): ReadonlySet<string> =>
   new Set(all.flatMap((pod) => [...(executorViewOf(pod)?.tasks.keys() ?? [])]));
 
@@ -180,8 +183,8 @@ function suite(): void {
       expect(new Set(ids).size).toBe(1);
       expect(seen()).toHaveLength(TASKS);
       for (const id of seen()) {
-        // An update whose acknowledgement was lost with the operator is resent, and reconciliation
-        // reports the latest state.
+        // If the operator died before storing an acknowledgement, that update is resent.
+        // Reconciliation also reports the latest state.
         expect([...new Set(client.states(id))]).toEqual([
           'TASK_STARTING',
           'TASK_RUNNING',
@@ -199,8 +202,8 @@ function suite(): void {
     async (codec) => {
       const exampleScheduler = await runExampleScheduler(codec);
       await until('the first tasks to finish', () => hasBegun(exampleScheduler), 3 * MINUTE);
-      // Pause the framework while the operator dies, because it never retries a failed ACCEPT and
-      // would lose those tasks.
+      // Pause the framework while the operator is killed. The framework never retries a failed
+      // ACCEPT, so it would lose those tasks.
       exampleScheduler.signal('SIGSTOP');
       expect(finishedBy(exampleScheduler).length).toBeLessThan(EXAMPLES);
       const before = exampleScheduler.matches(/launching task (\d+) using offer/);
@@ -219,8 +222,8 @@ function suite(): void {
           EXAMPLES,
         3 * MINUTE,
       );
-      // Updates whose acknowledgement was lost with the operator are resent, and this framework
-      // counts them twice.
+      // An update is resent if the operator died before storing its acknowledgement. This framework
+      // counts such an update twice.
       const seen = new Set([
         ...finishedBy(exampleScheduler),
         ...notLaunched(exampleScheduler.lines),

@@ -51,7 +51,7 @@ const WEB = [
 ].join(' && ');
 
 /**
- * A task that serves its sandbox on the first port of its offer, with a health check on that port.
+ * A task that serves its sandbox on the first offered port, and has a health check on that port.
  */
 const web: PlannedTask = (agent, offer) => {
   const port = portOf(offer);

@@ -20,8 +20,8 @@ import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import type { HostMezzo } from './hostMezzo.ts';
 
 /**
- * Tests a persistent volume on a real kubelet, in a namespace with the restricted Pod Security
- * level, across an operator crash.
+ * Tests that a persistent volume on a real kubelet survives an operator crash. The namespace
+ * enforces the restricted Pod Security level.
  */
 
 const MINUTE = 60_000;

@@ -29,8 +29,8 @@ interface Beside {
 }
 
 /**
- * Tests the claims that `examples/jobs` makes about its manifests, and the guide on moving from a
- * Deployment to a job.
+ * Tests that the manifests in `examples/jobs` behave as described. Also tests the guide on moving
+ * from a Deployment to a job.
  */
 export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
   const kubectl = (...words: readonly string[]): Promise<string> => shared().cluster.kubectl(words);
@@ -52,7 +52,10 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
   const ready = (job: string): Promise<string> =>
     kubectl('wait', `sj/${job}`, '--for=condition=Ready', '--timeout=120s');
 
-  /** Starts a Deployment behind the Service `web`. Resolves with its address once it responds. */
+  /**
+   * Starts a Deployment behind the Service `web`. Resolves with the Service's address once the
+   * Service responds.
+   */
   const startDeployment = async (): Promise<string> => {
     await apply('from-deployment/before.yaml');
     await kubectl('rollout', 'status', 'deployment/web', '--timeout=120s');

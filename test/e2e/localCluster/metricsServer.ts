@@ -14,14 +14,14 @@ const VERSION = 'v1beta1';
 const GROUP = 'metrics.k8s.io';
 
 /**
- * Lets the API server reach an aggregated server on this machine by its endpoints. A Service
- * address would be routed through a node.
+ * Lets the API server reach an aggregated server on this machine directly, through the Service's
+ * endpoints. The Service's own address would be routed through a node.
  */
 export const ROUTED_BY_ENDPOINTS = '--enable-aggregator-routing=true';
 
 /**
- * Starts metrics-server, which gives autoscalers the usage of Pods, and resolves when it has read
- * the nodes.
+ * Starts metrics-server, which reports Pod usage to autoscalers. Resolves when it has scraped the
+ * nodes.
  */
 export async function startMetricsServer(cluster: TestCluster): Promise<ManagedProcess> {
   const { dir, advertiseAddress, kubeconfigPath, pki } = cluster;

@@ -44,8 +44,8 @@ const job = (place: string, command: string, spec: object = {}, more: object = {
 };
 const STAYS = 'exec sleep 3600';
 /**
- * Without a health check, a version that exits immediately counts as ready until a busy kubelet
- * reports the exit, so its update might succeed.
+ * A health check for versions that exit immediately. Without it, such a version counts as ready
+ * until a busy kubelet reports the exit, so the update might succeed.
  */
 const WHILE_IT_STAYS = {
   health: {
@@ -121,8 +121,8 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
     const walks = new Map<string, () => Promise<void>>();
     const begun = new Map<string, Promise<void>>();
     /**
-     * All walks start together, since they mostly wait for the cluster. Each test awaits its own
-     * walk, so the first takes about as long as all of them.
+     * All walks start together, because they mostly wait for the cluster. Each test awaits its own
+     * walk, so the first test takes about as long as the whole suite.
      */
     const walk = (name: string, go: () => Promise<void>): void => {
       walks.set(name, go);
@@ -132,7 +132,8 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
     // The browser may have to be installed.
     beforeAll(async () => {
       await Promise.all([web.apply(...PLACES), web.start()]);
-      // By this point the namespaces have their service accounts, without which Pods are rejected.
+      // Pods are rejected until their namespace has its service account. By this point the accounts
+      // exist.
       await web.apply(...JOBS);
       for (const [name, go] of walks) {
         const walking = go();

@@ -9,7 +9,8 @@ import { HardwareInventory } from '../../../common/schema/crd/hardwareInventory.
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 
 /**
- * Runs the parsers on this machine's /proc and /sys, and compares the results with those of Node.
+ * Runs the parsers on this machine's /proc and /sys, and compares the results with the values that
+ * Node reports.
  */
 
 const PATHS = { proc: '/proc', sys: '/sys' };

@@ -168,7 +168,7 @@ test("only users who can read a task's logs with kubectl can read them from the 
   const read = (file: string, account: string): Promise<Response> =>
     get(`/files/read?path=${path}%2F${file}&offset=0`, account);
   expect(await (await read('stdout', 'reader')).json()).toEqual({ offset: 0, data: 'hello\n' });
-  // The right to read logs does not include access to a running task.
+  // Permission to read logs does not include access to a running task.
   expect((await read('private', 'reader')).status).toBe(404);
   expect((await read('stdout', 'stranger')).status).toBe(404);
   const unseen = (await (await get('/state', 'stranger')).json()) as AgentState;

@@ -61,7 +61,10 @@ async function removeCgroup(path: string): Promise<void> {
   throw new Error(`${path} is still busy after 5 s`);
 }
 
-/** Makes the directories of a Pod's cgroup below `mount`; they are removed deepest first. */
+/**
+ * Creates the directories for a Pod's cgroup below `mount`. Clean-up removes the deepest directory
+ * first.
+ */
 function makeCgroup(mount: string): string {
   let path = mount;
   for (const part of `${ROOT}${POD}`.split('/').filter((name) => name !== '')) {
@@ -73,7 +76,7 @@ function makeCgroup(mount: string): string {
   return path;
 }
 
-/** A process inside the cgroups that is busy and holds memory until it is killed. */
+/** Starts a process inside the cgroups. It burns CPU and holds memory until it is killed. */
 async function startBurner(cgroups: readonly string[]): Promise<void> {
   const held = `const held = Buffer.alloc(${HELD_MIB} * 2 ** 20, 1);`;
   const script = `process.stdin.once('data', () => { ${held} process.stdout.write('busy'); for (;;) held[0] += 1; });`;
@@ -93,16 +96,16 @@ interface Measured {
   readonly pod: PodUsage;
   readonly nodeMillis: number;
   /**
-   * Lower and upper bound of the rate, from readings of the kernel's counter around and between the
-   * samples.
+   * Lower and upper bound of the CPU rate. They are computed from the kernel's counter, which is
+   * read before, between and after the samples.
    */
   readonly leastMillis: number;
   readonly mostMillis: number;
 }
 
 /**
- * Takes two samples, bracketed by readings of the counter, so that the bounds hold however busy the
- * machine is.
+ * Takes two samples, and reads the kernel's counter before and after each. The resulting bounds
+ * hold however busy the machine is.
  */
 async function measureOnce(sys: string, readUsec: () => number): Promise<Measured> {
   const sampler = new UsageSampler(createNodeHostFiles(), createSystemClock(), {
@@ -130,7 +133,7 @@ async function measureOnce(sys: string, readUsec: () => number): Promise<Measure
   };
 }
 
-/** Repeats until the bounds are close enough together to prove something. */
+/** Repeats the measurement until the bounds are close enough for a meaningful check. */
 async function measure(sys: string, readUsec: () => number): Promise<Measured> {
   for (let attempt = 0; attempt < 20; attempt += 1) {
     const measured = await measureOnce(sys, readUsec);

@@ -56,8 +56,8 @@ rules: [{apiGroups: [mezzo.dev], resources: [roles], resourceNames: [eng/web], v
 `;
 
 /**
- * Starts the operator with all checks enabled: no anonymous callers, reviews by the API server, and
- * Pods created as their owner.
+ * Starts the operator with all checks enabled: it rejects anonymous callers, has the API server
+ * review each caller, and impersonates a Pod's owner when it creates the Pod.
  */
 async function startSecureOperator(): Promise<void> {
   const [httpPort, metricsPort] = await freePorts(2);

@@ -168,7 +168,7 @@ describe('manifests', () => {
 });
 
 describe('Pod security', () => {
-  test('all Pods but the agent meet the level "restricted"; the agent needs its mounts', async () => {
+  test('all Pods meet the "restricted" level, except the agent, which needs its host mounts', async () => {
     await cluster.kubectl(['create', 'ns', 'strict']);
     const level = 'pod-security.kubernetes.io/enforce=restricted';
     await cluster.kubectl(['label', 'ns', 'strict', level]);
@@ -253,7 +253,8 @@ describe('RBAC', () => {
     [AGENT, mayNot, 'get', 'servicejobs.mezzo.dev', 'web'],
   ])('%s %s %s %s (namespace %s)', async (user, verdict, verb, resource, namespace) => {
     const [kind = '', subresource] = resource.split('/');
-    // Not `kubectl auth can-i`, which knows only the resources that this version serves.
+    // Avoid `kubectl auth can-i`, which knows only the resources that this Kubernetes version
+    // serves.
     const [plural, ...group] = kind.split('.');
     const resourceAttributes = {
       verb,
@@ -275,7 +276,7 @@ describe('RBAC', () => {
     expect(JSON.parse(answer)).toMatchObject({ status: { allowed: verdict === may } });
   });
 
-  test('the operator can read only the Secrets and ConfigMaps that a namespace has allowed by name', async () => {
+  test('the operator can read a Secret or ConfigMap only if its namespace has allowed it by name', async () => {
     const mayGet = async (what: string, namespace = 'open-config'): Promise<string> => {
       const question = ['auth', 'can-i', 'get', what, '-n', namespace, `--as=${OPERATOR}`];
       return (
@@ -765,7 +766,7 @@ describe('the admission policy for agents', () => {
   }, 60_000);
 });
 
-/** A kubeconfig with the token that the kubelet of the node would give to the agent's Pod. */
+/** Returns a kubeconfig with the token that this node's kubelet would give to the agent's Pod. */
 async function kubeconfigOfAgentOn(node: string): Promise<string> {
   const pod = {
     apiVersion: 'v1',

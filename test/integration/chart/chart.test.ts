@@ -93,7 +93,7 @@ describe('chart', () => {
     expect(four.toSorted(byName)).toEqual(three.toSorted(byName));
   }, 60_000);
 
-  test('keeps large numbers of the CRDs as they are', async () => {
+  test('renders large numbers in the CRDs unchanged', async () => {
     const job = (await render('helm', [])).find(
       ({ metadata }) => metadata.name === 'adhocjobs.mezzo.dev',
     );
@@ -228,8 +228,8 @@ function undeclared(schema: Schema | undefined, value: unknown, path: string): s
 }
 
 /**
- * Returns the paths that the schema declares but values.yaml lacks, except Helm's `global` and
- * probe fields.
+ * Returns the paths that the schema declares but values.yaml lacks. Ignores Helm's `global` and the
+ * fields of probes.
  */
 function missing(schema: Schema, value: unknown, path: string): string[] {
   if (schema.properties === undefined) return [];

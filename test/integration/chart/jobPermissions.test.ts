@@ -218,7 +218,7 @@ const anyPod = (): object => ({
 
 describe('a podTemplate', () => {
   test.each([SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS])(
-    'of a $kind requires permission to create Pods, even if it reads nothing',
+    'in a $kind, requires permission to create Pods even if it reads nothing',
     async (ref) => {
       await expect(create(ref, 'any', anyPod(), ANN)).rejects.toThrow(REFUSED);
       await create(ref, 'any', anyPod(), { ...BOB, dryRun: true });
@@ -234,7 +234,7 @@ describe('a podTemplate', () => {
     await expect(patch(CRON_JOBS, 'turned', { jobTemplate }, ANN)).rejects.toThrow(REFUSED);
   });
 
-  test('of another user cannot be changed through the job, its scale, its status or its parameters', async () => {
+  test('cannot be changed by another user through the job, its scale, its status or its parameters', async () => {
     const key = { namespace, name: 'pods' };
     await create(SERVICE_JOBS, 'pods', anyPod(), BOB);
     await patch(SERVICE_JOBS, 'pods', { instances: 2 }, ANN);
@@ -254,12 +254,12 @@ describe('a podTemplate', () => {
     await expect(patch(ADHOC_JOBS, 'pods', { parameters }, ANN)).rejects.toThrow(REFUSED);
   });
 
-  test('of a CronJob may be copied to its runs by the operator', async () => {
+  test("may be copied by the operator from a CronJob to the CronJob's runs", async () => {
     await create(CRON_JOBS, 'pods', anyPod(), BOB);
     await create(ADHOC_JOBS, 'pods-1', anyPod(), OPERATOR);
   });
 
-  test('of a Framework also requires permission to create Pods, because its tasks run that image', async () => {
+  test("in a Framework, also requires permission to create Pods, because the framework's tasks run its image", async () => {
     const framework = {
       apiVersion: API_VERSION,
       kind: 'Framework',

@@ -47,7 +47,7 @@ const install = (version: 'helm' | 'helm3', name: string, ...flags: readonly str
 const deployments = () => cluster.kubectl(['get', 'deployments', '-A', '-o', 'name']);
 
 test.each(['helm', 'helm3'] as const)(
-  'a release whose Pods never start can be uninstalled, and %s can then install another under a new name',
+  'a release whose Pods never start can be uninstalled, and %s can then install a release with a new name',
   async (version) => {
     const first = await install(version, 'first', '--take-ownership');
     expect(first).toMatchObject({ code: 0 });

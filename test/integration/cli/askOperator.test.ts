@@ -60,7 +60,7 @@ async function manifest(more: object = {}): Promise<string> {
   return file;
 }
 
-/** The same job in two namespaces. */
+/** Writes manifests for the same job in two namespaces. */
 async function twoManifests(): Promise<string> {
   const job = JSON.parse(await readFile(await manifest(), 'utf8')) as object;
   const items = ['default', NAMESPACE].map((namespace) => ({
@@ -81,7 +81,7 @@ test('what-if predicts the placement of a job without creating it', async () => 
   expect((await all.kube.list(SERVICE_JOBS, { namespace: NAMESPACE })).items).toEqual([]);
 }, 120_000);
 
-test('update waits until all instances have the new template, and diff lists the instances that will restart', async () => {
+test('update waits until all instances have the new template, and diff lists the instances that would restart', async () => {
   const first = await run('job', 'update', '-f', await manifest());
   expect(first).toMatchObject({ code: 0, stdout: 'web is done: 2 of 2 instances run\n' });
   const changed = await manifest({ env: [{ name: 'V', value: '2' }] });
@@ -175,7 +175,7 @@ test('authorized users reach an operator in a Pod through a port forward', async
   expect(stdout.match(/^web: 2 of 2 instances would start now$/gm)).toHaveLength(2);
 }, 180_000);
 
-test('through the port forward, an administrator sees all objects and a user only permitted ones', async () => {
+test('through the port forward, an administrator sees all objects, and a user sees only the objects they may read', async () => {
   // Grant permissions to the service account that the operator's Pod uses here.
   const account = ['--serviceaccount=mezzo-system:default', '--clusterrole=cluster-admin'];
   await all.cluster.kubectl(['create', 'clusterrolebinding', 'operator', ...account]);

@@ -108,7 +108,7 @@ describe('jobs', () => {
     expect(await specOf(`${JOBS}/servicejobs/web`)).toMatchObject(expected);
   });
 
-  test('keep their change cause until the next change', async () => {
+  test('keep their change-cause annotation until the next change', async () => {
     const causeOf = async (name: string): Promise<unknown> => {
       const { body } = await cluster.api.call('GET', `${JOBS}/servicejobs/${name}`);
       const { annotations = {} } = body['metadata'] as { readonly annotations?: object };
@@ -260,12 +260,14 @@ test('a running Deployment is taken over once its job is ready', async () => {
   const job = `${JOBS}/servicejobs/shop`;
   const found = () => api.call('GET', job);
   await make(`${JOBS}/servicejobs`, 'ServiceJob', 'shop', { role: '*', template });
-  expect((await takeOver()).stderr).toContain('it stays: another ServiceJob is named shop');
+  expect((await takeOver()).stderr).toContain(
+    'the Deployment is kept: another ServiceJob is named shop',
+  );
   expect(await specOf(job)).toMatchObject({ template });
   expect((await api.call('DELETE', job)).status).toBe(200);
   await letMove('mover');
   const { stderr: refusal } = await takeOver('--as', 'mover');
-  expect(refusal).toContain('it stays: you may not delete deployment/shop');
+  expect(refusal).toContain('the Deployment is kept: you may not delete deployment/shop');
   expect((await found()).status).toBe(404);
 
   const moving = takeOver();

@@ -24,8 +24,8 @@ spec:
 `;
 
 /**
- * Creates a Pod that represents a local operator process. Its simulated node forwards every port of
- * the Pod to `port`. Returns the forwarding process.
+ * Creates a Pod that represents a local operator process. The Pod's simulated node forwards each of
+ * the Pod's ports to `port`. Returns the forwarding process.
  */
 export async function makeOperatorPod(
   cluster: TestCluster,

@@ -17,11 +17,12 @@ const NOT_SERVED: ReadonlySet<string> = new Set(['2.13/set-logging-level']);
 
 /**
  * Returns the encodings in which a rule is tested here. The in-memory suite (test/conformance)
- * tests every rule in both.
+ * tests every rule in both encodings.
  */
 const wiresOf = ({ id, offers, wires }: Rule): Pick<Rule, 'wires'> => {
   if (TIMED.test(id)) return { wires: ['json'] };
-  // The encoding does not affect anything between the offers and the API server.
+  // One encoding is enough, because the code between the offers and the API server does not depend
+  // on it.
   if (offers === true) return { wires: wires ?? ['json'] };
   return wires === undefined ? {} : { wires };
 };
@@ -54,8 +55,8 @@ export function keepsTheRules(name: string, rules: readonly Rule[]): void {
     const outcomes = await runSuite({ ...settings, rules: wired, agentsPretend: true });
     const failed = outcomes.filter((outcome) => outcome.kind === 'failed').map(lineOf);
     expect(failed).toEqual([]);
-    // Fake nodes run no commands, and this listener has no authentication; access.test.ts and the
-    // e2e tier cover those rules.
+    // Skip rules that need real commands or authentication: fake nodes run nothing, and this
+    // listener checks no credentials. access.test.ts and the e2e tier cover those rules.
     const isOutOfReach = ({ id, needs }: Rule): boolean =>
       needs !== undefined || NOT_SERVED.has(id);
     const idsOf = (kind: Outcome['kind']): ReadonlySet<string> =>

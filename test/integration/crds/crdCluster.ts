@@ -14,7 +14,8 @@ export interface CrdCluster {
   readonly kubeconfigPath: string;
   readonly kubectlPath: string;
   /**
-   * True if the policy that converts `cpus: 0.5` is installed; servers before 1.34 lack its kind.
+   * True if the admission policy that converts `cpus: 0.5` is installed. Servers before 1.34 do not
+   * support that kind of policy.
    */
   readonly convertsFractions: boolean;
   /** Runs kubectl and returns its result for any exit code. Warnings are on standard error. */

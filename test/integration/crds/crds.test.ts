@@ -38,8 +38,8 @@ async function kubectl(...args: readonly string[]): Promise<string> {
 }
 
 /**
- * Stores the first accepted example of a kind under `name`, with `status` where given, and returns
- * its path.
+ * Stores the first accepted example of a kind under `name`, and sets its `status` if one is given.
+ * Returns the object's API path.
  */
 async function store(kind: string, name: string, status?: object): Promise<string> {
   const example = accepted.find((candidate) => candidate.ref.kind === kind);
@@ -117,9 +117,9 @@ describe('rejected examples', () => {
 
 describe('fractional amounts', () => {
   /**
-   * Returns the spec as it would be stored. The policy that converts fractions takes effect some
-   * time after it is created. A server without the policy rejects `spec`, and is then sent
-   * `quoted`.
+   * Returns the spec as it would be stored. The policy that converts fractions takes effect only
+   * some time after its creation. If the server has no such policy, it rejects `spec`, and this
+   * function sends `quoted` instead.
    */
   async function created(kind: string, spec: object, quoted: object): Promise<unknown> {
     const object = { apiVersion: 'mezzo.dev/v1alpha1', kind, metadata: { name: 'half' } };
@@ -156,7 +156,7 @@ describe('fractional amounts', () => {
         ],
       },
     ],
-  ])('are accepted in a %s, unquoted if the server converts them', async (kind, spec) => {
+  ])('are accepted in a %s, and need no quotes if the server converts them', async (kind, spec) => {
     const quoted = JSON.parse(JSON.stringify(spec).replaceAll('0.5', '"0.5"'));
     expect(await created(kind, spec, quoted)).toMatchObject(quoted);
   });
@@ -198,8 +198,8 @@ describe('an invalid image name stored before the validation rule existed', () =
       ...job,
       status: { replicas: 1 },
     });
-    // Before Kubernetes 1.33, a status write also validates the unchanged spec. No such job can
-    // exist on those versions, because the CRDs that accepted these names required 1.34.
+    // Before Kubernetes 1.33, a status write also validates the unchanged spec, and so fails. That
+    // cannot happen in practice, because the CRDs that accepted invalid image names required 1.34.
     const { body: version } = await cluster.api.call('GET', '/version');
     expect(stored.status).toBe(Number.parseInt(String(version['minor']), 10) < 33 ? 422 : 200);
     await kubectl('scale', 'sj/stored', '--replicas=2');
@@ -361,7 +361,7 @@ describe('kubectl', () => {
     await cluster.api.call('DELETE', path);
   });
 
-  test("an autoscaler's instance count survives a manifest without instances, and is overridden by a manifest with instances", async () => {
+  test("applying a manifest keeps an autoscaler's instance count, unless the manifest sets instances", async () => {
     const file = join(await mkdtemp(join(tmpdir(), 'grown-')), 'job.json');
     const apply = async (named: object): Promise<void> => {
       const template = { image: `web:${Object.keys(named).length}`, resources: { cpus: 1 } };
@@ -424,7 +424,8 @@ describe('names of built-in kinds still resolve to the built-in kinds', () => {
     { word: 'roles.mezzo.dev', found: 'role.mezzo.dev/mezzos' },
   ])('get $word → $found', async ({ word, found }) => {
     const name = found.split('/')[1] ?? '';
-    // kubectl warns on stderr if two kinds claim a short name, whichever of them wins.
+    // If two kinds claim the same short name, kubectl warns on stderr, no matter which kind it
+    // picks.
     expect(await cluster.kubectl(['get', word, name, '-o', 'name'])).toEqual({
       code: 0,
       stdout: `${found}\n`,
@@ -440,7 +441,7 @@ interface OpenApi {
   readonly additionalProperties?: OpenApi;
 }
 
-/** Counts the fields of a published schema, and lists those without a description. */
+/** Counts the fields of a published schema, and lists the fields that have no description. */
 function fieldsOf(schema: OpenApi, path: string): { total: number; bare: string[] } {
   let total = 0;
   const bare: string[] = [];

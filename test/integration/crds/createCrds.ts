@@ -12,8 +12,8 @@ const PATH = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
 /**
  * Installs the committed CRDs through the API. Resolves when the API server serves them and lists
- * them in discovery, which kubectl reads first. Only the CRD tests install them with kubectl, whose
- * OpenAPI validation takes seconds in both client and server.
+ * them in discovery, which kubectl reads first. Only the CRD tests install them with kubectl,
+ * because its OpenAPI validation takes seconds in both client and server.
  */
 export async function createCrds(cluster: ControlPlane): Promise<void> {
   const files = (await readdir(CRDS)).filter((name) => name.endsWith('.yaml'));

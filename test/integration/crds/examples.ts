@@ -11,7 +11,10 @@ export interface Example {
   readonly verdict: 'accepted' | 'rejected';
   /** `<kind>/<verdict>/<file>`. */
   readonly name: string;
-  /** The example's objects. The verdict applies to the last; the others are created first. */
+  /**
+   * The example's objects. The verdict applies to the last object, and the others are created
+   * before it.
+   */
   readonly objects: readonly KubeObject[];
   /** Strings that the rejection must contain, from the `# expect: …` lines. */
   readonly expected: readonly string[];

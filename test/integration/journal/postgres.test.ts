@@ -61,7 +61,7 @@ describe('a journal in PostgreSQL', () => {
     await journal.close();
   });
 
-  test('reads the password from a file, picks up changes, and never includes it in errors', async () => {
+  test('reads the password from a file, picks up a changed password, and never includes the password in errors', async () => {
     const passwordFile = join(folder, 'given');
     await writeFile(passwordFile, 'hidden\n');
     await chmod(passwordFile, 0o600);

@@ -45,8 +45,8 @@ const create = (ref: typeof QUOTAS, name: string, more: object): Promise<KubeObj
 };
 
 /**
- * Retries creating a Pod until the server has observed the setup and fails with `code`. Returns the
- * error message.
+ * Retries creating a Pod until the request fails with `code`, which shows that the server has seen
+ * the test's setup. Returns the error message.
  */
 async function answerIn(namespace: string, code: KubeErrorCode): Promise<string> {
   let last = '';

@@ -28,7 +28,7 @@ const create = (name: string, nodeName: string): Promise<Pod> =>
     spec: { nodeName, containers: [{ name: 'task', image: 'busybox' }] },
   });
 
-test('a delayed simulated node does not update a newer Pod with the same name', async () => {
+test('a simulated node that lags behind does not update a newer Pod with the same name', async () => {
   const record = await readFile(join(cluster.dir, 'kwok.pid'), 'utf8');
   const { pid } = JSON.parse(record) as { readonly pid: number };
   const names = Array.from({ length: 30 }, (_, index) => `again-${index}`);

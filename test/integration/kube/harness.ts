@@ -62,7 +62,7 @@ export const configMap = (namespace: string, name: string, value = ''): ConfigMa
   data: { value },
 });
 
-/** A reflector of one namespace's ConfigMaps and the events that it reported. */
+/** Creates a reflector for one namespace's ConfigMaps, and records the events that it reports. */
 export function reflectConfigMaps(
   api: KubeApi,
   namespace: string,

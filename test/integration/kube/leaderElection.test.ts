@@ -117,8 +117,8 @@ describe('two contenders on the real API server', () => {
     leader.signal('SIGKILL');
     const killedMs = clock.monotonicMs();
     await eventually('the second to lead', () => standby.leadingEpoch === 2);
-    // The last renewal was up to a retry period before the kill, and the standby saw it up to one
-    // and a half later.
+    // The last renewal was up to one retry period before the kill. The standby saw that renewal up
+    // to 1.5 retry periods later.
     expect(clock.monotonicMs() - killedMs).toBeGreaterThan(4_500);
     expect(clock.monotonicMs() - killedMs).toBeLessThan(13_000);
     await eventually('its stamps', () => epochs.at(-1) === '2');

@@ -1,14 +1,16 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
 /**
- * `pass` forwards traffic; `refuse` breaks new connections; `stall` keeps connections open but
- * forwards nothing; `stallReplies` forwards only requests.
+ * `pass` forwards all traffic.
+ * `refuse` breaks new connections.
+ * `stall` keeps connections open but forwards nothing.
+ * `stallReplies` forwards only requests.
  */
 export type ProxyMode = 'pass' | 'refuse' | 'stall' | 'stallReplies';
 
 /**
- * A TCP proxy between a client and the API server, so that the network can fail; TLS passes through
- * untouched.
+ * A TCP proxy between a client and the API server, for simulating network failures. TLS passes
+ * through unchanged.
  */
 export class TcpProxy {
   readonly #server: Server;

@@ -47,8 +47,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 let cluster: TestCluster;
 let api: KubeApiClient;
 /**
- * Token of a service account with all permissions. Unlike the administrator, it is subject to the
- * server's rate limits.
+ * Token of a service account with all permissions. Unlike the administrator, this account is
+ * subject to the server's rate limits.
  */
 let token: string;
 const closing: { close(): Promise<void> }[] = [];
@@ -373,7 +373,7 @@ describe('events', () => {
 /** The recorder needs only `create` and `patch`. */
 const withoutWaiting = (of: KubeApi): Pick<KubeApi, 'create' | 'patch'> => of;
 
-test('a lease renewal overtakes a burst of our own writes', async () => {
+test("a lease renewal does not wait behind a burst of the client's own writes", async () => {
   const busy = client({ qps: 20, burst: 1 });
   const lease = { metadata: { name: 'overtakes', namespace: NAMESPACE } };
   await busy.create(LEASES, lease);

@@ -8,8 +8,8 @@ import { eventually, NAMESPACE, OperatorCluster } from './operatorCluster.ts';
 import { type PodWebhook, startPodWebhook } from './podWebhook.ts';
 
 /**
- * Admission changes and rejections of a Pod are taken into account before an agent is chosen and
- * before any task is stopped.
+ * Admission may change or reject a Pod. Tests that the operator takes this into account before it
+ * chooses an agent or stops a task.
  */
 
 let all: OperatorCluster;
@@ -80,12 +80,12 @@ const tryBorrower = async (): Promise<Pod> => {
   return await all.kube.create(PODS, pod, { dryRun: true });
 };
 
-test('defaults of the namespace leave a revocable task BestEffort', async () => {
+test('a revocable task stays BestEffort in a namespace with resource defaults', async () => {
   const { status } = await tryBorrower();
   expect(status).toMatchObject({ qosClass: 'BestEffort' });
 });
 
-test('a revocable job whose Pods would not be BestEffort reports it, and none of them starts', async () => {
+test('a revocable job starts no Pods if they would not be BestEffort, and reports why', async () => {
   const template = {
     image: container.image,
     labels: { app: 'meshed' },
@@ -97,7 +97,7 @@ test('a revocable job whose Pods would not be BestEffort reports it, and none of
   await all.remove(SERVICE_JOBS, 'peer');
 }, 60_000);
 
-test('a template that the namespace rejects stops no instance, and rolls out once it is allowed', async () => {
+test('a template that the namespace rejects stops no instance, and rolls out once the namespace allows it', async () => {
   await all.make(SERVICE_JOBS, 'proper', { role: 'web', podTemplate: podTemplate() });
   const [before] = await all.running('proper', 1);
   await level('=baseline');

@@ -49,7 +49,7 @@ afterEach(async () => {
     );
 }, 60_000);
 
-describe('status figures', () => {
+describe('amounts in status', () => {
   test('Role, Quota and Agent status agree about the same tasks', async () => {
     await job('sum', { instances: 3, template: template('250m') });
     await all.running('sum', 3);
@@ -83,7 +83,7 @@ describe('status figures', () => {
     expect(columns).toMatch(/agent\.mezzo\.dev\/mezzo-fake-1 +Shared +false +2 +6Gi .* True/);
   }, 90_000);
 
-  test('the older of two Roles keeps a duplicate path, and the newer reports DuplicatePath', async () => {
+  test('of two Roles with the same path, the older keeps the path and the newer reports DuplicatePath', async () => {
     await all.make(ROLES, 'web-again', { path: 'eng/web', weight: 7 });
     const condition = await all.condition(ROLES, 'web-again', {
       type: 'Ready',
@@ -98,8 +98,8 @@ describe('status figures', () => {
 
 describe('preemption', () => {
   test('a production task preempts the least damaging preemptible task, and events record it', async () => {
-    // `cheap` is older by at least a second, so it is chosen for its low priority and not for its
-    // age.
+    // Make `cheap` older by at least a second, to show that it is chosen for its low priority and
+    // not for its age.
     await job('cheap', { tier: 'preemptible', template: template('1') });
     await all.running('cheap', 1);
     await new Promise((resolve) => setTimeout(resolve, 1_100));
@@ -262,7 +262,7 @@ describe('a Reservation', () => {
 });
 
 describe('limits per tier', () => {
-  test('block only tasks of that tier, and report why they wait', async () => {
+  test('block only tasks of the limited tier, and the job reports why its tasks wait', async () => {
     await all.make(ROLES, 'lab', { path: 'lab', weight: 1.5, sorter: 'random' });
     await all.make(QUOTAS, 'lab', {
       role: 'lab',

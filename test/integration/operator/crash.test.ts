@@ -32,7 +32,7 @@ const leads = (operator: OperatorProcess): Promise<true> =>
   eventually('the process to lead', async () => ((await operator.isLeading()) ? true : undefined));
 
 describe('kill -9', () => {
-  test('of the only operator leaves its tasks running, and the next operator adopts them without duplicates', async () => {
+  test('killing the only operator leaves its tasks running, and the next operator adopts them without duplicates', async () => {
     await all.make(SERVICE_JOBS, 'solid', {
       role: 'web',
       instances: 3,
@@ -51,7 +51,7 @@ describe('kill -9', () => {
     expect((await all.podsOf('solid')).length).toBe(3);
   }, 120_000);
 
-  test('while many instances are starting leaves no instance missing or duplicated', async () => {
+  test('killing the operator while many instances are starting leaves no instance missing or duplicated', async () => {
     const most: string[] = [];
     await all.make(SERVICE_JOBS, 'many', { role: 'web', instances: 24, template: template('50m') });
     await eventually('some of them', async () =>
@@ -74,7 +74,7 @@ describe('kill -9', () => {
     await all.running('many', 0);
   }, 120_000);
 
-  test('of the leader makes the standby take over and continue its work', async () => {
+  test("killing the leader makes the standby take over and continue the leader's work", async () => {
     const standby = await all.startOperator('operator-4');
     expect(await standby.isLeading()).toBe(false);
     const redirect = await fetch(`${standby.url}/api/v1/scheduler`, {

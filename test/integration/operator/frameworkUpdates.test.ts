@@ -54,8 +54,8 @@ async function acknowledge(status: WireStatus): Promise<void> {
   await framework.call('ACKNOWLEDGE', { agent_id, task_id, uuid });
 }
 /**
- * Acts as the kubelet: marks the containers as terminated with these exit codes. The end is
- * backdated, so that it cannot be attributed to a later deletion.
+ * Acts as the kubelet and marks the containers as terminated with these exit codes. The termination
+ * is backdated, so that it cannot be attributed to a later deletion.
  */
 async function end(pod: Pod, ...exitCodes: readonly number[]): Promise<void> {
   const at = new Date(Date.now() - 60_000).toISOString().replace(/\.\d+Z$/, 'Z');
@@ -185,8 +185,8 @@ describe('an operator killed with -9', () => {
     const pod = await eventually('its Pod', () => podOf('left-2'));
     await end(pod, 1);
     await framework.call('TEARDOWN');
-    // 202 only means that the call was accepted. It is lost if the master dies before persisting
-    // it.
+    // 202 only means that the call was accepted. The call is lost if the master dies before
+    // persisting it.
     await eventually('the end to be durable', async () => {
       const { items } = await all.kube.list<FrameworkObject>(FRAMEWORKS, {});
       return items.every(({ status }) => status?.completed === true) ? true : undefined;

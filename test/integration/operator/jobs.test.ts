@@ -88,8 +88,8 @@ describe('a ServiceJob', () => {
         env: env?.filter((variable) => !variable.name.startsWith('MEZZO_')),
         volumeMounts: volumeMounts?.filter((mount) => !mount.name.startsWith('kube-api-access')),
         resources: podTemplate.spec[name]?.find((sent) => sent.name === container.name)?.resources,
-        // Mezzo adds these fields, so that instances keep running briefly after leaving their
-        // Services and report their last log lines.
+        // Mezzo adds these two fields. The first keeps an instance running briefly after it leaves
+        // its Services. The second makes it report its last log lines.
         lifecycle: undefined,
         terminationMessagePolicy: undefined,
       }));
@@ -247,7 +247,7 @@ describe('batch jobs', () => {
 });
 
 describe('a job that cannot run reports the reason', () => {
-  test('for an unknown role, with the field and the remedy', async () => {
+  test('when its role is unknown, and names the field and the fix', async () => {
     await all.make(SERVICE_JOBS, 'lost', { role: 'nowhere', template: template('100m') });
     const condition = await all.condition(SERVICE_JOBS, 'lost', {
       type: 'Ready',
@@ -291,7 +291,7 @@ describe('a job that cannot run reports the reason', () => {
     60_000,
   );
 
-  test('for an exceeded quota, with the limit, the consumption and the remedy', async () => {
+  test('when its quota is exceeded, and names the limit, the consumption and the fix', async () => {
     await all.make(ROLES, 'small', { path: 'small' });
     await all.make(QUOTAS, 'small', { role: 'small', limits: { cpus: '250m' } });
     await all.make(SERVICE_JOBS, 'big', {
@@ -316,7 +316,7 @@ describe('a job that cannot run reports the reason', () => {
     await all.remove(SERVICE_JOBS, 'big');
   }, 60_000);
 
-  test('for an instance larger than the quota, or larger than any agent', async () => {
+  test('when an instance is larger than the quota, or larger than any agent', async () => {
     await all.make(SERVICE_JOBS, 'huge', { role: 'small', template: template('1') });
     const quota = await all.condition(SERVICE_JOBS, 'huge', {
       type: 'Ready',
@@ -335,7 +335,7 @@ describe('a job that cannot run reports the reason', () => {
     await all.remove(SERVICE_JOBS, 'giant');
   }, 60_000);
 
-  test('for an image that cannot be pulled, as soon as the kubelet reports it', async () => {
+  test('when its image cannot be pulled, as soon as the kubelet reports the failure', async () => {
     await makeBareNode();
     await all.make(SERVICE_JOBS, 'typo', {
       role: 'web',

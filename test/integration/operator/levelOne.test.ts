@@ -77,8 +77,8 @@ async function join(role: string): Promise<MesosHttpClient> {
 const cpusOf = (amounts: { readonly [name: string]: string } | undefined): number =>
   (parseQuantity('cpus', amounts?.['cpus'] ?? '0') ?? 0) / 1000;
 
-describe('status figures', () => {
-  test('of the top-level roles add up to the capacity of the nodes', async () => {
+describe('amounts in status', () => {
+  test("add up to the nodes' capacity across the top-level roles", async () => {
     await all.make(RESERVATIONS, 'kept', {
       role: 'dev',
       resources: { cpus: '500m', mem: '1Gi' },
@@ -110,7 +110,7 @@ describe('status figures', () => {
 });
 
 describe('a Quota', () => {
-  test('with a limit below consumption is rejected with the numbers, and takes effect once consumption fits', async () => {
+  test('is rejected with both amounts if its limit is below consumption, and takes effect once consumption is within the limit', async () => {
     await all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '3' } });
     await all.make(SERVICE_JOBS, 'web', { role: 'eng', instances: 3, template: template('600m') });
     await all.running('web', 3);
@@ -135,7 +135,7 @@ describe('a Quota', () => {
     });
   }, 120_000);
 
-  test("with guarantees above the cluster's capacity has no effect until it is forced", async () => {
+  test("has no effect if its guarantees exceed the cluster's capacity, until it is forced", async () => {
     await all.make(QUOTAS, 'dev', { role: 'dev', guarantees: { cpus: '5' } });
     const condition = await all.condition(QUOTAS, 'dev', {
       type: 'Ready',
@@ -159,7 +159,7 @@ describe('a Quota', () => {
 });
 
 describe('a Reservation', () => {
-  test('of offered resources rescinds the offer, and survives an operator restart', async () => {
+  test('rescinds the offer that contains its resources, and survives an operator restart', async () => {
     const ops = await join('ops');
     await eventually('offers of both agents', () =>
       Promise.resolve(ops.held.length === 2 ? true : undefined),
@@ -186,7 +186,7 @@ describe('a Reservation', () => {
     expect(after.status?.agents).toEqual(before.status?.agents);
   }, 180_000);
 
-  test('can be refined for a sub-role, which then has that part exclusively', async () => {
+  test('can be refined for a sub-role, which then has exclusive use of the refined part', async () => {
     const where = { agent: 'mezzo-fake-1' };
     await all.make(RESERVATIONS, 'base', { role: 'dev', resources: { cpus: '1' }, ...where });
     await all.condition(RESERVATIONS, 'base', { type: 'Ready', reason: 'Bound' });
@@ -233,8 +233,8 @@ test('declined resources are offered again within milliseconds', async () => {
   }
   const median = tookMs.toSorted((left, right) => left - right)[10] ?? Infinity;
   process.stdout.write(`declined to offered again: median ${median.toFixed(1)} ms\n`);
-  // The periodic fallback run alone would take seconds. Exact latency is measured by the
-  // benchmarks.
+  // If only the periodic fallback cycle made offers, this would take seconds. The benchmarks
+  // measure the exact latency.
   expect(median).toBeLessThan(100);
 }, 120_000);
 
@@ -260,7 +260,7 @@ test('planned maintenance appears in offers, and frameworks with resources on th
   );
 }, 90_000);
 
-test('a framework that never answers offers gets none for a while, and an event explains why', async () => {
+test('a framework that never answers its offers gets no new offers for a while, and an event explains why', async () => {
   await all.kill(operator);
   await lead('impatient', ['--offer-timeout-seconds', '2']);
   const ops = await join('ops');

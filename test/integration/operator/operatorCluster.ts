@@ -36,9 +36,9 @@ export interface OperatorProcess {
 
 export interface NodeOptions {
   readonly flags?: readonly string[];
-  /** The operator's program; by default its sources. */
+  /** The operator program to run. Defaults to the operator's sources. */
   readonly program?: string;
-  /** Whether callers need a token, and see only what it allows (default: no). */
+  /** Whether callers need a token and see only the objects that it permits. Defaults to false. */
   readonly checksCallers?: boolean;
 }
 
@@ -125,7 +125,7 @@ export class OperatorCluster {
 
   /**
    * Kills an operator as in a crash, and releases its lease. Otherwise the next operator would wait
-   * 15 seconds for it, as in crash.test.ts.
+   * 15 seconds for the lease to expire, as it does in crash.test.ts.
    */
   async kill({ process: child }: OperatorProcess): Promise<void> {
     await child.kill('SIGKILL');
@@ -178,14 +178,14 @@ export class OperatorCluster {
     }
   }
 
-  /** All Pods of a job, dead ones included, by name. */
+  /** Returns all Pods of a job, including dead Pods, sorted by name. */
   async podsOf(job: string): Promise<readonly Pod[]> {
     const labelSelector = `${LABEL.job}=${job}`;
     const { items } = await this.kube.list<Pod>(PODS, { namespace: NAMESPACE, labelSelector });
     return items.toSorted((left, right) => (left.metadata.name < right.metadata.name ? -1 : 1));
   }
 
-  /** Pods of a job that run and are not being deleted. */
+  /** Returns a job's Pods that are running and not being deleted. */
   async runningOf(job: string): Promise<readonly Pod[]> {
     return (await this.podsOf(job)).filter(
       (pod) => pod.status?.phase === 'Running' && pod.metadata.deletionTimestamp === undefined,

@@ -111,7 +111,7 @@ async function created(pod: Pod, namespace: string): Promise<string> {
 }
 
 describe('the namespace’s Pod Security level', () => {
-  test('restricted admits the Pod of an unprivileged task', async () => {
+  test('"restricted" admits the Pod of an unprivileged task', async () => {
     const uris = [{ value: 'http://files.test/a.tar.gz' }];
     const plain = translatedPod({
       command: { value: 'x', uris },
@@ -122,7 +122,7 @@ describe('the namespace’s Pod Security level', () => {
   });
 
   test.each(ASKING)(
-    'restricted rejects %s even if the principal has the permission',
+    '"restricted" rejects %s even if the principal has the permission',
     async (...row) => {
       const [, more, said] = row;
       const pod = translatedPod(more, EVERYTHING);
@@ -131,7 +131,7 @@ describe('the namespace’s Pod Security level', () => {
     },
   );
 
-  test('restricted rejects host ports, and the error names hostPort', async () => {
+  test('"restricted" rejects host ports, and the error names hostPort', async () => {
     expect(await created(translatedPod(withPorts([31_000, 31_000])), 'strict')).toContain(
       'hostPort',
     );

@@ -92,7 +92,7 @@ describe('objects stored under a looser schema', () => {
     expect(after).toHaveLength(5);
   }, 90_000);
 
-  test('block new tasks: an unreadable Quota for its role, an unreadable Agent on its node', async () => {
+  test('an unreadable Quota blocks new tasks for its role, and an unreadable Agent blocks new tasks on its node', async () => {
     await all.make(SERVICE_JOBS, 'limited', { role: 'eng', template: template('100m') });
     const condition = await all.condition(SERVICE_JOBS, 'limited', {
       type: 'Ready',

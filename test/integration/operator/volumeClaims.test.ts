@@ -35,7 +35,10 @@ afterAll(async () => {
   await cluster?.stop();
 }, 60_000);
 
-/** Requests the claim as the operator does until it exists and is bound. Returns its UID. */
+/**
+ * Requests the claim as the operator does, and repeats until the claim exists and is bound. Returns
+ * the claim's UID.
+ */
 async function bound(): Promise<string> {
   for (const deadlineMs = Date.now() + 60_000; Date.now() < deadlineMs; ) {
     if (await ensure().catch(() => false)) {
@@ -64,8 +67,8 @@ test('a deleted claim is recreated and bound, with or without a Pod waiting for 
   await kube.delete(PERSISTENT_VOLUME_CLAIMS, key);
   const second = await bound();
   expect(second).not.toBe(first);
-  // Kubernetes keeps the deleted claim while the Pod exists, but a kubelet would not start the Pod
-  // with it.
+  // Kubernetes keeps the deleted claim while the Pod exists, but a kubelet would not start a Pod
+  // that uses a deleted claim.
   await waitingPod('waits');
   await kube.delete(PERSISTENT_VOLUME_CLAIMS, key);
   const kept = await kube.get(PERSISTENT_VOLUME_CLAIMS, key);

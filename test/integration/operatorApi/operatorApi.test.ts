@@ -25,7 +25,8 @@ let nobody: string;
 const nodes: string[] = [];
 
 /**
- * Starts the operator with all security checks enabled. It impersonates callers for their writes.
+ * Starts the operator with all security checks enabled. The operator impersonates each caller when
+ * it writes on their behalf.
  */
 async function startSecureOperator(): Promise<void> {
   const [httpPort, metricsPort] = await freePorts(2);
@@ -123,7 +124,7 @@ test('a caller without permissions sees nothing, changes nothing, and is told wh
   expect(await agents(boss)).toHaveLength(2);
 }, 60_000);
 
-test('UPDATE_QUOTA writes no quota if the API server rejects any of them', async () => {
+test('UPDATE_QUOTA writes none of its quotas if the API server rejects one of them', async () => {
   const quota = (configs: readonly object[]) =>
     call(boss, { type: 'UPDATE_QUOTA', update_quota: { quota_configs: configs } });
   const good = { role: 'eng/web', limits: { cpus: { value: 2.5 }, mem: { value: 512 } } };
@@ -169,7 +170,7 @@ test('reservations are bound, reported and released', async () => {
   expect((await all.kube.list(RESERVATIONS, {})).items).toEqual([]);
 }, 90_000);
 
-test('a drained agent is emptied with events for each change, and can be reactivated', async () => {
+test('draining an agent empties it and sends an event for each change, and the agent can be reactivated', async () => {
   const events = await subscribe(boss);
   const weights = { weight_infos: [{ role: 'eng/web', weight: 2 }] };
   const made = await call(boss, { type: 'UPDATE_WEIGHTS', update_weights: weights });

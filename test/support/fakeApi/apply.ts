@@ -3,9 +3,9 @@ import { kubeError } from './errors.ts';
 import { equalJson, isMap } from './json.ts';
 
 /**
- * Server-side apply, simplified: ownership per leaf, lists are atomic (Kubernetes merges some lists
- * by key).
- * A path is the JSON of its field names.
+ * Field ownership for a simplified server-side apply. Each leaf field has its own owners. Lists are
+ * atomic, whereas Kubernetes merges some lists by key.
+ * A path is encoded as the JSON array of its field names.
  */
 export type Owners = Map<string, Set<string>>;
 

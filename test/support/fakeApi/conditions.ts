@@ -35,7 +35,7 @@ export interface WatchFaults {
 export interface NetworkConditions {
   readonly calls: CallFaults;
   readonly watches: WatchFaults;
-  /** Cached reads lag up to this many revisions. */
+  /** Cached reads lag by up to this many revisions. */
   readonly maxReplicaLag: number;
 }
 

@@ -16,8 +16,8 @@ import {
 export type Authorizer = (what: string) => string | undefined;
 
 /**
- * A perfect network: every call is answered within the same turn, no fault ever. For unit and
- * contract tests.
+ * A perfect network for unit and contract tests. It has no faults, and answers every call within
+ * the same turn of the event loop.
  */
 class DirectTransport implements Transport {
   readonly #clock: Clock;

@@ -195,10 +195,7 @@ export class FakeKubeClient implements KubeApi {
   }
 }
 
-/**
- * Returns the key as it would appear in a request path, without a namespace for cluster-scoped
- * kinds.
- */
+/** Returns the key as it would appear in a request path. Cluster-scoped kinds get no namespace. */
 function scoped(ref: ResourceRef, { name, namespace }: ObjectKey): ObjectKey {
   if (!ref.namespaced) return { name };
   if (namespace === undefined || namespace === '') {

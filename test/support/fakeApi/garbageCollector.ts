@@ -9,8 +9,8 @@ interface Dependent {
 
 /**
  * Simulates kube-controller-manager's garbage collector, with background propagation only. An
- * object whose owners (by UID) are all gone is deleted after a delay, even if it was created after
- * its owner was deleted.
+ * object is deleted after a delay once all its owners (matched by UID) are gone. This also applies
+ * to an object that was created after its owner was deleted.
  */
 export class GarbageCollector {
   readonly #api: FakeApiServer;

@@ -117,7 +117,7 @@ function answer(response: ServerResponse, asked: ParsedRequest, options: HttpFro
     const log = options.log?.(pod.replace('/pods/', '/'), asked.query);
     if (log !== undefined) {
       response.writeHead(200, { 'content-type': 'text/plain' });
-      // A reader that leaves ends the log; that is no error.
+      // If the reader disconnects, the log stream ends. That is not an error.
       pipeline(Readable.from(log), response, () => undefined);
       return;
     }

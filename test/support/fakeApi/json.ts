@@ -5,8 +5,8 @@
 const frozen = new WeakSet<object>();
 
 /**
- * A deep-frozen copy as JSON would make it: `undefined` fields vanish. Parts that are frozen
- * already are shared.
+ * Returns a deep-frozen copy. As in JSON, `undefined` fields are dropped. Parts that are already
+ * frozen are shared, not copied.
  */
 export function frozenCopy<T>(value: T): T {
   if (typeof value !== 'object' || value === null || frozen.has(value)) return value;
@@ -32,8 +32,8 @@ export function isMap(value: unknown): value is { readonly [name: string]: unkno
 }
 
 /**
- * Equality of JSON values; the order of fields does not count, an absent field equals an undefined
- * one.
+ * Compares two JSON values. The order of fields is ignored, and an absent field equals an undefined
+ * field.
  */
 export function equalJson(left: unknown, right: unknown): boolean {
   if (left === right) return true;

@@ -7,7 +7,10 @@ export interface Change {
   readonly rv: number;
   readonly type: 'added' | 'modified' | 'deleted';
   readonly key: string;
-  /** For `deleted`: the last state, under the deletion's resourceVersion. */
+  /**
+   * The object after the change. For `deleted`, it is the last state, with the deletion's
+   * resourceVersion.
+   */
   readonly object: KubeObject;
   readonly previous: KubeObject | undefined;
 }
@@ -58,7 +61,7 @@ export class KindStore {
     return this.#history.filter((change) => change.rv > rv);
   }
 
-  /** The objects as they were at `rv`, by key in byte order. */
+  /** Returns the objects as they were at `rv`, sorted by key in byte order. */
   snapshotAt(rv: number): readonly (readonly [string, KubeObject])[] {
     const objects = new Map(this.objects);
     for (let index = this.#history.length - 1; index >= 0; index -= 1) {

@@ -29,11 +29,11 @@ import type { FieldReader } from './selectors.ts';
 export interface KindOptions {
   readonly ref: ResourceRef;
   /**
-   * The kind has `/status`: plain writes leave status alone, writes to `/status` touch nothing
-   * else.
+   * Whether the kind has `/status`. If so, plain writes leave the status unchanged, and writes to
+   * `/status` change only the status.
    */
   readonly statusSubresource?: boolean;
-  /** Status given at creation is kept (Nodes). */
+  /** Whether a status sent in the create request is stored, as it is for Nodes. */
   readonly keepsStatusOnCreate?: boolean;
   /** Labels, annotations and finalizers may be written through `/status` too (built-in kinds). */
   readonly metadataThroughStatus?: boolean;
@@ -72,8 +72,8 @@ function newPod(object: KubeObject): KubeObject {
 }
 
 /**
- * Validates a Pod update. Only images, a shorter deadline and additional tolerations may change in
- * the spec.
+ * Validates a Pod update. In the spec, an update may only change images, shorten the deadline and
+ * add tolerations.
  */
 function checkPod(object: KubeObject, old: KubeObject | undefined): string | undefined {
   const { spec } = object as Pod;

@@ -27,15 +27,15 @@ export const MEZZO_KINDS: readonly KindOptions[] = (KIND_TABLE as readonly KindE
 );
 
 /**
- * Specs and statuses that already have their defaults. Most writes change only status or metadata,
- * and reuse the spec.
+ * Specs and statuses whose defaults are already filled in. This saves work, because most writes
+ * change only status or metadata and reuse the spec.
  */
 const filled = new WeakSet<object>();
 
 /**
- * Applies a CRD's defaults. A real server adds status defaults on read, but here they are stored
- * immediately. So the first write after creation may be a no-op here, whereas a real server would
- * store the default.
+ * Applies a CRD's defaults. A real server adds status defaults on read, but this fake stores them
+ * immediately. The first write after creation may therefore be a no-op here, whereas on a real
+ * server it would store the defaults.
  */
 function defaultsOf(entry: KindEntry): (object: KubeObject) => KubeObject {
   let fillers: { readonly spec: Fill; readonly status: Fill } | undefined;

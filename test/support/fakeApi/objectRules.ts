@@ -21,8 +21,8 @@ export function timestamp(nowMs: number): string {
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
 
 /**
- * Drops the metadata that Kubernetes does not store (empty maps and lists, undefined fields), and
- * `managedFields`, which no client passes on.
+ * Drops the metadata that Kubernetes does not store: empty maps, empty lists and undefined fields.
+ * Also drops `managedFields`, because no client passes that field on.
  */
 function tidyMetadata(metadata: ObjectMeta): ObjectMeta {
   const { managedFields: _fields, ...tidy }: Writable<ObjectMeta> & { managedFields?: unknown } =
@@ -120,8 +120,8 @@ export function apiTypeOf({ ref }: KindOptions): { apiVersion: string; kind: str
 }
 
 /**
- * The state after a write through the main resource or `/status`; the same object when nothing
- * changes.
+ * Returns the state after a write to the main resource or to `/status`. Returns the same object if
+ * nothing changes.
  */
 export function writtenObject(
   options: KindOptions,
@@ -218,7 +218,10 @@ function desired(object: KubeObject): unknown {
   return rest;
 }
 
-/** Metadata that only the server writes. Fields absent on the stored object become absent. */
+/**
+ * Returns the metadata fields that only the server writes. A field that the stored object lacks is
+ * also absent after the write.
+ */
 function systemFields(metadata: ObjectMeta): ObjectMeta {
   const { name, namespace, uid, resourceVersion, generation, creationTimestamp } = metadata;
   const { deletionTimestamp, deletionGracePeriodSeconds } = metadata;
@@ -239,8 +242,8 @@ export function withMetadata(object: KubeObject, changes: Partial<ObjectMeta>): 
 }
 
 /**
- * Whether a deleted object has nothing left that blocks its removal, so that a write removes it
- * instead of storing it.
+ * Whether an object is marked for deletion and nothing blocks its removal. A write then removes the
+ * object instead of storing it.
  */
 export function isFinished({ metadata }: KubeObject): boolean {
   return (

@@ -1,7 +1,10 @@
 import { kubeError } from './errors.ts';
 import { equalJson, isMap } from './json.ts';
 
-/** Merge patch (RFC 7386): null removes, maps merge, everything else replaces. */
+/**
+ * Applies a merge patch (RFC 7386): null removes a field, maps are merged, and any other value
+ * replaces the old value.
+ */
 export function mergePatch(target: unknown, patch: unknown): unknown {
   if (!isMap(patch)) return patch;
   const merged: { [name: string]: unknown } = isMap(target) ? { ...target } : {};

@@ -2,7 +2,10 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { kubeError } from './errors.ts';
 
 export type Matches = (object: KubeObject) => boolean;
-/** Reads the value of one selectable field; absent reads as the empty string, as in Kubernetes. */
+/**
+ * Reads the value of one selectable field. A missing field reads as the empty string, as in
+ * Kubernetes.
+ */
 export type FieldReader = (object: KubeObject) => string;
 
 const EVERYTHING: Matches = () => true;
@@ -16,8 +19,8 @@ const EXISTENCE = /^\s*(!?)\s*([^\s!=,()]+)\s*$/;
 const parsedLabels = new Map<string, Matches>();
 
 /**
- * Parses a label selector: `a=b, c!=d, e in (f, g), h notin (i), j, !k`. Errors: `badRequest` names
- * the bad part.
+ * Parses a label selector: `a=b, c!=d, e in (f, g), h notin (i), j, !k`.
+ * Errors: `badRequest`, with a message that names the invalid part.
  */
 export function labelMatcher(selector: string | undefined): Matches {
   if (selector === undefined || selector.trim() === '') return EVERYTHING;
@@ -60,8 +63,8 @@ const METADATA_FIELDS: { readonly [path: string]: FieldReader } = {
 };
 
 /**
- * Parses a field selector over the kind's selectable fields. Errors: `badRequest` for any other
- * field.
+ * Parses a field selector.
+ * Errors: `badRequest` for a field that is not selectable for this kind.
  */
 export function fieldMatcher(
   selector: string | undefined,

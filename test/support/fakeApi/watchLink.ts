@@ -15,8 +15,8 @@ interface Ends {
 const BOOKMARK_EVERY_MS = 55_000;
 
 /**
- * One watch connection. It batches and delays events in order, and fails according to the network
- * conditions.
+ * One watch connection. It batches and delays events but preserves their order, and it fails
+ * according to the network conditions.
  */
 export class WatchLink {
   readonly #exchange: WatchExchange;
@@ -114,7 +114,7 @@ export class WatchLink {
     if (this.#state !== 'ended') this.#state = 'silent';
   }
 
-  /** The connection breaks; the client sees it a moment later. */
+  /** Breaks the connection. The client sees the error a moment later. */
   fail(error: Error): void {
     if (this.#state === 'ended') return;
     this.#state = 'silent';

@@ -18,7 +18,7 @@ import { counted, splitPorts, uncounted } from './amounts.ts';
 import type { AgentFields, Holder, MesosOffer, Parts, Unavailability } from './events.ts';
 import { marks } from './notText.ts';
 
-/** One sort of capacity of an agent: unreserved, revocable, a reservation, or a volume. */
+/** One sort of an agent's capacity: unreserved, revocable, a reservation, or a volume. */
 export interface Pool {
   readonly id: string;
   /** The reservation's roles, from the outermost role to the owner. Empty if unreserved. */
@@ -128,7 +128,7 @@ export class AgentBook {
     for (const id of this.pools.keys()) this.#tidy(id);
   }
 
-  /** Returns the offered and used amounts of a pool. */
+  /** Returns the sum of a pool's offered and used amounts. */
   taken(pool: string): Resources {
     return sumOf(
       this.rows().flatMap((row) => (row.pool === pool ? [row.offered, usedOf(row)] : [])),

@@ -24,8 +24,8 @@ export class Agents {
   }
 
   /**
-   * Restricts allocation to the listed agents, including agents added later; undefined allows all.
-   * Returns the agents whose state changed.
+   * Restricts allocation to the listed agents. The restriction also applies to agents added later.
+   * Undefined allows all agents. Returns the agents whose state changed.
    */
   whitelist(listed: readonly AgentId[] | undefined): readonly AgentBook[] {
     this.#listed = listed === undefined ? undefined : new Set(listed);

@@ -48,8 +48,8 @@ export function counted(amounts: Resources): Resources {
 }
 
 /**
- * Converts a port count back to specific ports from `free`. An offer takes all free ports, so it
- * can pick the first ones.
+ * Converts a port count back to specific ports from `free`. Picking the first ports is enough,
+ * because an offer takes all free ports.
  */
 export function uncounted(amounts: Resources, free: Resources): Resources {
   const { ports = 0, ...scalars } = amounts;

@@ -65,8 +65,8 @@ const offeredPieces = (book: AgentBook, holder: Holder): readonly Piece[] =>
     .map((row) => ({ pool: row.pool, amounts: row.offered }));
 
 /**
- * Returns the pieces that a response refers to, or an error string if the framework does not hold
- * them.
+ * Returns the pieces that a framework's response refers to, or an error string if the framework
+ * does not hold those pieces.
  */
 function answered(
   book: AgentBook,
@@ -118,8 +118,8 @@ export function recover(
 }
 
 /**
- * Releases offered amounts first, then used amounts: from the given tier, or else starting with
- * production.
+ * Releases offered amounts first, then used amounts. Used amounts come from the given tier. If no
+ * tier is given, production is released first.
  */
 export function release(holding: Holding, amounts: Resources, of?: Tier): void {
   const offered = min(amounts, holding.offered);

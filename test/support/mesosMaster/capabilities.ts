@@ -2,15 +2,15 @@ import type { Core } from '../../../operator/src/allocator/engine/core.ts';
 import { NONE } from '../../../operator/src/allocator/engine/roleTree.ts';
 import type { AgentBook } from './agentBook.ts';
 
-// Mesos hides agents and reservations from frameworks based on capabilities that all Mezzo agents
-// and frameworks have. The allocator's input cannot express this, so it is written directly into
-// the engine afterwards.
+// Mesos hides agents and reservations from frameworks based on capabilities. All Mezzo agents and
+// frameworks have those capabilities, so the allocator's input cannot express their absence. This
+// file writes the capability bits directly into the engine instead.
 
 /** Capability bits in addition to the engine's own `Need` bits. */
 export const Need = { refinement: 8, remoteRegion: 16, singleRole: 32, topLevelRole: 64 } as const;
 /**
- * A capability that every agent requires. A framework lacks it in a role in which it leaves offers
- * unanswered.
+ * A capability that every agent requires. A framework loses it for a role when it leaves that
+ * role's offers unanswered.
  */
 const ANSWERS_OFFERS = 128;
 const ALL_NEEDS = 8 | 16 | 32 | 64 | ANSWERS_OFFERS;
@@ -20,7 +20,7 @@ const DEFAULT_CAPABILITIES = ['MULTI_ROLE', 'RESERVATION_REFINEMENT'];
 /** Returns the capability bits that a framework needs in order to be offered an agent. */
 export function needsOf({ fields }: AgentBook, region: string): number {
   const has = (name: string): boolean => fields.capabilities?.includes(name) ?? true;
-  // An agent with a region is also remote if the master has no region.
+  // If the master has no region, every agent that has a region counts as remote.
   // Source: Mesos `hierarchical.hpp`, `isRemoteSlave`.
   const isRemote = fields.region !== undefined && fields.region !== region;
   return (
@@ -42,8 +42,8 @@ export function lacksOf(capabilities: readonly string[] = DEFAULT_CAPABILITIES, 
 }
 
 /**
- * Writes an agent's capability bits into the engine. Call it whenever the agent is passed to the
- * allocator.
+ * Writes an agent's capability bits into the engine. Call this function whenever the agent is
+ * passed to the allocator.
  */
 export function distinguishAgent({ ledger }: Core, book: AgentBook, region: string): void {
   const { agents, pools } = ledger;
@@ -58,8 +58,8 @@ export function distinguishAgent({ ledger }: Core, book: AgentBook, region: stri
 }
 
 /**
- * Writes a framework's capability bits into the engine. Call it whenever the framework is passed to
- * the allocator.
+ * Writes a framework's capability bits into the engine. Call this function whenever the framework
+ * is passed to the allocator.
  */
 export function distinguishFramework(
   { ledger }: Core,

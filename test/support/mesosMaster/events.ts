@@ -4,12 +4,12 @@ import type { Resources } from '../../../common/model/resources.ts';
 import type { RoleConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
 import type { TierAmounts } from '../../../operator/src/allocator/types.ts';
 
-/** Whole ports as inclusive ranges: `[first, last]`. */
+/** Port numbers as inclusive ranges: `[first, last]`. */
 export type PortRanges = readonly (readonly [first: number, last: number])[];
 
 /**
- * Reserved capacity of one reservation. `stack` is the refinement from the outermost role to the
- * owner (`['a', 'a/b']`); a plain reservation has one entry.
+ * The capacity of one reservation. `stack` lists the roles from the outermost role to the owner,
+ * such as `['a', 'a/b']` for a refined reservation. A plain reservation has one entry.
  */
 export interface ReservedPart {
   readonly stack: readonly RolePath[];
@@ -27,8 +27,8 @@ export interface VolumePart {
 }
 
 /**
- * Resources by sort. Absent parts are empty; amounts as `Resources` (milli-cpu, bytes,
- * thousandths).
+ * Resources, split by sort of capacity. An absent part is empty. Amounts use the units of
+ * `Resources`: milli-CPU, bytes, and thousandths for other resources.
  */
 export interface Parts {
   /** Unreserved and not revocable. */
@@ -70,10 +70,16 @@ export interface AgentFields {
   readonly ports?: PortRanges;
   readonly reserved?: readonly ReservedPart[];
   readonly revocable?: Resources;
-  /** Disks that are offered whole or not at all (Mesos's MOUNT and BLOCK), beside `total`. */
+  /**
+   * Disks that are offered whole or not at all (Mesos's MOUNT and BLOCK). They are not included in
+   * `total`.
+   */
   readonly volumes?: readonly VolumePart[];
   readonly attributes?: Readonly<Record<string, string>>;
-  /** Names of attributes that are scalars, ranges or sets: they pass every equality and pattern. */
+  /**
+   * Names of attributes that are scalars, ranges or sets. Such attributes satisfy every equality
+   * and pattern constraint.
+   */
   readonly notText?: readonly string[];
   /**
    * The agent's Mesos capabilities. Only MULTI_ROLE and HIERARCHICAL_ROLE are checked. Default:
@@ -96,8 +102,8 @@ export interface FrameworkFields {
   /** Minimum offer sizes for all roles. An empty list accepts any non-empty offer. */
   readonly minAllocatable?: readonly Resources[];
   /**
-   * Tiers that the framework's tasks may use. Default: all, where `revocable` also requires the
-   * capability.
+   * Tiers that the framework's tasks may use. Defaults to all tiers, but `revocable` also requires
+   * the REVOCABLE_RESOURCES capability.
    */
   readonly tiers?: readonly Tier[];
   /** Replaces `minAllocatable` in one role. */
@@ -143,7 +149,7 @@ export type ClusterEvent =
       readonly kind: 'setQuota';
       readonly role: RolePath;
       readonly guarantees: Resources;
-      /** An absent name is unlimited; an explicit 0 forbids the resource. */
+      /** A resource that is not listed is unlimited. An explicit 0 forbids the resource. */
       readonly limits: Resources;
       readonly tierLimits?: TierAmounts;
       /** Sets the limits even if they are below current consumption. */
@@ -159,14 +165,14 @@ export type ClusterEvent =
       readonly id: string;
       readonly sizeBytes: number;
       readonly shared: boolean;
-      /** The reservation the disk is taken from; empty: unreserved disk. */
+      /** The reservation that the disk is taken from. Empty for unreserved disk. */
       readonly stack: readonly RolePath[];
     } & OnAgent)
   | ({ readonly kind: 'destroyVolume'; readonly id: string } & OnAgent)
   /**
-   * Recovers a framework's resources; without `parts`, everything that is offered. `refuseMs` > 0
-   * adds a decline filter. `tier` is the tier of the tasks that used them; if absent, production is
-   * released first.
+   * Recovers a framework's resources. Without `parts`, recovers everything that is offered.
+   * `refuseMs` > 0 adds a decline filter. `tier` is the tier of the tasks that used the resources.
+   * If it is absent, production is released first.
    */
   | ({
       readonly kind: 'recover';
@@ -175,13 +181,13 @@ export type ClusterEvent =
       readonly tier?: Tier;
     } & Holder)
   /**
-   * Moves resources from offered to used; without `parts`, everything that is offered. `tier`
+   * Moves resources from offered to used. Without `parts`, moves everything that is offered. `tier`
    * defaults to production.
    */
   | ({ readonly kind: 'use'; readonly parts?: Parts; readonly tier?: Tier } & Holder)
   /**
-   * Holds capacity that is or will become free for a framework and role, and charges it
-   * immediately.
+   * Holds capacity for a framework and role, and charges it immediately. The capacity may be free
+   * already or become free later.
    */
   | ({ readonly kind: 'hold'; readonly parts: Parts } & Holder)
   /** Ends the holds of a framework and role on an agent. */
@@ -196,7 +202,7 @@ export type ClusterEvent =
       readonly agent: AgentId;
       readonly unavailability?: Unavailability;
     }
-  /** Only these agents take part; absent: all. */
+  /** Restricts allocation to these agents. If `agents` is absent, all agents take part. */
   | { readonly kind: 'whitelist'; readonly agents?: readonly AgentId[] };
 
 export type EventOf<Kind extends ClusterEvent['kind']> = Extract<ClusterEvent, { kind: Kind }>;

@@ -27,7 +27,7 @@ export function agentFault(id: string, event: AgentFields): string | undefined {
   return undefined;
 }
 
-/** Every role of a stack is a strict sub-role of the one before it. */
+/** Checks that each role in the stack is a strict sub-role of the previous role. */
 export function stackFault(stack: readonly string[]): string | undefined {
   if (stack.length === 0) return 'a reservation names no role';
   for (const [at, role] of stack.entries()) {

@@ -14,7 +14,7 @@ import type { AgentBook } from './agentBook.ts';
 import { counted, inUnits } from './amounts.ts';
 import { tierTasksOf } from './policies.ts';
 
-/** A state that can occur but violates a total or a limit, with the excess amounts. */
+/** A valid state that exceeds a total or a limit, together with the excess amounts. */
 export type Condition =
   | { readonly kind: 'AgentOverAllocated'; readonly agent: AgentId; readonly over: Resources }
   | { readonly kind: 'GuaranteesOverCapacity'; readonly over: Resources }
@@ -93,7 +93,7 @@ export function metricsOf(input: MetricsInput): Readonly<Record<string, number>>
   const shares = new Map(input.shares.map((share) => [share.role, share]));
   for (const role of new Set(snapshot.frameworks.flatMap((framework) => framework.roles))) {
     const { dominantSharePpm = 0, weightMilli = 1000 } = shares.get(role) ?? {};
-    // Mesos publishes the share that it sorts by, which is divided by the weight.
+    // Mesos publishes the share that it uses for sorting: the dominant share divided by the weight.
     metrics[`allocator/mesos/roles/${role}/shares/dominant`] =
       dominantSharePpm / 1000 / weightMilli;
     metrics[`allocator/mesos/offer_filters/roles/${role}/active`] = snapshot.filters.filter(

@@ -11,16 +11,16 @@ export class InverseOffers {
   readonly #asked = new Map<AgentBook['id'], Set<FrameworkId>>();
 
   /**
-   * Clears an agent's record after its window changed or it was removed, so that its frameworks get
-   * new inverse offers.
+   * Clears an agent's record, so that its frameworks get new inverse offers. Called when the agent
+   * is removed or its maintenance window changes.
    */
   forget(agent: AgentBook['id']): void {
     this.#asked.delete(agent);
   }
 
   /**
-   * Creates one inverse offer for each active framework that has resources on an agent with
-   * scheduled unavailability.
+   * If the agent has scheduled unavailability, creates one inverse offer for each active framework
+   * that has resources there.
    */
   ask(book: AgentBook, active: ReadonlySet<FrameworkId>): readonly InverseOffer[] {
     if (book.unavailability === undefined) return [];

@@ -46,8 +46,8 @@ export class MasterView {
   }
 
   /**
-   * Explains why a framework was not offered agents in a role, based on the state after the last
-   * run.
+   * Explains which agents were withheld from a framework in a role, and why. Uses the state after
+   * the last run.
    */
   why(framework: FrameworkId, role: RolePath): readonly Reason[] {
     const capabilities = this.#of.frameworks.get(framework)?.capabilities;
@@ -76,12 +76,15 @@ export class MasterView {
     });
   }
 
-  /** The order a run with this seed would start with: roles, or the frameworks of one role. */
+  /**
+   * Returns the initial sort order for a run with this seed. The result lists the roles or, if
+   * `role` is given, that role's frameworks.
+   */
   order(role: RolePath | undefined, seed: number): readonly string[] {
     return this.#of.core.cycle.order(role, createSeededRng(String(seed)));
   }
 
-  /** What a framework holds on an agent in a role, offered and used. */
+  /** Returns the offered and used resources that a framework has on an agent in a role. */
   held(holder: Holder): { readonly offered: Parts; readonly used: Parts } {
     const book = this.#of.agents.get(holder.agent);
     const rows = book?.rows(holder) ?? [];

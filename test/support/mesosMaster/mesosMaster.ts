@@ -32,7 +32,7 @@ export interface MasterOptions extends EngineOptions {
   readonly region?: string;
   /** Timeout for unanswered offers. If absent, offers never expire. */
   readonly offerTimeoutMs?: number;
-  /** A framework gets no new offers in a role while it has an unanswered one older than this. */
+  /** A framework gets no new offers in a role while it has an unanswered offer older than this. */
   readonly hoardAfterMs?: number;
 }
 
@@ -50,7 +50,7 @@ export interface MesosPlan {
 
 /** An allocation run that is executed in steps. */
 export interface MesosRun {
-  /** Works on about `steps` agents or offers; true when the run is complete. */
+  /** Processes about `steps` agents or offers. Returns true when the run is complete. */
   step(steps: number): boolean;
   /** Returns the result, once the run is complete. */
   plan(): MesosPlan;
@@ -130,7 +130,8 @@ export class MesosMaster {
       ? STARTS_RUN_IN_MESOS.has(event.kind)
       : !STARTS_NO_RUN.has(event.kind);
     const applied = startsRun ? this.#enter(event) : this.#withoutRun(() => this.#enter(event));
-    // A hoarder that answers may get the agents that it was denied.
+    // Once a hoarding framework answers an offer, it may be offered the agents that were withheld
+    // from it.
     const isAnswer = applied.kind === 'ok' && (event.kind === 'recover' || event.kind === 'use');
     if (!isMesos && isAnswer && this.#hoarders.rolesOf(event.framework).includes(event.role))
       this.#allocator.markAllDue();
@@ -138,8 +139,8 @@ export class MesosMaster {
   }
 
   /**
-   * Applies a change without triggering a run. It takes effect in the next run that visits the
-   * agent.
+   * Applies a change without triggering a run. The change takes effect in the next run that visits
+   * the agent.
    */
   #withoutRun<T>(change: () => T): T {
     const core = this.#core;
@@ -215,7 +216,9 @@ export class MesosMaster {
     }
   }
 
-  /** Applies an operation to an existing agent, and passes its new state to the allocator. */
+  /**
+   * Applies an operation to an existing agent, and passes the agent's new state to the allocator.
+   */
   #onAgent(
     { agent }: { readonly agent: AgentBook['id'] },
     change: (book: AgentBook) => Applied,
@@ -297,8 +300,8 @@ export class MesosMaster {
       before?.durationMs === unavailability?.durationMs;
     book.unavailability = unavailability;
     this.#inverse.forget(book.id);
-    // Offers include the unavailability window, so those made without it are rescinded and made
-    // again.
+    // Offers include the unavailability window, so rescind the offers that were made before the
+    // window changed. They will be made again.
     const stale = this.#options.mode === 'mesos' || isSame ? [] : book.offeredClients();
     return { kind: 'ok', rescinds: stale.map((client) => rescind(book, client)) };
   }
@@ -347,8 +350,8 @@ export class MesosMaster {
   }
 
   /**
-   * Rescinds offers by the operator's rules for mesos mode, in the same order as its allocation
-   * cycle. In that mode a weight change rescinds all offers.
+   * Rescinds offers using the operator's rules for mesos mode, in the same order as the operator's
+   * allocation cycle. In mesos mode, a weight change rescinds all offers.
    */
   #rescind(before: AllocatorSnapshot, reasons: readonly RescindReason[]): readonly Holder[] {
     const offers = (): readonly OutstandingOffer[] => this.#agents.all().flatMap(outstandingOffers);
@@ -462,7 +465,7 @@ export class MesosMaster {
     return seen.flatMap((book) => this.#inverse.ask(book, ids));
   }
 
-  /** Hides all agents from frameworks in the roles in which they hoard offers. */
+  /** If a framework hoards offers in a role, hides all agents from it in that role. */
   #pauseHoarders(): void {
     const { hoardAfterMs } = this.#options;
     if (hoardAfterMs === undefined) return;
@@ -472,8 +475,8 @@ export class MesosMaster {
   }
 
   /**
-   * Expires unanswered offers. By the operator's rule, a framework that repeatedly lets offers
-   * expire gets none for a while.
+   * Expires unanswered offers. As in the operator, a framework that repeatedly lets offers expire
+   * gets no offers for a while.
    */
   #expireOffers(): void {
     const { offerTimeoutMs } = this.#options;

@@ -4,8 +4,8 @@ import type {
 } from '../../../operator/src/allocator/offerConstraints.ts';
 
 // In Mesos, a scalar, range or set attribute satisfies every equality and pattern constraint,
-// negated or not. Node attributes are always text. So such an attribute gets an extra marker
-// attribute, which also satisfies text constraints.
+// negated or not. Node attributes are always text. To imitate Mesos, each such attribute gets an
+// extra marker attribute, and text constraints also accept the marker.
 // Source: Mesos 1.11, `offer_constraints_filter.cpp`.
 
 const markOf = (name: string): string => `${name} is no text`;
@@ -14,8 +14,8 @@ export const marks = (notText: readonly string[] = []): Readonly<Record<string, 
   Object.fromEntries(notText.map((name) => [markOf(name), 'true']));
 
 /**
- * Rewrites constraints so that a marker satisfies them too. Each such constraint splits its group
- * into two alternatives.
+ * Rewrites text constraints so that a marker attribute satisfies them too. Each rewritten
+ * constraint splits its group into two alternatives.
  */
 export function orMarked({ groups }: RoleConstraints): RoleConstraints {
   return {

@@ -8,7 +8,7 @@ import { amountsFault, inUnits } from './amounts.ts';
 import type { EventOf } from './events.ts';
 import { rolePathFault } from './faults.ts';
 
-/** Quotas, weights and sorters of roles, as the allocator takes them. */
+/** The quotas, weights and sorters of roles, in the allocator's input format. */
 export class Policies {
   readonly #specs = new Map<RolePath, RoleSpec>();
   /** Roles that have a quota, even an empty one. */

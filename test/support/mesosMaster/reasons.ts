@@ -24,8 +24,8 @@ interface Asking {
 }
 
 /**
- * Explains why a framework was not offered agents in a role. Uses the allocator's reasons, with
- * separate names for Mesos-specific rules.
+ * Explains which agents were withheld from a framework in a role, and why. Uses the allocator's
+ * reasons, with separate names for Mesos-specific rules.
  */
 export function reasonsFor(
   core: Core,
@@ -36,7 +36,7 @@ export function reasonsFor(
   const counts = new Map<Check, Reason>(
     whyNot(core, framework, role).map((reason) => [reason.check, reason]),
   );
-  // An inactive or suppressed framework has that as its only reason.
+  // If a framework is inactive or suppressed, no other reason is reported for it.
   if (isHoarding && !counts.has('FrameworkInactive') && !counts.has('RoleSuppressed')) {
     const hidden = [...counts.values()].reduce((sum, reason) => sum + reason.agents, 0);
     return hidden === 0 ? [] : [{ check: 'HoardingOffers', agents: hidden }];

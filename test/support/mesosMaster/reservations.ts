@@ -24,7 +24,7 @@ type Who = Pick<EventOf<'reserve'>, 'framework' | 'role'>;
 type Target = Omit<Pool, 'total'>;
 
 /**
- * A transfer between two pools of an agent, of either free resources or resources that one
+ * A transfer between two pools of an agent. It moves either free resources, or resources that one
  * framework holds.
  */
 interface Exchange {
@@ -53,7 +53,10 @@ export class Reservations {
     this.#takesBack = mode === 'mezzo';
   }
 
-  /** Reserves resources from the parent reservation, or unreserves them back to it. */
+  /**
+   * Moves resources from the parent reservation into a reservation (reserve), or back to the parent
+   * (unreserve).
+   */
   change(book: AgentBook, event: EventOf<'reserve'> | EventOf<'unreserve'>): Applied {
     const fault = stackFault(event.stack) ?? amountsFault('reservation', event.resources);
     if (fault !== undefined) return refused(fault);
@@ -139,8 +142,8 @@ export function rescind(book: AgentBook, { framework, role }: Omit<Holder, 'agen
 }
 
 /**
- * Returns the amounts that rescinding a pool's offers would free. Amounts that came from a hold
- * would return to the hold.
+ * Returns the amounts that would become free if a pool's offers were rescinded. Amounts that came
+ * from a hold are excluded, because they would return to the hold.
  */
 const offeredIn = (book: AgentBook, pool: Pool): Resources =>
   sumOf(

@@ -32,8 +32,8 @@ const selector = record<object>({
   matchExpressions: fc.array(requirement, { maxLength: 1 }),
 });
 /**
- * A selector with at least one condition. Topology spreading counts no Pods for an empty selector,
- * which is undocumented.
+ * A selector with at least one condition. Empty selectors are avoided, because topology spreading
+ * counts no Pods for them and that behaviour is undocumented.
  */
 const condition = fc.record({ matchExpressions: fc.tuple(requirement) });
 const podTerm = record<object>({

@@ -31,8 +31,8 @@ export interface Draft {
 }
 
 /**
- * An allocation as it is charged. A hold excludes the offers made from it, and reserved parts are
- * capped at the size of their reservations.
+ * An allocation with the amounts that are actually charged. A hold's amounts exclude the offers
+ * made from that hold. Reserved parts are capped at the size of their reservations.
  */
 export interface ChargedAllocation extends Allocation {
   readonly unreserved: Resources;
@@ -61,7 +61,7 @@ export class AgentLedger {
   readonly charged: readonly ChargedAllocation[];
   private readonly reservations: readonly ReservationState[];
   private readonly holds: HoldState[] = [];
-  /** Physically free and unreserved, held parts included. */
+  /** Resources that are physically free and unreserved, including resources that are on hold. */
   private unreserved: Resources;
   private freeRevocable: Resources;
 
@@ -155,8 +155,8 @@ export class AgentLedger {
   }
 
   /**
-   * Charges the reserved part to reservations, nearest role first. Any remainder counts as
-   * unreserved.
+   * Charges the allocation's reserved part to reservations, starting with the nearest role. Any
+   * remainder counts as unreserved.
    */
   private charge(allocation: Allocation): ChargedAllocation {
     let open = min(allocation.reserved ?? {}, allocation.resources);
@@ -247,7 +247,8 @@ export function quantitiesOf(draft: Draft): Resources {
 }
 
 /**
- * Sums, over all resources, how far `have` falls short of `want`, in parts per million of `want`.
+ * Returns the total shortfall of `have` against `want`. Each resource's shortfall is measured in
+ * parts per million of its wanted amount.
  */
 export function shortfallPpm(want: Resources, have: Resources): number {
   let ppm = 0;

@@ -26,8 +26,8 @@ export interface Candidate {
 }
 
 /**
- * Result of the checks. On failure it names the failed check, and `shortfall` is the amount missing
- * for the minimum offer size.
+ * Result of the checks. A failure names the failed check, and its `shortfall` is the amount needed
+ * to reach the minimum offer size.
  */
 export type Verdict =
   | { readonly fit: true; readonly draft: Draft }
@@ -79,7 +79,7 @@ const SIZING_STEPS: readonly SizingStep[] = [
   },
 ];
 
-/** The first agent fault, if any. */
+/** Returns the first agent check that fails, if any. */
 export function agentFault(candidate: Candidate): HoldBackCheck | undefined {
   return AGENT_CHECKS.find((entry) => entry.holdsBack(candidate))?.check;
 }

@@ -27,13 +27,13 @@ export interface Cycle {
   readonly quota: QuotaTree;
   readonly roleSorter: DrfSorter;
   /**
-   * The framework sorter of each role. Suppressed and inactive frameworks are included but not
-   * sorted.
+   * The framework sorter of each role. Suppressed and inactive frameworks are in the sorter, but
+   * are left out of the sort order.
    */
   readonly frameworkSorters: ReadonlyMap<RolePath, DrfSorter>;
   readonly frameworks: ReadonlyMap<FrameworkId, AllocatorFramework>;
   readonly filters: ReadonlyMap<string, readonly OfferFilter[]>;
-  /** Unreserved, not held, non-revocable capacity still free in the cluster. */
+  /** The cluster's free capacity that is not reserved, held or revocable. */
   headroom: Resources;
   readonly offers: Map<string, PlannedOffer>;
   readonly counts: Map<string, number>;
@@ -158,8 +158,8 @@ export function ledgersOf(snapshot: AllocatorSnapshot): readonly AgentLedger[] {
 }
 
 /**
- * Returns the allocations as they are charged. Those on agents missing from the snapshot count as
- * fully unreserved.
+ * Returns the allocations as they are charged. An allocation counts as fully unreserved if its
+ * agent is missing from the snapshot.
  */
 export function chargedAllocations(
   snapshot: AllocatorSnapshot,

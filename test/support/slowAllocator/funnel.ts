@@ -17,7 +17,7 @@ interface Cause {
   nearest?: { readonly agent: AgentId; readonly shortfall: Resources };
 }
 
-/** Collects, for every framework and role, which check held back how many agents. */
+/** For every framework and role, counts the agents that each check held back. */
 export class Funnel {
   private readonly causes = new Map<string, Cause>();
 
@@ -67,7 +67,8 @@ export class Funnel {
 }
 
 /**
- * Returns the reasons for inactive or suppressed frameworks, from which every agent is withheld.
+ * Returns the reasons for frameworks that are inactive or suppressed. Every agent is withheld from
+ * such a framework.
  */
 function frameworkFaults(cycle: Cycle): readonly HeldBack[] {
   const agents = cycle.ledgers.length;

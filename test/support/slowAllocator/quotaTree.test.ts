@@ -33,7 +33,7 @@ describe('QuotaTree', () => {
     expect(tree({ 'eng/web': 5 }).claim('eng/web')).toEqual({});
   });
 
-  test("an unmet guarantee reserves part of its ancestor's limit against all other roles", () => {
+  test("an unmet guarantee reserves part of an ancestor's limit, so that other roles cannot use that part", () => {
     expect(tree().roomBesideGuarantees('eng/web')).toEqual({ cpus: 5 });
     expect(tree().roomBesideGuarantees('eng/db')).toEqual({ cpus: 8 });
     expect(tree().roomBesideGuarantees('eng')).toEqual({ cpus: 5 });
@@ -41,14 +41,14 @@ describe('QuotaTree', () => {
     expect(tree().hardRoom('eng/web')).toEqual({ cpus: 8 });
   });
 
-  test("headroom is withheld for other roles' guarantees, never for the role's own", () => {
+  test("headroom is withheld from a role for other roles' guarantees, but never for its own guarantee", () => {
     expect(tree().heldFrom('eng/db', {})).toEqual({ cpus: 2 });
     expect(tree().heldFrom('eng/web', {})).toEqual({ cpus: 5 });
     expect(tree().heldFrom('ops', {})).toEqual({ cpus: 5 });
     expect(tree().heldFrom('lab', {})).toEqual({ cpus: 7 });
   });
 
-  test("the part of a guarantee above an ancestor's limit is not withheld, because it cannot be used", () => {
+  test("no headroom is withheld for the part of a guarantee that exceeds an ancestor's limit", () => {
     const tight = new QuotaTree([role('a', {}, { cpus: 2 }), role('a/b', { cpus: 9 })], 'mezzo');
     expect(tight.heldFrom('other', {})).toEqual({ cpus: 2 });
     expect(tight.hardRoom('a/b')).toEqual({ cpus: 2 });

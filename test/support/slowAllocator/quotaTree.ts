@@ -2,7 +2,10 @@ import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../../../operator/src/allocator/types.ts';
 
-/** The amounts remaining under a limit. A missing resource is unlimited, and zero means none. */
+/**
+ * The amounts remaining under a limit. A resource that is not listed is unlimited, and zero means
+ * that nothing remains.
+ */
 export type Room = Readonly<Record<string, number>>;
 
 type Amounts = Record<string, number>;
@@ -60,7 +63,7 @@ export class QuotaTree {
     return { ...this.nodes.get(role)?.consumed };
   }
 
-  /** Every role path seen, ancestors included, in order. */
+  /** Returns every known role path, including ancestors, in sorted order. */
   paths(): readonly string[] {
     return [...this.nodes.keys()].toSorted(comparePaths);
   }
@@ -91,9 +94,9 @@ export class QuotaTree {
   }
 
   /**
-   * Returns the amounts that the role may claim under a guarantee: either its own, or the part of
-   * an ancestor's that sibling roles do not need, subject to the limits in between. Empty if no
-   * guarantee is unmet.
+   * Returns the amounts that the role may claim under a guarantee. That is either the role's own
+   * guarantee, or the part of an ancestor's guarantee that sibling roles do not need. The limits of
+   * the roles in between still apply. Empty if no guarantee is unmet.
    */
   claim(role: string): Resources {
     if (!this.hasGuarantees) return {};
@@ -118,9 +121,9 @@ export class QuotaTree {
   }
 
   /**
-   * Returns the amounts that must stay free in the cluster for unmet guarantees if the role is
-   * offered more than `granted`, the part that a guarantee covers. Resources with no unmet
-   * guarantee are omitted.
+   * Returns the amounts that must stay free in the cluster for unmet guarantees, if the role is
+   * offered more than `granted`. `granted` is the part of the offer that a guarantee covers.
+   * Resources with no unmet guarantee are omitted.
    */
   heldFrom(role: string, granted: Resources): Resources {
     const held: Amounts = {};
@@ -140,7 +143,7 @@ export class QuotaTree {
     return held;
   }
 
-  /** The nodes whose quota binds the role, nearest first. */
+  /** Returns the tree nodes whose quota applies to the role, nearest first. */
   private bindingChain(role: string): readonly QuotaNode[] {
     const node = this.nodeOf(role);
     if (this.mode === 'mesos') return [node];
@@ -204,7 +207,7 @@ function tighten(room: Amounts, name: string, left: number): void {
   room[name] = Math.min(room[name] ?? left, left);
 }
 
-/** `room − taken`, keeping zeros, since an absent name would be unlimited. */
+/** Returns `room − taken`. Zeros are kept, because an absent resource would mean unlimited. */
 export function roomAfter(room: Room, taken: Resources): Room {
   const rest: Amounts = {};
   for (const name in room) rest[name] = Math.max(0, (room[name] ?? 0) - amountOf(taken, name));

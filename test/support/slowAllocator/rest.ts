@@ -5,8 +5,8 @@ import type { Funnel } from './funnel.ts';
 
 /**
  * Second stage: offers each agent's remaining resources to roles and frameworks in order of their
- * shares, within limits and excluding the headroom for unmet guarantees. The first eligible
- * framework takes all that it may.
+ * shares. Offers stay within limits, and leave the headroom for unmet guarantees. The first
+ * eligible framework gets as much as it is allowed.
  * Source: Mesos `hierarchical.cpp`, second loop of `__generateOffers`.
  */
 export function offerRest(cycle: Cycle, ledgers: readonly AgentLedger[], funnel: Funnel): void {

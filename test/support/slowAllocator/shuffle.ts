@@ -1,4 +1,4 @@
-/** A shuffled copy (Fisher-Yates); `rng` draws uniform integers in [0, bound). */
+/** Returns a shuffled copy (Fisher-Yates). `rng` draws uniform integers in [0, bound). */
 export function shuffled<Item>(
   items: readonly Item[],
   rng: { int(bound: number): number },

@@ -18,8 +18,8 @@ interface Row {
   readonly steps: readonly Step[];
 }
 
-// Cases S1, S2, S3, S6, S7, S9 and S14 of the Mesos sorter tests, limited to the steps that add and
-// charge.
+// Cases S1, S2, S3, S6, S7, S9 and S14 of the Mesos sorter tests. Only the steps that add clients
+// and charge them are included.
 const ROWS: readonly Row[] = [
   {
     name: 'DRF',
@@ -164,7 +164,7 @@ describe('DrfSorter', () => {
     expect(sorter.sort()).toEqual(['b', 'a/c']);
   });
 
-  test('the dominant share is the largest fraction of any resource that exists', () => {
+  test('the dominant share is the largest fraction of any resource that the cluster has', () => {
     const totals = new Map([
       ['cpus', 10],
       ['mem', 100],

@@ -9,7 +9,9 @@ interface SorterNode {
   /** Resources allocated to this node and its descendants. */
   readonly allocated: Map<string, number>;
   count: number;
-  /** A client: a leaf, or the virtual leaf `.` below an internal node. */
+  /**
+   * Whether this node is a client: either a leaf, or the virtual leaf `.` below an internal node.
+   */
   client: boolean;
   active: boolean;
   share: number;
@@ -34,7 +36,8 @@ export class DrfSorter {
   private sorted: readonly string[] | undefined;
 
   /**
-   * `totals`: cluster amounts that count for fairness. `weightsMilli`: by path; absent means 1000.
+   * `totals` has the cluster's amounts that count for fairness. `weightsMilli` has the weight of
+   * each path, which defaults to 1000.
    */
   constructor(options: {
     readonly totals: ReadonlyMap<string, number>;
@@ -46,7 +49,10 @@ export class DrfSorter {
     this.hierarchical = options.hierarchical;
   }
 
-  /** Adds a client; adding it again only makes it active when `active` is true. */
+  /**
+   * Adds a client. If the client already exists, the only effect is to activate it when `active` is
+   * true.
+   */
   addClient(path: string, active: boolean): void {
     const node = this.clientNode(path) ?? this.insert(path);
     node.client = true;
@@ -91,7 +97,9 @@ export class DrfSorter {
     return node.children.find((child) => child.name === '.');
   }
 
-  /** Makes the node (and its ancestors); gives it a virtual leaf when it already has children. */
+  /**
+   * Creates the node and its ancestors. If the node already has children, gives it a virtual leaf.
+   */
   private insert(path: string): SorterNode {
     const existing = this.nodes.get(path);
     if (existing !== undefined) return attach(newNode('.', path, existing));
@@ -149,8 +157,8 @@ function attach(node: SorterNode): SorterNode {
 }
 
 /**
- * Called when a leaf gets its first child. Moves its own allocations to the virtual leaf `.`; the
- * node keeps the sum.
+ * Called when a leaf gets its first child. Moves the leaf's own allocations to a new virtual leaf
+ * `.`. The original node keeps the sum.
  */
 function splitOffVirtualLeaf(node: SorterNode): SorterNode {
   const leaf = attach(newNode('.', node.path, node));

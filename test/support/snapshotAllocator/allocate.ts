@@ -15,12 +15,12 @@ import type {
 import { loadSnapshot } from './loadSnapshot.ts';
 
 /**
- * Plans the offers of one allocation cycle from a snapshot, with the reasons for withheld agents.
- * It loads a fresh engine, so tests use it as a reference for the state that `IncrementalAllocator`
- * reached incrementally.
+ * Plans the offers of one allocation cycle from a snapshot, and gives the reasons why agents were
+ * withheld. It loads a fresh engine each time, so tests use it as a reference for the state that
+ * `IncrementalAllocator` builds up step by step.
  * Guarantees: allocations and offers together never exceed an agent; no offer takes a role above
- * its limit (in `mezzo` mode, nor above an ancestor's); the same snapshot and seed give the same
- * plan, regardless of the order of the snapshot's lists.
+ * its limit (or, in `mezzo` mode, above an ancestor's limit); the same snapshot and seed give the
+ * same plan, regardless of the order of the snapshot's lists.
  * Does not: revoke or rescind anything; an overcommitted agent or role simply gets no more offers.
  * Source: Mesos `src/master/allocator/mesos/hierarchical.cpp`.
  */

@@ -14,10 +14,10 @@ import { engineOptionsOf } from '../../../operator/src/allocator/engine/options.
 import type { AllocateOptions, AllocatorSnapshot } from '../../../operator/src/allocator/types.ts';
 
 /**
- * Loads a ledger from a snapshot; the order of the snapshot's lists does not matter.
+ * Loads a ledger from a snapshot. The order of the snapshot's lists does not matter.
  *
- * Accepts as facts: amounts above an agent's total, guarantees above limits, allocations on agents
- * that are gone.
+ * These are loaded as they are, not rejected: amounts above an agent's total, guarantees above
+ * limits, and allocations on agents that no longer exist.
  */
 export function loadSnapshot(
   snapshot: AllocatorSnapshot,

@@ -24,12 +24,12 @@ import {
 } from './knownRoutes.ts';
 import { routesOf } from './routesOf.ts';
 
-// Calls every route of a complete operator and its console as users who may not list the namespace
-// `payroll`.
+// Calls every route of a complete operator and its console. The callers are users who may not list
+// objects in the namespace `payroll`.
 
 /**
- * Strings that must not leak: the namespace, its job, the framework's task, their role, and a
- * task's CPU usage.
+ * Strings that must not leak: the names of the namespace, its job, the framework's task and their
+ * role, and a task's CPU usage.
  */
 const SECRETS = ['payroll', 'salaries', 'bonuses', 'finance', '777m'];
 const NOBODY = 'system:serviceaccount:empty:nobody';
@@ -242,7 +242,7 @@ test('an administrator sees the hidden names, and no response is marked as parti
 test.each([
   ['an account without permissions', NOBODY, []],
   ['a user with permissions in one namespace', SHOPPER, ['/api/jobs', '/api/tasks', '/state']],
-])('%s gets no name from another namespace', async (_who, user, showingShop) => {
+])('%s sees no names from another namespace', async (_who, user, showingShop) => {
   const replies = await walk(user, () => true);
   expect(failing(replies, ({ secrets }) => secrets.length > 0)).toEqual([]);
   const isUnmarked = ({ probe, status, isMarked }: Reply): boolean =>
@@ -257,7 +257,7 @@ test.each([
   else expect(paths).toEqual(expect.arrayContaining(showingShop));
 });
 
-test('what-if reports only the number of victims that the caller may not list', async () => {
+test('what-if reports only a count for victims that the caller may not list', async () => {
   const [probe = {}] = operatorRoutes(hidden)['POST /api/what-if'] ?? [];
   const { text } = await ask(SHOPPER, all.operator.url, 'POST /api/what-if', probe);
   expect(JSON.parse(text)).toMatchObject({

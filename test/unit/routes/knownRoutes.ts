@@ -1,6 +1,9 @@
 import type { Asked } from '../../compat/asking.ts';
 
-/** Names of objects in the namespace that the test's restricted callers may not list. */
+/**
+ * Names of objects in the hidden namespace. The test's restricted callers may not list objects
+ * there.
+ */
 export interface HiddenNames {
   /** `namespace/name` of a Pod of a job. */
   readonly task: string;
@@ -13,7 +16,7 @@ export interface Probe {
   /** Default: the path of the route. */
   readonly path?: string;
   readonly body?: Asked['body'];
-  /** The reply is a stream, which is read up to this text. */
+  /** Set if the reply is a stream. The stream is read until this text appears. */
   readonly until?: string;
   /**
    * Set if an administrator sees hidden names here, which shows that the probe can detect a leak.
@@ -111,7 +114,7 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
     ],
     'GET /api/journal': [
       FILTERED,
-      // The cursor of the next page is made from a hidden entry.
+      // The cursor for the next page is derived from a hidden entry.
       { path: '/api/journal?kind=cron&limit=1', ...FILTERED },
     ],
     'POST /api/what-if': [
@@ -147,7 +150,7 @@ export function consoleRoutes({ task, uid, framework }: HiddenNames): KnownRoute
     'DELETE /session': PLAIN,
     'GET /about': PLAIN,
     'GET /snapshot': [{ path: '/snapshot?of=roles,jobs,agents,frameworks,offers', ...FILTERED }],
-    // console.test.ts checks the changes that follow.
+    // console.test.ts checks the later events in this stream.
     'GET /live': [{ path: '/live?of=jobs,tasks', until: 'event: ' }],
     'GET /tasks': [FILTERED],
     'GET /overview': [FILTERED],

@@ -9,9 +9,9 @@ interface Layer {
 }
 
 /**
- * The routes of a built express app as `METHOD /path`, without the paths at which routers are
- * mounted. `ALL` is left out where it only refuses the other methods of a path. Middleware can
- * answer requests too, so it is listed as `USE name`.
+ * Returns the routes of a built express app as `METHOD /path`. The paths omit the prefixes at which
+ * routers are mounted. An `ALL` route is left out if it only rejects a path's other methods.
+ * Middleware can answer requests too, so it is listed as `USE name`.
  */
 export function routesOf(app: unknown): readonly string[] {
   const { router } = app as { readonly router: { readonly stack: readonly Layer[] } };

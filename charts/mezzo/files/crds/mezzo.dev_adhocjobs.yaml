@@ -709,7 +709,9 @@ spec:
                                 description: Size at which the task is evicted.
                                 x-kubernetes-int-or-string: true
                               medium:
-                                description: Memory keeps the files in memory, which counts as memory of the task.
+                                description: >-
+                                  If set to Memory, the files are stored in RAM and count toward the memory
+                                  usage of the task.
                                 type: string
                                 enum:
                                   - Memory
@@ -755,8 +757,8 @@ spec:
                           message: each volume needs a mountPath of its own
                     fsGroup:
                       description: >-
-                        Group that gets access to the files of the volumes; their groups stay as they are when
-                        omitted.
+                        Group that gets access to the files in the volumes. If omitted, the group ownership of
+                        the files is not changed.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -1213,8 +1215,8 @@ spec:
                     properties:
                       attribute:
                         description: >-
-                          Attribute of the agent or label of its node, such as topology.kubernetes.io/zone;
-                          hostname is its name.
+                          Agent attribute or node label, such as topology.kubernetes.io/zone. The attribute
+                          hostname is the name of the agent.
                         type: string
                         minLength: 1
                         maxLength: 317
@@ -1674,7 +1676,9 @@ spec:
                         type: string
                         maxLength: 1024
                       lastWords:
-                        description: The end of its termination message, or of its log when it wrote none.
+                        description: >-
+                          The end of the termination message of the task, or the end of its log if it wrote no
+                          such message.
                         type: string
                         maxLength: 1024
                   x-kubernetes-list-type: atomic

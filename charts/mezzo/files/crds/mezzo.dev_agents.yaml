@@ -105,8 +105,8 @@ spec:
               properties:
                 mode:
                   description: >-
-                    Dedicated expects only tasks and daemons, and reports other Pods in the condition
-                    Dedicated; Shared expects any Pod.
+                    Dedicated: only tasks and daemons are expected on the node, and the Dedicated condition
+                    reports any other Pod. Shared: any Pod may run on the node.
                   type: string
                   default: Shared
                   enum:

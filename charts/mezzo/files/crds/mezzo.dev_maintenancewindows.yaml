@@ -151,7 +151,9 @@ spec:
                   minimum: 1
                   maximum: 10000
                 deadlineSeconds:
-                  description: Time after the start from which slaPolicy Ignore applies; never when left out.
+                  description: >-
+                    Time from the start of the window until slaPolicy is treated as Ignore. If omitted, there
+                    is no deadline.
                   type: integer
                   minimum: 1
                   maximum: 31536000

@@ -275,7 +275,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 dominantShare:
-                  description: The largest of its shares of the cluster, over all resources.
+                  description: The largest fraction of any one cluster resource that the role holds.
                   type: string
                   maxLength: 32
                 guaranteed:

@@ -698,7 +698,9 @@ spec:
                                 description: Size at which the task is evicted.
                                 x-kubernetes-int-or-string: true
                               medium:
-                                description: Memory keeps the files in memory, which counts as memory of the task.
+                                description: >-
+                                  If set to Memory, the files are stored in RAM and count toward the memory
+                                  usage of the task.
                                 type: string
                                 enum:
                                   - Memory
@@ -744,8 +746,8 @@ spec:
                           message: each volume needs a mountPath of its own
                     fsGroup:
                       description: >-
-                        Group that gets access to the files of the volumes; their groups stay as they are when
-                        omitted.
+                        Group that gets access to the files in the volumes. If omitted, the group ownership of
+                        the files is not changed.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -1202,8 +1204,8 @@ spec:
                     properties:
                       attribute:
                         description: >-
-                          Attribute of the agent or label of its node, such as topology.kubernetes.io/zone;
-                          hostname is its name.
+                          Agent attribute or node label, such as topology.kubernetes.io/zone. The attribute
+                          hostname is the name of the agent.
                         type: string
                         minLength: 1
                         maxLength: 317
@@ -1281,7 +1283,7 @@ spec:
                       maximum: 86400
                     maxPerInstanceFailures:
                       description: >-
-                        Failures of a replaced instance that are tolerated before it has been healthy for
+                        Number of times a replaced instance may fail before it has been healthy for
                         watchSeconds.
                       type: integer
                       default: 0
@@ -1308,8 +1310,8 @@ spec:
                     steps:
                       description: >-
                         Stages of an update, such as one instance first. Each ends once its instances have
-                        been healthy for watchSeconds; after the last one the rest follows. A rollback has no
-                        steps.
+                        been healthy for watchSeconds; after the last stage, the remaining instances are
+                        updated. A rollback has no steps.
                       type: array
                       maxItems: 20
                       items:
@@ -1401,8 +1403,8 @@ spec:
                       type: boolean
                     progressDeadlineSeconds:
                       description: >-
-                        A replaced instance that is not ready this long after it was placed has failed;
-                        waiting for room does not count.
+                        A replaced instance fails if it is not ready within this time after placement. Time
+                        spent waiting for capacity does not count.
                       type: integer
                       default: 600
                       minimum: 1
@@ -1432,8 +1434,8 @@ spec:
                     enabled:
                       description: >-
                         If true, Mezzo maintains a Service for the healthy instances, named like the job, and
-                        a DNS name for each instance: web-0.web-instances. Instances that already run get
-                        theirs when they are replaced.
+                        a DNS name for each instance: web-0.web-instances. Instances that are already running
+                        get a DNS name when they are replaced.
                       type: boolean
                     port:
                       description: Name of the port the Service offers; all ports of the template when left out.
@@ -1575,8 +1577,8 @@ spec:
                         type: boolean
                       ran:
                         description: >-
-                          Its images with their digests, as its instances ran them: a rollback starts these,
-                          even if a tag has moved.
+                          The images that instances of this revision ran, with digests. A rollback uses these
+                          digests, even if a tag has moved.
                         type: array
                         maxItems: 32
                         items:
@@ -1767,7 +1769,7 @@ spec:
                       type: string
                       maxLength: 64
                     replaced:
-                      description: 'Instances it has stopped that have no new task yet, as ranges: 0-3,5.'
+                      description: 'Instances that the update has stopped and not yet replaced, as ranges: 0-3,5.'
                       type: string
                       maxLength: 400000
                     waiting:
@@ -1778,8 +1780,8 @@ spec:
                       maxLength: 400000
                     behind:
                       description: >-
-                        Instances without a task that start again with their former template until their turn
-                        comes, as ranges.
+                        Instances that have no task and restart with their previous template until the update
+                        reaches them, as ranges.
                       type: string
                       maxLength: 400000
                     failed:
@@ -2027,7 +2029,9 @@ spec:
                         type: string
                         maxLength: 1024
                       lastWords:
-                        description: The end of its termination message, or of its log when it wrote none.
+                        description: >-
+                          The end of the termination message of the task, or the end of its log if it wrote no
+                          such message.
                         type: string
                         maxLength: 1024
                   x-kubernetes-list-type: atomic
@@ -2099,7 +2103,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     peaks:
-                      description: One entry per measured day, the newest first; that day is not over yet.
+                      description: One entry per measured day, newest first. The newest day is still incomplete.
                       type: array
                       maxItems: 8
                       items:

@@ -25,7 +25,7 @@ test('jobs with the same name in two environments go to separate namespaces', ()
   expect(said).toContain('namespace test, which must exist');
 });
 
-test('a duplicate name is an error within one environment, or without an environment', () => {
+test('two jobs with the same name are an error if they have the same environment or no environment', () => {
   expect(report(separateByEnvironment([job('web', 'prod'), job('web', 'prod')])).failed).toBe(true);
   expect(report(separateByEnvironment([job('web'), job('web')])).failed).toBe(true);
 });

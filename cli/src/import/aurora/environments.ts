@@ -3,8 +3,8 @@ import type { Converted, JobManifest } from '../types.ts';
 const keyOf = ({ kind, metadata }: JobManifest): string => `${kind}/${metadata.name}`;
 
 /**
- * Moves jobs that share a name into the namespace of their environment, because otherwise the
- * second would overwrite the first.
+ * If jobs share a name, moves each job into a namespace named after its environment. Otherwise the
+ * second job would overwrite the first.
  */
 export function separateByEnvironment(jobs: readonly Converted[]): readonly Converted[] {
   const keys = jobs.flatMap(({ object }) => (object === undefined ? [] : [keyOf(object)]));

@@ -87,7 +87,7 @@ test.each([
   expect(converted?.notes).toEqual([]);
 });
 
-test('adds a note for a job that expects an HTTP call before it stops', () => {
+test('adds a note if a job expects an HTTP call before being stopped', () => {
   const lifecycle = 'lifecycle = LifecycleConfig(http = HttpLifecycleConfig())';
   const [converted] = read(`${HELLO}jobs = [Service(name = 'a', task = task, ${lifecycle})]`);
   expect(converted?.notes).toContainEqual(expect.stringContaining('SIGTERM'));
@@ -253,7 +253,7 @@ test.each([
   ['CountSlaPolicy(count = 3)', true],
   ['PercentageSlaPolicy(percentage = 95)', true],
 ])(
-  '%s of 3 instances keeps 2 available; a note says that it is lowered: %s',
+  '%s with 3 instances keeps 2 available (with a note that the minimum was lowered: %s)',
   (policy, isLowered) => {
     const [converted] = read(
       `${HELLO}jobs = [Service(name = 'web', task = task, instances = 3, sla_policy = ${policy})]`,

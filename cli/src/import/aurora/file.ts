@@ -6,7 +6,7 @@ import { type Names, Reader } from './read.ts';
 import { ReadError } from './tokens.ts';
 import { isList, isStruct } from './values.ts';
 
-/** Maximum include depth, which stops files that include each other. */
+/** Maximum include depth. It prevents endless recursion when files include each other. */
 const MAX_INCLUDED = 20;
 
 /**

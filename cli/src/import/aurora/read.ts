@@ -30,8 +30,8 @@ export class Reader {
   readonly #include: (file: string, names: Names) => void;
   #at = 0;
   /**
-   * The first undefined name. It is thrown only at the end of the file, so that a syntax error,
-   * which may be the real cause, takes priority.
+   * The error for the first undefined name. It is thrown only at the end of the file. That gives
+   * priority to a syntax error, which may be the real cause.
    */
   #undefinedName: ReadError | undefined;
 
@@ -181,8 +181,8 @@ export class Reader {
   }
 
   /**
-   * `os.getenv('USER')` and `os.environ['USER']`: skipped, since the environment here is not that
-   * of the job.
+   * Skips `os.getenv('USER')` and `os.environ['USER']`, because the importer does not run in the
+   * job's environment.
    */
   #environment(): undefined {
     while (this.#takes('.') || this.#next.kind === 'name')
@@ -246,8 +246,8 @@ export class Reader {
   }
 
   /**
-   * Returns formatted text, or fails if formatting was not possible. If a name was undefined, that
-   * error is reported later instead.
+   * Returns the formatted text, or fails if formatting was not possible. If an undefined name was
+   * seen earlier, does not fail here; that name is reported later instead.
    */
   #filled(text: string | undefined): string {
     if (text !== undefined) return text;
@@ -264,8 +264,8 @@ export class Reader {
   }
 
   /**
-   * Parses call arguments and returns the struct with those fields set. Positional arguments are
-   * keyed by index unless `POSITIONAL` names them.
+   * Parses call arguments and returns the struct with those fields set. A positional argument is
+   * keyed by its name in `POSITIONAL`, or else by its index.
    */
   #arguments(struct: Struct): Struct {
     const fields: { [name: string]: Value } = { ...struct.fields };

@@ -36,8 +36,8 @@ function dedented(text: string): string {
 }
 
 /**
- * Returns the processes in execution order, from a SequentialTask or an `order()` constraint.
- * Returns undefined if some run in parallel.
+ * Returns the processes in execution order, which comes from a SequentialTask or an `order()`
+ * constraint. Returns undefined if some processes run in parallel.
  */
 function inOneOrder(task: Fields, processes: readonly Fields[]): readonly Fields[] | undefined {
   if (processes.length < 2 || task.text('type') === 'SequentialTask') return processes;
@@ -57,7 +57,9 @@ function inOneOrder(task: Fields, processes: readonly Fields[]): readonly Fields
 const nameOf = (process: unknown): string | undefined =>
   textOf(isObject(process) ? process['name'] : process);
 
-/** Returns a task's resources. A SimpleTask specifies none, and gets Aurora's defaults. */
+/**
+ * Returns a task's resources. A SimpleTask specifies no resources, so it gets Aurora's defaults.
+ */
 export function amountsOf(
   task: Fields,
   findings: Findings,

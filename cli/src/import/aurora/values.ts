@@ -15,14 +15,14 @@ export interface Dictionary {
 }
 
 /**
- * An Aurora object such as `Job(name = 'web')`, or a copy made by calling it again, as in
- * `job(instances = 3)`.
+ * An Aurora object, such as `Job(name = 'web')`. Calling an object, as in `job(instances = 3)`,
+ * creates a modified copy.
  */
 export interface Struct {
   readonly kind: 'struct';
   readonly type: string;
   readonly fields: { readonly [name: string]: Value };
-  /** Names that `bind()` gave values to. */
+  /** Values assigned with `bind()`, keyed by name. */
   readonly bound: { readonly [name: string]: Value };
 }
 

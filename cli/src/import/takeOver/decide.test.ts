@@ -25,7 +25,7 @@ const pod = (owner: string, more: object = {}): Neighbour => ({
 const handover = (...neighbours: readonly Neighbour[]) =>
   decideHandover(deployment, 'web', neighbours);
 
-test('switches only the Services that select the Deployment to the job', () => {
+test("switches a Service to the job only if the Service selects the Deployment's Pods", () => {
   const others = [service('api', { app: 'api' }), service('outside', {})];
   expect(handover(service('web', { app: 'web' }), ...others, pod('web-5d9c'))).toEqual({
     changes: [

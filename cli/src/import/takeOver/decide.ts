@@ -48,8 +48,8 @@ export interface TakeOverState {
 }
 
 /**
- * Returns the job's instance count, which is normally the Deployment's replica count. A job that is
- * already in use may have been scaled up, and is not scaled down.
+ * Returns the job's instance count, which is normally the Deployment's replica count. If the job is
+ * already in use and has more instances, its own count is returned.
  */
 export function instancesFor({ deployment, job, neighbours }: TakeOverState): number {
   const { replicas = 1 } = deployment.spec;
@@ -65,7 +65,7 @@ export const hasCallers = (job: string, neighbours: readonly Neighbour[]): boole
       selector?.[LABEL.job] === job || (target?.kind === 'ServiceJob' && target.name === job),
   );
 
-/** The changes that point callers to the job instead of its Deployment. */
+/** The changes that redirect callers from the Deployment to the job. */
 export interface Handover {
   readonly changes: readonly {
     readonly kind: string;
@@ -74,8 +74,8 @@ export interface Handover {
     readonly spec: object;
   }[];
   /**
-   * Services that select other Pods as well. They stay unchanged, since the Pods of the job have
-   * the same labels.
+   * Services that also select other Pods. These Services stay unchanged. They select the job's Pods
+   * anyway, because those Pods have the same labels as the Deployment's.
    */
   readonly shared: readonly string[];
 }
@@ -135,8 +135,8 @@ const hasFinished = ({ status }: Neighbour): boolean =>
   status?.phase === 'Succeeded' || status?.phase === 'Failed';
 
 /**
- * Whether a Pod belongs to the job or the Deployment. A Deployment's ReplicaSets are named after
- * it, plus a hash.
+ * Whether a Pod belongs to the job or to the Deployment. A ReplicaSet's name is its Deployment's
+ * name plus a hash.
  */
 const belongsTo = ({ metadata }: Neighbour, deployment: string, job: string): boolean =>
   metadata.labels?.[LABEL.job] === job ||

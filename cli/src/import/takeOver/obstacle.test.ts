@@ -40,7 +40,7 @@ test.each<[object]>([
   expect(obstacle({ strategy })).toContain('lets no other Pod run beside its own');
 });
 
-test('does not move a Deployment with a paused rollout, which the job would complete', () => {
+test('does not move a Deployment whose rollout is paused, because the job would complete that rollout', () => {
   expect(obstacle({}, { replicas: 4, updatedReplicas: 1 })).toContain('let its rollout end');
 });
 
@@ -70,6 +70,9 @@ test.each([
     there(template, 'deployment/w'),
     false,
   ],
-])('checks the origin of an existing job with the same name that %s', (_which, found, isSame) => {
-  expect(isOfSameOrigin(found, withOrigin(job, 'deployment/web'))).toBe(isSame);
-});
+])(
+  'checks whether an existing job with the same name came from the same Deployment, when the job %s',
+  (_which, found, isSame) => {
+    expect(isOfSameOrigin(found, withOrigin(job, 'deployment/web'))).toBe(isSame);
+  },
+);

@@ -3,7 +3,10 @@ import type { JobObject } from '../../objects.ts';
 import type { JobManifest } from '../types.ts';
 import type { DeploymentObject, Template } from './decide.ts';
 
-/** Why a Deployment cannot be moved without downtime, and what to do; undefined when it can. */
+/**
+ * Returns why a Deployment cannot be moved without downtime, and what to do. Returns undefined if
+ * it can be moved.
+ */
 export function obstacleOf(
   { metadata, spec, status = {} }: DeploymentObject,
   written: JobManifest,
@@ -22,8 +25,8 @@ export function obstacleOf(
 }
 
 /**
- * Returns the job with an annotation that names its Deployment (`deployment/web`), so that a later
- * run recognizes it.
+ * Returns the job with an annotation that names the source Deployment (`deployment/web`), so that a
+ * later run recognizes the job.
  */
 export const withOrigin = (job: JobManifest, old: string): JobManifest => ({
   ...job,
@@ -31,9 +34,9 @@ export const withOrigin = (job: JobManifest, old: string): JobManifest => ({
 });
 
 /**
- * Whether the existing job with the same name as `written` was made from the same Deployment. A job
- * imported without `--take-over` has no origin annotation, so its images and labels are compared
- * instead.
+ * Whether an existing job was made from the same Deployment as `written`, which has the same name.
+ * A job imported without `--take-over` has no origin annotation, so its images and labels are
+ * compared instead.
  */
 export function isOfSameOrigin({ metadata, spec }: JobObject, written: JobManifest): boolean {
   const origin = metadata.annotations?.[ANNOTATION.takenOverFrom];

@@ -24,8 +24,8 @@ const LAST_CALLS_MS = 10_000;
 
 /**
  * Moves Deployments to their jobs one at a time, so the cluster needs spare capacity for only one
- * of them. A Deployment that cannot be moved is kept and the reason is reported in `problems`;
- * rerunning the command resumes the move.
+ * Deployment. If a Deployment cannot be moved, it is kept, and `problems` gives the reason.
+ * Rerunning the command resumes the move.
  */
 export async function takeOver(
   cluster: Cluster,
@@ -63,7 +63,7 @@ async function move(cluster: Cluster, old: string, written: JobManifest): Promis
     nameConflictOf(before.job, written) ??
     obstacleOf(before.deployment, written) ??
     (await missingPermission(cluster, old, planned));
-  if (obstacle !== undefined) throw new Error(`it stays: ${obstacle}`);
+  if (obstacle !== undefined) throw new Error(`the Deployment is kept: ${obstacle}`);
   const instances = instancesFor(before);
   const job = withInstances(written, instances);
   const applied = await cluster.apply({ file: '-', text: JSON.stringify(job) });
@@ -88,8 +88,9 @@ async function move(cluster: Cluster, old: string, written: JobManifest): Promis
 }
 
 /**
- * Waits until the jobs are ready. Errors: the message explains why the Deployment is kept and what
- * to do next. A job that already receives traffic must not be deleted.
+ * Waits until the jobs are ready. Otherwise throws an error that explains why the Deployment is
+ * kept and what to do next. If a job already receives traffic, the error must not advise deleting
+ * it.
  */
 async function untilReady(
   cluster: Cluster,
@@ -102,19 +103,20 @@ async function untilReady(
     const next = isCalled
       ? 'callers use the job already, so keep it: once it is ready, run the same command again'
       : `to give up, run mezzo job kill ${job.metadata.name}`;
-    throw new Error(`it stays, since its job is not ready: ${text}; ${next}`);
+    throw new Error(`the Deployment is kept, because its job is not ready: ${text}; ${next}`);
   }
 }
 
-/**
- * Returns an error message if applying the job would overwrite an unrelated job with the same name.
- */
+/** Returns an error message if an unrelated job has the same name and would be overwritten. */
 const nameConflictOf = (there: JobObject | undefined, written: JobManifest): string | undefined =>
   there === undefined || isOfSameOrigin(there, written)
     ? undefined
     : `another ${there.kind} is named ${there.metadata.name}: \`mezzo job kill ${there.metadata.name}\` if it is not needed; otherwise import without --take-over, and give the new job another name`;
 
-/** Checked before anything starts, since a missing permission would stop the move half-way. */
+/**
+ * Checks the user's permissions before anything starts, because a missing permission would stop the
+ * move half-way.
+ */
 async function missingPermission(
   cluster: Cluster,
   old: string,
@@ -149,8 +151,8 @@ const withInstances = (job: JobManifest, instances = 1): JobManifest => ({
 });
 
 /**
- * Returns the job that an earlier run created. That run either ended before writing the manifest,
- * or wrote it to the file that this run has truncated.
+ * Returns the job that an earlier run created. The manifest from that run may be lost: either that
+ * run ended before writing it, or the current run has truncated the output file.
  */
 async function movedBefore(cluster: Cluster, written: JobManifest): Promise<JobManifest> {
   const job = await jobOf(cluster, written);

@@ -5,7 +5,10 @@ import { readJson } from './readJson.ts';
 import { linkSchema } from './schema.ts';
 import type { WireObject, WireTables } from './types.ts';
 
-/** Reads and writes one message as JSON and as protobuf. Both are read into the JSON form. */
+/**
+ * Reads and writes one message type as JSON and as protobuf. Both readers return the message in its
+ * JSON form.
+ */
 export interface MessageCodec {
   fromJson(json: unknown): Result<WireObject, string>;
   fromProto(bytes: Uint8Array): Result<WireObject, string>;
@@ -13,8 +16,8 @@ export interface MessageCodec {
 }
 
 /**
- * Creates codecs for the messages of one schema, by name. Its tables may be split over several
- * files.
+ * Returns a function that creates the codec for a message, given the message's name. The tables of
+ * the schema may be split over several files.
  */
 export function createCodecs(...parts: readonly WireTables[]): (message: string) => MessageCodec {
   const lookUp = linkSchema(parts);

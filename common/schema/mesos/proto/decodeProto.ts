@@ -157,8 +157,8 @@ const isPacked = (field: Field, wire: number): boolean =>
   wire === WIRE.bytes && wireOf(field) !== WIRE.bytes;
 
 /**
- * A known field number with another wire type counts as an unknown field, as in every protobuf
- * reader.
+ * Whether the wire type matches the field. If it does not, the field is treated as unknown, as in
+ * every protobuf reader.
  */
 function isExpected(field: Field, wire: number): boolean {
   if (field.label === 'map') return wire === WIRE.bytes || wire === wireOf(field);

@@ -155,7 +155,10 @@ const RANGE = {
   uint64: [0n, 2n ** 64n - 1n],
 } as const;
 
-/** Returns a number if it is exact, or a decimal string otherwise. */
+/**
+ * Reads an integer. Returns it as a number if a double can hold it exactly, or as a decimal string
+ * otherwise.
+ */
 function readInteger(type: keyof typeof RANGE, value: unknown, steps: PathSteps): number | string {
   const whole =
     typeof value === 'number'

@@ -10,7 +10,7 @@ export interface WatchRow {
 const FRESH: Shown = { mark: 'running', label: 'up to date' };
 const STALE: Shown = { mark: 'lost', label: 'stale' };
 
-/** The watches of the operator, the oldest data first. */
+/** Returns one row for each of the operator's watches, sorted with the stalest watch first. */
 export const watchRows = (watches: { readonly [kind: string]: number }): readonly WatchRow[] =>
   Object.entries(watches)
     .toSorted(([kind, left], [other, right]) => right - left || (kind < other ? -1 : 1))

@@ -12,7 +12,7 @@ export interface ActivityView {
   readonly about: string;
   readonly fromMs: number;
   readonly toMs: number;
-  /** Where the previous page ended; empty for the first one. */
+  /** Position at which the previous page ended; empty for the first page. */
   readonly after?: string;
 }
 
@@ -59,7 +59,10 @@ export const fixedQuery = ({
 export interface Bucket {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Number of entries; undefined if they are on other pages of the list. */
+  /**
+   * Number of entries in this interval; undefined if the interval is covered by other pages of the
+   * list.
+   */
   readonly count: number | undefined;
   /** Number of entries about problems. */
   readonly bad: number;
@@ -71,8 +74,8 @@ interface TimedEntry {
 }
 
 /**
- * Counts a page's entries, which are sorted newest first, in equal intervals. `hasNext` is true if
- * there are earlier entries.
+ * Splits the time range into equal intervals and counts one page's entries in each. `entries` must
+ * be sorted newest first. `hasNext` is true if there are earlier entries.
  */
 export function countOverTime(
   entries: readonly TimedEntry[],
@@ -98,7 +101,8 @@ export function countOverTime(
 }
 
 /**
- * Text for an empty list. The server stops searching after many entries that the user may not see.
+ * Text for an empty list. If `next` is set, the server stopped searching early, after reading many
+ * entries that the user may not see.
  */
 export const nothingText = (next: string | undefined): string =>
   next === undefined

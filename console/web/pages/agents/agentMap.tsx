@@ -25,7 +25,7 @@ interface CanvasState {
   readonly fills: Map<string, string>;
 }
 
-/** Draws the cells whose colour has changed, or all of them if the layout has. */
+/** Redraws the cells whose colour has changed. If the layout has changed, redraws all cells. */
 function draw(canvas: HTMLCanvasElement, former: CanvasState | undefined, next: CanvasState): void {
   const context = canvas.getContext('2d');
   if (context === null) return;
@@ -70,7 +70,10 @@ function useWidth(element: { readonly current: HTMLElement | null }): number {
   return width;
 }
 
-/** A canvas with a cell per agent. The table shows the same for keyboards and screen readers. */
+/**
+ * A canvas with one cell per agent. Keyboard and screen reader users get the same data from the
+ * table view.
+ */
 export function AgentMap(props: {
   readonly agents: readonly AgentRow[];
   readonly colour: Colour;

@@ -25,7 +25,9 @@ const RANKS = ['lost', 'pending', 'stopping', 'running'];
 export const agentRank = (agent: Pick<AgentRow, 'closed'>): number =>
   RANKS.indexOf(agentShown(agent).mark);
 
-/** Metrics that the map's colours can show, each as a fraction of capacity. */
+/**
+ * Metrics by which the map can be coloured. Each is shown as a fraction of the agent's capacity.
+ */
 export const COLOURS = {
   cpus: 'CPU allocated',
   mem: 'Memory allocated',
@@ -35,7 +37,8 @@ export const COLOURS = {
 export type Colour = keyof typeof COLOURS;
 
 /**
- * Returns a fraction from 0 to 1; undefined if the agent lacks the resource or it is not measured.
+ * Returns the agent's value for a map metric, from 0 to 1. Returns undefined if the agent lacks the
+ * resource or its usage is not measured.
  */
 export function heatOf(agent: AgentRow, colour: Colour): number | undefined {
   const resource = colour === 'unused' ? 'cpus' : colour;

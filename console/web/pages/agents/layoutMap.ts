@@ -44,7 +44,10 @@ export function areasOf(
   }));
 }
 
-/** Racks are blocks about twice as high as wide, preferably without empty cells. */
+/**
+ * Returns the number of columns for a rack. A rack is drawn about twice as high as it is wide,
+ * preferably without empty cells.
+ */
 function columnsFor(agents: number): number {
   const ideal = Math.sqrt(agents / 2);
   const choices = [-1, 0, 1, 2].map((more) => Math.max(1, Math.floor(ideal) + more));
@@ -92,7 +95,7 @@ function place(areas: readonly Area[], width: number, size: number): MapLayout {
   return { cells, labels, size, height: Math.max(0, y - BETWEEN_AREAS) };
 }
 
-/** Positions of all agents, in the largest size that fits. */
+/** Lays out all agents, using the largest cell size that fits. */
 export function layoutMap(areas: readonly Area[], width: number, height: number): MapLayout {
   for (let size = MAX_CELL_SIZE; size > MIN_CELL_SIZE; size -= 1) {
     const layout = place(areas, width, size);
@@ -101,7 +104,7 @@ export function layoutMap(areas: readonly Area[], width: number, height: number)
   return place(areas, width, MIN_CELL_SIZE);
 }
 
-/** The agent under a point; the gap after a cell belongs to it. */
+/** Returns the cell at a point. The gap after a cell counts as part of that cell. */
 export function cellAt({ cells, size }: MapLayout, x: number, y: number): Cell | undefined {
   return cells.find(
     (cell) => x >= cell.x && x < cell.x + size + 1 && y >= cell.y && y < cell.y + size + 1,

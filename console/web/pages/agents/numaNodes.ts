@@ -18,7 +18,9 @@ const counted = (names: readonly string[]): readonly string[] =>
 const speed = (mbps: number | undefined): string =>
   mbps === undefined ? '' : mbps >= 1_000 ? ` ${mbps / 1_000} Gbit/s` : ` ${mbps} Mbit/s`;
 
-/** The devices of each NUMA node; unattached ones are listed with the first. */
+/**
+ * Lists the devices of each NUMA node. Devices without a NUMA node are listed under the first node.
+ */
 export function numaNodes(hardware: Hardware): readonly NumaNode[] {
   const { numaNodes: nodes = [], pciDevices = [], nics = [] } = hardware;
   const first = nodes[0]?.id ?? 0;

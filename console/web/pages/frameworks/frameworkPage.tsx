@@ -16,7 +16,10 @@ import { hrefOf, type PageProps } from '../../route/route.ts';
 import { type FrameworkRow, frameworkShown } from './frameworksPage.tsx';
 import { OutcomeTable } from './outcomes.tsx';
 
-/** The web address of a framework, if it is http or https; others are not linked. */
+/**
+ * Returns a framework's web address if it uses http or https. Other addresses are not shown as
+ * links.
+ */
 const pageOf = (address: string | undefined): string | undefined =>
   address !== undefined && /^https?:\/\//.test(address) ? address : undefined;
 

@@ -51,7 +51,7 @@ const Parts = (props: {
 /** One block per instance, with a legend. */
 export function Blocks(props: {
   readonly blocks: readonly InstanceBlock[];
-  /** Labels that replace the names of the kinds. */
+  /** Legend labels to show instead of the default names of the block kinds. */
   readonly words?: Words;
   readonly children?: ComponentChildren;
 }) {

@@ -25,7 +25,8 @@ function NextStarts({ spec }: Pick<CronJobObject, 'spec'>) {
   const { schedule, timeZone = 'Etc/UTC', suspend } = spec;
   const nowMs = now.value;
   const [loaded, setLoaded] = useState<typeof import('../../../words/nextStarts.ts')>();
-  // Loaded on demand: cron-parser would add a third to the first load of every page.
+  // Load this module on demand, because cron-parser would make every page's first load a third
+  // larger.
   useEffect(() => {
     import('../../../words/nextStarts.ts').then(setLoaded).catch(suggestReload);
   }, []);

@@ -29,7 +29,7 @@ test('gives each instance one block, based on its newest task', () => {
   expect(kinds(5, tasks)).toEqual(['0 new', '1 starting', '2 old', '3 failed', '4 stopping']);
 });
 
-test('shows instances without a task as waiting, even with non-contiguous numbers', () => {
+test('shows instances without a task as waiting, even if the instance numbers have gaps', () => {
   expect(kinds(3, [task(7, 'RUNNING')], { waiting: '9' })).toEqual([
     '0 waiting',
     '7 old',

@@ -24,7 +24,10 @@ export interface UpdateRanges {
   readonly failed?: string | undefined;
 }
 
-/** Block kind for each task mark. Running tasks are classified by their template instead. */
+/**
+ * Maps a task's status mark to a block kind. Running tasks are classified by their template
+ * instead.
+ */
 const KINDS: { readonly [Name in Mark]?: BlockKind } = {
   failed: 'failed',
   lost: 'lost',
@@ -52,7 +55,7 @@ export function newestTasks(tasks: Iterable<TaskRow>): ReadonlyMap<number, TaskR
 
 const rangesOf = (text: string | undefined): ReadonlySet<number> => decodeIndexRanges(text ?? '');
 
-/** Progress of each instance, by number. */
+/** Returns the progress of each instance, ordered by instance number. */
 export function decideBlocks(
   instances: number,
   tasks: Iterable<TaskRow>,

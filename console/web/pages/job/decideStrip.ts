@@ -5,7 +5,8 @@ import type { TaskRow } from '../../data/taskList.ts';
 import { type BlockKind, type InstanceBlock, newestTasks } from './decideBlocks.ts';
 
 /**
- * Block kind for each mark of a live task. Instances with any other mark are waiting to restart.
+ * Maps a live task's status mark to a block kind. An instance with any other mark is waiting to
+ * restart.
  */
 const LIVE: { readonly [Name in Mark]?: BlockKind } = {
   running: 'old',

@@ -50,7 +50,7 @@ test('omits sentences that the agent table already shows', () => {
   ]);
 });
 
-test('offers a filter for the agents that fail a check, if agent rows show that check', () => {
+test('offers a filter for the agents that fail a check, provided that the agents table has the data for that check', () => {
   const checks = ['Insufficient:mem', 'Insufficient:fpga', 'NodeTainted:gpu', 'Constraint:zone'];
   const heldBack = checks.map((check) => ({ check, agents: 1 }));
   const needs = { cpus: '2', mem: '64Gi', fpga: 1 };

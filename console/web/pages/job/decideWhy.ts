@@ -22,7 +22,7 @@ export interface WhyRow {
   readonly agents: number;
   readonly nearest?: string | undefined;
   readonly lacks?: string;
-  /** Filter that finds these agents on their page. */
+  /** Filter text that finds these agents on the agents page. */
   readonly filter?: string | undefined;
   readonly fits?: true;
 }
@@ -33,8 +33,8 @@ export interface Why {
   /** The rest of the operator's message, unchanged: `kubectl describe` shows the same. */
   readonly text: string;
   /**
-   * The role whose limit is the cause: the page then shows the jobs that use it, instead of the
-   * agents.
+   * Set if a role's limit is the cause. The page then lists the jobs that consume the limit,
+   * instead of the agents.
    */
   readonly limit?: { readonly role: string; readonly resource: string };
   readonly rows: readonly WhyRow[];
@@ -69,7 +69,7 @@ export function checkText(check: string): string {
 }
 
 const LIMIT = /^role (\S+) is at its limit: (\S+) /;
-/** Sentences about agents, which the table shows too. */
+/** Matches sentences about agents. The table already shows that information. */
 const AGENT_SENTENCE = /^\d+ agents? /;
 
 /**

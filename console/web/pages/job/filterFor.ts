@@ -1,4 +1,6 @@
-/** Checks that exclude an agent for all tasks: its row shows the same reason. */
+/**
+ * Checks that exclude an agent for all tasks. The agent's row shows the check's name as its state.
+ */
 const CLOSED: ReadonlySet<string> = new Set([
   'NodeNotReady',
   'AgentSuspect',
@@ -14,8 +16,8 @@ const MEASURED: ReadonlySet<string> = new Set(['cpus', 'mem', 'gpus', 'disk']);
 export type Needs = { readonly [resource: string]: string | number };
 
 /**
- * The filter for the agents that fail a check; undefined if their rows do not show it. `needs`:
- * requests of one instance.
+ * Returns the filter text that finds the agents failing a check. Returns undefined if agent rows
+ * lack the data for that check. `needs` is the resource request of one instance.
  */
 export function filterFor(check: string, needs: Needs): string | undefined {
   const [kind = '', resource = ''] = check.split(':', 2);

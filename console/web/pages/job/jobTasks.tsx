@@ -10,7 +10,10 @@ import { MAX_LOGS } from '../task/log/mostLogs.ts';
 import { INSTANCE_COLUMNS, usualTaskOrder } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
 
-/** Link to a task page that shows the logs of several tasks, failing ones first. */
+/**
+ * Returns a link to a task page that shows the logs of several tasks. Failing tasks are chosen
+ * first.
+ */
 function logsHref(tasks: Iterable<TaskRow>): string {
   const { value } = usualTaskOrder;
   const [first, ...others] = [...tasks]

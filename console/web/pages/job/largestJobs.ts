@@ -8,7 +8,10 @@ interface LargestJobs {
   readonly others: { readonly jobs: number; readonly amount: number };
 }
 
-/** Returns the jobs of a role and its sub-roles with the largest allocations of a resource. */
+/**
+ * Returns the jobs that are allocated the most of a resource, among the jobs of a role and its
+ * sub-roles.
+ */
 export function largestJobs(
   jobs: Iterable<JobRow>,
   role: string,

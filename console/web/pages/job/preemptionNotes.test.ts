@@ -5,7 +5,7 @@ const NOW = Date.parse('2026-12-24T03:10:00Z');
 const CHECKOUT = 'ServiceJob/shop/checkout';
 const lost = (at: string, by = CHECKOUT) => ({ id: `p ${at}`, by, rule: 'production first', at });
 
-test('groups tasks that the same job preempted, and leaves out old ones', () => {
+test('groups tasks that the same job preempted, and omits preemptions older than an hour', () => {
   const preempted = [
     lost('2026-12-24T03:04:40Z'),
     lost('2026-12-24T03:04:39Z'),
@@ -45,6 +45,6 @@ test('only jobs have a job page; Pods and agents do not', () => {
   expect([CHECKOUT, 'Pod/shop/db-0', 'Agent/node-7'].map(isJob)).toEqual([true, false, false]);
 });
 
-test('omits the kind only from job names', () => {
+test('strips the kind from job names, but keeps it in other names', () => {
   expect([nameOf(CHECKOUT), nameOf('Agent/node-7')]).toEqual(['shop/checkout', 'Agent/node-7']);
 });

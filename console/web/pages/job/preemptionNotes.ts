@@ -35,7 +35,10 @@ export interface PreemptionNote {
   /** `kind/namespace/name`. */
   readonly who: string;
   readonly after: string;
-  /** Ids of the preemptions in the status of `who`, where the shares are recorded. */
+  /**
+   * Ids of the preemption records in the status of the preempting job (`who`). Those records
+   * contain the shares.
+   */
   readonly ids?: readonly string[];
 }
 
@@ -58,8 +61,8 @@ const lostNote = (lost: readonly Preempted[]): readonly PreemptionNote[] => {
 };
 
 /**
- * Describes the role's share before the oldest and after the newest preemption; the list is newest
- * first. Empty if the shares are unknown.
+ * Describes how the role's share changed from before the oldest preemption to after the newest.
+ * `preemptions` is sorted newest first. Returns an empty string if the shares are unknown.
  */
 export function shareText(preemptions: readonly Preemption[]): string {
   const from = preemptions.at(-1)?.shareBefore;

@@ -15,8 +15,8 @@ import {
 } from './preemptionNotes.ts';
 
 /**
- * Share of the preempting role before and after. Renders nothing for users who may not read the
- * preempting job.
+ * Shows the preempting role's share before and after the preemptions. Renders nothing for users who
+ * may not read the preempting job.
  */
 function Shares({ job, ids }: { readonly job: string; readonly ids: readonly string[] }) {
   const { kind, namespace, name } = parseJobKey(job);

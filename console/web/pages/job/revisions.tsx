@@ -4,7 +4,7 @@ import { Empty } from '../../parts/states.tsx';
 import { inQuery } from '../../route/navigation.ts';
 import { withQuery } from '../../route/route.ts';
 
-/** Link that shows the changes of a revision below the table, or hides them again. */
+/** Returns a link that toggles the display of a revision's changes below the table. */
 function hrefOfChange(revision: number): string {
   const isChosen = inQuery('revision') === String(revision);
   const query = withQuery(location.search, { revision: isChosen ? '' : String(revision) });

@@ -10,8 +10,8 @@ export interface Run {
 
 const MINUTE = 60_000;
 /**
- * Smallest name suffix of a manual run. Scheduled runs end in minutes since 1970, manual runs in
- * seconds.
+ * Smallest name suffix of a manual run. The name of a scheduled run ends in minutes since 1970, and
+ * the name of a manual run ends in seconds since 1970.
  */
 const SECONDS_FROM = 1e9;
 

@@ -8,7 +8,10 @@ import { entriesOfStatus } from './entriesOfStatus.ts';
 
 const PAGE = 100;
 
-/** The activity of a job, from the journal or, without one, from its status. */
+/**
+ * Shows a job's activity from the journal. If there is no journal, uses the events in the job's
+ * status.
+ */
 export function Timeline(props: { readonly job: string; readonly status: StatusHistory }) {
   const [limit, setLimit] = useState(PAGE);
   const path = `api/activity?job=${encodeURIComponent(props.job)}&limit=${limit}`;

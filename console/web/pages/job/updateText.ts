@@ -5,7 +5,7 @@ import { updateShown } from '../../../words/states.ts';
 
 export type UpdateStatus = NonNullable<NonNullable<ServiceJobObject['status']>['update']>;
 
-/** Whether the page shows the update: not if it has succeeded or was aborted. */
+/** Whether the page should show the update. An update that succeeded or was aborted is hidden. */
 export const isNotable = ({ state, finishedAt }: UpdateStatus): boolean =>
   finishedAt === undefined || (state !== 'ROLLED_FORWARD' && state !== 'ABORTED');
 

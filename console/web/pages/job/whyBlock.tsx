@@ -53,7 +53,7 @@ const AgentRows = ({ rows, agents }: { readonly rows: Why['rows']; readonly agen
   </table>
 );
 
-/** The limit of the role, and the jobs that use most of it. */
+/** Shows a role's limit and the jobs that consume the most of that limit. */
 function RoleLimitUsage({
   limit,
   self,

@@ -28,7 +28,7 @@ const Start = ({ job }: { readonly job: JobRow }) => (
   </tr>
 );
 
-/** When cron jobs start next, hour by hour. */
+/** Shows the next start of each cron job, grouped by hour. */
 export function Calendar({ jobs }: { readonly jobs: readonly JobRow[] }) {
   const { hours, suspended } = decideCalendar(jobs);
   if (hours.length === 0 && suspended.length === 0)

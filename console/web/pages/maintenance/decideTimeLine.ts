@@ -25,7 +25,9 @@ const HOUR = 3_600_000;
 const MAX_SPAN_MS = 14 * 24 * HOUR;
 const PHASES = ['Active', 'Scheduled', 'Done'];
 
-/** Windows on one time line: open ones first, then scheduled ones. */
+/**
+ * Lays out maintenance windows on one timeline. Active windows come first, then scheduled windows.
+ */
 export function decideTimeLine(
   windows: readonly MaintenanceWindowObject[],
   nowMs: number,

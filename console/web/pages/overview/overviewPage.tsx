@@ -143,7 +143,7 @@ const CapacityTable = ({ data }: { readonly data: Overview }) => (
   </Block>
 );
 
-/** A role, drawn against its limit if it has one. */
+/** Table row for a role. If the role has a limit, its bar is drawn relative to that limit. */
 const RoleRow = ({ of }: { readonly of: RoleShare }) => (
   <tr>
     <td>
@@ -168,7 +168,7 @@ const RoleRow = ({ of }: { readonly of: RoleShare }) => (
   </tr>
 );
 
-/** The top-level roles. The tooltip of a bar names its resource. */
+/** Table of the top-level roles. Each bar has a tooltip that names the resource it shows. */
 const Roles = ({ roles }: Pick<Overview, 'roles'>) => (
   <Block title="Roles by share">
     <table>

@@ -9,7 +9,10 @@ import { hrefOf } from '../../route/route.ts';
 const PATH = 'api/activity?kind=preemption&limit=500';
 const MAX_ENTRIES = 10;
 
-/** Recent preemptions that involve a role's jobs on either side. Hidden if there are none. */
+/**
+ * Recent preemptions in which a job of this role was the preemptor or the victim. Hidden if there
+ * are none.
+ */
 export function Preemptions({ role }: { readonly role: string }) {
   const jobs = useRows('jobs');
   const { data } = useLoaded<Activity>(PATH, { everyMs: 30_000 });

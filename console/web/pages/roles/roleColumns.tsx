@@ -47,7 +47,10 @@ const TASKS: RoleColumn = {
   cell: ({ role }) => numberText(role.tasks),
 };
 
-/** The columns between the shares and the waiting instances: a bar, or its figures. */
+/**
+ * The columns between the shares and the pending instances, for each view. A view shows either a
+ * bar or the numbers behind it.
+ */
 export const ROLE_VIEWS: { readonly [view: string]: readonly RoleColumn[] } = {
   bars: [
     {

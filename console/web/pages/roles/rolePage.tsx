@@ -40,7 +40,10 @@ import { roleTree, shareOf } from './roleTree.ts';
 
 type RoleRow = FeedRows['roles'];
 
-/** Each resource, compared with the limit or, without one, with the whole cluster. */
+/**
+ * Shows the role's amount of each resource, relative to its limit. A resource without a limit is
+ * shown relative to the whole cluster.
+ */
 const Amounts = ({
   row,
   total,
@@ -213,7 +216,8 @@ export function RolePage({ params }: PageProps) {
   const total = useClusterTotal();
   const row = rows?.get(role);
   const selector = `spec.role=${role}`;
-  // Reloads when the row changes; other changes can wait.
+  // Reload immediately when the row's weight or limit changes. Other changes are picked up by
+  // polling.
   const when = { version: JSON.stringify([row?.weight, row?.limit]), everyMs: 30_000 };
   const objects = useObjects<RoleObject>(
     { kind: 'Role' },

@@ -31,7 +31,7 @@ const INPUT: RoleTreeInput = {
   open: new Set(['eng']),
 };
 
-test('sorts siblings by share, and lists children under their parent only while it is expanded', () => {
+test('sorts siblings by share, and lists children only under an expanded parent', () => {
   expect(roleTree(INPUT).map(({ name, depth }) => `${'  '.repeat(depth)}${name}`)).toEqual([
     'ml',
     'eng',
@@ -50,7 +50,7 @@ test('an idle role has no fair share and does not reduce the shares of others', 
   expect(due.get('idle')).toBeUndefined();
 });
 
-test('a limit far above all others does not shrink their bars', () => {
+test('a very high limit on one role does not shrink the bars of its siblings', () => {
   const roles = [
     role('a', 1, 100, { limit: { cpus: 150 } }),
     role('b', 1, 10, { limit: { cpus: 9_999 } }),

@@ -16,8 +16,8 @@ export interface RoleNode {
   /** Dominant share; undefined while the cluster's capacity is unknown. */
   readonly has: number | undefined;
   /**
-   * Weighted fair share among the siblings that use or request resources; undefined if the role
-   * does neither.
+   * The role's weighted fair share among its active siblings. A role is active if it uses or
+   * requests resources. Undefined if this role is not active.
    */
   readonly due: number | undefined;
   /** Pending instances of the role and its sub-roles. */
@@ -64,7 +64,10 @@ function scaleOf(siblings: readonly RoleRow[], resource: string): number {
   return Math.max(most, ...limits) * 1.02;
 }
 
-/** The visible rows of the tree from top to bottom; siblings by share, the largest first. */
+/**
+ * Returns the visible rows of the tree from top to bottom. Siblings are sorted by share, largest
+ * first.
+ */
 export function roleTree(input: RoleTreeInput): readonly RoleNode[] {
   const waits = waitsByRole(input.jobs);
   const roles = new Map([...input.roles].map((row) => [row.role, row]));

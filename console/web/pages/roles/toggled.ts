@@ -1,8 +1,8 @@
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 
 /**
- * Adds a name to a comma-separated URL list such as `eng,ml`, or removes it along with its
- * descendants.
+ * Toggles a name in a comma-separated list from the URL, such as `eng,ml`. Removing a name also
+ * removes its descendants.
  */
 export function toggled(list: string, name: string): string {
   const names = list.split(',').filter((entry) => entry !== '');

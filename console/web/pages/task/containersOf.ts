@@ -3,8 +3,8 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 const DEFAULT_CONTAINER_ANNOTATION = 'kubectl.kubernetes.io/default-container';
 
 /**
- * The containers of a Pod whose logs can be read: the default one of kubectl first, init containers
- * last.
+ * Returns the containers of a Pod whose logs can be read. kubectl's default container comes first,
+ * and init containers come last.
  */
 export function containersOf(pod: Pod | undefined): readonly string[] {
   if (pod === undefined) return [];

@@ -1,6 +1,9 @@
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 
-/** Warning if a job would fall below its minimum while the successor of one of its tasks starts. */
+/**
+ * Returns a warning if replacing one task would leave the job below `sla.minAvailable` until the
+ * new task starts.
+ */
 export function missingWithout({ spec, status }: ServiceJobObject): readonly string[] {
   const least = spec.sla?.minAvailable ?? 0;
   const running = status?.counts?.running ?? 0;

@@ -12,8 +12,8 @@ import { LogView } from './log/logView.tsx';
 import { MAX_LOGS } from './log/mostLogs.ts';
 
 /**
- * A task's log, merged with any added logs. The selected container applies to all of them, because
- * they usually belong to one job.
+ * Shows a task's log, merged with the logs of any added tasks. The selected container applies to
+ * all these tasks, because they usually belong to the same job.
  */
 export function Log(props: {
   readonly row: TaskRow;

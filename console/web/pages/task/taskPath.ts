@@ -7,7 +7,7 @@ export interface Step {
   readonly state: string;
   readonly label: string;
   readonly atMs: number;
-  /** Undefined for the current state and for a terminal one. */
+  /** Time spent in this state. Undefined for the current state and for a terminal state. */
   readonly tookMs?: number;
 }
 

@@ -27,7 +27,10 @@ function useMeasured(data: PodUsage | undefined): readonly Resources[] {
   return measured.current;
 }
 
-/** Use of a task compared with its allocation; hidden while it does not run or is not measured. */
+/**
+ * Shows a task's usage next to its allocation. Hidden unless the task is running and has
+ * measurements.
+ */
 export function UsedFacts(props: {
   readonly row: TaskRow;
   /** UID of the task's Pod. */

@@ -10,7 +10,7 @@ import { drawnText } from '../../parts/text/drawnText.tsx';
 import { Age } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 
-/** Best estimate, from its row, of when a task entered its current state. */
+/** Estimates when a task entered its current state, from the timestamps in its row. */
 export const sinceOf = ({ ended, started, created }: TaskRow): number =>
   ended ?? started ?? created;
 
@@ -69,7 +69,7 @@ const MESSAGE: Column<TaskRow> = {
   ),
 };
 
-/** Columns on the page of a job: its instances by number. */
+/** Columns of the table on a job's page, which lists the job's instances by number. */
 export const INSTANCE_COLUMNS: readonly Column<TaskRow>[] = [
   {
     name: 'instance',

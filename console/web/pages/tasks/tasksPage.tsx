@@ -16,7 +16,7 @@ import { TASK_COLUMNS } from './taskColumns.tsx';
 import { TaskGrid } from './taskGrid.tsx';
 import { withState } from './withState.ts';
 
-/** Number of tasks in each state; a click filters by it. */
+/** Shows the number of tasks in each state. Clicking a state filters the list by that state. */
 const States = ({ list, text }: { readonly list: TaskList; readonly text: string }) => (
   <nav class="chips" aria-label="By state">
     {Object.entries(list.byState)

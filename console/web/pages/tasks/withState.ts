@@ -1,4 +1,6 @@
-/** Changes the state in a filter, or removes it if it is already set. */
+/**
+ * Sets the state term of a filter. If the filter already has that state, removes the term instead.
+ */
 export function withState(filter: string, state: string): string {
   const term = `state:${state.toLowerCase()}`;
   const others = filter.split(/\s+/).filter((word) => word !== '' && !word.startsWith('state:'));

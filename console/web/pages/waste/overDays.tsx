@@ -5,8 +5,8 @@ import { Answer, Empty } from '../../parts/states.tsx';
 import { WasteBlocks } from './wasteBlocks.tsx';
 
 /**
- * Unused resource-hours over several days. A job that runs only at night counts only for those
- * hours.
+ * Shows unused resource-hours over several days. A job that runs only at night is counted only for
+ * the hours in which it ran.
  */
 export function OverDays({ days, resource }: { readonly days: string; readonly resource: string }) {
   const path = `api/waste?${new URLSearchParams({ days, resource }).toString()}`;

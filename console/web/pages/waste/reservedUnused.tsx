@@ -9,7 +9,8 @@ import { unusedReservations } from './unusedReservations.ts';
 const MAX_ROWS = 25;
 
 /**
- * Reservations that their role does not fully use. Renders nothing for users who may not list them.
+ * Lists reservations that are not fully used by their role. Renders nothing for users who may not
+ * list reservations.
  */
 export function ReservedUnused({ resource }: { readonly resource: string }) {
   const { data } = useObjects<ReservationObject>({ kind: 'Reservation' }, { everyMs: 60_000 });

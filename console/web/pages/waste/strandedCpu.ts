@@ -11,12 +11,12 @@ export interface StrandedCpu {
 }
 
 /**
- * Free CPU that cannot be used, since the free memory of its agent is too little for the median
- * task.
+ * Computes stranded CPU: free CPU on agents that have too little free memory to run a task of
+ * median size.
  */
 export function strandedCpu(agents: Iterable<AgentRow>): StrandedCpu {
   const open = [...agents].filter(({ closed }) => closed === undefined);
-  // Uses the mean of each agent, as the size of single tasks is unknown here.
+  // Individual task sizes are unknown here, so use each agent's mean task size.
   const sizes = open
     .filter(({ tasks }) => tasks > 0)
     .map(({ allocated, tasks }) => (allocated['mem'] ?? 0) / tasks)

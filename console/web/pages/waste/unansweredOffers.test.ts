@@ -8,7 +8,7 @@ const offer = (framework: string, seconds: number, cpus: number) => ({
   since: NOW - seconds * 1_000,
 });
 
-test('the framework with the oldest offer comes first, with its amounts by age', () => {
+test("sums each framework's offers by age, and lists the framework with the oldest offer first", () => {
   const offers = [
     offer('spark', 2, 4_000),
     offer('flink', 90, 1_000),

@@ -19,7 +19,8 @@ export interface OutstandingOffers {
 }
 
 /**
- * Sums outstanding offers per framework, oldest first. No other framework can use these resources.
+ * Sums the outstanding offers of each framework; the framework with the oldest offer comes first.
+ * While resources are offered, no other framework can use them.
  */
 export function unansweredOffers(
   offers: Iterable<Pick<FeedRows['offers'], 'framework' | 'resources' | 'since'>>,

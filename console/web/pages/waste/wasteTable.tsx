@@ -4,7 +4,10 @@ import { amountText } from '../../../words/amounts.ts';
 import { percentText } from '../../../words/numbers.ts';
 import { Bar } from '../../parts/bar.tsx';
 
-/** All bars have the same scale, so that the longest shows the largest waste. */
+/**
+ * Table of unused resources. All bars use the same scale, so the longest bar marks the largest
+ * waste.
+ */
 export function WasteTable(props: {
   readonly rows: readonly WasteRow[];
   readonly resource: string;

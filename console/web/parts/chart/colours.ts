@@ -1,4 +1,7 @@
-/** Resolves colours of the style sheet for a canvas, which does not support `light-dark()`. */
+/**
+ * Returns a function that resolves a style sheet colour for use on a canvas. A canvas does not
+ * support `light-dark()`.
+ */
 export function colourReader(): (name: string) => string {
   const probe = document.createElement('i');
   document.body.append(probe);

@@ -7,7 +7,7 @@ export interface Figure {
   readonly allocated: number | undefined;
 }
 
-/** Summarizes a history: the means of a few equal intervals. */
+/** Summarizes a history by splitting it into a few equal intervals and averaging each interval. */
 export function figuresOf(
   { from, stepMs, series }: History,
   resource: string,

@@ -16,7 +16,9 @@ import { figuresOf } from './figuresOf.ts';
 import { knownFrom } from './knownFrom.ts';
 
 const RANGE_WORDS = { '1h': 'hour', '24h': 'day', '7d': 'week', '30d': 'month' } as const;
-/** Range that needs Prometheus, because the console stores at most a week itself. */
+/**
+ * The range that requires Prometheus, because the console itself stores at most a week of history.
+ */
 const ONLY_PROMETHEUS = '30d';
 
 function Chart(props: {

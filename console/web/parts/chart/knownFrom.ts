@@ -1,6 +1,9 @@
 import { type History, type HistoryRange, RANGE_MS } from '../../../wire.ts';
 
-/** Returns when a chart's data begin, if that is later than the start of the selected range. */
+/**
+ * Returns the time of a chart's first data if that is later than the start of the selected range.
+ * Otherwise returns undefined.
+ */
 export function knownFrom(
   { from, stepMs, knownSince }: Pick<History, 'from' | 'stepMs' | 'knownSince'>,
   range: HistoryRange,

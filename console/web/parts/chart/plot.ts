@@ -9,7 +9,9 @@ const BYTE_STEPS = Array.from({ length: 56 }, (_, power) => 2 ** power);
 
 const twoDigits = (value: number): string => String(value).padStart(2, '0');
 
-/** Label of the time axis: a time of day, or a day of the week. */
+/**
+ * Formats a time axis label as a time of day, or as day and month if the steps are a day or longer.
+ */
 function timeText(seconds: number, stepSeconds: number): string {
   const at = new Date(seconds * 1_000);
   return stepSeconds >= 86_400
@@ -17,7 +19,10 @@ function timeText(seconds: number, stepSeconds: number): string {
     : `${twoDigits(at.getHours())}:${twoDigits(at.getMinutes())}`;
 }
 
-/** A limit above this multiple of the data is not drawn, since it would flatten the curves. */
+/**
+ * A limit is not drawn if it exceeds the highest allocation by more than this factor, because it
+ * would flatten the curves.
+ */
 const MAX_LIMIT_FACTOR = 3;
 
 interface PlotOptions {
@@ -30,8 +35,8 @@ interface PlotOptions {
 }
 
 /**
- * Draws use and allocation over time, from zero, with gaps. Returns a function that removes the
- * chart.
+ * Draws usage and allocation over time. The vertical axis starts at zero, and missing values appear
+ * as gaps. Returns a function that removes the chart.
  */
 export function plot(
   place: HTMLElement,

@@ -99,7 +99,8 @@ function useOrder<T>(props: GridProps<T>, sort: Sort | undefined, view: Scrolled
 }
 
 /**
- * Caches the elements of unchanged rows, which Preact then skips: scrolling draws only new rows.
+ * Caches the rendered elements of unchanged rows. Preact skips cached elements, so scrolling
+ * renders only new rows.
  */
 function useDrawnRows<T>(byKey: ReadonlyMap<string, T>, columns: readonly Column<T>[]) {
   const former = useRef(
@@ -146,8 +147,8 @@ function passingRow<T>(row: T | undefined, [first]: readonly Column<T>[], slot: 
 }
 
 /**
- * Fills the height of rows that are not drawn. It has one cell, as `colspan` would show hidden
- * columns again.
+ * Spacer row that takes up the height of the rows that are not rendered. It has a single cell,
+ * because `colspan` would make hidden columns reappear.
  */
 const Spacer = ({ rows, height }: { rows: number; height: number }) =>
   rows <= 0 ? null : (

@@ -11,7 +11,10 @@ export interface OrderInput<T> {
   readonly down: boolean;
   /** The user has scrolled down, so rows must not move. */
   readonly isReading: boolean;
-  /** The user is scrolling fast, so counting changes, which costs a frame, is skipped. */
+  /**
+   * True while the user is scrolling fast. Changed rows are then not counted, because counting
+   * takes a whole frame.
+   */
   readonly isFlying: boolean;
   readonly nowMs: number;
 }
@@ -31,7 +34,7 @@ export class HeldOrder<T> {
   get keys(): readonly string[] {
     return this.#keys;
   }
-  /** Number of rows that would appear, disappear or move. */
+  /** Number of rows that would appear, disappear or move if the table were sorted again. */
   get changed(): number {
     return this.#changed;
   }

@@ -14,7 +14,10 @@ export class ScrollPace {
   #screens = 0;
   #atMs = Number.NEGATIVE_INFINITY;
 
-  /** Called with each new position, in screens from the top. */
+  /**
+   * Whether the user is scrolling fast. Call it with each new scroll position, measured in screens
+   * from the top.
+   */
   isFlying(screens: number, nowMs: number): boolean {
     const isLeap = Math.abs(screens - this.#screens) >= LEAP;
     const wasMoving = nowMs - this.#atMs < RESTS_AFTER_MS;

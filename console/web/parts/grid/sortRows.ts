@@ -20,11 +20,11 @@ interface Entry {
   readonly key: string;
   value: SortValue;
   place: number;
-  /** Number of the last sort that included this row. */
+  /** Sequence number of the last sort that included this row. */
   round: number;
 }
 
-/** Rows without a value come last in both directions; equal ones are sorted by key. */
+/** Rows without a value come last in both directions. Rows with equal values are sorted by key. */
 function compareEntries(left: Entry, right: Entry, down: boolean): number {
   if (left.value === undefined || right.value === undefined) {
     const known = Number(left.value === undefined) - Number(right.value === undefined);

@@ -10,7 +10,10 @@ export interface ScrolledView extends View {
   readonly isFlying: boolean;
 }
 
-/** The visible part of an element while its page scrolls. Changes in steps, to draw less often. */
+/**
+ * Tracks the visible part of an element while its page scrolls. The result changes in increments of
+ * `step`, to cause fewer renders.
+ */
 export function useView(element: RefObject<HTMLElement | null>, step: number): ScrolledView {
   const [view, setView] = useState(FIRST);
   const [isFlying, setFlying] = useState(false);

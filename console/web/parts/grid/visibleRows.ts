@@ -2,7 +2,10 @@
 const OVERSCAN = 12;
 
 export interface View {
-  /** Top of the screen, relative to the first row; negative above it. */
+  /**
+   * Position of the top of the screen, relative to the first row. It is negative while the screen
+   * starts above that row.
+   */
   readonly top: number;
   readonly height: number;
 }

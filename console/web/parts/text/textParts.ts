@@ -33,8 +33,8 @@ const kindOf = ({ colour, isBold }: Style): string =>
     .join(' ');
 
 /**
- * Visible form of a control character: its Unicode picture, or a name for those that change the
- * text direction.
+ * Returns the visible form of a control character: its Unicode symbol or, for a character that
+ * changes the text direction, its code point.
  */
 function picture(sign: string): string {
   const code = sign.charCodeAt(0);

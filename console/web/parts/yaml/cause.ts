@@ -6,7 +6,8 @@ type Metadata = Open & { readonly annotations?: { readonly [name: string]: strin
 const metadataOf = (content: Open): Metadata => (content['metadata'] ?? {}) as Metadata;
 
 /**
- * Removes the reason of the last change from an object, since it does not apply to the next one.
+ * Removes the previous change's reason from an object, because that reason does not apply to the
+ * next change.
  */
 export function withoutCause(content: Open): Open {
   const { annotations = {}, ...metadata } = metadataOf(content);
@@ -16,8 +17,8 @@ export function withoutCause(content: Open): Open {
 }
 
 /**
- * Adds the reason of a change to an object, in the annotation that kubectl and the revisions of a
- * job use.
+ * Stores the reason for a change in the object's change-cause annotation. kubectl and a job's
+ * revision history read that annotation.
  */
 export function withCause(content: Open, message: string): Open {
   const cause = message.trim();

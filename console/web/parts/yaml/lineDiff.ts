@@ -5,7 +5,10 @@ export interface DiffLine {
   readonly text: string;
 }
 
-/** Past this many changed lines, all lines count as changed. Objects have a few hundred. */
+/**
+ * If more lines than this differ, the diff reports every line as changed. A typical object has only
+ * a few hundred lines.
+ */
 const MAX_EDITS = 2_000;
 
 /** The smallest line diff of two texts. */

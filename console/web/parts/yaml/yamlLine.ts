@@ -4,8 +4,8 @@ export interface YamlPart {
 }
 
 /**
- * Splits a line of YAML for syntax colours. Lines of text blocks may be taken for keys, which does
- * no harm.
+ * Splits a line of YAML for syntax highlighting. A line inside a text block may be mistaken for a
+ * key, which is harmless.
  */
 export function yamlLine(line: string): readonly YamlPart[] {
   if (/^\s*#/.test(line)) return [{ text: line, kind: 'comment' }];

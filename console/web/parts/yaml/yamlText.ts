@@ -3,7 +3,10 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 
 type Open = { readonly [field: string]: unknown };
 
-/** The editable part of an object: without status and the fields that the API server adds. */
+/**
+ * Returns the editable part of an object. It omits the status and any fields that the API server
+ * adds.
+ */
 function editable(object: KubeObject): Open {
   const { metadata, apiVersion, kind, status: _, ...rest } = object as KubeObject & Open;
   const { name, namespace, labels, annotations } = metadata as typeof metadata & Open;

@@ -19,14 +19,13 @@ export const PoolKind = { unreserved: 0, revocable: 1, reserved: 2, volume: 3 } 
 export const Need = { revocable: 1, shared: 2, gpu: 4 } as const;
 
 /**
- * Which clients may be offered an agent. Its free resources count for guarantees only when it is
- * open to all.
+ * Which clients may be offered an agent. The agent's free resources count towards guarantees only
+ * if the agent is open to all clients.
  */
 export const Openness = { closed: 0, open: 1, toTolerant: 2 } as const;
 
 /**
- * If more agents than this are added, they are sorted and merged as a batch instead of being
- * inserted one by one.
+ * Maximum number of new agents to insert one by one. A larger batch is sorted and merged instead.
  */
 const MAX_INSERTIONS = 200;
 
@@ -38,13 +37,13 @@ export class AgentTable {
   firstPool = new Int32Array(16).fill(NONE);
   firstHolding = new Int32Array(16).fill(NONE);
   needs = new Int32Array(16);
-  /** Number of the agent's holding rows that have a hold. */
+  /** Number of the agent's rows in `HoldingTable` that contain a hold. */
   holds = new Int32Array(16);
   /** The agent's `Openness`, which decides whether allocation runs offer it. */
   open = new Uint8Array(16);
   /**
-   * 1 if a pool's free amount is negative, so that reservations must be capped at the agent's
-   * physical capacity.
+   * 1 if any pool of the agent has a negative free amount. Reservations must then be capped at the
+   * agent's physical capacity.
    */
   overdrawn = new Uint8Array(16);
   /** 1 if the next run must visit the agent. */
@@ -53,7 +52,7 @@ export class AgentTable {
   readonly counted: VectorColumn;
   readonly #rows = new RowNumbers();
   readonly #byId = new Map<string, number>();
-  /** Rows in order of id, without those in `#unplaced`. */
+  /** Agent rows sorted by id. Rows in `#unplaced` are not included. */
   #order = new Int32Array(16);
   #orderedCount = 0;
   #unplaced: number[] = [];
@@ -179,7 +178,10 @@ export interface PoolSpec {
   readonly isShared: boolean;
 }
 
-/** Pools of capacity: one row per agent and kind, linked by agent. */
+/**
+ * Columnar table of capacity pools, with one row per agent and pool kind. Each agent's pools form a
+ * linked list.
+ */
 export class PoolTable {
   agent = new Int32Array(16);
   next = new Int32Array(16).fill(NONE);
@@ -187,8 +189,8 @@ export class PoolTable {
   owner = new Int32Array(16);
   needs = new Int32Array(16);
   /**
-   * The free amount against which the agent's filters were last checked. They are checked again
-   * when the free amount grows.
+   * The pool's free amount when the agent's filters were last checked. The filters are checked
+   * again when the free amount grows.
    */
   readonly judged: VectorColumn;
   readonly total: VectorColumn;

@@ -5,15 +5,18 @@ import { hasAny } from './columns.ts';
 import type { Core } from './core.ts';
 import { NONE } from './roleTree.ts';
 
-/** True for an agent without reservations and holds: its allocations can be changed one by one. */
+/**
+ * Whether an agent has no reservations and no holds. The allocations of such an agent can be
+ * changed one by one.
+ */
 export const isPlain = ({ agent, allocations }: AgentFacts): boolean =>
   agent?.reservations.length === 0 && allocations.every((allocation) => allocation.kind !== 'hold');
 
 /**
  * Credits the allocations that an agent no longer has, and charges its new allocations. Offers are
  * always charged again, because `before` may lack the offers of the last run.
- * Output: the credited clients, which may have no allocations left.
- * Assumes: the ledger's tasks match `before`, and the agent satisfies `isPlain` with both lists.
+ * Output: the credited clients. They may have no allocations left.
+ * Assumes: the ledger's tasks match `before`, and `isPlain` is true for both `before` and `now`.
  */
 export function changeHoldings(
   core: Core,
@@ -120,7 +123,7 @@ export function enter(
   }
 }
 
-/** Credits the amounts of a task. */
+/** Credits a task's amounts back to the pool. */
 function vacate(
   core: Core,
   agent: number,

@@ -26,8 +26,8 @@ export interface FrameworkRecord {
 }
 
 /**
- * Columnar table of clients. A client is a framework in one role; the framework sorters order
- * clients.
+ * Columnar table of clients. A client is a framework in one role. Clients are the items that the
+ * framework sorters sort.
  */
 export class ClientTable {
   readonly shares: ShareTable;
@@ -39,11 +39,14 @@ export class ClientTable {
   tiers = new Uint8Array(16);
   /** Row in `MinimumTable` with the client's minimum offer sizes. */
   minimum = new Int32Array(16);
-  /** 1 if the framework is active, is subscribed to the role, and has not suppressed it. */
+  /**
+   * 1 if the framework is active, is subscribed to the role, and has not suppressed offers for the
+   * role.
+   */
   eligible = new Uint8Array(16);
   /**
-   * Number of the client's holding rows. A client with none is removed once its framework leaves
-   * the role.
+   * Number of the client's rows in `HoldingTable`. A client without such rows is removed when its
+   * framework leaves the role.
    */
   holdings = new Int32Array(16);
   /** Head of the client's linked list of filters. */

@@ -40,7 +40,7 @@ export class VectorSpace {
     for (const name in amounts) this.positionOf(name);
   }
 
-  /** Writes amounts into one row; names that are absent become `absent`. */
+  /** Writes amounts into one row. Resources missing from `amounts` get the value `absent`. */
   read(amounts: Resources | undefined, into: Float64Array, base: number, absent = 0): void {
     for (let k = 0; k < this.stride; k++) into[base + k] = absent;
     for (const name in amounts) into[base + this.positionOf(name)] = amounts[name] ?? 0;
@@ -141,7 +141,7 @@ export function grownFloats(old: Float64Array, rows: number): Float64Array<Array
 }
 
 /**
- * Allocates and releases row numbers. The number returned is not necessarily the lowest unused
+ * Allocates and releases row numbers. An allocated number is not necessarily the lowest unused
  * number.
  */
 export class RowNumbers {

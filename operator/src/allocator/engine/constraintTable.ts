@@ -7,7 +7,8 @@ const ADMITTED = 1;
 const REFUSED = 2;
 
 /**
- * Caches which agents satisfy the offer constraints of frameworks, until their attributes change.
+ * Caches which agents satisfy each framework's offer constraints. An agent's result is valid until
+ * the agent's attributes change.
  */
 export class ConstraintTable {
   readonly #agents: AgentTable;

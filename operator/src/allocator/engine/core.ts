@@ -19,7 +19,7 @@ export class Core {
   readonly ledger: Ledger;
   readonly constraints: ConstraintTable;
   readonly cycle: Cycle;
-  /** Agents that the next run visits; `isAllDue` means all of them. */
+  /** Agents that the next run must visit. If `isAllDue` is true, it visits every agent. */
   readonly dueAgents: number[] = [];
   isAllDue = false;
   /** Scratch buffer for amounts being added to the ledger. The next `read` overwrites it. */
@@ -44,8 +44,8 @@ export class Core {
   }
 
   /**
-   * Copies a row into the scratch vector, because ledger operations modify the row while they read
-   * the amounts.
+   * Copies a row into the scratch vector. The copy is needed because a ledger operation may modify
+   * the same row that supplies its amounts.
    */
   copy(column: VectorColumn, row: number): Float64Array {
     const { data } = this.#read;
@@ -66,8 +66,8 @@ export class Core {
   }
 
   /**
-   * Whether any quota is set. If so, resources freed on one agent may allow a role to use any other
-   * agent.
+   * Whether any quota is set. With quotas, freeing resources on one agent can let a role receive
+   * offers on any other agent.
    */
   get isBoundByQuotas(): boolean {
     const { quota, tiers } = this.ledger;
@@ -159,8 +159,8 @@ export class Core {
   }
 
   /**
-   * The pool of a reservation, of a volume or of revocable capacity; `NONE` when the agent has
-   * none.
+   * Returns the agent's pool for a reservation, a volume or revocable capacity. Returns `NONE` if
+   * the agent has no such pool.
    */
   findPool(agent: number, kind: number, reservationId = ''): number {
     const { agents, pools } = this.ledger;
@@ -186,7 +186,9 @@ export class Core {
     return pool;
   }
 
-  /** Removes a pool without capacity and holdings; an agent's first pool stays. */
+  /**
+   * Removes a pool if it has no capacity and no holdings. An agent's first pool is never removed.
+   */
   maybeRemovePool(agent: number, pool: number): void {
     const { agents, pools, holdings, space } = this.ledger;
     const { stride } = space;

@@ -11,16 +11,17 @@ import { childrenOf, drawNext, randomOrder } from './randomOrder.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
 /**
- * The passes that a run makes over the agents, in order: roles with unmet guarantees; all roles;
- * and, if offers are capped at fair shares, a last pass for the resources left over by the caps.
+ * The passes that a run makes over the agents, in order. `guarantees` serves roles with unmet
+ * guarantees. `rest` serves all roles. `uncapped` runs only if offers are capped at fair shares,
+ * and offers the resources that the caps left over.
  */
 export type Stage = 'guarantees' | 'rest' | 'uncapped';
 
 /**
- * Visits agents one by one and offers their free resources to clients in the order of the sorters.
+ * Visits agents one by one and offers their free resources to clients in sorter order.
  *
- * Roles are sorted when the visit of an agent begins, frameworks when the visit of their role
- * begins, as in Mesos.
+ * As in Mesos, roles are sorted again for each agent, and a role's frameworks are sorted when that
+ * role's turn comes.
  * Source: Mesos `hierarchical.cpp`, `__generateOffers`.
  */
 export class Cycle {
@@ -72,7 +73,10 @@ export class Cycle {
     this.#visitRoles();
   }
 
-  /** Returns the roles, or the frameworks of role `path`, in their order at the start of a run. */
+  /**
+   * Returns the roles in the order that a run would start with. If `path` is given, returns that
+   * role's frameworks instead.
+   */
   order(path: string | undefined, rng: { next(): number }): readonly string[] {
     const { roles, clients, options } = this.#ledger;
     this.#rng = rng;
@@ -106,8 +110,8 @@ export class Cycle {
   }
 
   /**
-   * Walks the role tree in pre-order. Visits closed roles only if the agent has resources that are
-   * exempt from limits.
+   * Walks the role tree in pre-order. Closed roles (those at their limit) are visited only if the
+   * agent has resources that are exempt from limits.
    */
   #walk(parent: number, includesClosed: boolean): boolean {
     const { roles } = this.#ledger;
@@ -210,8 +214,8 @@ export class Cycle {
   }
 
   /**
-   * Second stage: drafts an offer of all visible resources, within limits and excluding the
-   * headroom for unmet guarantees.
+   * Second stage: drafts an offer of all resources that the client can see. The offer stays within
+   * limits and leaves enough headroom for unmet guarantees.
    */
   #fitRest(client: number): boolean {
     const { clients, quota } = this.#ledger;
@@ -231,8 +235,8 @@ export class Cycle {
   }
 
   /**
-   * First stage: drafts an offer for the unmet part of the role's guarantee, plus as much more as
-   * limits and other guarantees allow.
+   * First stage: drafts an offer for the unmet part of the role's guarantee. Adds any extra
+   * resources that limits and other roles' guarantees allow.
    */
   #fitGuarantee(client: number): boolean {
     const { clients, quota, space } = this.#ledger;
@@ -298,8 +302,8 @@ export class Cycle {
   }
 
   /**
-   * Computes how much of each resource may be offered beyond `granted`. A resource with no unmet
-   * guarantee is unlimited.
+   * Computes how much of each resource may be offered in addition to `granted`. A resource is
+   * unlimited if no unmet guarantee needs it.
    */
   #headroomLeft(role: number, granted: Float64Array, into: Float64Array): void {
     const { quota, headroom, space } = this.#ledger;
@@ -371,7 +375,10 @@ export class Cycle {
     return minimums.satisfiedMask(sum, 0) === 0;
   }
 
-  /** Whether at least one eligible client has not declined all of the agent's free resources. */
+  /**
+   * Whether any eligible client could still be offered something here, that is, its decline filters
+   * do not cover all of the agent's free resources.
+   */
   #hasUnblocked(): boolean {
     const { clients, filters } = this.#ledger;
     const { blocked } = filters;
@@ -392,7 +399,9 @@ export class Cycle {
   }
 }
 
-/** All roles with eligible clients, in the order of a walk. */
+/**
+ * Returns all roles that have eligible clients, in the order in which the tree walk visits them.
+ */
 function rolesInOrder(roles: RoleTree, rng: { next(): number }): readonly number[] {
   const order: number[] = [];
   const enter = (parent: number): void => {

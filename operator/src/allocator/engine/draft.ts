@@ -5,10 +5,11 @@ import { Pieces } from './pieces.ts';
 import { NONE } from './roleTree.ts';
 
 /**
- * A candidate offer: the resources that one client could be offered on one agent, by pool. The
- * instance is reused for every candidate.
+ * A candidate offer: the resources that one client could be offered on one agent, as one piece per
+ * pool. The same object is reused for every candidate.
  *
- * Amounts held for the client are already charged, so neither limits nor the headroom reduce them.
+ * Amounts held for the client are already charged, so they are not capped by limits or by the
+ * headroom.
  */
 export class Draft {
   readonly pieces: Pieces;
@@ -34,8 +35,8 @@ export class Draft {
   }
 
   /**
-   * Collects the resources visible to the client. `own` excludes the reservations of ancestor
-   * roles.
+   * Collects the resources that are visible to the client. If `reservations` is `own`, the
+   * reservations of ancestor roles are excluded.
    */
   gather(client: number, agent: number, reservations: 'own' | 'own and ancestors'): void {
     const { agents, pools, clients, space } = this.#ledger;
@@ -244,7 +245,8 @@ export class Draft {
   }
 
   /**
-   * Caps the held or the unheld part of a pool at the remaining capacity; returns the amount used.
+   * Caps either the held part or the unheld part of a pool at the remaining capacity. Returns the
+   * amount of capacity that the part uses.
    */
   #cutPool(
     client: number,

@@ -33,8 +33,8 @@ export function admitAgent(
 /**
  * Replaces an agent and its allocations in the ledger, and keeps the agent's decline filters.
  *
- * `before` is the previous input for the agent, or undefined if it is new. Allocations that exceed
- * the agent's total are accepted. The result is the same as in a freshly loaded ledger.
+ * `before` is the previous input for the agent, or undefined for a new agent. Allocations that
+ * exceed the agent's total are accepted. The result is the same as in a freshly loaded ledger.
  */
 export function putAgent(
   core: Core,
@@ -92,7 +92,8 @@ function openAgent(core: Core, agent: AllocatorAgent): number {
 }
 
 /**
- * Credits all allocations of an agent. Returns their clients, which may have no allocations left.
+ * Credits all allocations of an agent. Returns the clients that owned them; these clients may have
+ * no allocations left.
  */
 function clearHoldings(core: Core, agent: number): readonly number[] {
   const { ledger } = core;
@@ -103,7 +104,7 @@ function clearHoldings(core: Core, agent: number): readonly number[] {
     clients.push(holdings.client[row] as number);
     ledger.withdraw(row, core.copy(holdings.offered, row), 0);
     ledger.vacate(row, core.copy(holdings.used, row), 0);
-    // At this point, amounts that were taken from a hold have returned to it.
+    // Any amounts that offers took from a hold are back in the hold at this point.
     if ((agents.holds[agent] as number) > 0) ledger.hold(row, core.copy(holdings.held, row), 0, -1);
     ledger.dropIfEmpty(agent, row);
     row = next;
@@ -157,7 +158,10 @@ function enterFields(
   agents.needs[row] = agent.hasGpus ? Need.gpu : 0;
 }
 
-/** Subtracts reservations from the total, which includes them and may be less than their sum. */
+/**
+ * Subtracts the reservations from the agent's total. The total includes the reservations, but may
+ * be smaller than their sum.
+ */
 function enterReservations(
   core: Core,
   agent: number,
@@ -211,7 +215,7 @@ function isSameReservations(
 }
 
 /**
- * Removes all pools but the unreserved pool, so that they are recreated in the order of the new
+ * Removes all pools except the unreserved pool. They are then recreated in the order of the new
  * reservations. The agent must have no holdings.
  */
 function dropOtherPools(core: Core, agent: number): void {
@@ -254,14 +258,14 @@ function enterAllocation(core: Core, agent: number, allocation: ChargedAllocatio
   for (const { reservation, amount } of allocation.reservedParts)
     enter(core, agent, poolOf(core, agent, reservation), allocation, amount);
   if (isEmpty(allocation.revocable)) return;
-  // Revocable capacity cannot be held: it counts as used.
+  // A hold cannot cover revocable capacity, so the revocable part of a hold counts as used.
   const taken = allocation.kind === 'hold' ? { ...allocation, kind: 'task' as const } : allocation;
   enter(core, agent, core.revocablePool(agent), taken, allocation.revocable);
 }
 
 /**
- * Charges (or, with −1, credits) an allocation on an agent that no longer exists. All of it counts
- * as unreserved. Its client is not removed until the allocation is credited.
+ * Charges an allocation on an agent that no longer exists, or credits it if `sign` is −1. The whole
+ * allocation counts as unreserved. The client is not removed until the allocation is credited.
  */
 export function chargeElsewhere(core: Core, allocation: Allocation, sign: 1 | -1): void {
   const { ledger } = core;

@@ -4,8 +4,8 @@ import type { FrameworkRecord } from './clientTable.ts';
 import type { Core } from './core.ts';
 
 /**
- * Adds or replaces a framework and keeps its allocations. Clears the decline filters of roles that
- * it no longer suppresses.
+ * Adds or replaces a framework and keeps its allocations. If the framework stops suppressing offers
+ * for a role, its decline filters for that role are cleared.
  */
 export function putFramework(core: Core, framework: AllocatorFramework): void {
   const { ledger } = core;

@@ -3,14 +3,14 @@ import { ROOT } from './roleTree.ts';
 
 /**
  * Computes how much more a client may be offered before it reaches its fair share of the cluster.
- * At each level of the role tree, the share is divided by weight among the roles that are eligible
- * for offers.
+ * At each level of the role tree, the parent's share is divided by weight among the child roles
+ * that are eligible for offers.
  */
 export class FairShares {
   readonly #ledger: Ledger;
   /**
-   * Per-run cache, keyed by role: the fraction of the cluster that each of the role's clients is
-   * entitled to.
+   * Maps a role to the fraction of the cluster that each of its clients is entitled to. Cached for
+   * one run.
    */
   readonly #fractions = new Map<number, number>();
 
@@ -23,8 +23,8 @@ export class FairShares {
   }
 
   /**
-   * Writes the maximum that the client may still be offered to `into`. Returns false if it may be
-   * offered nothing.
+   * Writes into `into` the maximum amounts that the client may still be offered. Returns false if
+   * the client may be offered nothing.
    */
   due(client: number, into: Float64Array): boolean {
     const { clients, totals, space } = this.#ledger;

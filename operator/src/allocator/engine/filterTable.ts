@@ -9,15 +9,16 @@ import { NONE } from './roleTree.ts';
 /**
  * Decline filters, indexed by client and agent.
  *
- * A filter suppresses any offer that fits within the declined amounts. The `blocked` bit caches
- * whether this applies to all free resources of an agent. A blocked client is skipped until more
- * resources become free there, so a run is cheap when every client has declined everything.
+ * A filter suppresses any offer that fits within the declined amounts. The `blocked` bit records
+ * that a client's filter covers all free resources of an agent. A blocked client is skipped until
+ * more resources become free on that agent, so a run is cheap when every client has declined
+ * everything.
  * Source: Mesos `RefusedOfferFilter`, `hierarchical.cpp`.
  */
 export class FilterTable {
   /**
-   * Per agent, `any` marks the clients that have a filter there, and `blocked` marks the clients
-   * whose filters cover all of its free resources.
+   * For each agent, `any` marks the clients that have a filter on it. `blocked` marks the clients
+   * whose filters cover all of the agent's free resources.
    */
   readonly any = new BitTable();
   readonly blocked = new BitTable();
@@ -29,7 +30,10 @@ export class FilterTable {
   #client = new Int32Array(16);
   #agent = new Int32Array(16);
   #refusal = new Int32Array(16);
-  /** Number of the last run before the filter was added: the next run must respect the filter. */
+  /**
+   * Number of the last run before the filter was added. The filter must not be removed until a
+   * later run has applied it.
+   */
   #madeAfterRun = new Int32Array(16);
   #nextOfAgent = new Int32Array(16);
   #previousOfAgent = new Int32Array(16);
@@ -72,7 +76,9 @@ export class FilterTable {
     return this.#firstOfAgent[agent] !== NONE;
   }
 
-  /** Adds a filter that expires at `untilMs`, and removes older filters that it covers. */
+  /**
+   * Adds a filter that expires at `untilMs`. Removes any older filters that the new filter covers.
+   */
   add(client: number, agent: number, refused: RefusedVectors, untilMs: number, run: number): void {
     if (this.any.has(agent, client)) {
       this.#dropCovered(client, agent, refused, untilMs);
@@ -166,8 +172,8 @@ export class FilterTable {
   }
 
   /**
-   * Removes expired filters that at least one run has applied, and calls `freed` with the agent of
-   * each.
+   * Removes each expired filter that at least one run has applied, and calls `freed` with that
+   * filter's agent.
    */
   expire(nowMs: number, freed: (agent: number) => void): void {
     const waiting = this.#unseen;
@@ -339,8 +345,8 @@ export class FilterTable {
   }
 
   /**
-   * Updates the bits after a filter is removed. If the client has other filters on the agent, each
-   * of them must be checked again.
+   * Updates the `any` and `blocked` bits after a filter is removed. The client's other filters on
+   * the agent must be checked again.
    */
   #refreshBits(client: number, agent: number): void {
     this.blocked.unset(agent, client);

@@ -1,7 +1,10 @@
 import { grownInts, RowNumbers, type VectorColumn, type VectorSpace } from './columns.ts';
 import { NONE } from './roleTree.ts';
 
-/** The amounts a client has of one pool: one row per client and pool, linked by agent. */
+/**
+ * Columnar table of holdings. A holding is the amounts that one client has in one pool. Each
+ * agent's holdings form a linked list.
+ */
 export class HoldingTable {
   client = new Int32Array(16);
   pool = new Int32Array(16);

@@ -32,15 +32,15 @@ export class Ledger {
   readonly tiers: TierColumns;
   readonly frameworks = new Map<string, FrameworkRecord>();
   /**
-   * Total free resources that are neither reserved nor held, on agents that are open to all
-   * frameworks.
+   * Total free resources that are neither reserved nor held. Only agents that are open to all
+   * frameworks count.
    */
   readonly headroom: VectorColumn;
   /** Number of allocation runs so far. */
   run = 0;
   /**
-   * For each role, a bit mask of the minimum-offer lists used by it or its sub-roles. Bits are
-   * never cleared.
+   * For each role, a bit mask of the minimum-offer lists that the role or its sub-roles use. Bits
+   * are never cleared.
    */
   #minimumMask = new Int32Array(16);
   readonly #maybeClosed: number[] = [];
@@ -165,7 +165,10 @@ export class Ledger {
     }
   }
 
-  /** When an offer shrinks, the part that came from a hold is held again, not credited. */
+  /**
+   * When an offer shrinks, the part that came from a hold returns to the hold instead of being
+   * credited.
+   */
   #giveBackToHold(holding: number, credited: Float64Array): void {
     const { holdings, pools, space } = this;
     const pool = holdings.pool[holding] as number;
@@ -183,7 +186,8 @@ export class Ledger {
   }
 
   /**
-   * Moves amounts from free to used, for a task that was not launched from an offer in this ledger.
+   * Moves amounts from free to used. This is for tasks that were not launched from an offer in this
+   * ledger.
    */
   occupy(holding: number, amounts: Float64Array, base: number, tier = 0): void {
     const { holdings } = this;
@@ -228,7 +232,10 @@ export class Ledger {
     this.#charge(holdings.client[holding] as number, pool, amounts, base, -1);
   }
 
-  /** Charges (or ends) a hold; its amounts stay free on the agent, but only for its client. */
+  /**
+   * Charges a hold, or ends it if `sign` is −1. Held amounts stay free on the agent, but only the
+   * hold's client can be offered them.
+   */
   hold(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const { holdings, pools } = this;
     const { stride } = this.space;
@@ -284,7 +291,7 @@ export class Ledger {
 
   /**
    * Like `refreshAgent`, for use after offers are made or returned. Only guarantees need the
-   * headroom, so its update is deferred while there are none.
+   * headroom, so the headroom update is deferred while no role has a guarantee.
    */
   refreshAfterOffers(agent: number): void {
     if (this.quota.guaranteed.size > 0 || this.agents.overdrawn[agent] === 1)
@@ -357,7 +364,7 @@ export class Ledger {
 
   /**
    * Closes the roles whose limits leave no room for an offer, and reopens the others. Must not be
-   * called during a walk of a sorter.
+   * called while a sorter is being iterated.
    */
   refreshClosed(): void {
     if (this.#maybeClosed.length === 0) return;
@@ -367,14 +374,18 @@ export class Ledger {
       for (let k = 0; k < stride; k++) left[k] = this.quota.limitLeft(role, k);
       const mask = this.minimums.satisfiedMask(left, 0) & (this.#minimumMask[role] as number);
       const own = this.options.mode === 'mesos' ? (this.roles.leaf[role] as number) : NONE;
-      // In Mesos a limit binds the role but not its sub-roles, so only its own clients are closed.
+      // In Mesos, a limit applies to the role but not to its sub-roles, so only the role's own
+      // clients are closed.
       if (own !== NONE) this.roles.setClosed(role, false);
       this.roles.setClosed(own === NONE ? role : own, mask === 0);
     }
     this.#maybeClosed.length = 0;
   }
 
-  /** Lowers (1) or raises (−1) the free amounts of a pool. A shared volume always stays free. */
+  /**
+   * Lowers a pool's free amounts if `sign` is 1, and raises them if it is −1. A shared volume
+   * always stays free.
+   */
   #draw(pool: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const { pools } = this;
     if (pools.isShared(pool)) return;
@@ -386,7 +397,10 @@ export class Ledger {
     if (sign < 0) this.filters.grew(pools.agent[pool] as number, pool);
   }
 
-  /** Charges both sorters, and the quota for unreserved non-revocable amounts. */
+  /**
+   * Charges the role sorter and the framework sorter. Also charges the quota, if the amounts are
+   * unreserved and non-revocable.
+   */
   #charge(client: number, pool: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const { clients, pools } = this;
     const role = clients.role[client] as number;
@@ -395,7 +409,7 @@ export class Ledger {
       this.consume(role, amounts, base, sign);
   }
 
-  /** Charges (or credits) both sorters. */
+  /** Charges (or credits) the role sorter and the framework sorter. */
   chargeClient(client: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const { clients } = this;
     const role = clients.role[client] as number;

@@ -45,14 +45,14 @@ export class MinimumTable {
     return row;
   }
 
-  /** Returns the mask bit of a list. All lists from row `MASK_BITS` on share the last bit. */
+  /** Returns the mask bit of a list. All lists in row `MASK_BITS` or higher share the last bit. */
   bit(row: number): number {
     return 1 << Math.min(row, MASK_BITS);
   }
 
   /**
-   * Returns a mask of the lists that the amounts satisfy. The shared last bit is always set if any
-   * list uses it.
+   * Returns a mask of the lists that the amounts satisfy. The last bit is shared by several lists,
+   * so it is always set if any list uses it.
    */
   satisfiedMask(amounts: Float64Array, base: number): number {
     let mask = this.#first.length > MASK_BITS ? 1 << MASK_BITS : 0;

@@ -2,11 +2,11 @@ import { grownInts } from './columns.ts';
 import type { ShareTable } from './shareTable.ts';
 
 /**
- * Members of one level of a sorter, kept in order.
+ * The members of one level of a sorter, in sorted order.
  *
- * A charge only marks a member, so that walks over `members` are not disturbed. `reorder` moves the
- * marked ones (binary search and one block move each), or sorts all when many were charged or the
- * cluster's totals changed.
+ * Charging a member only marks it, so that a loop over `members` is not disturbed. `reorder` then
+ * moves each marked member with one binary search and one block move. It sorts all members instead
+ * if many were charged or the cluster's totals changed.
  */
 export class OrderedGroup {
   members = new Int32Array(4);
@@ -101,7 +101,7 @@ export class OrderedGroup {
     this.size++;
   }
 
-  /** The position of a member, found by the key it was sorted by. */
+  /** Finds a member's position by binary search, using the key from the last time it was sorted. */
   #placeOf(row: number): number {
     let low = 0;
     let high = this.size - 1;

@@ -1,6 +1,8 @@
 import { grownInts, type VectorColumn, type VectorSpace } from './columns.ts';
 
-/** A reusable list of amounts by pool, which allocates no objects. */
+/**
+ * A reusable list of pieces, each with a pool and its amounts. Using the list allocates no objects.
+ */
 export class Pieces {
   count = 0;
   pool = new Int32Array(16);

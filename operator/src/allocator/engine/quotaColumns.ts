@@ -4,12 +4,12 @@ import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 /**
  * Guarantees, limits and consumption of each role, updated incrementally.
  *
- * *Consumed* is the sum of reservations (used or not) and unreserved non-revocable allocations,
- * including sub-roles.
- * *Unmet* is the amount still needed to satisfy the guarantees of the role or its sub-roles, capped
- * by its limit.
+ * *Consumed* is the sum of a role's reservations (used or not) and its unreserved non-revocable
+ * allocations. It includes sub-roles.
+ * *Unmet* is the amount still needed to satisfy the guarantees of the role or its sub-roles. It is
+ * capped by the role's limit.
  * In `mezzo` mode quotas apply at every level. In `mesos` mode they apply only to top-level roles,
- * and the caller sets no others.
+ * and the caller sets no quotas on sub-roles.
  * Source: Mesos `hierarchical.cpp` for the top level; the lower levels are a Mezzo extension.
  */
 export class QuotaColumns {
@@ -17,7 +17,7 @@ export class QuotaColumns {
   readonly limit: VectorColumn;
   readonly consumed: VectorColumn;
   readonly unmet: VectorColumn;
-  /** Sum of `unmet` of the role's children. */
+  /** Sum of the `unmet` amounts of the role's children. */
   readonly unmetBelow: VectorColumn;
   /** `guaranteed` holds the roles that have a guarantee, `limited` the roles that have a limit. */
   guaranteed = new Set<number>();
@@ -108,7 +108,10 @@ export class QuotaColumns {
         into[k] = Math.min(into[k] as number, this.limitLeft(row, k));
   }
 
-  /** Like `hardRoom`, minus the unmet guarantees of other roles under the same limits. */
+  /**
+   * Like `hardRoom`, but also subtracts the unmet guarantees of other roles that share the same
+   * limits.
+   */
   roomBesideGuarantees(role: number, into: Float64Array, held: Float64Array): void {
     const { stride } = this.#space;
     into.fill(Number.POSITIVE_INFINITY, 0, stride);
@@ -126,9 +129,9 @@ export class QuotaColumns {
   }
 
   /**
-   * Computes the amounts that the role may claim under a guarantee: either its own, or the part of
-   * an ancestor's guarantee that sibling roles do not need, subject to the limits in between.
-   * Returns false if it can claim nothing.
+   * Computes the amounts that the role may claim under a guarantee. The role may claim its own
+   * guarantee, or the part of an ancestor's guarantee that sibling roles do not need. Limits
+   * between the role and that ancestor still apply. Returns false if the role can claim nothing.
    */
   claim(role: number, into: Float64Array, held: Float64Array): boolean {
     const { stride } = this.#space;
@@ -158,8 +161,8 @@ export class QuotaColumns {
   }
 
   /**
-   * Computes the amounts that must stay free in the cluster for unmet guarantees if the role is
-   * offered more than `granted`, the part that a guarantee covers.
+   * Computes the amounts that must stay free in the cluster for unmet guarantees when the role is
+   * offered more than `granted`. `granted` is the part of the offer that a guarantee covers.
    */
   heldFrom(role: number, granted: Float64Array, into: Float64Array): void {
     const { stride } = this.#space;
@@ -213,7 +216,7 @@ export class QuotaColumns {
         unmet[at] = lacking;
         unmetBelow[above + k] = (unmetBelow[above + k] as number) + change;
       }
-      // Consumption was charged to all roles above, so continue there even when this row is
+      // Consumption was also charged to all ancestors, so continue upwards even if this row is
       // unchanged.
       if (!changed && row === role && this.guaranteed.size === 0) return;
     }

@@ -2,8 +2,8 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
 /**
- * Roles in a weighted random order: a role's chance is its weight among its siblings, times its
- * parent's.
+ * Returns the roles in a weighted random order. A role's probability is its fraction of the total
+ * weight of its siblings and itself, multiplied by its parent's probability.
  * Source: Mesos `sorter/random/sorter.cpp` (weighted shuffle: draw u^(1/weight), largest first).
  */
 export function randomOrder(
@@ -48,8 +48,8 @@ export function childrenOf(tree: RoleTree, parent: number, includesClosed: boole
  * Picks one of the first `left` rows at random, in proportion to weight, and swaps it to the end of
  * that range.
  *
- * Drawing all rows equals the weighted shuffle of `randomOrder` for one level of the tree. A walk
- * that ends early needs fewer draws.
+ * Repeating this for all rows is equivalent to the weighted shuffle in `randomOrder`, for one level
+ * of the tree. A walk that ends early needs fewer draws.
  */
 export function drawNext(
   tree: RoleTree,
@@ -83,8 +83,8 @@ function* membersOf(
 }
 
 /**
- * Returns the logarithm of u^(1/weight). It sorts in the same order, and stays precise for small
- * weights.
+ * Returns the logarithm of u^(1/weight). The logarithm sorts in the same order as the value itself,
+ * and stays precise for small weights.
  */
 function keyOf(weight: number, rng: { next(): number }): number {
   return Math.log(Math.max(rng.next(), Number.MIN_VALUE)) / weight;

@@ -25,7 +25,10 @@ export class RefusalTable {
   readonly #ownRead: VectorColumn;
   readonly #lentRead: VectorColumn;
   readonly #rows = new RowNumbers();
-  /** The last refusal on each agent: the next one often has the same amounts. */
+  /**
+   * The last refusal on each agent. It is cached because the next refusal often has the same
+   * amounts.
+   */
   #lastOfAgent = new Int32Array(16).fill(NONE);
   readonly #space: VectorSpace;
   readonly #pools: PoolTable;
@@ -89,7 +92,7 @@ export class RefusalTable {
     this.release(last);
   }
 
-  /** True when everything offered was refused. */
+  /** Whether this refusal covers everything in the offer. */
   covers(row: number, offer: Pieces): boolean {
     const { stride } = this.#space;
     for (let k = 0; k < stride; k++) {
@@ -106,8 +109,8 @@ export class RefusalTable {
   }
 
   /**
-   * Whether the refusal covers all free amounts in the agent's pools that a client with the
-   * capabilities `handles` can use.
+   * Whether the refusal covers all free amounts in the agent's pools. Only pools that are usable
+   * with the capabilities `handles` count.
    */
   coversPools(row: number, firstPool: number, handles: number, what: 'free' | 'judged'): boolean {
     const pools = this.#pools;
@@ -135,7 +138,7 @@ export class RefusalTable {
     };
   }
 
-  /** True when `refused` covers everything that this row refuses. */
+  /** Whether the given vectors cover all the amounts that this row refuses. */
   isWithin(row: number, { own, lent }: RefusedVectors): boolean {
     const { stride } = this.#space;
     for (let k = 0; k < stride; k++) {

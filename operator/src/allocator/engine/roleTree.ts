@@ -15,12 +15,12 @@ const CLOSED = 2;
 /**
  * The roles as a tree of shares.
  *
- * A role with clients that also has sub-roles keeps its own clients in a *virtual leaf* `.` of
- * weight 1 below it.
- * Only nodes with an eligible client below them are in a group. A node is *closed* when its limit
- * has no room for any offer of unreserved resources; closed nodes are in a separate group, which
- * most walks skip.
- * Source: Mesos `sorter/drf/sorter.cpp` for the tree; closed groups are Mezzo's.
+ * If a role has both clients and sub-roles, its own clients are placed in a *virtual leaf*: a child
+ * named `.` with weight 1.
+ * A node belongs to a sorted group only if its subtree has an eligible client. A node is *closed*
+ * when its limit leaves no room for any offer of unreserved resources. Closed nodes are in a
+ * separate group, which most walks skip.
+ * Source: Mesos `sorter/drf/sorter.cpp` for the tree; closed groups are a Mezzo extension.
  */
 export class RoleTree {
   readonly shares: ShareTable;
@@ -35,8 +35,8 @@ export class RoleTree {
   eligible = new Int32Array(16);
   below = new Int32Array(16);
   /**
-   * 1 for each role whose sub-roles and frameworks are visited in random order. The engine's option
-   * sets this for the root.
+   * 1 for each role whose sub-roles and frameworks are visited in random order. For the root, the
+   * engine's `sorter` option sets this.
    */
   isRandom = new Uint8Array(16);
   /** Reference count of each row (from clients, sub-roles, quota, weight and reservations). */
@@ -87,8 +87,8 @@ export class RoleTree {
   }
 
   /**
-   * Drops one reference. Removes the role if it has none left, along with any ancestors that become
-   * unused.
+   * Drops one reference to a role. If no references remain, removes the role and any ancestors that
+   * become unused.
    */
   release(row: number): void {
     this.uses[row] = (this.uses[row] as number) - 1;
@@ -111,14 +111,14 @@ export class RoleTree {
     }
   }
 
-  /** Notes that the order of a row among its siblings may have changed. */
+  /** Marks a row whose position among its siblings may have changed. */
   touch(row: number): void {
     const place = this.#place[row] as number;
     if (place === ABSENT) return;
     this.#group(this.parent[row] as number, place).touch(row);
   }
 
-  /** Adds `by` eligible clients to a role. */
+  /** Changes a role's count of eligible clients by `by`. */
   addEligible(role: number, by: number): void {
     this.eligible[role] = (this.eligible[role] as number) + by;
     const own = this.leaf[role] as number;
@@ -183,7 +183,9 @@ export class RoleTree {
     return row;
   }
 
-  /** Called for the first sub-role: moves the role's own holdings to a virtual leaf. */
+  /**
+   * Called when a role gets its first sub-role. Moves the role's own holdings to a virtual leaf.
+   */
   #splitLeaf(role: number): void {
     const leaf = this.#newRow(this.paths[role] as string, '.', role);
     this.isLeaf[leaf] = 1;

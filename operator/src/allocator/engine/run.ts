@@ -6,7 +6,8 @@ import type { Core } from './core.ts';
 import type { Stage } from './cycle.ts';
 
 /**
- * The phases of a run, in order. One step prepares something, visits one agent or makes one offer.
+ * The phases of a run, in order. Each step runs one preparation phase, visits one agent or makes
+ * one offer.
  */
 type Phase = 'candidates' | 'names' | 'order' | Stage | 'offers' | 'done';
 
@@ -37,7 +38,7 @@ export class Run {
   #phase: Phase = 'candidates';
   #at = 0;
 
-  /** Calls `deliver` with each offer once all are decided. */
+  /** The run calls `deliver` with each offer, after all offers have been decided. */
   constructor(
     core: Core,
     options: Pick<AllocateOptions, 'nowMs' | 'seed'>,
@@ -80,8 +81,8 @@ export class Run {
   }
 
   /**
-   * Runs one preparation phase. Each is a separate step, because it takes milliseconds with tens of
-   * thousands of agents.
+   * Runs one preparation phase. Each phase is a separate step, because with tens of thousands of
+   * agents it takes milliseconds.
    */
   #prepare(phase: 'candidates' | 'names' | 'order'): void {
     const core = this.#core;
@@ -151,8 +152,8 @@ function takeDue(core: Core): Int32Array {
 }
 
 /**
- * Sorts the fullest agents first, because their remaining capacity best fits a small offer. Ties
- * keep the seeded order.
+ * Sorts agents from fullest to emptiest, because a full agent's remaining capacity is the best fit
+ * for a small offer. Ties keep the seeded order.
  */
 function orderByFree(core: Core, order: Int32Array): void {
   const { agents, pools, totals, space } = core.ledger;

@@ -40,10 +40,10 @@ export class ClusterTotals {
 }
 
 /**
- * Stores the allocations and the sort key of each member of a sorter. The key is the dominant share
- * divided by weight, then the number of allocations, then the name.
+ * Stores the allocations and the sort key for each member of a sorter. Members sort by dominant
+ * share divided by weight, then by number of allocations, then by name.
  *
- * Keys are cached, so a member keeps its position after a charge until its group is reordered.
+ * Keys are cached, so a charged member keeps its position until its group is reordered.
  * Source: Mesos `sorter/drf/sorter.cpp`.
  */
 export class ShareTable {

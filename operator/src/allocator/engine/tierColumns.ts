@@ -20,11 +20,11 @@ export interface TierPart {
 /**
  * Tracks the resources used by each tier in each role, and the tier limits.
  *
- * A tier limit applies to all resources of tasks, including reserved and revocable resources. An
- * offer has no tier, so it is capped at the combined remaining limit of the tiers that its
- * framework uses. Each individual limit is checked at launch, when the task's tier is known. Usage
- * without a tier counts as production. In `mezzo` mode limits apply at every level; in `mesos` mode
- * only to top-level roles.
+ * A tier limit applies to all resources that tasks use, including reserved and revocable resources.
+ * An offer has no tier. It is therefore capped at the sum of the remaining limits of all tiers that
+ * its framework uses. The limit of a single tier is checked at launch, when the task's tier is
+ * known. Usage without a tier counts as production. In `mezzo` mode limits apply at every level; in
+ * `mesos` mode they apply only to top-level roles.
  */
 export class TierColumns {
   /** One column per tier and one row per role. A role's row includes its sub-roles. */
@@ -39,8 +39,8 @@ export class TierColumns {
   readonly #holdings: HoldingTable;
   readonly #topOnly: boolean;
   /**
-   * One column per tier and one row per holding. Production usage is the remainder of `used`, so
-   * its column stays empty.
+   * Usage per holding: one column per tier and one row per holding. The production column stays
+   * empty, because production usage is computed as the holding's `used` minus the other tiers.
    */
   readonly #ofHolding: readonly VectorColumn[];
 
@@ -101,7 +101,7 @@ export class TierColumns {
   }
 
   /**
-   * Divides an amount of a holding among the tiers, taking from production first and then from each
+   * Divides amounts from a holding among the tiers. Takes from production first, and then from each
    * following tier.
    */
   split(holding: number, amounts: Float64Array, base: number): readonly TierPart[] {
@@ -123,7 +123,7 @@ export class TierColumns {
     return parts;
   }
 
-  /** The amounts of a holding that tasks of a tier use. */
+  /** Returns how much of resource `k` in a holding is used by tasks of one tier. */
   usedOf(holding: number, tier: number, k: number): number {
     const at = holding * this.#space.stride + k;
     if (tier > 0) return this.#ofHolding[tier]?.data[at] ?? 0;

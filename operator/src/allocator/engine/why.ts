@@ -15,8 +15,8 @@ interface Cause {
  * Explains, for each agent, why a framework got no offer in a role. Uses the state after the last
  * run.
  *
- * Skips agents that the last run offered to the framework. Visits every agent, so it is computed
- * only on demand.
+ * Skips agents that the last run offered to the framework. This function visits every agent, so it
+ * is called only on demand.
  */
 export function whyNot(
   core: Core,
@@ -96,7 +96,10 @@ function amountFault(
   return { check: 'NotInLastRun' };
 }
 
-/** Returns the draft's shortfall against the closest resource set in the minimum-offer list. */
+/**
+ * Returns the amounts that the draft lacks to satisfy the closest resource set in the minimum-offer
+ * list.
+ */
 function missingFor(core: Core, minimum: number): Resources {
   const { space, minimums } = core.ledger;
   const have = space.write(core.cycle.draft.sum.data, 0);
@@ -107,7 +110,8 @@ function missingFor(core: Core, minimum: number): Resources {
 }
 
 /**
- * Sums, over all resources, how far `have` falls short of `want`, in parts per million of `want`.
+ * Measures how far `have` falls short of `want`. Each resource's shortfall is expressed in parts
+ * per million of the wanted amount, and the results are summed.
  */
 function shortfallPpm(want: Resources, have: Resources): number {
   let ppm = 0;

@@ -10,9 +10,12 @@ export interface Damage {
 }
 
 /**
- * Orders preemptions by damage, least first. Prefers the fewest victims; then the lowest tier and
- * priority, comparing the highest-ranked victims first; then the youngest victims, comparing the
- * oldest first; then the smallest surplus; then names.
+ * Orders preemptions by damage, least first. The criteria, in order, are:
+ * 1. fewest victims;
+ * 2. lowest tier and priority, comparing the highest-ranked victims first;
+ * 3. youngest victims, comparing the oldest victims first;
+ * 4. smallest surplus;
+ * 5. names.
  * Guarantees: returns zero only for the same victims on the same agent.
  */
 export function compareDamage(left: Damage, right: Damage): number {
@@ -26,7 +29,10 @@ export function compareDamage(left: Damage, right: Damage): number {
   );
 }
 
-/** Orders single victims, the best first: lower tier, lower priority, younger, then by name. */
+/**
+ * Orders tasks so that the preferred victim comes first: by lower tier, then lower priority, then
+ * younger age, then name.
+ */
 export function compareVictims(left: RunningTask, right: RunningTask): number {
   return (
     TIER_RANK[left.tier] - TIER_RANK[right.tier] ||
@@ -43,7 +49,10 @@ function ranksOf(victims: readonly RunningTask[]): readonly (readonly [number, n
     .toSorted((left, right) => right[0] - left[0] || right[1] - left[1]);
 }
 
-/** Negated start times, the oldest first, so that a smaller number is a younger task. */
+/**
+ * Returns the victims' start times, oldest first. The times are negated, so that a smaller number
+ * means a younger task.
+ */
 function agesOf(victims: readonly RunningTask[]): readonly (readonly [number])[] {
   return victims
     .map((task) => [-task.startedAtMs] as const)

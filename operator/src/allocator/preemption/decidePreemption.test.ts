@@ -100,12 +100,12 @@ describe('which tasks may preempt which', () => {
     expect(decide({ tasks: [own] })).toEqual(['NoEligibleVictims 1']);
   });
 
-  test('revocable amounts of a victim are not reclaimed', () => {
+  test("does not count a victim's revocable resources as freed", () => {
     const borrower = task('r', 0, { tier: 'revocable', resources: {}, revocable: { cpus: 4000 } });
     expect(decide({ tasks: [borrower] })).toEqual(['VictimsNotEnough 1']);
   });
 
-  test("a victim's resources that return to another role's reservation are not reclaimed", () => {
+  test("does not count a victim's resources as freed if they return to another role's reservation", () => {
     expect(decide({ tasks: [task('p', 4000, { reserved: { cpus: 4000 } })] })).toEqual([
       'VictimsNotEnough 1',
     ]);
@@ -120,7 +120,7 @@ describe('when the free capacity is needed for a guarantee', () => {
     consumption: { roles, consumed: new Map([['db', { cpus: db }]]) },
     free: { cpus: freeCpus },
   });
-  /** `db` lacks 2 CPUs; A1 has 5 free. */
+  /** Role `db` needs 2 more CPUs to meet its guarantee. Agent A1 has 5 CPUs free. */
   const room = { now: roomOf(5000, 4000), soon: roomOf(5000, 4000) };
   const agents = [agent('A1', 5000)];
   const given = { agents, room };
@@ -156,7 +156,7 @@ describe('alternatives to preemption', () => {
     ).toEqual(['FitsWithoutPreemption 1']);
   });
 
-  test('only the offers needed are rescinded, when rescinding is enough', () => {
+  test('rescinds only the necessary offers when rescinding frees enough resources', () => {
     const rescindable = [
       { offer: offerId('1-1'), role: rolePath('x'), resources: { cpus: 1000 } },
       { offer: offerId('1-2'), role: rolePath('x'), resources: { cpus: 4000 } },
@@ -177,7 +177,7 @@ describe('alternatives to preemption', () => {
     expect(decide({ agents, tasks })).toEqual(victims('p'));
   });
 
-  test('victims cover only the amount that rescinded offers and terminating tasks do not free', () => {
+  test('victims are chosen only for the shortfall that remains after offers are rescinded and terminating tasks exit', () => {
     const rescindable = [{ offer: offerId('1-1'), role: rolePath('x'), resources: { cpus: 1000 } }];
     const tasks = [
       task('going', 1000, { terminating: true }),
@@ -308,7 +308,7 @@ describe('limits', () => {
     expect(decide({ tasks: [task('m', 4000, mine)], quota })).toEqual(victims('m'));
   });
 
-  test('rescinding offers does not help a role at its limit, because offers do not count towards it', () => {
+  test('rescinding offers does not help a role at its limit, because offers do not count towards the limit', () => {
     const rescindable = [
       { offer: offerId('1-1'), role: CANDIDATE.role, resources: { cpus: 4000 } },
     ];
@@ -317,7 +317,7 @@ describe('limits', () => {
     expect(decide({ agents, quota: limited(6000) })).toMatchObject({ rescind: ['1-1'] });
   });
 
-  test('preempting a victim under the same limit frees its part of the limit', () => {
+  test('preempting a task that counts against the same limit makes room within that limit', () => {
     const tasks = [task('p', 4000), task('q', 4000, { role: rolePath('eng/lab'), priority: 5 })];
     expect(decide({ tasks, quota: limited(10_000) })).toEqual(victims('q'));
   });

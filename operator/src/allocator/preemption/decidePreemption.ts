@@ -37,11 +37,12 @@ type AgentVerdict =
 /**
  * Decides which tasks a pending instance should preempt, if any.
  *
- * Chooses no victims if an agent has capacity, can get it by rescinding offers, or will have it
- * once terminating tasks exit (unless their capacity is held for others). Otherwise picks the least
- * damaging plan across all agents: fewest victims, lowest tier and priority, youngest, smallest
- * surplus, then names. A plan has at most `MAX_VICTIMS` victims. Once they are gone, the candidate
- * fits within the limits of its role and all ancestors.
+ * Chooses no victims if an agent already has capacity, or can get it by rescinding offers. The same
+ * applies if an agent will have capacity once terminating tasks exit, unless that capacity is held
+ * for other tasks. Otherwise picks the least damaging plan across all agents: fewest victims,
+ * lowest tier and priority, youngest, smallest surplus, then names. A plan has at most
+ * `MAX_VICTIMS` victims. Once the victims are gone, the candidate fits within the limits of its
+ * role and all ancestors.
  * Guarantees: every victim is strictly below the candidate in (tier, priority), so preemptions
  * cannot form a loop.
  * Does not: check placement constraints; `agents` must already satisfy them.
@@ -95,7 +96,10 @@ function judgeAgent(
 
 interface VictimContext {
   readonly tasks: readonly RunningTask[];
-  /** Free resources without victims, after offers are rescinded and terminating tasks are gone. */
+  /**
+   * Resources that will be free after offers are rescinded and terminating tasks exit, without
+   * preempting any task.
+   */
   readonly soon: Resources;
   readonly gaining: readonly QuotaPart[];
   readonly best: PreemptionPlan | undefined;
@@ -122,7 +126,7 @@ function judgeVictims(
   if (!respectsGuaranteesWithout(input, eligible))
     return { kind: 'fault', check: 'HeldForGuarantees' };
   const deficit = shortfall(need, soon);
-  // Do not search for more victims than the best plan on another agent needs.
+  // Do not search for victim sets larger than the best set found on another agent.
   const bestSize = context.best?.victims.length;
   const found = searchVictims({
     eligible,
@@ -190,9 +194,9 @@ function neededOffers(
 }
 
 /**
- * Returns the amounts that must be free: the candidate's request, plus any holds for other tasks on
- * the same resources. Holds are added to the request instead of being subtracted from the free
- * amounts, because they may exceed the free amounts.
+ * Returns the amounts that must be free: the candidate's request, plus any amounts of the same
+ * resources that are held for other tasks. Holds may exceed the free amounts, so they are added to
+ * the request instead of being subtracted from the free amounts.
  */
 function demandOn(input: PreemptionInput, agent: PreemptionAgent): Resources {
   const need = input.candidate.resources;
@@ -218,7 +222,7 @@ function quotaOf(task: RunningTask): QuotaPart {
   };
 }
 
-/** True when the candidate fits all its limits once `freed` is gone. */
+/** Whether the candidate fits within all its limits once the `freed` tasks are gone. */
 function isWithinLimits(input: PreemptionInput, freed: readonly QuotaPart[]): boolean {
   const { candidate, quota } = input;
   for (const path of pathAndAncestors(candidate.role)) {
@@ -240,7 +244,7 @@ function isWithinLimits(input: PreemptionInput, freed: readonly QuotaPart[]): bo
 
 /**
  * Whether the cluster can run the candidate and still meet other roles' guarantees. If not, the
- * candidate gets no offer, however much an agent has free.
+ * candidate gets no offer, even if an agent has enough free resources.
  */
 function respectsGuarantees({ candidate, room }: PreemptionInput, when: 'now' | 'soon'): boolean {
   return (
@@ -250,8 +254,8 @@ function respectsGuarantees({ candidate, room }: PreemptionInput, when: 'now' | 
 }
 
 /**
- * Whether other roles' guarantees can be met once the victims are gone. A victim within its role's
- * guarantee frees nothing, because the role may claim those resources again.
+ * Whether other roles' guarantees can be met once the victims are gone. Preempting a task that its
+ * role's guarantee covers frees nothing, because that role may claim the resources again.
  */
 function respectsGuaranteesWithout(
   { candidate, room }: PreemptionInput,
@@ -302,7 +306,7 @@ function partsPerMillion(amounts: Resources, total: Resources): number {
 
 function comparePlans(left: PreemptionPlan, right: PreemptionPlan): number {
   const damageOf = (plan: PreemptionPlan): Damage => ({ ...plan, agent: plan.agent });
-  // Without victims, the fewest rescinded offers are the least damage.
+  // If neither plan has victims, prefer the plan that rescinds fewer offers.
   const offers =
     left.victims.length === 0 && right.victims.length === 0
       ? left.rescind.length - right.rescind.length

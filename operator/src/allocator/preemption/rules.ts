@@ -22,7 +22,7 @@ export function ruleFor(
 
 /**
  * Returns the resources that stopping a task frees for the candidate. Revocable resources never
- * count, and reserved resources count only if both have the same role.
+ * count. Reserved resources count only if the task and the candidate have the same role.
  */
 export function reclaimedFrom(candidate: PreemptionCandidate, task: RunningTask): Resources {
   return task.role === candidate.role

@@ -25,8 +25,8 @@ interface SearchState {
   readonly search: VictimSearch;
   readonly ordered: readonly RunningTask[];
   /**
-   * Pruning bounds. For each missing resource and start position: prefix sums of the remaining
-   * tasks' amounts, largest first.
+   * Bounds for pruning the search, indexed by missing resource and then by start position. Each
+   * entry holds prefix sums of the amounts that the remaining tasks free, sorted largest first.
    */
   readonly bounds: ReadonlyMap<string, readonly (readonly number[])[]>;
   best: Damage | undefined;
@@ -34,11 +34,12 @@ interface SearchState {
 }
 
 /**
- * Returns the least damaging set of victims on an agent, or undefined if no set of at most
- * `maxVictims` suffices.
+ * Returns the least damaging set of victims on an agent. Returns undefined if `maxVictims` victims
+ * cannot free enough.
  *
  * Tries set sizes in increasing order. Among tasks that differ only in age and name, it tries the
- * better victims first. A branch is pruned if even the largest remaining tasks would not suffice.
+ * preferred victims first. A branch is pruned if even the largest remaining tasks would not
+ * suffice.
  * Guarantees: the least damage according to `compare`. If the search reaches `MAX_STEPS`, it
  * returns any sufficient set that a greedy choice finds.
  */
@@ -60,7 +61,7 @@ export function searchVictims(search: VictimSearch): Damage | undefined {
   return undefined;
 }
 
-/** Groups tasks that differ only in age and name, the best first. */
+/** Groups tasks that differ only in age and name. Preferred victims come first. */
 function groupAlike(sorted: readonly RunningTask[], search: VictimSearch): readonly RunningTask[] {
   const groups: RunningTask[][] = [];
   for (const task of sorted) {
@@ -102,14 +103,17 @@ function choose(
   for (let at = from; at + left <= state.ordered.length; at++) {
     const task = state.ordered[at];
     if (task === undefined) return;
-    // An equivalent but better victim was already tried at this position, so this task cannot
-    // improve the result.
+    // The previous task is equivalent but a preferred victim, and was already tried at this
+    // position. This task cannot improve the result.
     if (at > from && isAlike(state.ordered[at - 1], task, state.search)) continue;
     choose(state, at + 1, left - 1, [...chosen, task]);
   }
 }
 
-/** False when even the `left` largest tasks from `from` on would not cover the deficit. */
+/**
+ * Whether the deficit can still be covered by adding `left` more tasks, chosen from position `from`
+ * onwards. Assumes the largest tasks are chosen.
+ */
 function isReachable(
   state: SearchState,
   from: number,

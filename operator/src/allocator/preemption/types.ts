@@ -19,8 +19,8 @@ export interface PreemptionAgent {
   readonly id: AgentId;
   readonly total: Resources;
   /**
-   * `total` minus all tasks (including terminating tasks) and outstanding offers, restricted to
-   * resources that the candidate's role may use. Holds for other tasks are not subtracted; see
+   * `total` minus all tasks (including terminating tasks) and outstanding offers. Only resources
+   * that the candidate's role may use are included. Holds for other tasks are not subtracted; see
    * `heldForOthers`.
    */
   readonly free: Resources;
@@ -85,11 +85,11 @@ export interface PreemptionPlan {
   /** Empty when rescinding offers is enough. */
   readonly victims: readonly RunningTask[];
   readonly rescind: readonly OfferId[];
-  /** Resources of the victims that the candidate's role may use. */
+  /** The part of the victims' resources that the candidate's role may use. */
   readonly freed: Resources;
   /**
-   * Resources freed beyond the candidate's need, in parts per million of the agent's total, summed
-   * over all resources.
+   * Resources freed beyond the candidate's need. Each resource is measured in parts per million of
+   * the agent's total, and the results are summed.
    */
   readonly surplusPpm: number;
   /** Absent if there are no victims. */
@@ -112,7 +112,9 @@ export type PreemptionFault = (typeof PREEMPTION_FAULTS)[number];
 
 export interface NoPreemption {
   readonly kind: 'none';
-  /** In the order of `PREEMPTION_FAULTS`; each agent counts once. */
+  /**
+   * The reasons, in the order of `PREEMPTION_FAULTS`. Each agent is counted under one reason only.
+   */
   readonly reasons: readonly {
     readonly check: PreemptionFault;
     readonly agents: number;

@@ -8,9 +8,9 @@ export interface AuthenticatorOptions {
 }
 
 /**
- * Selects the check by the scheme of the header. Wrong credentials never fall back to the anonymous
- * principal. Credentials with an unsupported scheme are ignored, as in Mesos, whose clients may
- * send them without being asked.
+ * Creates an authenticator that selects a check by the scheme of the `Authorization` header. Wrong
+ * credentials never fall back to the anonymous principal. Credentials with an unsupported scheme
+ * are ignored, as in Mesos, because Mesos clients may send them without being asked.
  */
 export function createAuthenticator(options: AuthenticatorOptions): Authenticator {
   const accepted = options.basic === undefined ? 'a bearer token' : 'a bearer token or HTTP Basic';

@@ -2,8 +2,8 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { AuthOutcome, CredentialCheck } from './types.ts';
 
 /**
- * Secrets of the principals for HTTP Basic, by name; read for each check, so that a changed Secret
- * takes effect.
+ * Returns the HTTP Basic secret of each principal, by name. It is called for each check, so that
+ * changes to the Secret take effect.
  */
 export type BasicSecrets = () => ReadonlyMap<string, string>;
 

@@ -35,8 +35,8 @@ export interface TokenReviewOptions {
 }
 
 /**
- * Checks bearer tokens with the API server. Results are cached by digest: 60 s for valid tokens, 5
- * s for invalid ones.
+ * Checks bearer tokens with the API server. Results are cached by token digest: valid tokens for 60
+ * seconds, and invalid tokens for 5 seconds.
  */
 export function createTokenReview(options: TokenReviewOptions): CredentialCheck {
   const cache = new ExpiringCache<AuthOutcome>(options.clock, MAX_CACHED);

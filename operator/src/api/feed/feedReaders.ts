@@ -27,7 +27,9 @@ export interface FeedReadersOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly access: AccessReviewer;
-  /** Maximum bytes queued for one reader. A burst may be several times larger. */
+  /**
+   * Maximum bytes queued for one reader. A short burst may exceed this limit several times over.
+   */
   readonly bufferBytes: number;
   /** Maximum bytes queued for all readers together. Default: 64 MiB. */
   readonly maxWaitingBytes?: number;
@@ -47,11 +49,14 @@ interface Opening extends Pick<Reader, 'visibility' | 'reviewed'> {
 
 /** Interval of heartbeats to every reader. */
 const HEARTBEAT_MS = 15_000;
-/** Number of heartbeats between permission checks. The results are cached for a minute anyway. */
+/**
+ * Number of heartbeats between permission checks. More frequent checks would not help, because the
+ * results are cached for a minute.
+ */
 const REVIEW_BEATS = 4;
 /**
- * Readers that connect within this time share a snapshot, because all readers reconnect after a
- * leader change.
+ * Readers that connect within this period share one snapshot. This matters after a leader change,
+ * when all readers reconnect together.
  */
 const SNAPSHOT_MS = 30_000;
 const MAX_SNAPSHOTS = 16;
@@ -81,8 +86,8 @@ export class FeedReaders {
   }
 
   /**
-   * Opens the stream. Sends the changes since `position`, or everything if that is unknown. Throws
-   * `ReviewUnavailable`, before anything is sent, if permissions cannot be reviewed.
+   * Opens the stream. Sends the changes since `position`, or all rows if the position is unknown.
+   * If permissions cannot be checked, throws `ReviewUnavailable` before sending anything.
    */
   async add(response: ServerResponse, principal: Principal, position?: string): Promise<void> {
     this.#opening += 1;
@@ -130,8 +135,8 @@ export class FeedReaders {
   }
 
   /**
-   * Returns a cached snapshot if the changes since it was taken are still available, and otherwise
-   * a new snapshot.
+   * Returns a cached snapshot if all later changes are still available. Otherwise takes a new
+   * snapshot.
    */
   async #snapshot(run: FeedRun, visibility: VisibleScopes): Promise<FeedSnapshot> {
     const key = `${run.id} ${visibility.key}`;
@@ -175,7 +180,7 @@ export class FeedReaders {
     return this.#following?.run.tables.accesses() ?? [];
   }
 
-  /** A row with a new access rule requires a review of the permissions of all readers. */
+  /** Rechecks the permissions of all readers when a row with a new access rule appears. */
   #reviewNew(): void {
     const rules = this.#rules();
     for (const reader of this.#all) {
@@ -187,8 +192,8 @@ export class FeedReaders {
   }
 
   /**
-   * Disconnects a reader whose permissions have changed: when it reconnects, it gets the right
-   * rows.
+   * Disconnects a reader if its permissions have changed. The reader gets the correct rows when it
+   * reconnects.
    */
   async #reviewAgain({ visibility, stream }: Reader, rules: readonly AccessScope[]): Promise<void> {
     try {

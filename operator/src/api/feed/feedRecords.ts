@@ -9,14 +9,20 @@ import { packRecord, type StoredRecord, storedAsIs } from '../streams/storedReco
 
 /** All rows that are visible to readers with a given set of permissions. */
 export interface FeedSnapshot {
-  /** Contains at least all changes up to this revision; send later changes after it. */
+  /**
+   * The snapshot contains at least all changes up to this revision. Later changes must be sent
+   * after the snapshot.
+   */
   readonly revision: number;
   readonly records: readonly StoredRecord[];
 }
 
 type Run = Pick<FeedRun, 'id' | 'revision' | 'tables'>;
 
-/** Packs all rows that these readers may see; yields to the event loop after each part. */
+/**
+ * Encodes all rows that readers with the given permissions may see. Yields to the event loop after
+ * each part.
+ */
 export async function snapshotOf(
   { revision, tables }: Run,
   { sees }: VisibleScopes,
@@ -27,7 +33,10 @@ export async function snapshotOf(
   return { revision, records };
 }
 
-/** The changes for these readers, followed by their new position. */
+/**
+ * Returns the records for the changes that readers with this visibility may see, followed by a
+ * record with their new position.
+ */
 export const recordsOf = (
   run: Run,
   changes: FeedChanges,
@@ -56,7 +65,7 @@ export function revisionAt(
 
 const hashOf = ({ key }: VisibleScopes): string => shortHash(key, 11);
 
-/** Builds the text directly, since rows are stored as JSON. */
+/** Builds the JSON text by concatenation, because the rows are already stored as JSON. */
 const textOf = ({ table, rows, gone }: TableUpdate): string =>
   `{"table":"${table}","rows":[${rows.join(',')}],"gone":${JSON.stringify(gone)}}`;
 

@@ -30,7 +30,7 @@ const visibilityOf = (
 const listsPodsIn = (namespace: string) => (question: AccessQuestion) =>
   'resource' in question && question.resource === 'pods' && question.namespace === namespace;
 
-test('a caller with `get` on the feed path sees all rows, including later ones', async () => {
+test('a caller with `get` on the feed path sees all rows, including rows added later', async () => {
   const mayPath = (question: AccessQuestion) =>
     'path' in question && question.path === FEED_PATH && question.verb === 'get';
   const { sees } = await visibilityOf('console', [], mayPath);
@@ -45,7 +45,7 @@ test('other callers see the objects they may list, and their own frameworks', as
   expect(bob.key).not.toBe(alice.key);
 });
 
-test('a service account sees its own namespace, and gets a different key from accounts in other namespaces', async () => {
+test('a service account sees its own namespace, and its visibility key differs from accounts in other namespaces', async () => {
   const own = await visibilityOf('system:serviceaccount:apps:default', ALL);
   expect(ALL.filter(own.sees)).toEqual([IN_APPS]);
   const other = await visibilityOf('system:serviceaccount:third:default', ALL);
@@ -53,7 +53,7 @@ test('a service account sees its own namespace, and gets a different key from ac
   expect(own.key).not.toBe(other.key);
 });
 
-test('callers with the same key see the same rows, including later ones', async () => {
+test('callers with the same visibility key see the same rows, including rows added later', async () => {
   const alice = await visibilityOf('alice', [IN_APPS], listsPodsIn('apps'));
   const bob = await visibilityOf('bob', [IN_APPS], listsPodsIn('apps'));
   expect(alice.key).toBe(bob.key);

@@ -7,20 +7,25 @@ import {
 import type { AccessScope, Principal } from '../../../../common/ports/access.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 
-/** The permission to see everything in the feed and in the operator's views, but nowhere else. */
+/**
+ * The permission to see all rows in the feed and in the operator's views. It grants no access to
+ * anything else.
+ */
 const ALL_QUESTION = { path: FEED_PATH, verb: 'get' } as const;
 const ALL: VisibleScopes = { key: 'all', sees: () => true, isWhole: true };
 
 /**
- * The namespace whose rows a service account may see without further permissions. A user who has
- * its token may create tokens or Pods there, and users have no other way to call the operator.
+ * Returns a service account's namespace. The account may see that namespace's rows without further
+ * permissions. A user who has the account's token can already create tokens or Pods in that
+ * namespace, and users have no other way to call the operator.
  */
 const serviceAccountNamespace = ({ name }: Principal): string | undefined =>
   /^system:serviceaccount:([^:]+):/.exec(name)?.[1];
 
 /**
- * Reviews what `principal` may see: everything, or else the objects that it may list with kubectl,
- * its own frameworks and its own namespace. Throws `ReviewUnavailable` if the review fails.
+ * Determines what `principal` may see. With `get` on the feed path, it sees everything. Otherwise
+ * it sees its own frameworks, its own namespace, and the objects that it may list with kubectl.
+ * Throws `ReviewUnavailable` if permissions cannot be checked.
  */
 export async function feedVisibilityFor(
   scopes: readonly AccessScope[],

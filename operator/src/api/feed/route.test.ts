@@ -153,7 +153,7 @@ test('a reader that reconnects soon receives only the changes', async () => {
 });
 
 test.each(['nonsense', '1.x-0-y', '--', '1-2-3-4'])(
-  'a reader at the unknown position %s gets everything',
+  'a reader that resumes from the unknown position %s gets a full snapshot',
   async (since) => {
     expect((await open('console', since)).resets).toBe(1);
   },

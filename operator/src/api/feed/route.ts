@@ -25,7 +25,7 @@ export function feedRoutes(context: RouteContext): Router {
   const guard = createGuard(context);
   const limit = limitOf(clock, OPENED_PER_SECOND);
   const refuse = methodNotAllowed('GET');
-  // Reject HEAD, because its bodiless response would never end.
+  // Reject HEAD: the response would have no body and would never end.
   router.head(FEED_PATH, refuse);
   router.get(FEED_PATH, async (request, response) => {
     if (answeredElsewhere(context.leadership(), request, response)) return;

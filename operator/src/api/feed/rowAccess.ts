@@ -8,8 +8,8 @@ import type { JobView, PodScope } from '../../views/types.ts';
 type Frameworks = ReadonlyMap<string, AccessScope>;
 
 /**
- * Returns the access rule for a Pod. An unknown Pod requires permission in all namespaces, so that
- * other callers cannot distinguish it from a hidden Pod.
+ * Returns the access rule for a Pod. An unknown Pod requires permission in all namespaces. Callers
+ * without that permission therefore cannot distinguish an unknown Pod from a hidden Pod.
  */
 export const podAccess = (pod: PodScope | undefined, frameworks: Frameworks): AccessScope => ({
   ref: PODS,
@@ -24,7 +24,8 @@ export function podKeyOf(text: string): { readonly namespace: string; readonly n
 }
 
 /**
- * Returns the access rule for a row of the job view, in which a framework's tasks count as one job.
+ * Returns the access rule for a row of the job view. In that view, all tasks of a framework count
+ * as one job.
  */
 export function jobAccess({ kind, namespace, job }: JobView, frameworks: Frameworks): AccessScope {
   const ref = JOB_KINDS.get(kind);

@@ -53,11 +53,15 @@ const whatIf = {
 };
 
 test.each([
-  ['the console', 'console', true],
-  ['whoever may list in the namespace', 'viewer', true],
-  ['a service account of the namespace', 'system:serviceaccount:apps:default', true],
-  ['a service account of another one', 'system:serviceaccount:other:default', false],
-  ['a stranger', 'bob', false],
+  ['the console sees the rows', 'console', true],
+  ['a user who may list objects in the namespace sees the rows', 'viewer', true],
+  ['a service account in the namespace sees the rows', 'system:serviceaccount:apps:default', true],
+  [
+    'a service account in another namespace does not see the rows',
+    'system:serviceaccount:other:default',
+    false,
+  ],
+  ['a user without permissions does not see the rows', 'bob', false],
 ])('%s', async (_who, token, isSeen) => {
   const headers = { authorization: `Bearer ${token}` };
   const read = async (path: string) => (await (await api.get(path, headers)).json()) as object;

@@ -44,8 +44,8 @@ export async function seenRows<T>(
 }
 
 /**
- * Checks the caller's permissions for these access rules. If that fails, sends an error and returns
- * undefined.
+ * Checks the caller's permissions for these access rules. If permissions cannot be checked, sends
+ * an error and returns undefined.
  */
 export async function reviewVisibility(
   { operatorApi }: Pick<RouteContext, 'operatorApi'>,

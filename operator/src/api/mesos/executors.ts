@@ -21,10 +21,16 @@ import { countStream } from '../streams/countStream.ts';
 
 /** Maximum calls per second from all executors on one node. */
 const CALLS_PER_SECOND = 1_000;
-/** Maximum new streams per second from one node agent, which reconnects after a failure. */
+/**
+ * Maximum new streams per second from one node agent. A node agent opens a new stream after each
+ * failure.
+ */
 const LINKS_PER_SECOND = 2;
 
-/** Endpoints for node agents, which relay the calls and streams of executors on their own node. */
+/**
+ * Endpoints for node agents. Each node agent relays the calls and streams of the executors on its
+ * node.
+ */
 export function executorRoutes(context: RouteContext): Router {
   const guard = createGuard(context);
   const calls = limitOf(context.clock, CALLS_PER_SECOND);
@@ -50,8 +56,8 @@ export function executorRoutes(context: RouteContext): Router {
 }
 
 /**
- * Reads a node agent's request body and checks that the caller belongs to the node named in it.
- * Returns undefined if the request was rejected.
+ * Reads a node agent's request body, and checks that the caller is the agent of the node that the
+ * body names. Returns undefined if the request was rejected.
  */
 async function readFromAgent<Body extends { readonly node: string }>(
   context: RouteContext,
@@ -86,7 +92,10 @@ async function readFromAgent<Body extends { readonly node: string }>(
   return undefined;
 }
 
-/** Sends one command per line, and empty commands as heartbeats. */
+/**
+ * Opens the command stream to a node agent. Sends one command per line, and uses empty commands as
+ * heartbeats.
+ */
 function openLink(
   { clock, log, limits }: RouteContext,
   hub: FrameworkHub,

@@ -69,7 +69,7 @@ const READS = {
     metricsSnapshot({ all, visible, elected: true, uptimeMs, subscribers: subscribers.size }),
 } as const satisfies { readonly [path: string]: (read: Read) => unknown };
 
-/** Read endpoints of a Mesos master that old clients use, each also under `/master`. */
+/** The Mesos master's legacy read endpoints. Each is also served under `/master`. */
 export function masterRoutes(context: RouteContext, subscribers: Subscribers): Router {
   const guard = createGuard(context);
   const limit = limitOf(context.clock, READS_PER_SECOND);
@@ -119,7 +119,7 @@ function flags(context: RouteContext, guard: Guard): RequestHandler {
   };
 }
 
-/** Gathers the input of a read; undefined when an error was sent instead. */
+/** Gathers the data for a read request. Returns undefined if an error response was sent instead. */
 async function reading(
   context: RouteContext,
   gate: Gate,

@@ -38,18 +38,21 @@ interface SchedulerContext {
   readonly byFramework: RateLimit;
   readonly subscriptions: RateLimit;
   readonly streams: StreamCounts;
-  /** The principals that anonymous frameworks sent when they subscribed, by stream. */
+  /**
+   * Maps each anonymous framework's stream to the principal that the framework sent when it
+   * subscribed.
+   */
   readonly claims: Map<string, string | undefined>;
 }
 
-/** Handles a request for one of its paths; false for other paths. */
+/** Handles a request if the path belongs to this endpoint. Returns false for other paths. */
 export type Endpoint = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 /**
- * The Mesos v1 scheduler endpoint. Checks run in the order of Mesos `src/master/http.cpp`,
- * `Master::Http::scheduler`.
- * Not an express route, since for thousands of small calls per second a router would cost more than
- * the handler.
+ * The Mesos v1 scheduler endpoint. Requests are checked in the same order as in Mesos
+ * (`src/master/http.cpp`, `Master::Http::scheduler`).
+ * This is not an express route: at thousands of small calls per second, the router would cost more
+ * than the handler.
  */
 export function schedulerEndpoint(context: RouteContext): Endpoint {
   const { clock, limits } = context;
@@ -142,7 +145,7 @@ async function handlePost(
 }
 
 /**
- * Returns true if an anonymous framework tries to change its principal, which is not allowed even
+ * Whether an anonymous framework is trying to change its principal. The change is not allowed, even
  * though the principal has no effect.
  * Source: Mesos `framework::validateUpdate`.
  */
@@ -157,8 +160,8 @@ function changesClaim(
 }
 
 /**
- * Removes the principal that an anonymous caller sent. It is not authenticated, so it is neither
- * checked nor used: the caller acts as the shared anonymous principal.
+ * Removes the principal that an anonymous caller sent. That principal is not authenticated, so it
+ * is neither checked nor used. The caller acts as the shared anonymous principal.
  * Source: Mesos `scheduler::call::validate`, which compares authenticated principals only.
  */
 function withoutPrincipal(call: Call): Call {

@@ -20,7 +20,7 @@ const REPORT_BYTES = 1024 * 1024;
 /** Maximum clock skew between a report's timestamp and the operator. */
 const MAX_SKEW_MS = 5 * 60_000;
 const REPORTS_PER_SECOND = 2;
-/** Token claim that names the node of the Pod to which a service account token is bound. */
+/** Claim in a Pod-bound service account token that names the Pod's node. */
 const NODE_CLAIM = 'authentication.kubernetes.io/node-name';
 
 /** Receives the reports of node agents and actuators. Each may report only for its own node. */
@@ -68,8 +68,8 @@ export function agentRoutes(context: RouteContext): Router {
 }
 
 /**
- * Returns a check for whether the caller may report for a node, or undefined if the request was
- * rejected.
+ * Authenticates the caller. Returns a function that checks whether the caller may report for a
+ * given node. Returns undefined if the request was rejected.
  */
 export async function reporter(
   { agents }: RouteContext,

@@ -37,9 +37,10 @@ export type Guard = (
 ) => Promise<Principal | undefined>;
 
 /**
- * Authenticates the caller; on failure it sends 401, 429 or 503 and returns undefined.
- * Addresses with too many failures are refused without a check, to protect the API server from
- * reviews.
+ * Creates a guard that authenticates callers. On failure, the guard sends 401, 429 or 503 and
+ * returns undefined.
+ * An address with too many failures is rejected without a check, so that the API server is not
+ * flooded with token reviews.
  */
 export function createGuard({ authenticator, clock, limits }: GuardOptions): Guard {
   const failures = limitOf(clock, limits.failuresPerSecond);

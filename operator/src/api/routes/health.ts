@@ -5,8 +5,8 @@ import { methodNotAllowed } from '../errors.ts';
 import { answeredElsewhere, createGuard } from './guard.ts';
 
 /**
- * The state of the leader, for the console. Unlike `/metrics`, it does not visit every job and
- * agent.
+ * Serves the leader's health to the console. Unlike `/metrics`, this route does not visit every job
+ * and agent.
  */
 export function healthRoutes(context: RouteContext): Router {
   const guard = createGuard(context);

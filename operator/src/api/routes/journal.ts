@@ -47,8 +47,8 @@ export function journalRoutes(context: RouteContext): Router {
 }
 
 /**
- * The visible part of a page, which may be empty although there is a next page. Undefined when an
- * error was sent.
+ * Returns the entries of a page that the caller may see. The result may be empty even if there is a
+ * next page. Returns undefined if an error response was sent.
  */
 async function seenPart(
   context: RouteContext,

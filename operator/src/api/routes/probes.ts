@@ -10,7 +10,10 @@ export type ProbeOptions = Pick<
 
 const METRICS_QUESTION = { path: '/metrics', verb: 'get' } as const;
 
-/** Probes and metrics, for kubelets and scrapers. Only protected metrics need credentials. */
+/**
+ * Routes for probes and metrics, used by kubelets and scrapers. Credentials are needed only for
+ * metrics, and only if metrics are protected.
+ */
 export function probeRoutes(options: ProbeOptions): Router {
   const router = Router({ strict: true, caseSensitive: true });
   const mayScrape = scrapeGuard(options);

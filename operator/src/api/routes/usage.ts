@@ -7,13 +7,13 @@ import { type Caller, seenRows } from '../feed/seenRows.ts';
 import { answeredElsewhere, createGuard } from './guard.ts';
 
 const PATH = '/api/usage';
-/** Maximum tasks per request. No screen shows more rows. */
+/** Maximum tasks per request. No console page shows more rows than this. */
 const MAX_TASKS = 200;
 
 /**
- * Serves the current usage of one Pod by uid, or of several tasks by name, if the caller may see
- * them. `GET /api/tasks` returns the usage of all tasks, but a console page only needs the rows on
- * screen.
+ * Serves the current usage of one Pod (by uid) or several tasks (by name). The caller must be
+ * allowed to see them. `GET /api/tasks` returns the usage of all tasks, but a console page needs
+ * only the rows on screen.
  */
 export function usageRoutes(context: RouteContext): Router {
   const router = Router({ strict: true, caseSensitive: true });

@@ -13,9 +13,9 @@ import { seenRows, type View } from '../feed/seenRows.ts';
 import { createGuard } from './guard.ts';
 
 /**
- * Serves the roles, jobs, agents and tasks that the caller may see, for the CLI. Amounts are
- * Kubernetes quantities. `?namespace=` restricts jobs and tasks to one namespace, and `partial`
- * then refers only to that namespace.
+ * Serves the CLI with the roles, jobs, agents and tasks that the caller may see. Amounts are
+ * Kubernetes quantities. `?namespace=` restricts jobs and tasks to one namespace. The response's
+ * `partial` flag then refers only to that namespace.
  */
 export function viewRoutes(context: RouteContext): Router {
   const { views } = context;
@@ -87,8 +87,8 @@ const showAgent = (agent: AgentView): object => ({
 });
 
 /**
- * Formats the requests and usage of one instance and the savings across all instances. The
- * suggestion is absent until a whole window has been measured.
+ * Formats one instance's requests and usage, and the possible savings across all instances. The
+ * suggested size is absent until usage has been measured for a full window.
  */
 function sizingText(
   { requested, median, usual, peak, suggestion }: JobSizing,

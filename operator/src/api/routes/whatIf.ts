@@ -21,15 +21,15 @@ import { answeredElsewhere, createGuard, tooManyRequests } from './guard.ts';
 /** The maximum size of an object in etcd. */
 const JOB_BYTES = 1.5 * 1024 * 1024;
 /**
- * Rate limit shared by all callers, because each answer evaluates every agent in the process that
- * also makes offers.
+ * Rate limit shared by all callers. Each answer evaluates every agent, and this work runs in the
+ * same process that makes offers.
  */
 const ANSWERS_PER_SECOND = 2;
 const BURST = 5;
 const READ_CLAIMS = { group: '', resource: PERSISTENT_VOLUME_CLAIMS.plural, verb: 'get' };
 
 /**
- * Predicts the result of applying a job. The caller must be allowed to list the jobs of its
+ * Predicts the result of applying a job. The caller must be allowed to list jobs in that job's
  * namespace.
  */
 export function whatIfRoutes(context: RouteContext): Router {
@@ -94,8 +94,8 @@ async function withPermissions(
 }
 
 /**
- * Replaces the victims that the caller may not see with a count. Returns undefined if an error was
- * sent.
+ * Removes the victims that the caller may not see, and reports only how many there are. Returns
+ * undefined if an error response was sent.
  */
 async function withSeenVictims(
   context: RouteContext,

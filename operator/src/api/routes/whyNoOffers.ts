@@ -7,8 +7,8 @@ import { answeredElsewhere, createGuard, tooManyRequests } from './guard.ts';
 
 const PATH = '/api/why-no-offers';
 /**
- * Rate limit shared by all callers, because each answer evaluates every agent for each role in the
- * process that also makes offers.
+ * Rate limit shared by all callers. Each answer evaluates every agent for each role, and this work
+ * runs in the same process that makes offers.
  */
 const ANSWERS_PER_SECOND = 2;
 const BURST = 5;

@@ -29,11 +29,12 @@ const ENCODERS = {
 /** Maximum time for a closed stream to drain. */
 const DRAIN_MS = 10_000;
 
-/** Maximum number of offers per event, which amounts to a few hundred kilobytes. */
+/** Maximum number of offers per event. An event of this size is a few hundred kilobytes. */
 const OFFERS_PER_EVENT = 256;
 
 /**
- * Splits an event into parts that are written separately: many offers become several OFFERS events.
+ * Splits an event into parts that are written separately. An OFFERS event with many offers becomes
+ * several OFFERS events.
  */
 function partsOf(event: SchedulerEvent, mediaType: WireType): readonly Part[] {
   const encode = ENCODERS[mediaType];
@@ -53,8 +54,8 @@ function partsOf(event: SchedulerEvent, mediaType: WireType): readonly Part[] {
 /**
  * Opens the response stream for a SUBSCRIBE call: one record per HTTP chunk, no compression, no
  * Content-Length.
- * Guarantees: a slow reader gets all events. A reader that stops reading uses at most `bufferBytes`
- * and `maxRecords`, and is then disconnected.
+ * Guarantees: a slow reader gets all events. If a reader stops reading, at most `bufferBytes` bytes
+ * and `maxRecords` records are buffered for it, and it is then disconnected.
  */
 export function openEventStream(response: ServerResponse, options: EventStreamOptions): EventSink {
   response.writeHead(200, {

@@ -12,13 +12,13 @@ export interface PacedWriterOptions {
 
 /** A unit of writing: one record, or a part of a large event. */
 export interface Part {
-  /** Number of records that this part counts as: one per offer. */
+  /** How many records this part counts as towards `maxRecords`. Each offer counts as one record. */
   readonly records: number;
   readonly encode: () => Buffer;
 }
 
 export interface PacedWriter {
-  /** Writes or queues a part; returns a message when the reader must be disconnected. */
+  /** Writes or queues a part. If the reader must be disconnected, returns the reason. */
   push(part: Part): string | undefined;
   /** Passes all waiting parts to the connection. */
   flush(): void;
@@ -30,9 +30,10 @@ const STALLED_MS = 30_000;
 const CHECK_MS = 2_000;
 
 /**
- * Writes as fast as the reader reads. All offers of a large cluster arrive together, so unread
- * records are queued instead of closing the connection. A reader that stops reading uses at most
- * `bufferBytes` plus `maxRecords` unencoded records, and is then disconnected.
+ * Creates a writer that writes only as fast as the reader reads. A large cluster produces all its
+ * offers together, so unread records are queued and the connection stays open. If a reader stops
+ * reading, at most `bufferBytes` plus `maxRecords` unencoded records are buffered for it, and it is
+ * then disconnected.
  *
  * Assumes regular pushes (heartbeats), because the limits are only checked on a push.
  */

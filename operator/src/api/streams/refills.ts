@@ -8,8 +8,8 @@ const MAX_INTERVAL_MS = 250;
 /** Maximum time that refills may block the event loop. */
 const SLICE_MS = 8;
 /**
- * Polling the socket send queues may use at most 1/N of the time. With thousands of connections, a
- * poll takes milliseconds.
+ * Limits the time spent polling socket send queues to 1/`POLL_INTERVAL_FACTOR` of the elapsed time.
+ * With thousands of connections, a poll takes milliseconds.
  */
 const POLL_INTERVAL_FACTOR = 20;
 

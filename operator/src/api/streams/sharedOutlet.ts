@@ -4,8 +4,8 @@ import type { QueueOf } from './socketQueues.ts';
 import { PIECE_BYTES, type StoredRecord } from './storedRecord.ts';
 
 /**
- * Initial limit on a reader's unread bytes. The window grows up to its maximum while the reader
- * keeps up.
+ * Initial window size: the limit on bytes that were written but that the reader has not yet read.
+ * The window grows up to `MAX_WINDOW` while the reader keeps up.
  */
 const FIRST_WINDOW = 2 * PIECE_BYTES;
 const MAX_WINDOW = 16 * PIECE_BYTES;
@@ -43,8 +43,8 @@ export interface OutletOptions {
   readonly clock: Clock;
   readonly all: WaitingBytes;
   /**
-   * While this returns true, windows shrink, so readers are slowed down before any must be
-   * disconnected.
+   * While this returns true, the readers' windows shrink. This slows readers down before any of
+   * them has to be disconnected.
    */
   readonly isCrowded: () => boolean;
   /**
@@ -54,8 +54,8 @@ export interface OutletOptions {
 }
 
 /**
- * Writes records only as fast as one reader consumes them, even though the kernel would buffer
- * more.
+ * The output to one reader. It writes records only as fast as the reader consumes them, even though
+ * the kernel would buffer more.
  */
 export class SharedOutlet {
   readonly #response: ServerResponse;
@@ -84,7 +84,7 @@ export class SharedOutlet {
     return this.#bytes;
   }
 
-  /** Time for which the reader has made no progress while records are queued. */
+  /** How long the reader has been making no progress while records are queued. */
   get stalledMs(): number {
     return this.#waiting.length === 0 ? 0 : this.#options.clock.monotonicMs() - this.#takenMs;
   }

@@ -2,16 +2,16 @@ import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 
 /**
- * Returns the bytes in a connection's kernel send queue that the peer has not received, or
- * undefined if unknown. The kernel buffers megabytes even for a reader that reads nothing, so only
- * this queue shows whether a slow reader is making progress.
+ * Returns the number of bytes in a connection's kernel send queue, or undefined if unknown. These
+ * are the bytes that the peer has not yet received. The kernel buffers megabytes even if the peer
+ * reads nothing, so only this queue shows whether a slow reader is making progress.
  */
 export type QueueOf = (socket: Socket | null) => number | undefined;
 
 const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 /**
- * Captures the local port, the last 32 bits of the remote address with its port, and the send queue
- * size.
+ * Matches one line of the socket table. It captures the local port; the last 32 bits of the remote
+ * address together with the remote port; and the send queue size.
  * Source: Linux `Documentation/networking/proc_net_tcp.rst`.
  */
 const LINE =

@@ -2,7 +2,10 @@ import { promisify } from 'node:util';
 import { deflateRaw, inflateRawSync } from 'node:zlib';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 
-/** A record queued for readers, stored in pieces that are decompressed when they are written. */
+/**
+ * A record queued for readers. It is stored in compressed pieces, and each piece is decompressed
+ * when it is written.
+ */
 export interface StoredRecord {
   /** Size as sent. */
   readonly length: number;
@@ -15,7 +18,7 @@ export interface StoredRecord {
 export const PIECE_BYTES = 64 * 1024;
 
 const deflated = promisify(deflateRaw);
-/** The fastest level, with nearly the best compression. */
+/** The fastest compression level. It compresses these records almost as well as the best level. */
 const FASTEST = { level: 1 };
 
 /**
@@ -26,7 +29,8 @@ const MAX_CACHED_PIECES = 64;
 const inflatedCache = new BoundedMap<Buffer, Buffer>(MAX_CACHED_PIECES);
 
 function inflatePiece({ packed, length }: PackedPiece): Buffer {
-  // Larger than needed, since zlib would otherwise allocate a second buffer to detect the end.
+  // The chunk size is slightly larger than the output. Otherwise zlib would allocate a second
+  // buffer to detect the end.
   const bytes = inflatedCache.get(packed) ?? inflateRawSync(packed, { chunkSize: length + 64 });
   inflatedCache.set(packed, bytes);
   return bytes;
@@ -46,8 +50,8 @@ export const storedAsIs = (record: Buffer): StoredRecord => ({
 });
 
 /**
- * Packs the parts, ASCII or bytes, into one compressed RecordIO record: a description of a whole
- * cluster shrinks to a tenth of its size. Yields to the event loop between two pieces.
+ * Packs the parts (ASCII strings or buffers) into one compressed RecordIO record. A snapshot of a
+ * whole cluster shrinks to a tenth of its size. Yields to the event loop between pieces.
  */
 export async function packRecord(parts: Iterable<string | Buffer>): Promise<StoredRecord> {
   const pieces: PackedPiece[] = [];

@@ -11,7 +11,9 @@ export interface StreamReadersOptions {
   readonly log: Logger;
   /** Name of the stream, used in log messages. */
   readonly stream: string;
-  /** Maximum bytes queued for one reader. A burst may be several times as large. */
+  /**
+   * Maximum bytes queued for one reader. A short burst may exceed this limit several times over.
+   */
   readonly bufferBytes: number;
   /**
    * Maximum bytes queued for all readers together, including bytes in flight to slow readers.
@@ -41,16 +43,16 @@ interface Opening extends Pick<StreamReader, 'principal' | 'onClose'> {
 const MAX_READERS = 1_000;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 /**
- * Factor by which a burst may exceed `bufferBytes`, since an update of a large cluster takes any
- * reader some time.
+ * Factor by which a burst may exceed `bufferBytes`. Even a fast reader needs some time to read an
+ * update of a large cluster.
  */
 const BURST_FACTOR = 8;
 /** A reader that receives nothing for this long while records are queued is disconnected. */
 const STALLED_MS = 60_000;
 
 /**
- * The readers of one stream. They share its records, and queued bytes are limited both per reader
- * and in total.
+ * The readers of one stream. All readers share the stream's records. Queued bytes are limited both
+ * per reader and in total.
  */
 export class StreamReaders {
   readonly #options: StreamReadersOptions;

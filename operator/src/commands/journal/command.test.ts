@@ -46,7 +46,7 @@ describe('operator journal', () => {
     return entries.length;
   }
 
-  test('backs up a journal that is in use, and copies it back', async () => {
+  test('backs up a journal that is in use, and restores the backup with `copy`', async () => {
     const ids = Array.from({ length: 2_500 }, (_, index) => `entry-${index}`);
     await write('first.db', ids);
     const inUse = open('first.db');
@@ -78,7 +78,7 @@ describe('operator journal', () => {
     expect(await count('second.db')).toBe(1_500);
   });
 
-  test("limits a copy into the operators' journal to the size of its volume", async () => {
+  test("a copy into the operators' journal does not grow that journal beyond the size of its volume", async () => {
     const ids = Array.from({ length: 10_000 }, (_, index) => `entry-${index}`);
     await write('first.db', ids);
     const environment = { MEZZO_JOURNAL: at('second.db'), MEZZO_JOURNAL_VOLUME: '3Mi' };

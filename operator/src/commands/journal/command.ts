@@ -17,7 +17,7 @@ import { mostBytesOn } from './mostBytesOn.ts';
 
 /** Environment variable that names the operator's own journal. */
 const OWN = 'MEZZO_JOURNAL';
-/** Environment variable with the size of that journal's volume. */
+/** Environment variable with the size of the volume that holds the operator's own journal. */
 const OWN_VOLUME = 'MEZZO_JOURNAL_VOLUME';
 /** File extension of the format with one entry per line. */
 const LINES = '.jsonl.gz';
@@ -55,7 +55,10 @@ interface LinesPlace {
 interface Copy {
   readonly from: End;
   readonly to: End;
-  /** A new file, which gets its name only when the copy is complete. */
+  /**
+   * Set if the copy creates a new file. The file is written as `partial` and renamed to `path` when
+   * the copy is complete.
+   */
   readonly made?: { readonly partial: string; readonly path: string };
 }
 
@@ -68,7 +71,10 @@ export interface JournalTools {
   readonly output?: Writable;
 }
 
-/** The subcommand `journal`. Exit codes: 0 done, 1 error (run it again), 2 invalid arguments. */
+/**
+ * Runs the `journal` subcommand. Exit codes: 0 for success, 1 for an error (the command can be
+ * retried), 2 for invalid arguments.
+ */
 export async function journalCommand(
   args: readonly string[],
   tools: JournalTools,
@@ -115,7 +121,8 @@ async function perform({ from, to }: Copy, tools: JournalTools): Promise<Journal
     await Promise.all(opened.map((journal) => journal.close()));
     return copy;
   } finally {
-    // Has an effect only when the copy failed.
+    // After a successful copy the journals are already closed, so this matters only after a
+    // failure.
     await Promise.allSettled(opened.map((journal) => journal.close()));
   }
 }
@@ -140,7 +147,7 @@ const parse = parserOf(JOURNAL_COMMAND, (flags, environment, operands): Result<C
     return verb === 'copy'
       ? ok({ from, to })
       : refuse('a backup is a file; use copy for a database');
-  // A file of lines is written as a whole; only a database can receive more entries.
+  // A JSON-lines file must be written in one go. Only a database supports adding entries later.
   if (to.path === undefined || (verb === 'copy' && to.kind === 'file')) return ok({ from, to });
   return newFile(from, to, to.path);
 });
@@ -164,8 +171,8 @@ function endOf(
   if (text === '-') return { kind: 'lines' };
   if (text.endsWith(LINES)) return { kind: 'lines', path: text };
   const place = placeOf(text === OWN ? (environment[OWN] ?? '') : text);
-  // A journal server is not supported as source or destination; the server process has the journal
-  // in a file.
+  // A journal server cannot be the source or destination. The server process stores the journal in
+  // a file, which can be used instead.
   if (place?.kind === 'http') return undefined;
   // Limit the size: on a full volume, entries could be neither written nor removed.
   if (place?.kind === 'file' && text === OWN)

@@ -6,7 +6,7 @@ import { SentEntry } from '../../../../common/schema/http/journalCall.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { JournalPages } from '../../journal/copyJournal.ts';
 
-// Journal format for files and pipes: one JSON entry per line, compressed as a whole so that
+// Journal format for files and pipes: one JSON entry per line. The whole stream is gzipped, so that
 // truncation is detected.
 
 /** Resolves with the number of entries once all are written. */

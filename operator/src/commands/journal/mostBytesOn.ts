@@ -7,8 +7,8 @@ import { parseQuantity } from '../../../../common/schema/quantity.ts';
 const FILE_SHARE = 0.75;
 
 /**
- * Maximum journal size on a volume of the given size, such as `10Gi`; undefined if the text is not
- * a valid size.
+ * Returns the maximum journal size for a volume of the given size, such as `10Gi`. Returns
+ * undefined if the text is not a valid size.
  */
 export function mostBytesOn(volume: string): number | undefined {
   const bytes = parseQuantity('disk', volume);

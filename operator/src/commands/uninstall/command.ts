@@ -77,7 +77,10 @@ export const parseUninstallFlags = parserOf(
     }),
 );
 
-/** The subcommand `uninstall`. Exit codes: 0 done, 1 error (run it again), 2 invalid flags. */
+/**
+ * Runs the `uninstall` subcommand. Exit codes: 0 for success, 1 for an error (the command can be
+ * retried), 2 for invalid flags.
+ */
 export function uninstallCommand(
   args: readonly string[],
   tools: UninstallTools,
@@ -110,8 +113,8 @@ const JOBS: ResourceRef = {
 };
 
 /**
- * Extends the Job's deadline once it runs. The initial deadline is short in case its image cannot
- * be pulled.
+ * Extends the deadline of the Job that runs this command. The initial deadline is short, so that
+ * the Job fails quickly if its image cannot be pulled.
  */
 async function prolongJob(
   { api }: UninstallTools,

@@ -11,7 +11,10 @@ const CONCURRENCY = 16;
 /** A list of namespaces, or undefined for all namespaces. */
 export type Namespaces = readonly string[] | undefined;
 
-/** Objects of a namespaced kind in these namespaces, or everywhere. */
+/**
+ * Lists the objects of a namespaced kind in the given namespaces, or in all namespaces if
+ * `namespaces` is undefined.
+ */
 export async function listIn(
   api: KubeApi,
   ref: ResourceRef,

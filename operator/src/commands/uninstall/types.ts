@@ -6,10 +6,10 @@ export interface UninstallOptions {
   readonly namespace: string;
   /** Deployment of the operator. */
   readonly deployment: string;
-  /** Labels of the operator's Pods, for when its Deployment is gone. */
+  /** Labels of the operator's Pods. Used to find the Pods if the Deployment is already gone. */
   readonly podLabels?: string | undefined;
   readonly lease: string;
-  /** Namespaces whose jobs and tasks belong to this operator; absent: all. */
+  /** Namespaces whose jobs and tasks belong to this operator. If absent, all namespaces do. */
   readonly namespaces?: readonly string[] | undefined;
   /** With `keep`, tasks keep running without an operator until Mezzo is installed again. */
   readonly tasks: 'stop' | 'keep';

@@ -26,7 +26,7 @@ test('works with the permissions of an older chart, which do not allow listing l
   expect(report.finalizersRemoved).toBe(1);
 });
 
-test('reads from environment variables the options for which older images have no flags', () => {
+test('reads options from environment variables when older images have no flags for those options', () => {
   const args = ['--namespace', 'ns', '--deployment', 'd'];
   const environment = {
     MEZZO_OPERATOR_PODS: 'a=b',

@@ -89,7 +89,7 @@ export async function uninstall(
   return { jobsDeleted, tasksLeftAfterStop: left, finalizersRemoved, nodesCleaned };
 }
 
-/** The lease of another Mezzo that runs, in any namespace. */
+/** Returns the lease of another running Mezzo installation in any namespace, if there is one. */
 async function findOther(
   { api, clock }: UninstallTools,
   { namespace, deployment, lease: leaseName }: UninstallOptions,
@@ -97,7 +97,7 @@ async function findOther(
   const { own, working } = await findMezzos({ api, clock, leaseName, namespace }).catch(
     ifForbidden,
   );
-  // The holder identity begins with the name of its Pod. A released lease has no holder.
+  // A lease's holder identity begins with the holder's Pod name. A released lease has no holder.
   const holder = own?.spec?.holderIdentity ?? '';
   const isOurs = holder === '' || holder.startsWith(`${deployment}-`);
   return working.find((lease) => lease !== own || !isOurs);

@@ -244,7 +244,7 @@ describe('completion', () => {
 });
 
 describe('the reason that instances are pending', () => {
-  test('is reported per cause, and placement is blamed only for instances that may start now', () => {
+  test('is reported for each cause, and names placement as the cause only for instances that are allowed to start now', () => {
     const pendingReport = {
       fits: false,
       summary: 'no agent fits',
@@ -282,7 +282,7 @@ describe('the reason that instances are pending', () => {
 });
 
 describe('retries', () => {
-  test('a failed instance is retried later under the next Pod name, with its failure count', () => {
+  test('a failed instance is retried later under the next Pod name, and carries its failure count', () => {
     const plan = decideAdhocJob(facts([done(0), failed(1)], { change: { maxRetries: 1 } }));
     expect(plan.demand).toMatchObject([
       { task: { podName: 'shop-abcde-1-1' }, failures: 1, notBeforeMs: NOW_MS + 25_000 },
@@ -360,7 +360,7 @@ describe('spec.maxRunSeconds', () => {
     expect(order).toMatchObject({ intent: 'kill' });
     expect(order?.keepsLogs).toBeUndefined();
   });
-  test('releases the Pods it stopped like any other ended Pod', () => {
+  test('releases the Pods that were stopped at the deadline like any other ended Pod', () => {
     const { status } = decideAdhocJob(facts([runs(0)], late));
     const stopped: TaskShape = {
       instance: 0,

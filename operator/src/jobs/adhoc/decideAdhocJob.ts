@@ -26,7 +26,8 @@ export interface AdhocJobFacts extends JobFacts<Spec, Status> {
 }
 
 /**
- * The next steps for one AdhocJob: every instance runs to completion once; failed ones are retried.
+ * Decides the next steps for one AdhocJob. Every instance runs to completion once. Failed instances
+ * are retried.
  */
 export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
   const desired = facts.spec.instances ?? 1;
@@ -34,8 +35,8 @@ export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
   const done = facts.status.result !== undefined || timedOut;
   const common = decideCommon(facts, {
     replicas: desired,
-    // Evaluated in every reconcile, because kills issued after the job's end was recorded may fail
-    // or be interrupted.
+    // Evaluate this in every reconcile. Tasks are killed after the job's end is recorded, and those
+    // kills may fail or be interrupted.
     over: overReason(facts, timedOut),
     restart: {
       kind: 'completion',
@@ -75,8 +76,8 @@ export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
 }
 
 /**
- * Returns the time at which a finished job may be deleted (`ttlSecondsAfterFinished`), or undefined
- * for never.
+ * Returns the time at which a finished job may be deleted (`ttlSecondsAfterFinished`). Returns
+ * undefined if the job does not expire.
  */
 export function expiryOf(facts: JobFacts<Spec, Status>): number | undefined {
   const ttl = facts.spec.ttlSecondsAfterFinished;
@@ -130,9 +131,9 @@ function statusOf(
 }
 
 /**
- * The number of failed runs of all instances. Each Pod carries the count of its predecessors. When
- * an instance ends, the same status write adds its count to `settledFailures`, since its Pods may
- * be deleted afterwards.
+ * Counts the failed runs of all instances. Each Pod stores the number of earlier failures of its
+ * instance. An instance's Pods may be deleted after it ends, so the status write that records the
+ * end also adds the instance's count to `settledFailures`.
  */
 function failuresOf(
   { tasks, status }: AdhocJobFacts,
@@ -174,9 +175,10 @@ function resultOf(counts: {
 }
 
 /**
- * Returns the time at which the job exceeds `maxRunSeconds`. The time counts from the start of its
- * program or, until then, from the first placement, so that a job whose image cannot be pulled
- * still ends. Time spent waiting for capacity does not count.
+ * Returns the time at which the job exceeds `maxRunSeconds`. The run time is measured from the
+ * start of the job's program. Until the program starts, it is measured from the first placement, so
+ * that a job whose image cannot be pulled still ends. Time spent waiting for capacity does not
+ * count.
  */
 export function deadlineOf(
   facts: Pick<AdhocJobFacts, 'spec' | 'status' | 'startedAtMs'>,
@@ -196,7 +198,10 @@ function recordedEnd(facts: AdhocJobFacts): ConditionValue | undefined {
   return { type: end.type, status: end.status, reason: end.reason, message: end.message };
 }
 
-/** True from the deadline on, and always once the job has failed because of it. */
+/**
+ * Whether the job has reached its deadline. For a job that has ended, true only if it failed
+ * because of the deadline.
+ */
 function hasTimedOut(facts: AdhocJobFacts): boolean {
   if (facts.status.result !== undefined) return recordedEnd(facts)?.reason === RAN_TOO_LONG;
   const deadlineMs = deadlineOf(facts);
@@ -222,7 +227,7 @@ function succeededCondition(
   facts: AdhocJobFacts,
   { counts, live, waiting, result, timedOut }: JobProgress,
 ): ConditionValue {
-  // The final condition must not change: the Pods from which it was derived are deleted.
+  // The final condition must not change, even after the Pods that it was derived from are deleted.
   const recorded = recordedEnd(facts);
   if (recorded !== undefined) return recorded;
   const type = 'Succeeded';

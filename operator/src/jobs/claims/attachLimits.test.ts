@@ -11,7 +11,7 @@ const volume = (name: string, driver = 'disk.example.com'): PersistentVolume => 
   spec: { csi: { driver } },
 });
 
-test("a node at its driver's attach limit is full, except for volumes already attached to it", async () => {
+test("a node at its driver's attach limit accepts only volumes that are already attached to it", async () => {
   const { api, kube } = new OperatorWorld(new FakeClock());
   const make = (ref: typeof CSI_NODES, name: string, spec: object): void =>
     void api.create(ref, { metadata: { name }, spec } as KubeObject);
@@ -31,7 +31,7 @@ test("a node at its driver's attach limit is full, except for volumes already at
   expect(await nodesFullFor(kube, volume('new', 'files.example.com'))).toEqual([]);
 });
 
-test('no node counts as full without permission to list volume attachments', async () => {
+test('treats no node as full if the operator may not list volume attachments', async () => {
   const list = () => Promise.reject(new KubeApiError('forbidden', 'no'));
   expect(await nodesFullFor({ list } as Pick<KubeApi, 'list'>, volume('new'))).toEqual([]);
 });

@@ -12,8 +12,9 @@ import type {
 } from '../../../../common/schema/kubeObjects.ts';
 
 /**
- * Returns the nodes that have reached the driver's attach limit and do not have this volume
- * attached. A Pod on such a node would wait for minutes before the kubelet refuses it.
+ * Returns the nodes that cannot attach this volume: they have reached the driver's attach limit,
+ * and the volume is not already attached. A Pod on such a node would wait for minutes before the
+ * kubelet rejects it.
  * Source: Kubernetes `plugins/nodevolumelimits/csi.go`.
  */
 export async function nodesFullFor(
@@ -43,8 +44,8 @@ export async function nodesFullFor(
 }
 
 /**
- * Returns an empty list if listing is forbidden, as with older RBAC roles of the operator. Kubelets
- * then refuse Pods over the limit.
+ * Lists objects, or returns an empty list if listing is forbidden, as it is with the operator's
+ * older RBAC roles. Kubelets then reject the Pods that exceed the attach limit.
  */
 async function listIfAllowed<T extends KubeObject>(
   kube: Pick<KubeApi, 'list'>,

@@ -36,14 +36,14 @@ test.each<[string, NonNullable<Node['spec']>, readonly Toleration[], string | un
   ['schedulable is handed over to kube-scheduler', {}, [], undefined],
   ['cordoned is killed', cordoned, [], 'NodeCordoned'],
   [
-    'cordoned is handed over if it tolerates that',
+    'cordoned is handed over if the task tolerates the cordon',
     cordoned,
     [{ key: 'node.kubernetes.io/unschedulable', operator: 'Exists' }],
     undefined,
   ],
   ['tainted is killed', tainted, [], 'NodeTainted'],
   [
-    'tainted is handed over if it tolerates that',
+    'tainted is handed over if the task tolerates the taint',
     tainted,
     [{ key: 'gpu', operator: 'Exists' }],
     undefined,
@@ -62,7 +62,7 @@ test.each<[string, readonly string[]]>([
   ['now', ['the claim is gone']],
   ['next', []],
 ])(
-  'kills an unbound task only if the broken claim belongs to its own template: %s',
+  "kills an unbound task because of a broken claim only if the task's own template names that claim: %s",
   (templateHash, whys) => {
     makeNode();
     const claims = { fault: 'the claim is gone', oneByOne: false, constraints: [] };
@@ -72,7 +72,7 @@ test.each<[string, readonly string[]]>([
   },
 );
 
-test('does not kill a waiting task when its claim merely cannot be read', () => {
+test('does not kill a waiting task just because the operator cannot read its claim', () => {
   makeNode();
   const fault = 'Mezzo may not get storageclasses';
   const claims = { fault, exceptWaiting: true, oneByOne: false, constraints: [] };

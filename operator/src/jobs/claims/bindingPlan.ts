@@ -8,7 +8,7 @@ import type { Prepared } from '../shared/gatherJob.ts';
 import type { JobFacts, KillOrder } from '../shared/types.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 
-/** The next steps for the tasks of a job that kube-scheduler binds. */
+/** The next steps for a job's tasks that must be bound by kube-scheduler. */
 export interface BindingPlan {
   /** Tasks that kube-scheduler may now bind. */
   readonly handOvers: readonly TaskView[];

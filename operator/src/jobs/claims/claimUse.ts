@@ -16,8 +16,8 @@ export interface ClaimUse {
   /** The volume that the claim is bound to. */
   readonly volume: PersistentVolume | undefined;
   /**
-   * Agents that can mount the claim's volume, or a volume that it may be bound to. Undefined means
-   * all agents.
+   * Agents that can mount the claim's volume. For an unbound claim, agents that can mount a
+   * candidate volume. Undefined means all agents.
    */
   readonly reachedFrom: readonly string[] | undefined;
   /** Agents that have reached the attach limit of the volume's driver. */
@@ -31,8 +31,8 @@ export interface EphemeralClaim {
   readonly name: string;
   readonly storageClass: StorageClass | undefined;
   /**
-   * True if the job's constraints tie each Pod to the agent that was chosen before its volume
-   * existed.
+   * True if the job's constraints tie each Pod to one agent. That agent is chosen before the Pod's
+   * volume exists.
    */
   readonly isTied: boolean;
 }
@@ -40,7 +40,10 @@ export interface EphemeralClaim {
 export const waitsForConsumer = (storageClass: StorageClass | undefined): boolean =>
   storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
 
-/** True while kube-scheduler has to bind the claim, together with the first Pod that mounts it. */
+/**
+ * True while the claim is unbound and waits for its first Pod. kube-scheduler binds the claim when
+ * it binds that Pod.
+ */
 export const isBoundLater = ({ claim, storageClass }: ClaimUse): boolean =>
   claim !== undefined &&
   claim.status?.phase !== 'Bound' &&

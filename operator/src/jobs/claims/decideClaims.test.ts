@@ -70,7 +70,7 @@ test.each<[string, Partial<ClaimUse>, RegExp]>([
   expect(judge(use).fault).toMatch(fault);
 });
 
-test('a WaitForFirstConsumer claim is bound with the first Pod, and other tasks wait for that', () => {
+test('a WaitForFirstConsumer claim is bound with the first Pod, and other tasks wait until it is bound', () => {
   const later = { boundLater: true, exclusive: 'data', constraints: [] };
   expect(judge(waiting)).toEqual({ ...later, oneByOne: true });
   expect(judge({ ...waiting, reachedFrom: ['node-1'] }).constraints).toEqual([on('node-1')]);

@@ -9,15 +9,18 @@ import {
 } from './claimUse.ts';
 import { whyNoClaim, whyNoEphemeral } from './whyNoClaim.ts';
 
-/** Where tasks may start, and how many, given the claims of their template. */
+/** The limits that a template's claims put on its tasks: where they may start, and how many. */
 export interface ClaimsVerdict {
   /** Why no task can start until a user changes something. */
   readonly fault?: string;
-  /** True when `fault` does not concern tasks that already wait for their claims. */
+  /** True if `fault` does not apply to tasks that are already waiting for their claims. */
   readonly exceptWaiting?: boolean;
   /** Why no task can start until another Pod ends or a volume is ready. */
   readonly busy?: string;
-  /** Start one task at a time: several might be placed on agents that cannot share the volume. */
+  /**
+   * Whether tasks must start one at a time. Tasks started together might be placed on different
+   * agents that cannot share the volume.
+   */
   readonly oneByOne: boolean;
   /**
    * Name of a claim that tasks on two agents cannot mount at the same time. An update stops the old
@@ -26,22 +29,22 @@ export interface ClaimsVerdict {
   readonly exclusive?: string;
   /** A claim that a second task cannot mount, not even on the same agent. */
   readonly onePod?: string;
-  /** Maximum number of tasks for which devices are free. If unset, there is no limit. */
+  /** Maximum number of tasks that can get free devices. If unset, there is no limit. */
   readonly most?: number;
-  /** kube-scheduler binds a claim or volume together with the Pod. */
+  /** True if kube-scheduler must bind a claim or volume together with the Pod. */
   readonly boundLater?: boolean;
   readonly constraints: readonly PlacementConstraint[];
   /**
-   * Constraints that replace `constraints` when other tasks of the job end first and free their
-   * claims. Defaults to `constraints`.
+   * Replaces `constraints` for a task that starts only after other tasks of the job have ended and
+   * freed their claims. Defaults to `constraints`.
    */
   readonly onceFreed?: readonly PlacementConstraint[];
 }
 
 /**
- * Applies kube-scheduler's volume rules, because Mezzo places Pods itself and a Pod on an agent
- * that cannot mount its volume would wait forever. An unbound claim is bound with the first task,
- * which starts alone. The other tasks then go to the same agent.
+ * Applies kube-scheduler's volume rules. Mezzo needs them because it places Pods itself: a Pod
+ * would wait forever on an agent that cannot mount its volume. If a claim is unbound, the first
+ * task starts alone and binds it. The other tasks then go to the same agent.
  * Source: Kubernetes `pkg/scheduler/framework/plugins/volumebinding` and `volumerestrictions`.
  */
 export function decideClaims(
@@ -111,7 +114,10 @@ function whyNotMade({ name, claim, storageClass }: ClaimUse): string | undefined
   );
 }
 
-/** The group, limited to agents that can mount the claims of its template. */
+/**
+ * Returns the task group with added constraints that limit it to agents that can mount the
+ * template's claims.
+ */
 export const withClaims = (group: TaskGroup, claims: ClaimsVerdict | undefined): TaskGroup =>
   claims === undefined
     ? group
@@ -141,11 +147,11 @@ export function bothClaims(
   };
 }
 
-/** How tasks with claims start. */
+/** Restrictions on starting tasks that have claims. */
 export interface ClaimStarts {
   /** Number of tasks that the claims allow to start now. If unset, there is no limit. */
   readonly starts?: number;
-  /** kube-scheduler binds the Pods together with their claims. */
+  /** True if kube-scheduler must bind the Pods together with their claims. */
   readonly boundLater?: boolean;
 }
 

@@ -37,7 +37,7 @@ const template = (...requests: readonly DeviceRequest[]): RequestedDevices => ({
   requests,
 });
 
-/** A claim that has been allocated devices of a node. */
+/** Builds a claim to which devices of a node have been allocated. */
 const taken = (node: string, ...devices: readonly string[]): ResourceClaim => ({
   metadata: { name: 'taken' },
   spec: {},
@@ -162,12 +162,12 @@ describe('a ResourceClaim shared by Pods', () => {
   const matchFields = [{ key: 'metadata.name', operator: 'In' as const, values: ['b'] }];
   const allocation = { nodeSelector: { nodeSelectorTerms: [{ matchFields }] } };
 
-  test('is allocated with the first Pod, and the other Pods wait for that', () => {
+  test('is allocated with the first Pod, and the other Pods wait until it is allocated', () => {
     expect(judge(shared())).toMatchObject({ oneByOne: true });
     expect(judge({ ...shared(), waiting: 'web-0' }).busy).toMatch(/together with Pod web-0$/);
   });
 
-  test('places any number of further Pods on the agent that has its devices', () => {
+  test("lets further Pods start on the agent that has the claim's devices, without a limit from free devices", () => {
     const verdict = judge(shared({ allocation }), { claims: [taken('b', 'gpu-0')] });
     expect(verdict).toMatchObject({ free: ['host-b'], oneByOne: false });
     expect(verdict).not.toHaveProperty('most');

@@ -10,8 +10,8 @@ import type { ClaimsVerdict } from './decideClaims.ts';
 import { type DeviceNode, DeviceRoom } from './deviceRoom.ts';
 
 /**
- * A ResourceClaim that a job's template names, or a ResourceClaimTemplate from which each Pod gets
- * its own claim.
+ * The devices that a job's template requests, through either a ResourceClaim or a
+ * ResourceClaimTemplate. With a ResourceClaimTemplate, each Pod gets its own claim.
  */
 export interface RequestedDevices {
   readonly kind: 'ResourceClaim' | 'ResourceClaimTemplate';
@@ -19,7 +19,7 @@ export interface RequestedDevices {
   readonly requests: readonly DeviceRequest[];
   /** The claim that all Pods share. If unset, each Pod gets its own claim. */
   readonly shared?: ResourceClaim;
-  /** A task that waits for kube-scheduler to bind it with this claim. */
+  /** Pod name of a task that is waiting for kube-scheduler to bind it and allocate this claim. */
   readonly waiting?: string;
 }
 
@@ -41,9 +41,9 @@ export interface DeviceFacts {
 const MAX_PODS_PER_CLAIM = 256;
 
 /**
- * Decides where tasks that request devices may start, and how many. kube-scheduler allocates the
- * devices when it binds a task. Unbound tasks count against the free devices, so that no task
- * occupies an agent while it waits for a device.
+ * Decides where tasks that request devices may start, and how many may start. kube-scheduler
+ * allocates the devices when it binds a task. Tasks that are not bound yet count against the free
+ * devices, so that no task occupies an agent while it waits for a device.
  * Source: Kubernetes `pkg/scheduler/framework/plugins/dynamicresources`.
  */
 export function decideDevices(facts: DeviceFacts): ClaimsVerdict {
@@ -72,7 +72,8 @@ export function decideDevices(facts: DeviceFacts): ClaimsVerdict {
       : {
           fault: `no agent has the devices that ${what} asks for; list the available devices with kubectl get resourceslices`,
         }),
-    // A driver that restarts offers no devices for a while.
+    // A device driver offers no devices while it restarts, so do not kill the tasks that are
+    // already waiting.
     exceptWaiting: true,
     ...(busy === undefined ? {} : { busy }),
     ...(Number.isFinite(most) ? { most: Math.max(most, 0) } : {}),

@@ -8,7 +8,7 @@ import type {
 } from '../../../../common/schema/kubeObjects.ts';
 import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
 
-/** The name and labels of a node, which determine the devices it can use. */
+/** A node's name and labels. They determine which devices the node can use. */
 export interface DeviceNode {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -116,8 +116,8 @@ const takenBy = ({ status }: ResourceClaim): readonly string[] =>
     .map(({ driver, pool, device }) => `${driver}/${pool}/${device}`);
 
 /**
- * Returns the alternatives of a request. Empty for admin access, which takes no device from other
- * claims.
+ * Returns the alternatives that can satisfy a request. Returns an empty list for an admin-access
+ * request, because it takes no device away from other claims.
  */
 function needOf(
   { exactly, firstAvailable = [] }: DeviceRequest,
@@ -136,8 +136,8 @@ function choiceOf(
 ): Choice {
   const expressions = [...(classes.get(deviceClassName)?.spec.selectors ?? []), ...selectors]
     .map(({ cel }) => cel?.expression ?? '')
-    // Skip expressions with alternatives or negation, because a device may match them without
-    // having the driver.
+    // Skip expressions with alternatives or negation, because a device may match them even if it
+    // belongs to another driver.
     .filter((expression) => !/\|\||\?|!/.test(expression));
   const driver = expressions
     .map((selector) => DRIVER.exec(selector)?.groups?.['driver'])

@@ -7,15 +7,15 @@ import type { RevisionSpec } from '../shared/revision.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 
 /**
- * Prefix of the implicit extended resource name that every DeviceClass has, in addition to any name
- * its author chose.
+ * Every DeviceClass has an implicit extended resource name with this prefix. The class may also
+ * define an explicit name.
  */
 const DEVICE_CLASS_PREFIX = 'deviceclass.resource.kubernetes.io/';
 
 /**
- * Explains why no agent has an extended resource if the resource is backed by a DeviceClass: only
- * kube-scheduler turns such a name into a claim. Calls the API server only for resource names that
- * no node advertises.
+ * Detects a requested extended resource that no agent has because a DeviceClass provides it, and
+ * returns an explanation. Only kube-scheduler can turn such a resource name into a claim. Calls the
+ * API server only for resource names that no node advertises.
  */
 export async function whyNoExtendedResource(
   { kube, world }: { readonly kube: Pick<KubeApi, 'list'>; readonly world: Pick<World, 'nodes'> },
@@ -50,7 +50,7 @@ function extendedResourcesOf(template: RevisionSpec): readonly string[] {
 
 /**
  * Lists DeviceClasses. Returns an empty list if the cluster lacks this kind or the operator may not
- * read it; agents are then reported as lacking the resource.
+ * read it. The job then reports only that no agent has the extended resource.
  */
 async function listClasses(kube: Pick<KubeApi, 'list'>): Promise<readonly DeviceClass[]> {
   try {

@@ -5,8 +5,9 @@ import type {
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 
 /**
- * Volumes that a claim may get when its storage class creates none. Does not: evaluate the claim's
- * selector.
+ * Returns the existing volumes that a claim could be bound to. Used if the claim's storage class
+ * does not provision volumes.
+ * Does not: evaluate the claim's selector.
  */
 export function freeVolumes(
   claim: PersistentVolumeClaim,

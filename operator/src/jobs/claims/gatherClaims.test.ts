@@ -8,8 +8,8 @@ import type { RevisionSpec } from '../shared/revision.ts';
 import { gatherClaims } from './gatherClaims.ts';
 
 /**
- * A script that reads the claims of a template with persistent and ephemeral volumes, while storage
- * classes cannot be read.
+ * A script that calls `gatherClaims` for a template with persistent and ephemeral volumes. In the
+ * script, reading storage classes fails.
  */
 const SCRIPT = `
 import { gatherClaims } from ${JSON.stringify(new URL('gatherClaims.ts', import.meta.url).href)};

@@ -36,10 +36,10 @@ interface ReadClaimsOptions extends GatherClaimsOptions {
 
 /**
  * Reads the volume and device claims that a template names. Makes no API call if there are none. If
- * reading is forbidden, no task starts, because a Pod placed without this check might wait for its
- * claim forever.
- * `isStarting`: false if no task is about to start, so that only the data needed for running tasks
- * is read.
+ * the operator may not read the claims, no task starts, because a Pod placed without this check
+ * might wait for its claim forever.
+ * `isStarting` is false if no task is about to start. Only the data needed for running tasks is
+ * then read.
  */
 export async function gatherClaims(
   options: GatherClaimsOptions,
@@ -126,12 +126,15 @@ async function reachOfVolume(
 /** The provisioner of storage classes without dynamic provisioning. */
 const NO_PROVISIONER = 'kubernetes.io/no-provisioner';
 
-/** Returns the storage class of an unbound claim, and the agents on which it can get a volume. */
+/**
+ * Returns the storage class of an unbound claim, and the agents on which the claim can get a
+ * volume.
+ */
 async function reachOfUnbound(
   { kube, world }: GatherClaimsOptions,
   claim: PersistentVolumeClaim,
 ): Promise<Reach> {
-  // A claim without a class either requests no class, or the cluster has no default class.
+  // A claim has no class if it explicitly requests none, or if the cluster has no default class.
   const storageClass = await findStorageClass(kube, claim.spec.storageClassName ?? '');
   if (storageClass?.provisioner !== NO_PROVISIONER)
     return { storageClass, volume: undefined, reachedFrom: undefined };

@@ -1,6 +1,9 @@
 import { type ClaimUse, type EphemeralClaim, isBoundLater, waitsForConsumer } from './claimUse.ts';
 
-/** Why no task can mount a claim until a user changes something, and what to change. */
+/**
+ * Returns a message if no task can mount a claim until a user changes something. The message gives
+ * the reason and the fix.
+ */
 export function whyNoClaim(
   use: ClaimUse,
   writtenAs: 'template' | 'podTemplate',
@@ -37,8 +40,8 @@ function whyNoVolume(use: ClaimUse): string | undefined {
 }
 
 /**
- * Returns why an ephemeral volume cannot be used. Without WaitForFirstConsumer, the volume may be
- * provisioned where the job's constraints do not allow the Pod.
+ * Returns the reason why an ephemeral volume cannot be used. Without WaitForFirstConsumer, the
+ * volume might be provisioned on an agent that the job's constraints rule out.
  */
 export function whyNoEphemeral({ name, storageClass, isTied }: EphemeralClaim): string | undefined {
   const where = `spec.podTemplate.spec.volumes[${name}].ephemeral`;

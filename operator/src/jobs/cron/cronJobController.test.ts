@@ -204,7 +204,7 @@ describe('a run', () => {
     expect(names()).toEqual(['tick-29453765']);
     expect(cron().status?.missed).toBe(0);
   });
-  test('is started for the latest time missed in an outage, and earlier times count as missed', async () => {
+  test('is started for the latest scheduled time that an outage missed, and earlier times count as missed', async () => {
     make();
     await clock.advance(17 * 60_000);
     await reconcile();
@@ -391,7 +391,7 @@ test("the last run's failure is reported together with the next scheduled time",
   });
 });
 
-test('a finished run whose end is not recorded yet, as after a leader change, does not block the next run', async () => {
+test('a finished run does not block the next run even if its end is not recorded yet, as after a leader change', async () => {
   make();
   await clock.advance(300_000);
   await reconcile();
@@ -416,7 +416,7 @@ test('catchUp All starts every missed run in sequence', async () => {
 });
 
 describe('a changed schedule', () => {
-  test('starts no run for a time before the change', async () => {
+  test('starts no run for scheduled times before the change', async () => {
     make({ schedule: '0 0 1 1 *' });
     await reconcile();
     await clock.advance(7 * 60_000);
@@ -430,7 +430,7 @@ describe('a changed schedule', () => {
       missed: 0,
     });
   });
-  test('starts no run for an earlier time when the time zone changes', async () => {
+  test('starts no run for past scheduled times when only the time zone changes', async () => {
     make({ schedule: '5 1 * * *' });
     await reconcile();
     await clock.advance(7 * 60_000);
@@ -438,7 +438,7 @@ describe('a changed schedule', () => {
     await reconcile();
     expect(names()).toEqual([]);
   });
-  test('loses no run if only other fields changed during an outage', async () => {
+  test('loses no run if fields other than the schedule changed during an outage', async () => {
     make();
     await reconcile();
     await clock.advance(7 * 60_000);

@@ -48,7 +48,7 @@ export interface CronJobOptions {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly sizing: Pick<SizingBook, 'reported' | 'forget'>;
-  /** Keys (`kind/namespace/name`) of jobs whose state in memory has changed. */
+  /** Keys (`kind/namespace/name`) of jobs whose in-memory state has changed. */
   readonly jobChanges: Source<string>;
 }
 
@@ -110,8 +110,8 @@ function cronJobOfRun({ metadata: { namespace = '', labels } }: AdhocJobObject):
 }
 
 /**
- * Reports a missing permission on the CronJob. The rest of its status stays, since the decision was
- * not applied.
+ * Records a missing permission in the CronJob's status. The rest of the status is unchanged,
+ * because the decision was not applied.
  */
 async function reportForbidden(
   { kube }: CronJobOptions,
@@ -164,7 +164,7 @@ async function runCron(
   const measured = options.sizing.reported('CronJob', cron, isIdle);
   const named = groupOf('AdhocJob', runObject(cron, nowMs)).resources;
   const sized = withSizing(next, measured, {
-    // The namespace may add requests that the template does not name.
+    // Namespace defaults may add resource requests that the template does not specify.
     requested: { ...parseResources(measured?.requested), ...named },
     instances: cron.spec.jobTemplate.spec.instances ?? 1,
     generation: cron.metadata.generation ?? 0,

@@ -20,7 +20,7 @@ export interface CronFacts extends CronRuns {
   readonly nowMs: number;
 }
 
-/** The status that records a decision. */
+/** Returns the CronJob status that records a decision. */
 export function decideCronStatus(facts: CronFacts, decision: CronDecision): Status {
   const { cron, memory, runs, vanished } = facts;
   const lastMs = decision.lastScheduleMs > memory.sinceMs ? decision.lastScheduleMs : memory.lastMs;
@@ -113,7 +113,7 @@ interface Verdict {
   readonly message: string;
 }
 
-/** Returns the outcome of the newest run that uses the current template and has an outcome. */
+/** Returns the most recent outcome among the runs that use the current template. */
 function lastVerdict({ runs, nowMs }: CronFacts): Verdict | undefined {
   for (const run of runs) {
     const verdict = run.isOfTemplate ? verdictOf(run, nowMs) : undefined;
@@ -123,8 +123,8 @@ function lastVerdict({ runs, nowMs }: CronFacts): Verdict | undefined {
 }
 
 /**
- * Normal reasons for a run that is waiting for an agent. They only indicate a problem if they
- * persist.
+ * Condition reasons that are normal while a run waits for an agent. They indicate a problem only if
+ * they persist.
  */
 const USUAL_REASONS: ReadonlySet<string> = new Set([
   'InstancesPending',

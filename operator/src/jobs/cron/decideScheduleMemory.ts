@@ -3,27 +3,27 @@ import { timeOf } from '../../tasks/podTimes.ts';
 
 /** Records which scheduled starts have already been handled. */
 export interface ScheduleMemory {
-  /** Schedule and time zone, to detect changes. */
+  /** The schedule and time zone last seen, used to detect changes. */
   readonly observedSchedule: string;
   /** Runs start only for scheduled times after this time. */
   readonly sinceMs: number;
   /** The last scheduled time for which a decision was made. */
   readonly lastMs: number | undefined;
   readonly waiting: readonly number[];
-  /** Missed starts up to this time are caught up. */
+  /** Runs that were missed up to this time are started late. */
   readonly madeUpUntilMs: number | undefined;
 }
 
 /**
- * If the clock jumps back by up to this much, no run starts twice. A recorded time further in the
- * future is assumed to come from a wrong clock.
+ * Tolerance for backward clock jumps: within this tolerance, no run starts twice. A recorded time
+ * that is further in the future is assumed to come from a wrong clock.
  */
 const MAX_AHEAD_MS = 5 * 60_000;
 
 /**
  * Reads from the status which scheduled starts have already been handled.
- * Guarantees: a changed schedule starts no run for a time before the change was seen; a recorded
- * time in the future does not pause the CronJob until that time.
+ * Guarantees: after a schedule change, no run starts for a time before the operator saw the change.
+ * A recorded time in the future does not pause the CronJob until that time.
  */
 export function decideScheduleMemory(
   { metadata, spec, status }: Pick<CronJobObject, 'metadata' | 'spec' | 'status'>,
@@ -51,8 +51,8 @@ function isChanged(
   observedSchedule: string,
 ): boolean {
   if (status?.observedSchedule !== undefined) return status.observedSchedule !== observedSchedule;
-  // Without a recorded schedule, as in older releases, the generation shows whether the spec has
-  // changed.
+  // Older releases did not record the schedule. In that case, use the generation to detect whether
+  // the spec has changed.
   const seen = Math.max(status?.observedGeneration ?? 1, 1);
   return (metadata.generation ?? 1) > seen;
 }

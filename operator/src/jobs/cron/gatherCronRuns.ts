@@ -29,14 +29,15 @@ export interface CronRuns {
   /** The runs, newest first. */
   readonly runs: readonly RunView[];
   /**
-   * Runs whose AdhocJob was deleted while their Pods still run, so a new run must not start yet.
+   * Runs whose AdhocJob was deleted but whose Pods are still running. They still count as
+   * collisions for a new run.
    */
   readonly vanished: readonly CronRun[];
 }
 
 /**
- * The runs of a CronJob, read from their objects and Pods, since the list in its status may be
- * stale after a change of leader.
+ * Reads a CronJob's runs from their AdhocJobs and Pods. The list in the CronJob's status is not
+ * used, because it may be stale after a leader change.
  */
 export function gatherCronRuns(world: World, cron: CronJobObject, nowMs: number): CronRuns {
   const runs = world.adhocJobs
@@ -75,8 +76,8 @@ function runViewOf(
 }
 
 /**
- * Returns true if the run's end is recorded or can be inferred from its Pods or deadline. After an
- * outage, the end is recorded late.
+ * Whether a run has ended. The end is either recorded in its status, or inferred from its Pods or
+ * its deadline. The inference is needed because the end is recorded late after an outage.
  */
 function hasEnded(run: AdhocJobObject, tasks: readonly TaskView[], nowMs: number): boolean {
   const { metadata, spec, status = {} } = run;

@@ -12,8 +12,8 @@ function item(min: number, max: number): fc.Arbitrary<string> {
 }
 
 /**
- * The two items of a list come from different halves of the range, because the reference parser
- * rejects overlaps.
+ * Generates one cron field. If the field is a list, its two items come from different halves of the
+ * range, because the reference parser rejects overlaps.
  */
 function field(min: number, max: number, ...more: readonly string[]): fc.Arbitrary<string> {
   const middle = Math.floor((min + max) / 2);
@@ -31,7 +31,7 @@ const schedules = fc
   )
   .map((fields) => fields.join(' '));
 
-// The years around 2100 are included: it is not a leap year.
+// The range includes the year 2100, which is not a leap year.
 const times = fc.integer({ min: Date.UTC(2020, 0), max: Date.UTC(2110, 0) });
 
 const RUNS = 4;

@@ -1,7 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseSchedule } from './nextRun.ts';
 
-/** The first times after `from` at which a schedule fires, as ISO minutes in UTC. */
+/**
+ * Returns the first `count` times after `from` at which a schedule fires, as ISO timestamps in UTC
+ * with minute precision.
+ */
 function times(schedule: string, timeZone: string, from: string, count: number): string[] {
   const parsed = parseSchedule(schedule, timeZone);
   if (!parsed.ok) throw new Error(parsed.refusal);

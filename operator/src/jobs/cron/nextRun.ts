@@ -11,7 +11,7 @@ export type NextRun = (afterMs: number) => number | undefined;
 
 /**
  * Parses a five-field cron expression in a time zone.
- * Errors: a sentence that names the invalid field, for the job's condition.
+ * Errors: a message that names the invalid field. It is shown in the job's condition.
  */
 export function parseSchedule(schedule: string, timeZone: string): Result<NextRun, string> {
   const key = `${timeZone} ${schedule}`;
@@ -45,8 +45,8 @@ function readSchedule(schedule: string, timeZone: string): Result<NextRun, strin
 }
 
 /**
- * Caches the result until the next scheduled time, because it is requested much more often than the
- * schedule fires.
+ * Caches the next scheduled time until that time arrives. Callers ask for it much more often than
+ * the schedule fires.
  */
 function withCache(find: NextRun): NextRun {
   let fromMs = 0;

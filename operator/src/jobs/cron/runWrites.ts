@@ -29,8 +29,8 @@ export async function createRun(kube: KubeApi, run: AdhocJobObject): Promise<boo
 }
 
 /**
- * Ends a run early by recording a failure. Its tasks are then stopped like the tasks of any ended
- * job, and the run stays in the history with the reason.
+ * Ends a run early by recording a failure. Its tasks are then stopped, as for any ended job. The
+ * run stays in the history and shows the reason.
  */
 export async function stopRun(
   kube: KubeApi,
@@ -53,7 +53,10 @@ export async function stopRun(
   });
 }
 
-/** Deletes ended runs beyond the history limits, oldest first. `runs`: newest first. */
+/**
+ * Deletes the ended runs that exceed the history limits, oldest first. `runs` must be sorted newest
+ * first.
+ */
 export async function trimHistory(
   kube: KubeApi,
   cron: CronJobObject,

@@ -6,8 +6,8 @@ const MINUTE_MS = 60_000;
 const DAY_MIN = 24 * 60;
 
 /**
- * Returns a function that gives the zone's wall-clock time, as minutes since the epoch if that time
- * were read as UTC.
+ * Returns a function that converts a time to the zone's wall-clock time. The result is in minutes
+ * since the epoch, as if the wall-clock time were UTC.
  */
 function wallOf(timeZone: string): (atMin: number) => number {
   const format = new Intl.DateTimeFormat('en', {
@@ -36,8 +36,9 @@ const SCHEDULES: readonly (readonly [string, (hour: number, minute: number) => b
 ];
 
 /**
- * Reference implementation that checks every minute. A skipped time fires later by the size of the
- * clock jump. A repeated time fires once, or twice if the schedule covers every hour.
+ * Reference implementation that checks every minute. If a clock change skips a scheduled time, the
+ * run is delayed by the size of the change. If a clock change repeats a scheduled time, it fires
+ * once, or twice if the schedule covers every hour.
  */
 function firesBetween(
   wall: (atMin: number) => number,

@@ -11,28 +11,30 @@ export interface ChosenTemplates {
    */
   readonly asked: { readonly hash: string; readonly revision?: number };
   /**
-   * The template for new instances: the requested template, or the rollback target of a failed
-   * update.
+   * The template for new instances. This is the requested template, or the rollback target if an
+   * update has failed.
    */
   readonly target: { readonly hash: string; readonly spec: RevisionSpec };
   /** The newest template that all instances ran successfully. */
   readonly good?: Revision;
   /**
-   * The template before `target`: a template that ready instances run, or else the last good or the
-   * previous template.
+   * The template that was in use before `target`. A template that ready instances are running is
+   * preferred. The fallback is the last good template or the previous template.
    */
   readonly former?: Revision;
   /** The known templates, newest first. If unset, the revisions in the status still apply. */
   readonly revisions?: readonly Revision[];
-  /** Set when spec.update.revision names an unknown revision: the job keeps its template. */
+  /**
+   * Set if spec.update.revision names an unknown revision. The job then keeps its current template.
+   */
   readonly unknown?: number;
 }
 
 /**
  * Chooses the templates of a job.
- * `revisions`: all revisions of the job, including the current revision; undefined while the job
- * needs none.
- * `working`: the template hashes of the job's ready tasks.
+ * `revisions` lists all revisions of the job, including the current revision. It is undefined while
+ * the job needs no revisions.
+ * `working` holds the template hashes of the job's ready tasks.
  */
 export function chooseTemplate(
   { spec, status }: ServiceJobObject,
@@ -75,8 +77,8 @@ export function chooseTemplate(
 }
 
 /**
- * Returns a revision other than the target that ready tasks run, trying `preferred` first. If there
- * is none, returns the first preferred revision.
+ * Finds a revision that ready tasks are running and that is not the target. Tries `preferred`
+ * first. If there is no such revision, returns the first preferred revision.
  */
 function chooseFormer(
   preferred: readonly (Revision | undefined)[],

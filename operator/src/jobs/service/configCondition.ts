@@ -4,12 +4,15 @@ import { type FollowedConfig, lastConfigChange } from '../shared/followedConfig.
 import { configName } from '../shared/namedConfig.ts';
 import type { ConfigSnapshot } from './decideFollowed.ts';
 
-/** Type of the condition about the config that a job follows. */
+/**
+ * Type of the condition that reports on a job's followed config: the ConfigMaps and Secrets whose
+ * changes replace its instances.
+ */
 export const CONFIG_FOLLOWED = 'ConfigFollowed';
 
 /**
- * Returns the condition that reports whether the job follows its config, and which change last
- * replaced its instances.
+ * Returns the `ConfigFollowed` condition. It reports whether config changes replace the job's
+ * instances, and which change last did so.
  */
 export function configCondition(
   { metadata: { namespace = '' }, spec }: Pick<ServiceJobObject, 'metadata' | 'spec'>,
@@ -47,8 +50,8 @@ const namesOf = (snapshots: readonly ConfigSnapshot[]): string =>
 const CALLER = /User "(?:system:serviceaccount:(?<account>[^"]+)|(?<user>[^"]+))"/;
 
 /**
- * The commands that let Mezzo read only these objects; secrets and config maps need one command
- * each.
+ * Returns the commands that give Mezzo read access to exactly these objects. Secrets need one
+ * command, and ConfigMaps need another.
  */
 function howToAllow(unreadable: readonly ConfigSnapshot[], namespace: string): string {
   const [first] = unreadable;

@@ -40,8 +40,8 @@ const REFS = {
 
 const CHECK_MS = 5_000;
 /**
- * Minimum interval between the checks of two jobs. With hundreds of jobs, each is checked less
- * often.
+ * Minimum interval between the config checks of two different jobs. With hundreds of jobs, each job
+ * is therefore checked less often.
  */
 const MIN_CHECK_SPACING_MS = 50;
 const COUNT_MS = 60_000;
@@ -50,7 +50,10 @@ const MAX_CACHE_ENTRIES = 10_000;
 const isFollower = ({ metadata, spec }: ServiceJobObject): boolean =>
   spec.update?.followConfig === true && metadata.deletionTimestamp === undefined;
 
-/** True for an aborted update to another template, which a change of config must not resume. */
+/**
+ * Whether an update to another template was aborted. A config change must not resume such an
+ * update.
+ */
 function isAborted({ spec, status }: ServiceJobObject): boolean {
   const { update, revisions } = status ?? {};
   const goodHash = revisions?.find(({ good }) => good === true)?.hash;
@@ -63,7 +66,8 @@ function isAborted({ spec, status }: ServiceJobObject): boolean {
 }
 
 /**
- * Reads the ConfigMaps and Secrets that jobs follow, each by name, and caches only their hashes.
+ * Reads the ConfigMaps and Secrets that jobs follow. It fetches each object by name, and caches
+ * only the content hashes.
  */
 export class ConfigReader {
   readonly #kube: Pick<KubeApi, 'get'>;
@@ -102,7 +106,7 @@ export class ConfigReader {
     const known = this.#known.get(key);
     if (known !== undefined) return known;
     const content = await this.#read(config, namespace);
-    // Shared by jobs with the same config; expires before the next check of this job.
+    // Jobs with the same config share this cache entry. It expires before this job's next check.
     this.#known.set(key, content, this.#checkMs() / 2);
     return content;
   }

@@ -7,7 +7,10 @@ import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 export const askedHashOf = ({ templates, templateHash }: ServiceJobFacts): string =>
   templates?.asked.hash ?? templateHash;
 
-/** The update to the requested template; undefined before it has begun. */
+/**
+ * Returns the status of the update to the requested template, or undefined if that update has not
+ * begun.
+ */
 export function ownUpdate(facts: ServiceJobFacts): UpdateStatus | undefined {
   const { update } = facts.status;
   return update?.targetHash === askedHashOf(facts) ? update : undefined;
@@ -17,7 +20,7 @@ export function ownUpdate(facts: ServiceJobFacts): UpdateStatus | undefined {
 export const isReturning = (facts: ServiceJobFacts): boolean =>
   askedHashOf(facts) !== facts.templateHash;
 
-/** spec.update.revision names an earlier revision than the newest. */
+/** Whether spec.update.revision names a revision that is older than the newest revision. */
 export function isPinned({ spec, templates }: ServiceJobFacts): boolean {
   const { revision } = spec.update ?? {};
   return (
@@ -27,14 +30,19 @@ export function isPinned({ spec, templates }: ServiceJobFacts): boolean {
   );
 }
 
-/** The job rolls back, automatically or because spec.update.revision asks for it. */
+/**
+ * Whether the job is rolling back, either automatically or because spec.update.revision requests
+ * it.
+ */
 export const isRollback = (facts: ServiceJobFacts): boolean =>
   isReturning(facts) || isPinned(facts);
 
-/** The update is paused or aborted; a rollback cannot be stopped. */
+/**
+ * Whether the update is paused or aborted. Always false for a rollback, which cannot be stopped.
+ */
 export const isStopped = (facts: ServiceJobFacts): boolean =>
   !isRollback(facts) && (facts.spec.update?.paused === true || isAborted(facts));
 
-/** spec.update.abort names the requested revision. */
+/** Whether spec.update.abort names the requested revision. */
 export const isAborted = ({ spec, templates }: ServiceJobFacts): boolean =>
   spec.update?.abort !== undefined && templates?.asked.revision === spec.update.abort;

@@ -7,28 +7,28 @@ const before: FollowedConfig = [{ ...web, first: 'a', hash: 'b', changedAt: 'the
 
 test.each<[string, FollowedConfig, Partial<ConfigSnapshot>, FollowedConfig]>([
   [
-    'is there for the first time is no change',
+    'an object seen for the first time does not count as a change',
     [],
     { hash: 'a' },
     [{ ...web, first: 'a', hash: 'a' }],
   ],
-  ['is the same stays as it was recorded', before, { hash: 'b' }, before],
+  ['an unchanged object keeps its record', before, { hash: 'b' }, before],
   [
-    'is another is a change',
+    'a different content hash counts as a change',
     before,
     { hash: 'c' },
     [{ ...web, first: 'a', hash: 'c', changedAt: 'now' }],
   ],
-  ['is gone stays as it was recorded', before, {}, before],
-  ['may no longer be read stays as it was recorded', before, { forbidden: 'no' }, before],
-  ['is not there yet waits', [], {}, []],
+  ['a deleted object keeps its record', before, {}, before],
+  ['an object that became unreadable keeps its record', before, { forbidden: 'no' }, before],
+  ['a required object is not recorded until it exists', [], {}, []],
   [
-    'need not be there is followed from the start',
+    'a missing optional object is recorded with a placeholder hash',
     [],
     { isOptional: true },
     [{ ...web, first: 'none', hash: 'none' }],
   ],
-  ['need not be there and may not be read waits', [], { isOptional: true, forbidden: 'no' }, []],
-])('records config that %s', (_what, known, read, after) => {
+  ['an unreadable optional object is not recorded', [], { isOptional: true, forbidden: 'no' }, []],
+])('followed config: %s', (_what, known, read, after) => {
   expect(decideFollowed(known, [{ ...web, isOptional: false, ...read }], 'now')).toEqual(after);
 });

@@ -15,9 +15,9 @@ export interface ConfigSnapshot extends NamedConfig {
 const NONE = 'none';
 
 /**
- * Returns the config that a job records in its status. When an object is first seen, running
- * instances are assumed to have read the same content. A deleted object keeps its last hash,
- * because a replacement instance could not start without the object.
+ * Returns the config that a job records in its status. When a ConfigMap or Secret is first seen,
+ * running instances are assumed to have read its current content. A deleted object keeps its last
+ * hash, because a replacement instance could not start without the object.
  */
 export const decideFollowed = (
   before: FollowedConfig,

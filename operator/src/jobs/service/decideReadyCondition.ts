@@ -27,7 +27,7 @@ interface ReadinessInput {
   readonly update: UpdateProblem | undefined;
   /** Reason why instances are replaced although the template is unchanged. */
   readonly cause: string | undefined;
-  /** Extra instances during a drain. */
+  /** Number of extra instances that run while an agent is being drained. */
   readonly forDrain: number;
 }
 
@@ -97,7 +97,10 @@ function instancesFailing(facts: ServiceJobFacts, { counts, waiting }: Readiness
   };
 }
 
-/** A pending extra instance of an update does not count as missing. */
+/**
+ * Reports instances that are missing because they wait to start. An update's extra instance does
+ * not count as missing while it is pending.
+ */
 function instancesPending(facts: ServiceJobFacts, { counts, waiting }: ReadinessInput) {
   if (waiting.slots.length === 0 || counts.running >= counts.desired) return undefined;
   return {

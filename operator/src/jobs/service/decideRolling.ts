@@ -14,14 +14,14 @@ export interface RollingPlan {
   readonly restart: readonly TaskView[];
   readonly status: UpdateStatus | undefined;
   readonly nextWakeMs: number | undefined;
-  /** Reason why instances that are next in line are not being stopped. */
+  /** The reason why the instances that are next to be replaced are not being stopped. */
   readonly held?: string;
   /**
-   * Instances without a task that switch to the target template. They start only after the switch
-   * is recorded in the status.
+   * Instances that have no task and are switching to the target template. They start only after the
+   * switch is recorded in the status.
    */
   readonly catchUp: ReadonlySet<number>;
-  /** Every instance runs the target template and has been ready for long enough. */
+  /** True if every instance runs the target template and has been ready for long enough. */
   readonly isProven: boolean;
 }
 
@@ -66,7 +66,7 @@ function roll(facts: ServiceJobFacts, job: JobInstances): RollingPlan {
     (task) => wanted.has(task.instance) && task.templateHash !== facts.templateHash,
   );
   const isUnderWay = own !== undefined && own.finishedAt === undefined;
-  // The job had another template, even if no task shows it any more.
+  // The job had a different template before, even if no remaining task uses that template.
   const isNew = own === undefined && facts.former !== undefined && instances.length > 0;
   const isUpdate = outdated || isUnderWay || isNew || behind.size > 0;
   if (!isUpdate && isKnownGood(facts)) return idle(ended(facts, former));
@@ -84,7 +84,7 @@ function roll(facts: ServiceJobFacts, job: JobInstances): RollingPlan {
 }
 
 interface ActiveUpdate {
-  /** The status recorded last. */
+  /** The most recently recorded status of this update. */
   readonly own: UpdateStatus | undefined;
   readonly progress: UpdateProgress;
   readonly status: UpdateStatus;
@@ -94,7 +94,8 @@ interface ActiveUpdate {
 function advance(facts: ServiceJobFacts, job: JobInstances, underWay: ActiveUpdate): RollingPlan {
   const { own, progress, status } = underWay;
   const { decision } = progress;
-  // Nothing shows whether the template works. The update continues when the job is scaled up again.
+  // With no instances, the template cannot be tested. The update continues when the job is scaled
+  // up again.
   if (job.instances.length === 0 && !isReturning(facts))
     return idle({ ...status, ...heldUpdate(facts, status) });
   const isDone = decision.kind === 'RolledForward';
@@ -141,11 +142,13 @@ function stallOf(
 interface UpdateAssessment {
   readonly progress: UpdateProgress;
   readonly end: StepEnd | undefined;
-  /** The status of an update that has not failed. */
+  /** The update's status. The update has not failed. */
   readonly judged: UpdateStatus;
 }
 
-/** Pauses, ends the step, or replaces instances. */
+/**
+ * Takes the update's next action: pauses the update, ends its current step, or replaces instances.
+ */
 function proceed(
   facts: ServiceJobFacts,
   { live, behind }: JobInstances,
@@ -189,7 +192,8 @@ function replaceNext(
       (task) =>
         chosen.has(task.instance) && !task.deleting && task.templateHash !== facts.templateHash,
     ),
-    // Recorded before any instance is stopped: afterwards no Pod shows that the update stopped it.
+    // Record the chosen instances before stopping any. Once a Pod is gone, nothing else shows that
+    // the update stopped its instance.
     status: {
       ...status,
       ...absencesStatus({
@@ -209,7 +213,7 @@ function replaceNext(
   };
 }
 
-/** Every instance runs the target template and has been ready for long enough. */
+/** Whether every instance runs the target template and has been ready for long enough. */
 const isProvenBy = ({ kind, arrived, failed }: UpdateDecision): boolean =>
   kind === 'RolledForward' && arrived > 0 && failed === 0;
 

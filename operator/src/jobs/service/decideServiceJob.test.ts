@@ -274,7 +274,7 @@ describe('instances', () => {
     const plan = decideServiceJob(facts([{ instance: 0 }, running(1)], { change }));
     expect(plan.kills.map(({ task }) => task.instance)).toEqual([1]);
   });
-  test('a kill that an earlier process began, but did not finish, is repeated after five seconds', () => {
+  test('repeats a kill after five seconds if an earlier operator process began it but did not finish', () => {
     const begun = (seconds: number): TaskShape =>
       running(1, {
         annotations: {
@@ -298,7 +298,7 @@ describe('back-off', () => {
   const startsAt = (more: Parameters<typeof facts>[1]): number | undefined =>
     decideServiceJob(facts([crashed], { change, ...more })).demand[0]?.notBeforeMs;
 
-  test('applies to a program that cannot start, as to a program that exits immediately', () => {
+  test('applies to a program that cannot start, just like to a program that exits immediately', () => {
     const terminated = {
       exitCode: 128,
       reason: 'StartError',
@@ -316,7 +316,7 @@ describe('back-off', () => {
     expect(startsAt({})).toBe(NOW_MS + 29_000);
     expect(startsAt({ templateHash: 'hash-2' })).toBeUndefined();
   });
-  test('ends when the job is scaled to 0 and back', () => {
+  test('ends when the job is scaled to 0 and up again', () => {
     const { status } = decideServiceJob(facts([crashed], { change: { instances: 0 } }));
     expect(status.restedAt).toBe(isoTime(NOW_MS));
     expect(startsAt({ status })).toBeUndefined();
@@ -328,7 +328,7 @@ describe('back-off', () => {
 describe('a changed template', () => {
   const old = (instance: number): TaskShape => running(instance, { hash: 'hash-0' });
 
-  test('is rolled out one instance at a time, the lowest first', () => {
+  test('is rolled out one instance at a time, starting with the lowest instance number', () => {
     const plan = decideServiceJob(facts([old(0), old(1)]));
     expect(plan.kills.map(({ task, intent, why }) => [task.instance, intent, why])).toEqual([
       [0, 'restart', 'its template changed'],
@@ -344,7 +344,7 @@ describe('a changed template', () => {
       events: [{ at: isoTime(NOW_MS), state: 'ROLLING_FORWARD' }],
     });
   });
-  test('waits until the whole batch is ready before starting the next if spec.update.waitForBatch is set', () => {
+  test('is rolled out to the next batch only when the whole previous batch is ready, if spec.update.waitForBatch is set', () => {
     const stopped = (waitForBatch: boolean) =>
       decideServiceJob(
         facts([running(0), { instance: 1 }, old(2), old(3)], {
@@ -353,7 +353,7 @@ describe('a changed template', () => {
       ).kills.map(({ task }) => task.instance);
     expect([stopped(false), stopped(true)]).toEqual([[2], []]);
   });
-  test('records the instances it stopped until their replacements exist', () => {
+  test('records which instances the update stopped, until their replacements exist', () => {
     const first = decideServiceJob(facts([old(0), old(1)]));
     const second = decideServiceJob(facts([old(1)], { status: first.status }));
     expect(second.kills).toEqual([]);
@@ -398,17 +398,17 @@ describe('a changed template', () => {
       'spec.update.maxSurge 0 allows too few extra instances; set it to 1, or lower minAvailable',
     ],
     [
-      'the minimum is above the instances',
+      'minAvailable exceeds the number of instances',
       { sla: { minAvailable: 4 } },
       'spec.update.maxSurge 1 allows too few extra instances; set it to 3, or lower minAvailable',
     ],
     [
-      'numbers are strict',
+      'spec.strictNumbers is set',
       { sla: { minAvailable: 2 }, strictNumbers: true },
       'spec.strictNumbers allows no extra instance; lower minAvailable, or remove strictNumbers',
     ],
     [
-      'one of them has no room',
+      'another instance cannot be placed',
       { sla: { minAvailable: 2 }, instances: 3 },
       'the other instances have found no room; lower minAvailable, or make room',
     ],
@@ -420,10 +420,10 @@ describe('a changed template', () => {
       `spec.sla.minAvailable ${change.sla?.minAvailable} allows no working instance to be stopped, and ${why}`,
     );
   });
-  test('waits for an instance that is not running again yet', () => {
+  test('stops no further instance while a replaced instance is not running yet', () => {
     expect(decideServiceJob(facts([{ instance: 0 }, old(1)])).kills).toEqual([]);
   });
-  test('waits until a new instance was ready for spec.update.watchSeconds', () => {
+  test('waits until a new instance has been ready for spec.update.watchSeconds', () => {
     const ready = (seconds: number): TaskShape =>
       running(0, {
         status: {
@@ -459,7 +459,7 @@ describe('a changed template', () => {
     updatedInstances: 1,
     startedAt: secondsAgo(60),
   };
-  test('is rolled out when every instance runs it and has passed the watch period', () => {
+  test('counts as rolled out once every instance runs the new template and has passed the watch period', () => {
     const plan = decideServiceJob(facts([running(0), running(1)], { status: { update } }));
     expect(plan.status.update).toMatchObject({
       state: 'ROLLED_FORWARD',
@@ -469,7 +469,7 @@ describe('a changed template', () => {
       finishedAt: isoTime(NOW_MS),
     });
   });
-  test('fails when its first instance fails, even if clock skew makes that Pod seem older than the update', () => {
+  test('fails the update when the first new instance fails, even if clock skew makes that Pod seem older than the update', () => {
     const began = { ...update, startedAt: '2026-01-01T00:00:02Z' };
     const extra: TaskShape = { instance: 2, status: PULL_FAILS };
     const plan = decideServiceJob(
@@ -481,7 +481,7 @@ describe('a changed template', () => {
     );
     expect(plan.status.update).toMatchObject({ state: 'FAILED', failed: '2' });
   });
-  test('aborts the update if it is reverted before any instance runs it', () => {
+  test('aborts the update if the template is reverted before any instance runs the new version', () => {
     const status = { update: { ...update, targetHash: 'hash-2' } };
     expect(
       decideServiceJob(facts([running(0), running(1)], { status })).status.update,

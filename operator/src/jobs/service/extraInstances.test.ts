@@ -74,7 +74,7 @@ describe('while an agent is drained', () => {
     expect(extraForDrain(facts({}, [LEFT, RIGHT], { exclusiveClaim: 'data' }))).toBe(0);
   });
 
-  test('the extra instance takes the next number, and replaces the drained instance', () => {
+  test('the extra instance gets the next instance number and replaces the drained instance', () => {
     const before = decideServiceJob(facts({}, [LEFT, RIGHT]));
     expect(before.demand.map(({ task }) => task.instance)).toEqual([2]);
     expect(before.condition).toMatchObject({

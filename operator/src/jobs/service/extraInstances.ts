@@ -20,8 +20,9 @@ export function maxExtraInstances(facts: ServiceJobFacts): number {
 
 /**
  * Number of extra instances during a drain. If `sla.minAvailable` allows no instance to be stopped,
- * the drain can stop an instance once an extra instance is ready elsewhere. A task counts until its
- * Pod is being deleted, so the extra instances end with the last task to move.
+ * the drain can stop an instance once an extra instance is ready elsewhere. A task on a draining
+ * agent counts until its Pod is being deleted, so the extra instances stay until the last task has
+ * moved.
  */
 export function extraForDrain(facts: ServiceJobFacts): number {
   const { instances = 1, sla } = facts.spec;

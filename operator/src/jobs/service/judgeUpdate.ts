@@ -28,7 +28,9 @@ const DEFAULT_DEADLINE_SECONDS = 600;
  */
 const CLOCK_SKEW_MS = 60_000;
 
-/** Decides whether the update has exceeded its budget of failures, and its state after that. */
+/**
+ * Decides whether the update has had more failures than allowed, and if so, returns its new state.
+ */
 export function judgeUpdate(facts: ServiceJobFacts, own: UpdateStatus | undefined): Judgement {
   const failedBefore = own?.failed ?? '';
   // A new update has no tasks yet.
@@ -53,7 +55,7 @@ export function judgeUpdate(facts: ServiceJobFacts, own: UpdateStatus | undefine
   const failed = isBack ? failedBefore : encodeIndexRanges(verdict.failed);
   const { nextWakeMs } = verdict;
   const goesOn = { failed, ...(nextWakeMs === undefined ? {} : { nextWakeMs }) };
-  // During a rollback failed instances are retried, as long as others work.
+  // During a rollback, failed instances are retried as long as some other instance works.
   if (!verdict.isOverBudget || (isBack && tasks.some(isWorking))) return goesOn;
   const culprit = tasks.findLast(
     (task) =>
@@ -138,7 +140,8 @@ function hasFailedWatch(facts: ServiceJobFacts, task: TaskView, deadlineMs: numb
 }
 
 /**
- * How long a task must have worked. Longer if its health check failed, which takes time to notice.
+ * How long a task must work before it counts as successful. The time is longer if its health check
+ * failed, because such a failure takes time to detect.
  */
 function watchMsOf({ spec }: ServiceJobFacts, isUnhealthy: boolean, deadlineMs: number): number {
   const watchMs = (spec.update?.watchSeconds ?? 10) * 1000;

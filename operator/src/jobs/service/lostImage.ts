@@ -14,8 +14,8 @@ export const troubleOf = (facts: ServiceJobFacts, task: TaskView): string =>
   lostImage(facts, [task]) ?? describeTrouble(task);
 
 /**
- * Why a rollback cannot continue: an earlier image cannot be pulled any more, since registries
- * delete old ones.
+ * Returns a message if a rollback cannot continue because the earlier image cannot be pulled.
+ * Registries delete old images.
  */
 export function lostImage(
   facts: ServiceJobFacts,

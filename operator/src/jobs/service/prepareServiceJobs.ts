@@ -86,8 +86,8 @@ export function prepareServiceJobs(
 const RECORD_RETRY_MS = 15_000;
 
 /**
- * Returns the error for a template whose revision could not be recorded. Without a revision an
- * update could not be approved, aborted or rolled back to, so it waits.
+ * Returns the error for a template whose revision could not be recorded. The update waits, because
+ * approval, abort and rollback all need a revision.
  */
 const unrecorded = (why: string, nowMs: number): JobFault => ({
   reason: 'RevisionRefused',

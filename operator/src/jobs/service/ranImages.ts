@@ -5,9 +5,9 @@ import type { RevisionSpec } from '../shared/revision.ts';
 const DIGEST = /@sha256:[0-9a-f]{64}$/;
 
 /**
- * The images of a template with the digests that one of its Pods runs: `app:latest@sha256:…`. Omits
- * images that cannot be pulled by digest, since they were loaded onto the node or came from another
- * registry.
+ * Returns a template's images with the digests that the given Pod runs: `app:latest@sha256:…`.
+ * Omits images that cannot be pulled by digest: those loaded directly onto the node or pulled from
+ * another registry.
  */
 export function ranImages(spec: RevisionSpec, { spec: pod, status }: Pod): readonly string[] {
   const { containers, initContainers = [] } = podTemplateOf(spec).spec;
@@ -44,7 +44,10 @@ interface ImageFields {
   readonly imagePullPolicy?: unknown;
 }
 
-/** The template with the images that its instances ran, even if the tags have moved since. */
+/**
+ * Returns the template with its images pinned to the digests that its instances ran, even if the
+ * tags have moved since.
+ */
 export function withPinnedImages<T extends RevisionSpec>(spec: T, ran: readonly string[] = []): T {
   if (ran.length === 0) return spec;
   const { template, podTemplate } = spec;
@@ -70,7 +73,7 @@ export function withPinnedImages<T extends RevisionSpec>(spec: T, ran: readonly 
   };
 }
 
-/** Images that are named only by a tag that a registry may have moved. */
+/** Images with no tag or the tag `latest`, which may point to a different image later. */
 export const looseImages = (spec: RevisionSpec): readonly string[] =>
   podTemplateOf(spec).spec.containers.flatMap(({ image }) =>
     /(^|\/)[^/:@]+(:latest)?$/.test(image) ? [image] : [],

@@ -48,7 +48,7 @@ export class RevisionBook {
   /** Cached revisions by job key, kept while the job needs them. */
   readonly #known = new Map<string, { readonly uid: string; readonly list: readonly Revision[] }>();
 
-  /** The spec for which a job last needed no revisions, by job key. */
+  /** The last spec that needed no revisions, by job key. */
   readonly #upToDate = new Map<
     string,
     { readonly uid: string | undefined; readonly spec: RevisionSpec }

@@ -43,7 +43,7 @@ export function createServiceJobController(
   });
 }
 
-/** Agents that a maintenance window has started or stopped draining. */
+/** Returns the agents that a maintenance window has begun to drain or no longer drains. */
 function drainChanges(event: CacheEvent<MaintenanceWindowObject>): readonly string[] {
   const now = emptiedBy(event.object);
   if (event.kind !== 'modified') return now;

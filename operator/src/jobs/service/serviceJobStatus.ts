@@ -66,7 +66,10 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
   });
 }
 
-/** Requests of one instance, read from a Pod: the namespace may have added some to the template. */
+/**
+ * Resource requests of one instance. They are read from a Pod, because the namespace may add
+ * default requests.
+ */
 const requestedNow = ({ tasks, templateHash, group }: ServiceJobFacts): Resources =>
   tasks.find((task) => !task.terminal && task.templateHash === templateHash)?.resources ??
   group.resources;

@@ -58,9 +58,9 @@ export const portsOfPod = ({ spec: { containers, initContainers = [] } }: Pod): 
   });
 
 /**
- * The ports of one revision that `spec.discovery.port` selects. That field names a port of the
- * newest template. In a revision without this name it selects the ports whose number and protocol
- * are in `known`.
+ * Returns the ports that `spec.discovery.port` selects in one revision. The field names a port of
+ * the newest template. If the revision has no port with that name, selects the ports whose number
+ * and protocol are in `known`.
  */
 export function selectPorts(
   ports: readonly OfferedPort[],

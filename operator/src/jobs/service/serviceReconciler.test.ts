@@ -20,7 +20,7 @@ function jobOf(all: OperatorWorld, containers: readonly object[]): ServiceJobObj
   return all.api.get(SERVICE_JOBS, { name: '3d', namespace: 'apps' }) as ServiceJobObject;
 }
 
-test('a job keeps running if Kubernetes rejects its Service, and reports the reason', async () => {
+test('a job keeps running and reports the reason if Kubernetes rejects its Service', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const create: KubeApi['create'] = async (ref, object, options) => {
@@ -83,7 +83,7 @@ test('updates the Service when only the protocol changes', async () => {
   expect((all.api.get(SERVICES, key) as Service).spec.ports).toMatchObject([{ protocol: 'UDP' }]);
 });
 
-test('the port of an injected sidecar is not offered, even if spec.discovery.port names it', async () => {
+test('the Service omits the port of an injected sidecar, even if spec.discovery.port names that port', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const stored = jobOf(all, [container('web', { name: 'http', containerPort: 80 })]);

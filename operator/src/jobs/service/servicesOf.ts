@@ -19,8 +19,8 @@ import {
 export const DISCOVERABLE = 'Discoverable';
 
 /**
- * When to check the Services again: others may change or delete them, and a failure is retried
- * sooner.
+ * Delay until the Services are checked again, because other clients may change or delete them. The
+ * delay is shorter after a failure.
  */
 export const servicesCheckMs = ({ status }: ConditionValue): number =>
   status === 'True' ? 60_000 : 15_000;
@@ -33,8 +33,8 @@ export interface Backends {
 }
 
 /**
- * The ports of each revision that runs, oldest first. They are read from Pods, which outlast
- * revisions and restarts.
+ * The ports of each running revision, oldest first. The ports are read from Pods, which still exist
+ * after a revision is deleted or the operator restarts.
  */
 export function portsInUse({ live, template }: Backends): readonly (readonly OfferedPort[])[] {
   if (live.length === 0) return [portsOfTemplate(podTemplateOf(template).spec)];

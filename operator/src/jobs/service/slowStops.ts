@@ -4,7 +4,7 @@ import { wasReady } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { ServiceJobFacts } from './types.ts';
 
-/** Most tasks that were never ready finish stopping within this time. */
+/** A task that was never ready usually stops within this time. */
 const STOP_WAIT_MS = 5_000;
 
 interface SlowStop {

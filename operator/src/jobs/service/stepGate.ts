@@ -13,7 +13,7 @@ export interface StepGateOptions {
   readonly clock: Clock;
   /** Addresses that may be called, with all paths below them. */
   readonly allowed: readonly string[];
-  /** Called with the key of a job whose answer has changed. */
+  /** Called with a job's key when the webhook's answer for that job changes. */
   readonly onAnswer: (key: string) => void;
 }
 
@@ -23,7 +23,7 @@ const RETRY = { firstMs: 10_000, longestMs: 60_000 };
 const MAX_CONCURRENT_CALLS = 50;
 const MAX_TEXT_LENGTH = 200;
 
-/** State of the webhook request that asks whether one job's update may continue after a step. */
+/** State of one job's webhook request, which asks whether the update may continue after a step. */
 interface Exchange {
   readonly about: string;
   readonly sinceMs: number;

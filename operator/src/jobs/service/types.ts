@@ -15,9 +15,9 @@ export interface StepAnswer {
   readonly detail: string;
 }
 
-/** The objects around a ServiceJob that are read before the decision. */
+/** Objects related to a ServiceJob, which are read before the decision. */
 export interface ServiceJobReads {
-  /** All templates of the job. Unset while the operator may not read them. */
+  /** All templates of the job. Unset while the operator lacks permission to read them. */
   readonly templates?: ChosenTemplates;
   /**
    * Why the requested template cannot start. The update waits, and these facts describe the former

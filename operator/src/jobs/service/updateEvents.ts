@@ -6,7 +6,7 @@ type UpdateEvent = NonNullable<UpdateStatus['events']>[number];
 const MAX_EVENTS = 10;
 const MAX_MESSAGE_LENGTH = 512;
 
-/** Adds events to the update for any change since `former`, the last recorded status. */
+/** Adds an event to the update for each change since the last recorded status, `former`. */
 export function withEvents(
   { nowMs }: Pick<ServiceJobFacts, 'nowMs'>,
   former: UpdateStatus | undefined,

@@ -12,8 +12,8 @@ import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 type Revisions = NonNullable<ServiceJobFacts['status']['revisions']>;
 
 /**
- * `status.revisions`, newest first. `isProven`: all instances run the target template and have been
- * ready for long enough.
+ * Builds `status.revisions`, newest first. `isProven` means that all instances run the target
+ * template and have been ready for long enough.
  */
 export function revisionsStatus(facts: ServiceJobFacts, isProven: boolean): Revisions | undefined {
   const { status, templates, templateHash } = facts;
@@ -105,7 +105,7 @@ export function rollbackCaveats(facts: ServiceJobFacts): readonly string[] {
   ];
 }
 
-/** Names the pinned revision that instances run in place of the newest. */
+/** Text that names the pinned revision, which the instances run instead of the newest revision. */
 export const pinText = (facts: ServiceJobFacts): string =>
   isPinned(facts)
     ? ` revision ${facts.spec.update?.revision}, as spec.update.revision asks; to follow the template again: ${patchLine(facts, { revision: null })}`

@@ -87,9 +87,9 @@ export function updateProgressOf(
 }
 
 /**
- * Returns how many instances must stay ready. While capacity may still be found elsewhere, that is
- * all of them if extra instances start first, otherwise all but one batch. `lost` is the number of
- * tolerated failed instances.
+ * Returns how many instances must stay ready. While capacity may still be found elsewhere, all
+ * instances must stay ready if extra instances start first; otherwise one batch may be unready.
+ * `lost` is the number of tolerated failed instances.
  */
 function neededOf(facts: ServiceJobFacts, pending: readonly PendingSlot[], lost: number): number {
   const { sla, instances = 1, update } = facts.spec;
@@ -128,8 +128,8 @@ function whyBound(facts: ServiceJobFacts, working: number): string | undefined {
 }
 
 /**
- * How long to wait for capacity. After this time a replaced instance counts as an ordinary pending
- * instance when a new update begins, and the update stops waiting for an extra instance.
+ * How long to wait for capacity. After this time, an update stops waiting for an extra instance,
+ * and a new update treats a replaced instance as an ordinary pending instance.
  */
 const LONG_WAIT_MS = 30_000;
 

@@ -23,7 +23,10 @@ export function absencesStatus(
   return Object.fromEntries(texts.filter(([, text]) => text !== ''));
 }
 
-/** Ends an update that has no instances left: its template was changed back, or they are gone. */
+/**
+ * Ends an update that has no instances left to replace, because the template was changed back or
+ * the instances are gone.
+ */
 export function ended(
   facts: ServiceJobFacts,
   former: UpdateStatus | undefined,
@@ -64,7 +67,10 @@ export function finished(
   };
 }
 
-/** The status of the update to the requested template, continued or new. */
+/**
+ * Returns the status of the update to the requested template. Continues the existing update or
+ * begins a new one.
+ */
 export function begun(
   facts: ServiceJobFacts,
   live: readonly TaskView[],

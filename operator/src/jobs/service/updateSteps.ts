@@ -13,8 +13,8 @@ export type StepEnd =
 type Step = NonNullable<NonNullable<ServiceJobFacts['spec']['update']>['steps']>[number];
 
 /**
- * The current step of the update. A rollback has no steps, nor has a template that all instances
- * ran before.
+ * The current step of the update. There are no steps in a rollback, or in an update to a template
+ * that all instances have run before.
  */
 export function stepOf(facts: ServiceJobFacts): Step | undefined {
   const own = ownUpdate(facts);

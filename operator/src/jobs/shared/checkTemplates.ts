@@ -66,8 +66,8 @@ export async function checkTemplates<Reads extends Prepared>(
 }
 
 /**
- * True once the update has replaced all tasks: a refusal then must not bring the former template
- * back.
+ * True once the update has replaced all tasks. From then on, a refusal must not restore the former
+ * template.
  */
 function isRunByAll(world: World, { metadata }: JobObject, { hash }: Template): boolean {
   const live = tasksOf(world, metadata.uid ?? '').filter((task) => !task.terminal);

@@ -116,8 +116,8 @@ export function decideCommon<Spec, Status>(
 const CLAIMS_CHECK_MS = 3_000;
 
 /**
- * Limits the demand to the number of tasks that their claims allow to start now. Tasks with the
- * shortest back-off come first.
+ * Limits the demand to the number of tasks that can start now, given the state of their claims.
+ * Tasks with the shortest back-off come first.
  */
 function withinClaims<Spec, Status>(
   demand: readonly DemandSlot[],
@@ -134,8 +134,8 @@ function withinClaims<Spec, Status>(
 }
 
 /**
- * A task is deleted right after its kill reason is written. If it still exists after this time, the
- * kill was interrupted.
+ * A task is deleted right after its kill reason is written. If the task still exists after this
+ * time, the kill was interrupted.
  */
 const INTERRUPTED_KILL_MS = 5_000;
 
@@ -162,8 +162,8 @@ function begunKills<Spec, Status>(
 }
 
 /**
- * False for a task that its kubelet is stopping, or that is first being removed from its Services.
- * `begunKills` deletes such a task later.
+ * False if the kubelet is stopping the task, or if the task is being removed from its Services
+ * before it stops. `begunKills` deletes such a task later.
  */
 const isNotStopping = ({ pod }: TaskView): boolean => !isStoppedByDeadline(pod) && !hasLeft(pod);
 
@@ -203,8 +203,8 @@ export function findProblemTask(tasks: readonly TaskView[]): TaskView | undefine
 }
 
 /**
- * True if an agent refused the task because of its template, so it would refuse the next task too.
- * Lack of resources is temporary and does not count.
+ * True if an agent refused the task because of the task's template, so the agent would refuse the
+ * next task too. Lack of resources is temporary and does not count.
  */
 const wasRefused = ({ pod }: TaskView): boolean =>
   podFailureOf(pod.status?.reason, pod.status?.message) === 'refused' &&

@@ -34,8 +34,8 @@ export const droppedCondition = (status: JobStatus | undefined): ConditionValue 
   status?.conditions?.find(({ type }) => type === FIELDS_DROPPED);
 
 /**
- * The plan with the condition FieldsDropped set or removed according to the dry run of the job's
- * podTemplate. Without an admitted Pod to compare with, the condition stays as it is.
+ * Sets or removes the FieldsDropped condition in the plan, based on the dry run of the job's
+ * podTemplate. If the dry run returned no admitted Pod, the condition is unchanged.
  */
 export function withDropped<Status extends JobStatus>(
   plan: JobPlan<Status>,

@@ -20,8 +20,8 @@ interface ReportedStatus {
 }
 
 /**
- * Appends the message `kept` (see `describeKept`) to the condition in the plan of the current job
- * with the same name.
+ * Appends the message `kept` (see `describeKept`) to the plan's condition. The plan belongs to the
+ * current job, which has the same name as the deleted job.
  */
 export function withKept<Status extends ReportedStatus>(
   plan: JobPlan<Status>,

@@ -100,7 +100,7 @@ test('names a missing secret and the template fields that may refer to it', () =
   );
 });
 
-test('advises a template change for a refusal that similar agents would repeat', () => {
+test('advises changing the template if similar agents would also refuse the task', () => {
   const status = {
     phase: 'Failed' as const,
     reason: 'SysctlForbidden',

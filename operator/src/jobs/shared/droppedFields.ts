@@ -16,7 +16,10 @@ export function droppedFields(sent: unknown, kept: unknown, path: string): reado
   );
 }
 
-/** Admission inserts entries into lists, so an entry is compared with its closest counterpart. */
+/**
+ * Compares a list entry with the most similar entry in `kept`, because admission may insert entries
+ * into lists.
+ */
 function droppedFromEntry(
   entry: unknown,
   kept: readonly unknown[],

@@ -16,9 +16,8 @@ export interface ConfigFacts {
 }
 
 /**
- * Returns a hash that changes with the content of the followed config. Undefined while the content
- * is unchanged since it was first seen, so that a job replaces no instances when it starts
- * following its config.
+ * Returns a hash that changes with the content of the followed config. Returns undefined until the
+ * content first changes, so that no instances are replaced when a job starts following its config.
  */
 export function configMarkOf(
   fields: JobTemplateFields,

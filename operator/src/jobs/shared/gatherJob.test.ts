@@ -249,7 +249,7 @@ const optionsAfter = (waitedMs: number, coming: readonly Pod[] = []): GatherOpti
   lateCreates: { coming: () => coming, previousLeaderWritesUntilMs: () => undefined },
 });
 
-test('takes the start of the pending time from the status, unless that wait has ended', () => {
+test('reads the time at which a job became pending from its status, unless that wait has ended', () => {
   const pending = { instances: 1, since: new Date(5_000).toISOString(), summary: '' };
   const waiting: ServiceJobObject = { ...job({ role: '*' }), status: { pending } };
   const sinceMs = (isWaitOver: boolean): number =>
@@ -270,7 +270,7 @@ describe('the cluster is evaluated for a pending report', () => {
   }
   const NOT = { summary: undefined, evaluations: 0 };
 
-  test('during an update only after a replaced instance has been pending for a second', () => {
+  test('during an update, but only after a replaced instance has been pending for a second', () => {
     const updated = (finishedAt?: string): ServiceJobObject => {
       const update = { state: 'ROLLING_FORWARD' as const, targetHash: 'b', updatedInstances: 0 };
       const status = { update: { ...update, startedAt: '', ...(finishedAt && { finishedAt }) } };

@@ -39,7 +39,7 @@ export interface GatherOptions {
 
 /** Creates in flight, whose Pods the cache does not show yet. */
 export interface LateCreates {
-  /** Pods of this process that may still appear. */
+  /** Pods that this process is creating, which may still appear in the cache. */
   readonly coming: () => readonly Pod[];
   /**
    * Time until which Pod creations by the previous leader may still arrive. Undefined if there was
@@ -48,9 +48,12 @@ export interface LateCreates {
   readonly previousLeaderWritesUntilMs: () => number | undefined;
 }
 
-/** What was read from the API server before the decision about a job. */
+/** Data read from the API server before the decision about a job. */
 export interface Prepared {
-  /** The template of new instances, and the previous one. If unset, the spec's template applies. */
+  /**
+   * The template for new instances, and the previous template. If unset, the spec's template
+   * applies.
+   */
   readonly templates?: {
     readonly target: Pick<Revision, 'hash' | 'spec'>;
     readonly former?: Revision;
@@ -126,8 +129,8 @@ export function gatherJob<T extends JobObject>(
 }
 
 /**
- * True if instances may have been pending long enough to need a pending report. The report is
- * skipped otherwise, because it evaluates all agents and every instance that an update replaces is
+ * True if instances may have been pending long enough to need a pending report. Otherwise the
+ * report is skipped: it evaluates all agents, and during an update every replaced instance is
  * briefly pending.
  * `placed`: the job's tasks, including tasks whose Pods are being created.
  */
@@ -166,7 +169,7 @@ const comingOf = (
   previousLeaderWritesUntilMs: previousLeaderWritesUntilMs(),
 });
 
-/** The job as it would be with this template. */
+/** Returns the job with its template replaced by `template`. */
 export function withTemplate<T extends JobObject>(job: T, template: RevisionSpec): T {
   if (template === job.spec) return job;
   const {

@@ -127,7 +127,7 @@ test('instances replaced by an update are recorded as a single event with a coun
   );
 });
 
-test('stopping a deleted job costs one write per task and one bulk deletion, and kubelets do the rest', async () => {
+test('stopping a deleted job costs one write per task and one bulk deletion, and the kubelets remove the Pods', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   pretendKubelet({ api: all.api, stepsOf: () => [{ afterMs: 0, ready: true }] });
@@ -244,7 +244,7 @@ test('a job recreated under the same name starts, and reports the webhook that b
   });
 });
 
-test('records no event while a job waits for an offer, and records the missing resource when no agent fits', async () => {
+test('records no event while a job waits for an offer, and records the missing resource when the job fits on no agent', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -278,7 +278,7 @@ test('refreshes the pending report after one second, then at growing intervals',
   expect(delays).toMatchObject([{ delayMs: 1_000 }, { delayMs: 4_000 }, { delayMs: 10_000 }]);
 });
 
-test('tracks how long an instance has been pending before the status is written', async () => {
+test('tracks how long an instance has been pending, even before the status is written', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -323,7 +323,7 @@ test('retries a forbidden read after a delay, not immediately', async () => {
   expect(status?.conditions?.[0]?.message).toContain('not yours');
 });
 
-test('places no task with an unbound claim when the operator may not read storage classes', async () => {
+test('does not place a task with an unbound claim if the operator lacks permission to read storage classes', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const get = async (...asked: Parameters<KubeApi['get']>): Promise<KubeObject> => {

@@ -43,7 +43,7 @@ import type { PodTrials } from './podTrials.ts';
 import type { StatusPace } from './statusPace.ts';
 import type { DemandSlot, JobFacts, JobPlan, KillOrder } from './types.ts';
 
-/** What the controllers of ServiceJobs and AdhocJobs share. */
+/** Dependencies shared by the ServiceJob and AdhocJob controllers. */
 export interface JobContext {
   readonly world: World;
   readonly kube: KubeApi;
@@ -68,15 +68,15 @@ export interface JobControllerOptions<T extends JobObject, Reads extends Prepare
   readonly cache: CacheReader<T>;
   /** Watches that only this kind needs. */
   readonly otherWatches?: readonly Watch[];
-  /** `reads` is undefined while a permission for `prepare` is missing. */
+  /** Computes the job's plan. `reads` is undefined while `prepare` lacks a permission. */
   decide(
     facts: FactsOf<T>,
     job: T,
     reads: (Reads & Prepared) | undefined,
   ): JobPlan<NonNullable<T['status']>>;
   /**
-   * Updates the objects that belong to the job, and reads the data that the decision needs from
-   * them.
+   * Updates the objects that belong to the job, and reads from those objects the data for the
+   * decision.
    */
   readonly prepare?: (key: string, object: T) => Promise<Reads>;
   /** Called when the job was deleted. */
@@ -102,12 +102,15 @@ interface PermissionFailure {
  */
 const CONCURRENCY = 16;
 
-/** Gathers, decides and applies for one kind of job; keys are `namespace/name`. */
+/**
+ * Creates the controller for one kind of job. It gathers facts, decides on a plan and applies it.
+ * Keys are `namespace/name`.
+ */
 export function createJobController<T extends JobObject, Reads extends Prepared>(
   options: JobControllerOptions<T, Reads>,
 ): Controller {
   const { world, kind, cache, jobChanges, otherWatches = [] } = options;
-  /** Jobs whose last reconcile failed for a missing permission, by key. */
+  /** Jobs whose last reconcile failed because a permission was missing, by key. */
   const forbidden = new Map<string, PermissionFailure>();
   return {
     name: options.name,
@@ -151,7 +154,8 @@ async function reconcileKey<T extends JobObject>(
     return { kind: 'awaitChange' };
   }
   const object = options.cache.get({ namespace, name });
-  // Stopping the tasks of a deleted job may take long or fail; meanwhile it must not start more.
+  // Stopping the tasks of a deleted job may take long or fail. Meanwhile the job must not start
+  // more tasks.
   options.scheduler.sync(jobKey);
   if (object === undefined) {
     options.workloads.setPending(jobKey, []);
@@ -190,7 +194,7 @@ function sooner(left: WorkResult, right: WorkResult): WorkResult {
  */
 const REST_FACTOR = 4;
 
-/** Interval of checks of the Pods of a deleted job. */
+/** Interval at which a deleted job's Pods are checked. */
 const ORPHAN_CHECK_MS = 30_000;
 
 async function reconcileJob<T extends JobObject>(
@@ -219,7 +223,8 @@ async function reconcileJob<T extends JobObject>(
     facts,
     prepared?.trial,
   );
-  // Must come before the first await: the plan does not know launches that begin meanwhile.
+  // Must come before the first await, because the plan does not include launches that begin during
+  // the wait.
   setPending(
     options,
     facts.key,
@@ -266,8 +271,8 @@ async function reconcileJob<T extends JobObject>(
       { uid: facts.uid, propagationPolicy: 'Background' },
     );
   }
-  // Everything else is done. Without this error the permission would count as granted, and the job
-  // would retry immediately.
+  // The rest of the reconcile is done. Throw anyway: otherwise the permission would count as
+  // granted, and the job would retry immediately.
   if (prepared === undefined)
     throw new OperatorError(
       'forbidden',
@@ -280,8 +285,8 @@ async function reconcileJob<T extends JobObject>(
 }
 
 /**
- * Writes the status and records events. If the write can be delayed, returns the time at which it
- * is due instead.
+ * Writes the status and records events. If the write can be delayed, writes nothing and returns the
+ * time at which the write is due.
  */
 async function updateStatus<T extends JobObject>(
   options: JobControllerOptions<T>,
@@ -291,7 +296,8 @@ async function updateStatus<T extends JobObject>(
 ): Promise<number | undefined> {
   const { pace, kube, ref, recorder } = options;
   const before = object.status?.conditions?.find(({ type }) => type === condition.type);
-  // Instances that were waiting for an offer and turn out not to fit count as a new reason.
+  // It also counts as a new reason when instances that were waiting for an offer turn out not to
+  // fit.
   const isStuck = pace.wasQueued(jobKey) && !isQueued && status.pending !== undefined;
   const isNew = before?.reason !== condition.reason || isStuck;
   const isNormal = NORMAL_REASONS.has(condition.reason);
@@ -349,8 +355,8 @@ const PENDING_REPORT_MS = 10_000;
 
 /**
  * Returns when to refresh the pending report, which depends on the whole cluster. The first refresh
- * is after a second, because "waiting for an offer" may no longer be true. Later delays equal the
- * time the instances have waited, up to `PENDING_REPORT_MS`.
+ * is after a second, because "waiting for an offer" may no longer be true. Each later delay equals
+ * the time that the instances have waited so far, up to `PENDING_REPORT_MS`.
  */
 const pendingReportMs = ({
   nowMs,
@@ -363,8 +369,8 @@ function earliest(left: number | undefined, right: number | undefined): number |
 }
 
 /**
- * Runs the reads that precede a decision. If a read is forbidden and `forbidden` already reports
- * that, returns undefined, and the job continues from its spec alone.
+ * Runs the reads that precede a decision. Returns undefined if a read lacks a permission and
+ * `forbidden` already reports that error. The job then continues with only its spec.
  */
 async function prepare<T extends JobObject>(
   options: JobControllerOptions<T>,
@@ -385,8 +391,8 @@ const isDiscoverable = (spec: JobObject['spec']): boolean =>
   'discovery' in spec && spec.discovery?.enabled === true;
 
 /**
- * Whether the job's Pods may receive traffic, through the job's own Services or those of the
- * Deployment that its podTemplate came from.
+ * Whether the job's Pods may receive traffic. It may arrive through the job's own Services, or
+ * through the Services of the Deployment from which the podTemplate was copied.
  */
 const isCalled = (
   kind: JobKind,

@@ -60,8 +60,8 @@ const withoutKind = (kind: string, jobKey: string): readonly string[] =>
   jobKey.startsWith(`${kind}/`) ? [jobKey.slice(kind.length + 1)] : [];
 
 /**
- * True if only informational figures in a job's status changed. The job's own controller wrote
- * them, and would make the same decision again.
+ * True if only informational values in a job's status changed. The job's own controller wrote them,
+ * and would make the same decision again.
  */
 const isFiguresUpdate = (event: CacheEvent<JobObject>): boolean =>
   event.kind === 'modified' &&

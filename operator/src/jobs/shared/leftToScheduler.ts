@@ -3,9 +3,9 @@ import { type JobTemplateFields, podTemplateOf } from '../../tasks/podTemplateOf
 import type { Trial } from './podTrials.ts';
 
 /**
- * Whether the template's Pods need something, other than PersistentVolumeClaims, that only
- * kube-scheduler provides or checks. If so, kube-scheduler binds them, to the agent that Mezzo
- * chose if that agent qualifies.
+ * Whether the template's Pods need a feature that only kube-scheduler provides or checks.
+ * PersistentVolumeClaims are not considered here. kube-scheduler binds such Pods, and uses the
+ * agent that Mezzo chose if that agent qualifies.
  */
 export function isLeftToScheduler(template: JobTemplateFields, trial: Trial | undefined): boolean {
   if (trial?.kind === 'undecided' && trial.isSizeUnknown) return true;

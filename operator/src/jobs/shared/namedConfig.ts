@@ -28,8 +28,8 @@ const listOf = <T>(list: readonly T[] | undefined): readonly T[] =>
   Array.isArray(list) ? list.filter((entry) => entry !== null) : [];
 
 /**
- * The config maps and secrets that a template names, each once; without the secrets for pulling
- * images.
+ * The config maps and secrets that a template refers to, without duplicates. Excludes image pull
+ * secrets.
  */
 export function namedConfig({ spec }: PodTemplateSpec): readonly NamedConfig[] {
   const { initContainers = [], containers, volumes = [] } = spec;

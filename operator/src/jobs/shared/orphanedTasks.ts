@@ -11,8 +11,8 @@ import { describeKept } from './decideKept.ts';
 import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
 
 /**
- * Number of tasks stopped concurrently. It equals the number created concurrently, so that jobs
- * stop as fast as they start.
+ * Number of tasks stopped concurrently. It equals the number of tasks created concurrently, so that
+ * jobs stop as fast as they start.
  */
 export const CONCURRENT_STOPS = 24;
 
@@ -23,8 +23,8 @@ interface OrphanTools {
 }
 
 /**
- * Stops tasks of deleted jobs. If that is refused, returns a message for the current job's
- * condition, or throws if there is no current job.
+ * Stops the tasks of deleted jobs. If a stop is refused, returns a message for the condition of the
+ * current job with the same name, or throws if there is no such job.
  */
 export async function stopOrphanedTasks(
   options: OrphanTools,

@@ -17,8 +17,8 @@ const POD: Pod = {
 };
 
 /**
- * Returns a PodTrials for a cluster that fails creates with `answer`, and the Pods that it was
- * asked to create.
+ * Returns a PodTrials whose cluster answers each create with the error `answer`. Also returns the
+ * Pods sent to that cluster.
  */
 function trialsWith(answer: KubeErrorCode | undefined, message = '') {
   const clock = new FakeClock();

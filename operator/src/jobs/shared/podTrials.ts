@@ -27,8 +27,8 @@ export type Trial =
 
 const MAX_TRIALS = 2_000;
 /**
- * How long an admitted dry run is cached. This can be long, because defaults and webhooks rarely
- * change and a created Pod is counted with its real values.
+ * How long an admitted dry run is cached. The time can be long: defaults and webhooks rarely
+ * change, and once a Pod exists, its real values are counted.
  */
 const ADMITTED_MS = 10 * 60_000;
 /**
@@ -39,8 +39,8 @@ const REFUSED_MS = 15_000;
 const UNDECIDED_MS = 30_000;
 
 /**
- * The QoS class of Pods that get only CPU that other Pods leave unused. Any other class would
- * compete with the owners of the CPU.
+ * The QoS class whose Pods get only otherwise idle CPU. Pods of any other class would compete with
+ * the tasks that own the CPU.
  */
 const BEST_EFFORT = 'BestEffort';
 const NOT_BEST_EFFORT =
@@ -65,7 +65,10 @@ export class PodTrials {
     this.#known = new ExpiringCache(clock, MAX_TRIALS);
   }
 
-  /** `build`: returns a Pod of the template without a node, under a name that no task has. */
+  /**
+   * Returns the dry-run result for a template. `build` must return a Pod of the template that has
+   * no node and an unused name.
+   */
   async of(namespace: string, templateHash: string, build: () => Pod): Promise<Trial> {
     const key = `${namespace}/${templateHash}`;
     const known = this.#known.get(key);

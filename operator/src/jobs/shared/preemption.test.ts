@@ -68,8 +68,8 @@ async function runAll(...jobs: readonly string[]): Promise<void> {
 }
 
 /**
- * Simulates the kubelet's final status for a Pod that is being deleted, and its release by the
- * operator.
+ * Simulates the end of a Pod that is being deleted: the kubelet writes the final status, and the
+ * operator releases the Pod.
  */
 async function die(pod: Pod): Promise<void> {
   const terminated = { exitCode: 143, finishedAt: new Date(clock.nowMs()).toISOString() };
@@ -80,7 +80,10 @@ async function die(pod: Pod): Promise<void> {
   await clock.settle();
 }
 
-/** Four preemptible tasks fill the node; a production task waits and has waited long enough. */
+/**
+ * Fills the node with four preemptible tasks, and adds a production task that has waited long
+ * enough to preempt.
+ */
 async function fullNode(cpus = '1', instances = 1): Promise<void> {
   all.make(SERVICE_JOBS, 'batch', spec(4, 'preemptible', '1'));
   await runAll('batch');
@@ -376,7 +379,7 @@ describe('instances that cannot run', () => {
     expect(records()).toHaveLength(1);
   });
 
-  test('are evaluated in turns when there are more jobs than the budget of one pass', async () => {
+  test('are evaluated over several passes when the number of jobs exceeds the budget of one pass', async () => {
     await backlog(range(120).map((at) => spec(1, 'production', String(100 + at))));
     expect(await verdictsOfPass()).toBe(100);
     expect(records()).toEqual([]);
@@ -516,7 +519,7 @@ describe('a preemption is abandoned', () => {
     );
     expect(phases).toEqual(['Intended', 'Abandoned']);
   });
-  test('when the capacity is not used within three minutes after the grace period of its victims', async () => {
+  test("when the capacity is still unused three minutes after the victims' grace period ends", async () => {
     await begun();
     await operator.reconcile('preemption', VIP);
     await clock.advance(200_000);
@@ -532,7 +535,7 @@ describe('a preemption is abandoned', () => {
   });
 });
 
-test('rescinds a blocking offer once instead of evicting a task, and holds its capacity', async () => {
+test('rescinds a blocking offer once instead of evicting a task, and holds the offered capacity', async () => {
   all.node('node-2', { cpu: '4', memory: '8Gi', pods: '20' });
   const offers: string[] = [];
   const rescinded: string[] = [];

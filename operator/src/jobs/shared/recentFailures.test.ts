@@ -31,7 +31,7 @@ test('reports a failed task with its last output, even after its Pod is gone', (
   expect(after([], { recentFailures: first })).toBe(first);
 });
 
-test('keeps the five newest failures, newest first, and the same five in every reconcile', () => {
+test('keeps the five newest failures, newest first, and picks the same five in every reconcile', () => {
   const tasks = Array.from({ length: 8 }, (_, instance) => failed(instance, instance < 4 ? 5 : 60));
   const kept = after(tasks);
   expect(kept?.map((failure) => failure.pod)).toEqual([

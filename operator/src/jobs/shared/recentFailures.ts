@@ -11,8 +11,8 @@ const MAX_FAILURES = 5;
 const MAX_TEXT_LENGTH = 1024;
 
 /**
- * Computes `status.recentFailures` from the recorded failures and any newer failures. It must be
- * written before the Pods are deleted.
+ * Computes `status.recentFailures` from the recorded failures and any newer failures. The field
+ * must be written before the Pods are deleted.
  */
 export function recentFailures({
   status,

@@ -22,14 +22,14 @@ export interface Revision {
 }
 
 /**
- * Defaults of fields that were added to `template` after the first release. Without them an older
- * job would seem to have changed, so every new default belongs here.
+ * Defaults of fields that were added to `template` after the first release. Add every new default
+ * here; otherwise older jobs would seem to have changed.
  */
 export const LATER_DEFAULTS: Rules = {};
 
 /**
- * Returns the canonical form of a template, which is the same for all ways to write it and for all
- * versions of its schema.
+ * Returns the canonical form of a template. The form does not depend on how the template is written
+ * or on the schema version.
  */
 function formOf({ template, podTemplate, tier, constraints }: RevisionSpec) {
   const pod = podTemplate && podTemplateOf({ podTemplate });

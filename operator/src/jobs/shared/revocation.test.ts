@@ -73,7 +73,7 @@ test('does not list a task that is not bound to a node yet', () => {
   expect(operator.set.revoker.answer({ node: 'node-2' }).borrowers).toEqual([]);
 });
 
-test('evicts one task, and records the beneficiary and the reason on its job', async () => {
+test("evicts one task, and records the beneficiary and the reason on the evicted task's job", async () => {
   await lack(owner().metadata.uid);
   expect(podNamed('batch-1-0').metadata.deletionTimestamp).toBeDefined();
   expect(podNamed('batch-0-0').metadata.deletionTimestamp).toBeUndefined();
@@ -139,7 +139,7 @@ test('evicts the next task when a PodDisruptionBudget protects the first', async
   expect(lost()).toHaveLength(1);
 });
 
-test('evicts no second task for the same need when the outcome of an eviction is unknown', async () => {
+test('does not evict a second task for the same shortage while the outcome of the first eviction is unknown', async () => {
   const evict: KubeApi['evict'] = async (pod, options) => {
     if (options?.dryRun !== true && pod.name === 'batch-1-0')
       throw new KubeApiError('unknownOutcome', 'connection reset');

@@ -35,7 +35,7 @@ test('writes the end of a pending period immediately, so that the next period st
 
 const QUEUED = { ...WAITS, summary: '3 of 3 agents have room; waiting for an offer' };
 
-test('delays writing the end of a wait for an offer, and remembers it until then', () => {
+test('delays the status write when a wait for an offer ends, and remembers until that write that the wait is over', () => {
   const pace = paceOf(1);
   pace.setQueued('job-0', true);
   pace.waitMs('job-0', { pending: QUEUED }, { pending: QUEUED, replicas: 1 }, true);

@@ -33,13 +33,13 @@ const INTERVALS = {
   /** Interval between writes that change only counters: at most 25 per second across all jobs. */
   figures: { shortestMs: 1_000, perJobMs: 40, longestMs: 10_000 },
   /**
-   * Interval for a job that is starting normally. Each status write costs as much as creating one
-   * of its pending Pods.
+   * Interval for a job that is starting normally. A status write costs as much as creating one of
+   * the job's pending Pods.
    */
   starting: { shortestMs: 1_000, perJobMs: 200, longestMs: 60_000 },
   /**
-   * Interval for a job that only waits for an offer, where only the number of agents with room
-   * changes.
+   * Interval for a job that only waits for an offer. Only the number of agents with room changes in
+   * its status.
    */
   queued: { shortestMs: 6_000, perJobMs: 1_000, longestMs: 120_000 },
 } as const satisfies Record<string, Interval>;
@@ -50,7 +50,10 @@ const INTERVALS = {
  */
 const REST = { fewJobs: 25, perJobMs: 10, longestMs: 2_000 } as const;
 
-/** A job counts as changing for this long, and for at most twice as long. */
+/**
+ * After a status write, a job counts as changing for at least this time and at most twice this
+ * time.
+ */
 const SPAN_MS = 10_000;
 
 /**
@@ -63,8 +66,8 @@ export class StatusPace {
   /** When each job's status was written last, on the monotonic clock. */
   readonly #writtenMs = new Map<string, number>();
   /**
-   * Jobs whose status was written in the current time span. `#changedBefore` is their number in the
-   * previous span.
+   * Jobs whose status was written in the current time span. `#changedBefore` is the number of such
+   * jobs in the previous span.
    */
   #changing = new Set<string>();
   #changedBefore = 0;
@@ -88,8 +91,8 @@ export class StatusPace {
     if (!isFiguresOnly(before ?? {}, next)) return 0;
     const wasQueued = this.wasQueued(jobKey);
     if (endsWait(before ?? {}, next)) {
-      // `pending.since` is read back, so its end must be written. The end of a wait for an offer is
-      // kept in memory instead (`isWaitOver`).
+      // Later reconciles read `pending.since`, so the end of a pending period must be written. If
+      // the job only waited for an offer, the end is kept in memory instead (`isWaitOver`).
       if (!wasQueued) return 0;
       this.#waitIsOver.add(jobKey);
     }
@@ -176,8 +179,9 @@ const isStarting = (status: PacedStatus): boolean =>
   status.conditions?.some(({ reason }) => reason === 'InstancesStarting') === true;
 
 /**
- * True if `replaced` gained no instance. Newly stopped instances must be recorded immediately.
- * Recording that an instance has its successor can wait, because the Pods show that too.
+ * True if no instance was added to `replaced`. Newly stopped instances must be recorded
+ * immediately. Removals from `replaced` can wait, because the Pods also show that an instance has a
+ * successor.
  */
 function hasNoNewlyStopped(
   before: UpdateFigures | undefined,

@@ -60,8 +60,8 @@ function containerFault(list: string, container: Container): JobFault | undefine
 
 /**
  * Reports a probe that names an unknown port. The task would never become ready, because the
- * kubelet ignores the results of such a probe. A livenessProbe is not checked, because a task works
- * without it.
+ * kubelet ignores the results of such a probe. A livenessProbe is not checked, because a task still
+ * runs if that probe is ignored.
  * Source: Kubernetes `pkg/probe/util.go`, ResolveContainerPort.
  */
 function unknownPort(

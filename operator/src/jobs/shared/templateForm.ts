@@ -11,7 +11,7 @@ export interface Rules {
   readonly [field: string]: Rules | readonly [Rules] | string | number | boolean | Shorten;
 }
 
-/** `value` without its defaults, so that all ways to write a template are equal. */
+/** Returns `value` without its defaults, so that equivalent templates compare as equal. */
 export function shortestForm(value: unknown, rules: Rules): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   const fields = value as { readonly [field: string]: unknown };

@@ -18,9 +18,10 @@ interface TryOptions {
 }
 
 /**
- * Returns the dry-run result for a podTemplate or a revocable template. Undefined for other
+ * Returns the dry-run result for a podTemplate or a revocable template. Returns undefined for other
  * templates, and while the job starts no instances. If the cluster drops fields from a job's Pods,
- * the job is dry-run until it ends, so that its template is never used as written.
+ * dry runs continue until the job ends, so that Mezzo never assumes that the template applies as
+ * written.
  */
 export async function tryTemplate(
   { kind, world, trials }: TryOptions,

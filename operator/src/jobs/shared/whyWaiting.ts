@@ -17,8 +17,8 @@ type Facts = Pick<
 >;
 
 /**
- * Explains why instances are pending and what would help. The text is also used in the condition,
- * whose repeated events are merged.
+ * Explains why instances are pending and what would help. The text is also used in the job's
+ * condition, and repeated events about that condition are merged.
  */
 export function whyWaiting(facts: Facts, { slots, queue }: WaitingInstances): string {
   const cause = facts.fault ?? facts.rejection;

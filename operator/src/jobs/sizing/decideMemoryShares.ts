@@ -11,7 +11,10 @@ export interface MemorySharesInput {
   readonly node: Node;
   /** All Pods of the node. */
   readonly pods: readonly Pod[];
-  /** The highest memory use of an instance of the job; undefined until a whole day was measured. */
+  /**
+   * Returns the highest memory usage among a job's instances; undefined until a whole day has been
+   * measured.
+   */
   readonly peakOf: (jobKey: string) => number | undefined;
   /** The length of a day; settings may shorten it. */
   readonly dayMs: number;
@@ -37,7 +40,8 @@ export function decideMemoryShares(input: MemorySharesInput): MemoryShares {
     const task = chargedTaskOf(pod);
     const borrowsBytes = amountOf(task?.revocable ?? NO_RESOURCES, 'mem');
     const ownsBytes = amountOf(task?.resources ?? podRequests(pod), 'mem');
-    // Memory that a borrower requests normally is not subtracted: it stays free for that borrower.
+    // A borrower's ordinary memory request is not subtracted: that memory stays free for the
+    // borrower.
     if (borrowsBytes > 0) borrowers.push({ uid, borrowsBytes });
     else if (ownsBytes > 0) {
       owners.push({ uid, ownsBytes, keepsBytes: keptBy(pod, task, ownsBytes, input) });

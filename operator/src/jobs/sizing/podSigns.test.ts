@@ -39,13 +39,13 @@ const PROXY = container('proxy', { ...withMemory('30Mi'), restartPolicy: 'Always
 
 const ROWS: readonly Row[] = [
   {
-    name: 'a killed container counts with its limit',
+    name: 'a killed container is counted at its limit',
     spec: { containers: [APP] },
     status: { containerStatuses: [killed('app')] },
     mib: 100,
   },
   {
-    name: 'other containers count with their full requests',
+    name: 'other containers are counted at their full requests',
     spec: { containers: [APP, container('cache', withMemory('900Mi'))], initContainers: [PROXY] },
     status: { containerStatuses: [killed('app')] },
     mib: 1030,
@@ -63,13 +63,13 @@ const ROWS: readonly Row[] = [
     mib: 50,
   },
   {
-    name: 'a container without a limit counts with the Pod limit',
+    name: 'a container without a limit is counted at the Pod limit',
     spec: { containers: [container('app')], resources: { limits: { memory: '70Mi' } } },
     status: { containerStatuses: [killed('app')] },
     mib: 70,
   },
   {
-    name: 'a Pod without any limit counts with its requests',
+    name: 'a Pod without any limit is counted at its requests',
     spec: { containers: [container('app', { resources: { requests: { memory: '60Mi' } } })] },
     status: { containerStatuses: [killed('app')] },
     mib: 60,

@@ -4,9 +4,9 @@ import { podRequests } from '../../tasks/podRequests.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 
 /**
- * Returns the Pod's highest memory use at an OOM kill of one of its containers since `sinceMs`;
- * undefined if there was none. Containers that ran alongside the killed container count with their
- * full requests.
+ * Returns the Pod's highest memory usage at the time of an OOM kill. Considers only kills since
+ * `sinceMs`, and returns undefined if there were none. Containers that ran alongside the killed
+ * container are assumed to use their full requests.
  */
 export function killedAtBytes(pod: Pod, sinceMs: number): number | undefined {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};

@@ -139,7 +139,7 @@ describe('a job that requests ten times its usage', () => {
     expect(statusNow().sizing).not.toHaveProperty('suggested');
     expect(statusNow().sizing?.measuredSeconds).toBeGreaterThan(6 * 3_600);
   });
-  test('gets a suggestion for one resource at a time: memory only after the CPU request fits', async () => {
+  test('gets a suggestion for one resource at a time: memory only after the CPU request is right-sized', async () => {
     const pod = service();
     await uses(pod, { cpus: 100, mib: 100 }, 9 * HOUR);
     expect(statusNow().sizing?.suggested).toEqual({ cpus: '120m', mem: '1Gi' });
@@ -222,7 +222,7 @@ describe('suggests no request below the needs of', () => {
     // The change is reported only once.
     book.observe('node-1', []);
     expect(changed).toHaveLength(1);
-    // Once the job has more memory, the following weeks' measurements decide.
+    // Once the job has more memory, the suggestion depends on the following weeks' measurements.
     all.api.delete(PODS, { name: dead.metadata.name, namespace: 'apps' });
     instance({ cpus: '1', mem: '310Mi', generation: 1 });
     expect(statusNow().sizing).not.toHaveProperty('suggested');
@@ -286,7 +286,7 @@ describe('unmeasured usage counts as unknown, not as low', () => {
     await uses(young, { cpus: 100 }, 3 * HOUR);
     expect(statusNow().oversized).toBe('True CpuUnused');
   });
-  test('the next leader continues from the status', async () => {
+  test("the next leader continues the measurement from the job's status", async () => {
     const pod = service();
     await uses(pod, { cpus: 600 }, HOUR);
     await uses(pod, { cpus: 100 }, 5 * HOUR);
@@ -323,7 +323,7 @@ describe('sizing of a CronJob', () => {
       iso: isoTime(clock.nowMs()),
     });
 
-  /** An hour, with a run of two minutes. */
+  /** Simulates one hour that contains a two-minute run. */
   async function hourWithRun(run: number, cpus: number): Promise<void> {
     const job = `tick-${run}`;
     const made = all.make(ADHOC_JOBS, job, jobTemplate.spec);
@@ -339,7 +339,7 @@ describe('sizing of a CronJob', () => {
   }
 
   test.each(['the same process measures all', 'another process measures each'])(
-    'measures the runs, however short, and not the time between them: %s',
+    'measures even short runs, and does not measure the time between runs: %s',
     async (which) => {
       all.make(CRON_JOBS, 'tick', { schedule: '@hourly', jobTemplate });
       for (let run = 0; run < 9; run += 1) {
@@ -412,7 +412,7 @@ test("a job's sizing status is updated at most four times a day", async () => {
   expect(changed.length).toBeLessThanOrEqual(20 * 24 * 4);
 });
 
-test("the controller writes sizing to the job's status, and the Role sums it", async () => {
+test("the controller writes sizing data to the job's status, and the Role's status shows the sum", async () => {
   const operator = new ControllersByHand(all, clock, { config: { sizingWindowMs: 7 * MINUTE } });
   all.make(ROLES, 'web', { path: 'web' });
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };

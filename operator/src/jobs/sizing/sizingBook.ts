@@ -39,7 +39,10 @@ export interface SizingBookOptions {
   readonly onChange: (kind: SizedKind, key: string) => void;
 }
 
-/** Runs of a CronJob count together. Other AdhocJobs are not measured, since they run only once. */
+/**
+ * Kinds of job that are measured. All runs of a CronJob are measured as one job. Other AdhocJobs
+ * are not measured, since they run only once.
+ */
 export type SizedKind = 'ServiceJob' | 'CronJob';
 
 /** Usage of one instance of a job, and its requests. */
@@ -66,20 +69,20 @@ interface Entry {
   reported: MeasuredUsage | undefined;
   reportedPeak: Peak | undefined;
   dueMs: number;
-  /** Cached by its inputs, since roles need it twice a second. */
+  /** The suggestion, cached until its inputs change, because roles read it twice a second. */
   suggestion?: {
     readonly from: readonly unknown[];
     readonly is: Suggestion | undefined;
   };
 }
 
-/** Maximum part of a gap between reports that counts as measured time. */
+/** A gap between two reports counts as measured time only up to this length. */
 const MAX_GAP_MS = 60_000;
 /** Maximum number of status updates per period, unless the suggestion has become too low. */
 const REPORTS_PER_PERIOD = 4;
 /**
- * A period divided by this number is the startup phase, whose usage is not typical: five minutes if
- * a period is a day.
+ * The startup phase lasts one period divided by this number: five minutes if a period is a day.
+ * Usage during startup is not typical.
  */
 const STARTS_PER_PERIOD = 288;
 /** Minimum length of the startup phase, however short the periods are. */
@@ -148,8 +151,9 @@ export class SizingBook {
   }
 
   /**
-   * Returns the usage for the job's status; undefined until something has been measured. An idle
-   * job reports all its data immediately, because another process may measure its next run.
+   * Returns the usage for the job's status; undefined until something has been measured. For an
+   * idle job, all data is reported immediately, because another process may measure the job's next
+   * run.
    */
   reported(
     kind: SizedKind,
@@ -178,8 +182,8 @@ export class SizingBook {
   }
 
   /**
-   * The highest recent memory use of an instance of the job; undefined until a whole period was
-   * measured.
+   * The highest recent memory usage among the job's instances; undefined until a whole period has
+   * been measured.
    */
   memoryPeakOf(jobKey: string): number | undefined {
     const history = this.#known(jobKey)?.history;
@@ -329,7 +333,7 @@ export class SizingBook {
   }
 }
 
-/** A throttled Pod may have needed everything that it requested. */
+/** Estimates the resources that a Pod needs. A throttled Pod may have needed its whole request. */
 function needOf(
   pod: Pod,
   requested: Resources,

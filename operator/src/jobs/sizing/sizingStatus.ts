@@ -101,7 +101,8 @@ function judge(
   instances: number,
 ): { readonly sizing: SizingStatus; readonly oversized: ConditionValue | undefined } {
   const { suggested: _suggested, saves: _saves, ...rest } = measured as SizingStatus;
-  // After an increase of the requests, past usage does not show whether they are needed.
+  // After the requests were raised, past usage does not show whether the higher requests are
+  // needed.
   const suggestion = asksForMore(requested, parseResources(measured.requested))
     ? undefined
     : decideSuggestion(requested, highsOf(measured));

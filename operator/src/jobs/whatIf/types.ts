@@ -11,7 +11,10 @@ export interface ImaginedJob {
    * reveal which claims exist.
    */
   readonly mayReadClaims: boolean;
-  /** The caller may not list jobs in all namespaces, so `why` must not name other namespaces. */
+  /**
+   * True if the caller lacks permission to list jobs in all namespaces. `why` must then not name
+   * other namespaces.
+   */
   readonly hidesOtherNamespaces?: boolean;
 }
 

@@ -64,7 +64,7 @@ const askFrom = (namespace: string, hidesOtherNamespaces: boolean): Promise<What
   });
 
 describe('a what-if query', () => {
-  test('names the Pod limit that the predicted instances reach', async () => {
+  test('reports the Pod limit when the predicted instances reach it', async () => {
     expect(await ask('10m', { instances: 21 })).toMatchObject({
       starts: [{ agent: 'node-1', instances: 20 }],
       why: 'the only agent does not fit; 1 agent is at its Pod limit',
@@ -108,7 +108,7 @@ describe('a what-if query', () => {
     return { image: 'app:1', resources: { cpus: '1', mem: '64Mi' }, volumes };
   };
 
-  test('places all instances on the agent of their shared volume', async () => {
+  test('places all instances on the agent that mounts their shared volume', async () => {
     all.node('node-2', { cpu: '4', memory: '8Gi', pods: '20' });
     const answer = await ask('1', { instances: 5, template: mounting('ReadWriteOnce') });
     expect(answer.starts).toMatchObject([{ instances: 4 }]);
@@ -176,7 +176,7 @@ describe('a what-if query', () => {
     expect(stopped).toEqual([]);
   });
 
-  test('names the updates of other namespaces only to callers who may list them', async () => {
+  test('names updates in other namespaces only if the caller may list jobs there', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     all.make(SERVICE_JOBS, 'updating', specOf('1'));
     const update = { state: 'ROLLING_FORWARD', targetHash: 'new', updatedInstances: 0 };
@@ -190,7 +190,7 @@ describe('a what-if query', () => {
     expect((await askFrom('other', true)).why).toMatch(/as consumed: jobs of other namespaces$/);
   });
 
-  test('does not count the tasks of another namespace, whatever uid it is given', async () => {
+  test('does not count the tasks of another namespace, whichever job uid the caller passes', async () => {
     all.pod(taskPod({ status: RUNNING }));
     expect((await askFrom('apps', true)).running).toBe(1);
     expect((await askFrom('other', true)).running).toBe(0);

@@ -61,7 +61,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
         }),
   };
   const roles = roleTableOf(world.roles.list(), world.quotas.list());
-  // Claims in use by its own tasks matter only if it asks for more instances.
+  // Claims in use by the job's own tasks matter only if the job asks for more instances.
   const busy = asked === 0 ? undefined : claims?.busy;
   const fault = faultText(decideJobFault(job, group, roles), imagined) ?? claims?.fault ?? busy;
   if (fault !== undefined) return { ...counts, starts: [], why: fault };
@@ -145,7 +145,7 @@ interface StartRequest {
   readonly claims: ClaimsVerdict | undefined;
 }
 
-/** Places instances, but no more than there are free devices for. */
+/** Places instances, but only as many as can get free devices. */
 function startClaimed(simulation: Simulation, request: StartRequest): StartResult {
   const { pending, claims } = request;
   const most = claims?.most ?? pending.length;
@@ -158,8 +158,8 @@ function startClaimed(simulation: Simulation, request: StartRequest): StartResul
 }
 
 /**
- * If only one agent can mount a claim, the first instance decides which; the others must fit there
- * too.
+ * If a claim can be mounted on only one agent, the first instance determines that agent, and the
+ * other instances must fit there too.
  */
 function startAll(
   simulation: Simulation,

@@ -15,7 +15,7 @@ export interface ActionEntryInput {
 
 type Operation = ReservationOperation | VolumeOperation;
 
-/** The journal entry for an action of a framework other than launching tasks. */
+/** Returns the journal entry for a framework's action. Task launches are not covered. */
 export function decideActionEntry(acted: ActionEntryInput): JournalEntry {
   const { framework, action, nowMs, scheduler } = acted;
   const { id, namespace, objectName } = framework.place;

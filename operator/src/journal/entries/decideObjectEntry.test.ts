@@ -29,7 +29,7 @@ const entryOf = (object: SpecObject, previous?: SpecObject, more: Partial<Object
   });
 
 describe('the journal entry for a spec change', () => {
-  test('names who changed what, when, and their message', () => {
+  test("records the author, the changed fields, the time and the author's message", () => {
     const changed = job({ instances: 9 }, { generation: 2, [WRITTEN_BY]: EDIT });
     const cause = 'more for the sale';
     expect(entryOf(changed, job({ instances: 3 }), { cause })).toMatchObject({
@@ -46,7 +46,7 @@ describe('the journal entry for a spec change', () => {
     });
   });
 
-  test('uses the creation time when another process first sees the object later', () => {
+  test("uses the object's creation time, even if a process first sees the object later", () => {
     expect(entryOf(job())).toMatchObject({
       status: 'CREATED',
       timestampMs: Date.UTC(2026, 0, 1, 8),

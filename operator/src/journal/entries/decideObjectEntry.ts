@@ -22,7 +22,10 @@ export interface ObjectChange {
 
 /** Maximum length of a change cause, which could otherwise be as long as an annotation. */
 const MAX_CAUSE_LENGTH = 1_024;
-/** The operator's name as a field manager. Other entries explain its writes. */
+/**
+ * The operator's name as a field manager. The operator's writes are covered by other journal
+ * entries.
+ */
 const OPERATOR = 'mezzo';
 
 /**
@@ -48,7 +51,7 @@ export function decideObjectEntry(change: ObjectChange): JournalEntry | undefine
       details: { object: kind, generation, ...(isOwn ? { by: OPERATOR } : {}) },
     };
   const changes = previous && changesOf(previous, object);
-  // The deletion of an object with a finalizer increases its generation too.
+  // Deleting an object that has a finalizer also increases the object's generation.
   const isLeaving = previous === undefined && object.metadata.deletionTimestamp !== undefined;
   if (changes === '' || isLeaving) return undefined;
   const isNew = generation === 1;
@@ -65,7 +68,7 @@ export function decideObjectEntry(change: ObjectChange): JournalEntry | undefine
   };
 }
 
-/** Undefined when the client set no time. */
+/** Returns when the object was written; undefined if the client set no time. */
 function writtenMs({ metadata }: SpecObject): number | undefined {
   const { creationTimestamp, generation = 1 } = metadata;
   return timeOf(metadata[WRITTEN_BY]?.time ?? (generation === 1 ? creationTimestamp : undefined));

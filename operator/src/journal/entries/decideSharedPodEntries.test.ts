@@ -82,7 +82,7 @@ test('acknowledging an update adds no entry', () => {
   expect(states(executorPod({ a: RUNS }), executorPod({ a: updated }))).toEqual([]);
 });
 
-test('a task whose executor died without a final update is recorded as failed, whether its record or the Pod is removed first', () => {
+test("records a task as failed if its executor died without a final update, whether the task's record or the Pod is removed first", () => {
   const dead = executorPod({ a: RUNS }, ended(1));
   expect(states(executorPod({}, ended(1)), dead)).toEqual(['a FAILED']);
   expect(states(dead, undefined, true)).toEqual(['a FAILED']);

@@ -17,7 +17,7 @@ import { MAX_OUTPUT_LENGTH } from './decideTaskEntry.ts';
 
 /** A version of a Pod and its previous version. */
 export interface PodChange {
-  /** Absent when the Pod is seen for the first time, or removed. */
+  /** Absent if the Pod is seen for the first time or was removed. */
   readonly previous?: Pod;
   readonly pod: Pod;
   readonly isGone: boolean;
@@ -43,9 +43,9 @@ const isExecutorPod = ({ metadata }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.executorInfo] !== undefined;
 
 /**
- * The journal entries for tasks that share a Pod, in a custom executor or a group; none for other
- * Pods.
- * *Guarantees*: an entry has the same id in every process that sees the same state.
+ * Returns the journal entries for tasks that share a Pod, either in a custom executor or in a task
+ * group. Returns no entries for other Pods.
+ * Guarantees: an entry has the same id in every process that sees the same state.
  */
 export function decideSharedPodEntries(change: PodChange): readonly JournalEntry[] {
   const { pod, isGone, nowMs, scheduler, previous = isGone ? pod : undefined } = change;
@@ -123,8 +123,8 @@ function executorSteps(view: ExecutorView, { pod, previous, isGone }: PodVersion
     { task, state, message: '', atMs: undefined, details: { executor } },
     ...updates.map((status) => stepOf(task, status)),
   ]);
-  // A task without a final update is removed from the record once its framework has been informed,
-  // or together with the Pod.
+  // A task without a final update leaves the record when its framework has been informed, or when
+  // the Pod is removed.
   const before = isGone ? view : previous && executorViewOf(previous);
   if (before === undefined) return steps;
   const ended = { agent: view.agent, executor, gone: isGone, pod, view: before };

@@ -47,7 +47,7 @@ describe('the journal entry for a task', () => {
     );
   });
 
-  test("is not recorded for an already ended task, even if its Pod's deletion makes it look killed", () => {
+  test('is not recorded for a task that already ended, even if deleting its Pod makes the task look killed', () => {
     const metadata = { deletionTimestamp: '2026-01-01T00:10:05Z', deletionGracePeriodSeconds: 0 };
     const status = ended(0);
     expect(entryOf(taskPod({ status, metadata }), taskPod({ status }))).toBe(undefined);

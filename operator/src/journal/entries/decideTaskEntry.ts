@@ -10,7 +10,9 @@ export interface TaskChange {
   /** Absent when the task is seen for the first time. */
   readonly previous?: TaskView;
   readonly task: TaskView;
-  /** True if the task's job was deleted. Unset if it was not, or if the task has no job. */
+  /**
+   * True if the task's job was deleted. Unset if the job still exists, or if the task has no job.
+   */
   readonly isJobGone?: boolean;
   readonly nowMs: number;
   readonly scheduler: string;
@@ -20,14 +22,15 @@ export interface TaskChange {
 export const MAX_OUTPUT_LENGTH = 4_096;
 
 /**
- * The journal entry for a task that reached another state; undefined while its state is the same.
- * *Guarantees*: the entry has the same id in every process that sees the same state.
+ * Returns the journal entry for a task whose state changed; undefined if the state is the same.
+ * Guarantees: the entry has the same id in every process that sees the same state.
  */
 export function decideTaskEntry(change: TaskChange): JournalEntry | undefined {
   const { previous, task } = change;
   const from = previous?.state.state;
   const to = task.state.state;
-  // After the deletion of an ended task's Pod, the clocks may suggest that it was killed.
+  // When an ended task's Pod is deleted, the timestamps may wrongly suggest that the task was
+  // killed.
   const hasChanged = from === undefined || (from !== to && isReachable(from, to));
   return hasChanged ? entryOf(change, task.state) : undefined;
 }
@@ -35,7 +38,10 @@ export function decideTaskEntry(change: TaskChange): JournalEntry | undefined {
 /** States in which a task is being stopped. */
 const STOPPING_STATES: ReadonlySet<TaskState> = new Set(Object.values(INTENT_STATES));
 
-/** The entry for a task whose Pod was removed; undefined if its end was seen. */
+/**
+ * Returns the entry for a task whose Pod was removed; undefined if the task was already seen to
+ * end.
+ */
 export function decideRemovalEntry(change: TaskChange): JournalEntry | undefined {
   const { terminal, state } = change.task;
   if (terminal) return undefined;
@@ -78,9 +84,9 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
 }
 
 /**
- * Returns why a task was stopped when its Pod has no recorded reason. Mezzo records its own reason
- * on the Pod before deleting it. A deletion by another client is recorded afterwards, possibly
- * after this entry is made.
+ * Returns why a task was stopped, for a Pod that has no recorded reason. Mezzo records its own
+ * reason on a Pod before deleting the Pod. If another client deletes the Pod, the reason is
+ * recorded afterwards, possibly after this entry is made.
  */
 function whyDeleted({ task, isJobGone = false }: TaskChange): string {
   if (task.jobKey === undefined || !isUnexplainedDeletion(task.pod)) return UNEXPLAINED;

@@ -9,7 +9,10 @@ const KINDS: { readonly [objectKind: string]: JournalKind } = {
   Framework: 'framework',
 };
 
-/** How entries name an object. All entries about it match the same filters. */
+/**
+ * Returns the entry fields that identify an object, so that all entries about the object match the
+ * same filters.
+ */
 export function objectSubject(
   objectKind: string,
   name: string,

@@ -31,8 +31,8 @@ export type JournalPlace =
 export type SqlPlace = Exclude<JournalPlace, { readonly kind: 'http' }>;
 
 /**
- * Describes a valid journal location for error messages. They never repeat the input, which may
- * contain a password.
+ * Describes a valid journal location, for use in error messages. These messages never repeat the
+ * input, which may contain a password.
  */
 export const PLACE_RULE =
   'a file such as /var/lib/mezzo/journal.db, or the URL of a PostgreSQL database such as postgres://mezzo@db.example.com/mezzo (in a password, write % @ : / ? # as %25 %40 %3A %2F %3F %23)';
@@ -50,8 +50,8 @@ export function placeOf(text: string): JournalPlace | undefined {
   if (!/^[A-Za-z][A-Za-z0-9+.-]+:/.test(text)) return { kind: 'file', path: text };
   if (HTTP.test(text)) return URL.canParse(text) ? { kind: 'http', url: text } : undefined;
   const [start, scheme = '', authority = ''] = POSTGRES.exec(text) ?? [];
-  // A later @ means that the password contains / ? or #, and part of it would be read as host or
-  // database.
+  // An @ after the host means that the password contains /, ? or #. Part of the password would then
+  // be read as the host or the database.
   if (start === undefined || text.slice(scheme.length + authority.length).includes('@'))
     return undefined;
   // The host may be empty and given as a parameter instead:

@@ -9,8 +9,8 @@ import type { JournalPlace } from './journalPlace.ts';
 const CONNECTIONS = 3;
 const CONNECT_MS = 5_000;
 /**
- * A connection without data for this long is closed, even while a query waits: its server may be
- * gone.
+ * A connection that transfers no data for this long is closed, even during a query, because the
+ * server may be gone.
  */
 const SILENT_MS = 30_000;
 
@@ -50,8 +50,8 @@ export function postgresDialect(place: PostgresPlace): PostgresDialect {
 const readPassword = (path: string): string => readFileSync(path, 'utf8').replace(/\r?\n$/, '');
 
 /**
- * Data exceptions, broken constraints, exceeded limits. Source: PostgreSQL documentation, appendix
- * A, error codes.
+ * Error classes for data exceptions, violated constraints and exceeded limits.
+ * Source: PostgreSQL documentation, appendix A, error codes.
  */
 const REFUSALS: ReadonlySet<string> = new Set(['22', '23', '54']);
 

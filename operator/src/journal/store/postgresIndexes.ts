@@ -10,9 +10,10 @@ import { INDEXES } from './tables.ts';
 const LOCK = 4_811_739_205;
 
 /**
- * Adds the indexes that a table from an earlier version lacks. This takes minutes for a large
- * table, and writes continue meanwhile. Only one process does it at a time. Returns a function that
- * cancels the work. The next process that opens the journal resumes it.
+ * Adds any indexes that are missing from a table created by an earlier version. This takes minutes
+ * for a large table, and writes continue meanwhile. Only one process adds indexes at a time.
+ * Returns a function that cancels the work; the next process that opens the journal resumes the
+ * work.
  */
 export function addIndexes(place: Extract<JournalPlace, { kind: 'postgres' }>): () => void {
   // Use a dedicated client, because the pool closes silent connections.
@@ -26,7 +27,7 @@ export function addIndexes(place: Extract<JournalPlace, { kind: 'postgres' }>): 
 
 async function addMissing(client: Client): Promise<void> {
   await client.connect();
-  // Only try the lock, because waiting for it would delay the index that another process is
+  // Do not wait for the lock, because waiting would delay the index that another process is
   // building.
   const lock = 'SELECT pg_try_advisory_lock($1) AS "isFree"';
   const { rows } = await client.query<{ readonly isFree: boolean }>(lock, [LOCK]);

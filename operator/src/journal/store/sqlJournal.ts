@@ -31,15 +31,15 @@ interface Database {
   /** True if an error was caused by the data being written, so a retry would fail again. */
   readonly isRefused: (error: unknown) => boolean;
   /**
-   * Runs a statement once per row. Absent if each run is a network round trip, so that one
-   * multi-row statement is cheaper.
+   * Runs a statement once per row. Absent if each run would need a network round trip, which makes
+   * one multi-row statement cheaper.
    */
   readonly runForEach?: SqliteFile['runForEach'];
   /** True if the size limit is exceeded. Absent if there is no limit. */
   readonly isFull?: () => boolean;
   /**
-   * Adds indexes without blocking writes, and returns a function that cancels this. Absent if the
-   * database does not support it.
+   * Adds indexes without blocking writes, and returns a function that cancels the work. Absent if
+   * the database cannot add indexes that way.
    */
   readonly addIndexes?: () => () => void;
 }
@@ -89,7 +89,7 @@ class SqlJournal implements Journal {
     if (entries.length === 0) return [];
     await this.#migrated();
     const refused = await this.#insert(entries.map(rowOf));
-    // Must happen before the disk is full, since a removal needs disk space too.
+    // Prune before the disk is full, because removing entries needs disk space too.
     for (let times = 0; times < MAX_REMOVALS && this.#isFull?.() === true; times += 1)
       await this.prune(Number.MAX_SAFE_INTEGER, 2 * entries.length);
     return refused;
@@ -212,8 +212,8 @@ class SqlJournal implements Journal {
 const COLUMNS = ['subject', 'job', 'role', 'namespace'] as const;
 
 /**
- * Returns the column whose index the query should use, or undefined if the index of the kind is
- * better. SQLite has no statistics to choose an index, so all other columns are hidden from its
+ * Returns the column whose index the query should use, or undefined if the index on `kind` is
+ * better. SQLite has no statistics for choosing an index, so all other columns are hidden from its
  * planner.
  */
 function leadingOf({ kind, ...equal }: JournalQuery): (typeof COLUMNS)[number] | undefined {
@@ -236,7 +236,10 @@ const rowOf = (entry: JournalEntry): JournalRow => ({
   details: JSON.stringify(entry.details),
 });
 
-/** The text may come from tasks; PostgreSQL accepts neither NUL nor half a surrogate pair. */
+/**
+ * Replaces NUL characters and unpaired surrogates, which PostgreSQL rejects. Text from tasks may
+ * contain them.
+ */
 const storable = (text: string): string => text.toWellFormed().replaceAll('\0', '\uFFFD');
 
 const entryOf = ({ timestamp_ms, kind, details, ...texts }: JournalRow): JournalEntry => ({

@@ -1,7 +1,7 @@
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 import type { SqliteDatabase } from 'kysely';
 
-/** How long a write waits for another process that has the file locked. */
+/** How long a write waits while another process holds the file's lock. */
 const BUSY_MS = 1_000;
 
 /** SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH. Source: sqlite.org/rescode.html */

@@ -42,8 +42,8 @@ export const MIGRATIONS: Record<string, Migration> = {
         .addColumn('scheduler', 'text', required)
         .addColumn('details', 'text', required)
         .execute();
-      // Each entry is written to every index, so there are few indexes and none includes the long
-      // id.
+      // Each entry is written to every index. So there are few indexes, and none of them includes
+      // the long id.
       const byTime = schema.createIndex('journal_by_time').on('journal');
       await byTime.columns(['timestamp_ms']).execute();
       const bySubject = schema.createIndex('journal_by_subject').on('journal');

@@ -112,7 +112,7 @@ class ThreadJournal implements Journal {
     return await reply.promise;
   }
 
-  /** A thread that ended is replaced at the next call. */
+  /** Starts the worker thread. If the thread ends, the next call starts a new thread. */
   #start(): Worker {
     const worker = new Worker(new URL(THREAD, import.meta.url), { workerData: this.#place });
     let reason = 'the thread of the journal has ended';

@@ -13,7 +13,7 @@ import type { CallPlan, PlannedWrite } from './types.ts';
 /** Calls about one agent, and TEARDOWN of one framework. Source: Mesos `src/master/http.cpp`. */
 
 /**
- * Duration of a drain, which lasts until REACTIVATE_AGENT. This is the maximum that a
+ * Duration for a drain that should last until REACTIVATE_AGENT. It is the maximum that a
  * MaintenanceWindow can store.
  */
 const DRAIN_SECONDS = 31_536_000;
@@ -98,7 +98,7 @@ export function decideReactivate(id: string, view: ClusterView): CallPlan {
   ]);
 }
 
-/** MARK_AGENT_GONE: deletes the Node object, which ends everything on it. */
+/** MARK_AGENT_GONE: deletes the Node object, which ends everything that runs on the node. */
 export function decideMarkGone(id: string, view: ClusterView): CallPlan {
   const agent = agentOf(view, id);
   if (agent === undefined) return refuseAs('notFound', `Agent '${printable(id)}' not found`);

@@ -96,8 +96,8 @@ function readWindow(
 }
 
 /**
- * The agents of the machines; a machine is identified by host name or address and may appear only
- * once.
+ * Returns the agent for each machine. A machine is identified by host name or address, and may
+ * appear only once.
  */
 function readMachines(
   machines: readonly Machine[],

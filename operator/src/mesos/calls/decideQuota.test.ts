@@ -13,7 +13,8 @@ import type { ClusterView } from '../state/types.ts';
 import { decideQuota, decideSetQuota } from './decideQuota.ts';
 
 /**
- * One agent of 4 CPUs; a task of `a/x` holds one of them, and neither `a` nor `a/x` has an object.
+ * One agent with 4 CPUs. A task in role `a/x` holds one CPU. Neither `a` nor `a/x` has a Role
+ * object.
  */
 let all: OperatorWorld;
 let clock: FakeClock;
@@ -48,7 +49,7 @@ describe('UPDATE_QUOTA', () => {
   test.each([
     [1, true],
     [0.9, false],
-  ])('checks a limit of %d CPUs against child roles that consume 1', (cpus, isTaken) => {
+  ])('checks a limit of %d CPUs when the child roles consume 1 CPU', (cpus, isTaken) => {
     const plan = update('a', cpus);
     expect(plan.ok).toBe(isTaken);
     if (!plan.ok) expect(plan.refusal.message).toContain("role 'a' consumes 1 of cpus");

@@ -23,10 +23,9 @@ interface WantedQuota {
 }
 
 /**
- * UPDATE_QUOTA: writes the Quota object of each role, all or none. Without guarantees and limits
- * the object is deleted.
- * Unlike in Mesos, nested roles can have quotas too. Source: Mesos `src/master/quota_handler.cpp`,
- * `update`.
+ * UPDATE_QUOTA: writes the Quota objects of all the roles, or of none. A role's Quota is deleted if
+ * it would have neither guarantees nor limits. Unlike in Mesos, nested roles can have quotas too.
+ * Source: Mesos `src/master/quota_handler.cpp`, `update`.
  */
 export function decideQuota(
   { force, quota_configs }: OperatorCallOf<'UPDATE_QUOTA'>['body'],
@@ -108,7 +107,7 @@ function overcommitFault(wanted: readonly WantedQuota[], view: ClusterView): str
   const total = guaranteedAtTheTop(all);
   for (const [name, sum] of Object.entries(total)) {
     const most = amountOf(capacity, name);
-    // Lowering guarantees is allowed even if they still exceed the cluster.
+    // Lowering guarantees is allowed even if they still exceed the cluster's capacity.
     if (sum > most && sum > amountOf(before, name))
       return `all guarantees of ${name} together would be ${formatQuantity(name, sum)}, more than the ${formatQuantity(name, most)} of all agents; lower them, or set 'force'`;
   }
@@ -116,8 +115,8 @@ function overcommitFault(wanted: readonly WantedQuota[], view: ClusterView): str
 }
 
 /**
- * The sum over top-level roles; each counts with the larger of its own guarantee and the sum of its
- * children's.
+ * Sums the guarantees of all top-level roles. For each role it takes the role's own guarantee or
+ * the sum of its children's guarantees, whichever is larger.
  */
 function guaranteedAtTheTop(guarantees: ReadonlyMap<string, Resources>): Resources {
   const children = new Map<string, Set<string>>();
@@ -171,8 +170,8 @@ const unlessEmpty = (field: string, of: Resources): object =>
   Object.keys(of).length === 0 ? {} : { [field]: formatResources(of) };
 
 /**
- * A merge patch keeps missing names, so removed names, and a map that becomes empty, are set to
- * null.
+ * Builds the merge patch for a map of amounts. A merge patch leaves omitted names unchanged, so
+ * removed names are set to null. If the map becomes empty, the whole map is set to null.
  */
 function replaced(
   before: ViewedRole['limits'],

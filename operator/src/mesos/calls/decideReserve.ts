@@ -78,7 +78,10 @@ const reservationsOf = (agent: ViewedAgent): ViewedAgent['reservations'] => [
   ),
 ];
 
-/** Free and unreserved resources, including offered ones, since those offers are rescinded. */
+/**
+ * Returns the agent's free, unreserved resources. Offered resources count as free, because those
+ * offers are rescinded.
+ */
 function freeOn(agent: ViewedAgent, view: ClusterView): Resources {
   const held = view.tasks
     .filter((task) => task.agent === agent.id && BUCKETS[task.state] !== 'completed')
@@ -142,7 +145,7 @@ export function decideUnreserve(
         'conflict',
         `Tasks of role '${role}' use part of these reserved resources on agent '${agent.id}': ${text(tooMuch)}; stop them first, or unreserve less`,
       );
-    // Volumes use only disk, so they block only the unreservation of disk.
+    // Volumes use only disk, so they can block unreserving disk, but no other resource.
     const beyondVolumes = onlyRequested(
       resources,
       shortfall(add(resources, add(inUse, inVolumes)), total),
@@ -163,7 +166,7 @@ export function decideUnreserve(
 const onlyRequested = (names: Resources, amounts: Resources): Resources =>
   Object.fromEntries(Object.entries(amounts).filter(([name]) => names[name] !== undefined));
 
-/** Reserved resources that tasks of a role use on an agent, without persistent volumes. */
+/** Reserved resources that a role's tasks use on an agent, excluding persistent volumes. */
 function inUseBy(role: string, agent: ViewedAgent, view: ClusterView): Resources {
   const tasks = view.tasks.filter(
     (task) => task.agent === agent.id && task.role === role && BUCKETS[task.state] !== 'completed',

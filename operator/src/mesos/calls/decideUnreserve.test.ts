@@ -11,7 +11,10 @@ const part = (name: string, wanted: object, volume?: string): object => ({
   hereOnly: true,
 });
 
-/** CPUs are reserved; the disk of a volume that is being destroyed is not reserved any more. */
+/**
+ * A view in which CPUs are reserved and a volume is being destroyed. The volume's disk is no longer
+ * reserved.
+ */
 const VIEW = {
   tasks: [],
   agents: [

@@ -11,7 +11,10 @@ import type { CallPlan, PlannedWrite } from './types.ts';
 
 const MB = 2 ** 20;
 
-/** node-1 with 32 MB of disk reserved for eng, and these volumes in it. */
+/**
+ * Returns a cluster in which node-1 has 32 MB of disk reserved for role eng. The reservation
+ * contains the given volumes.
+ */
 function cluster(...volumes: readonly ReservationObject[]): FrameworkHarness {
   const world = new FrameworkHarness(new FakeClock());
   const spec = { role: 'eng', agent: 'node-1', resources: { disk: '32Mi' }, principal: 'alice' };
@@ -47,7 +50,7 @@ const disk = (mb: number, more: object = {}): object => ({
 const volume = (id: string, mb: number): object =>
   disk(mb, { disk: { persistence: { id }, volume: { container_path: 'data', mode: 'RW' } } });
 
-/** A task of eng that holds these amounts of reservations, and these volumes. */
+/** Returns a task of role eng that holds `mb` of reserved disk and the given volumes. */
 const holder = (mb: number, ...volumes: string[]): ClusterView['tasks'][number] =>
   ({
     agent: 'node-1',

@@ -16,8 +16,9 @@ import { refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 
 /**
- * CREATE_VOLUMES, DESTROY_VOLUMES, GROW_VOLUME and SHRINK_VOLUME on resources that no task uses;
- * offers with them are rescinded. Source: Mesos `src/master/http.cpp`, `Master::Http::_operation`.
+ * CREATE_VOLUMES, DESTROY_VOLUMES, GROW_VOLUME and SHRINK_VOLUME. They act on resources that no
+ * task uses. Offers that contain those resources are rescinded.
+ * Source: Mesos `src/master/http.cpp`, `Master::Http::_operation`.
  */
 
 export type VolumeCall = OperatorCallOf<
@@ -62,7 +63,7 @@ export function decideVolumes(call: VolumeCall, view: ClusterView, caller: Calle
   ]);
 }
 
-/** The call as the equivalent operation of a framework. */
+/** Converts the call to the equivalent framework operation. */
 function operationOf(call: VolumeCall): {
   readonly type: VolumeOperationType;
   readonly operation: OfferOperation;

@@ -9,8 +9,8 @@ import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 
 /**
- * UPDATE_WEIGHTS: the weight of each role's Role object. Source: Mesos
- * `src/master/weights_handler.cpp`.
+ * UPDATE_WEIGHTS: sets the weight in each role's Role object.
+ * Source: Mesos `src/master/weights_handler.cpp`.
  */
 export function decideWeights(
   { weight_infos }: OperatorCallOf<'UPDATE_WEIGHTS'>['body'],

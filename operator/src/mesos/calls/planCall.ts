@@ -25,7 +25,7 @@ import type { CallPlan } from './types.ts';
 export type WriteCall = Exclude<OperatorCall, { readonly kind: `GET_${string}` | 'SUBSCRIBE' }>;
 
 export interface PlanInput {
-  /** The whole cluster; the permissions of the caller are reviewed for each write. */
+  /** The whole cluster, unfiltered. The caller's permissions are checked for each write. */
   readonly view: ClusterView;
   readonly principal: string;
   readonly nowMs: number;

@@ -20,7 +20,7 @@ export type PlannedWrite =
 
 /** A call of the operator API that has changed objects. */
 export interface WrittenCall {
-  /** Its type, such as `SET_QUOTA`. */
+  /** The call's type, such as `SET_QUOTA`. */
   readonly kind: string;
   readonly principal: string;
   readonly writes: readonly PlannedWrite[];
@@ -43,5 +43,5 @@ export interface CallRefusal {
   readonly isStale?: boolean;
 }
 
-/** All writes of a call, or none. */
+/** Either all the writes that a call needs, or a refusal. */
 export type CallPlan = Result<readonly PlannedWrite[], CallRefusal>;

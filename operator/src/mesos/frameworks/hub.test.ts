@@ -241,7 +241,7 @@ describe('changes to a Role', () => {
     expect(closedTo(who)).toEqual([]);
   });
 
-  test('deleting a Role closes it to frameworks, and their other roles stay open', async () => {
+  test('deleting a Role stops frameworks from using it, and they can still use their other roles', async () => {
     for (const path of ['eng', 'ops']) world.addRole(path);
     const capabilities = [{ type: 'MULTI_ROLE' }];
     const who = await world.subscribe({ roles: ['eng', 'ops'], capabilities });
@@ -263,7 +263,7 @@ describe('calls', () => {
     expect(world.call({ ...who, ...change } as Subscription, 'REVIVE').kind).toBe(kind);
   });
 
-  test('a framework that is not connected is forbidden', async () => {
+  test('a call from a framework that is not connected is forbidden', async () => {
     const who = await world.subscribe({ failover_timeout: 60 });
     who.close();
     expect(world.call(who, 'REVIVE')).toMatchObject({ kind: 'forbidden' });
@@ -589,7 +589,7 @@ describe('tasks', () => {
 });
 
 describe('reconciliation', () => {
-  test('implicit reconciliation reports all live tasks and explicit reconciliation the named tasks, without uuids', async () => {
+  test('implicit reconciliation reports all live tasks, explicit reconciliation reports the named tasks, and neither sends uuids', async () => {
     const who = await world.subscribe();
     await launch(who, 't1', 't2');
     world.run('t1');
@@ -616,7 +616,7 @@ describe('reconciliation', () => {
     }
   });
 
-  test('soon after a restart unknown tasks are not declared lost', async () => {
+  test('unknown tasks are not declared lost shortly after a restart', async () => {
     world.stop();
     world = new FrameworkHarness(clock, { reconcileQuietMs: 10_000 });
     const who = await world.subscribe();
@@ -728,7 +728,7 @@ describe('failover timeout', () => {
     expect(world.podOf('t1').metadata.deletionTimestamp).toBeDefined();
   });
 
-  test('a framework with no timeout that was connected when the operator crashed gets a grace period to reconnect', async () => {
+  test('a framework without a timeout gets a grace period to reconnect if it was connected when the operator crashed', async () => {
     const who = await world.subscribe();
     await launch(who, 't1');
     await clock.advance(10_000);
@@ -740,7 +740,7 @@ describe('failover timeout', () => {
     expect(back.sink.state).toBe('open');
   });
 
-  test('TEARDOWN is durable before the first Pod is touched', async () => {
+  test('TEARDOWN is stored before any Pod is changed', async () => {
     const who = await world.subscribe();
     await launch(who, 't1');
     const order: string[] = [];
@@ -781,7 +781,7 @@ test('KILL and TEARDOWN calls are recorded as actions of the framework', async (
 });
 
 describe('API server failures', () => {
-  test('a Pod in another namespace that claims to be a task of the framework is ignored', async () => {
+  test("ignores a Pod in another namespace that claims to be one of the framework's tasks", async () => {
     const who = await world.subscribe();
     await launch(who, 't1');
     const pod = world.podOf('t1');

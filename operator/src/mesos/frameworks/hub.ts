@@ -211,8 +211,8 @@ function follow({ world }: FrameworkHubOptions, parts: HubParts): () => void {
 }
 
 /**
- * False once its framework is completed or deleted; an object that cannot be read counts as
- * existing.
+ * False once the operation's framework is completed or deleted. A Framework object that cannot be
+ * read counts as existing.
  */
 function isAwaited(
   { framework, object }: OperationRecord,

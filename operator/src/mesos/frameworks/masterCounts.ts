@@ -125,7 +125,10 @@ export class MasterCounts implements CallCounts {
     this.#add(`tasks_${wordOf(state)}`);
   }
 
-  /** Counts a task that the master itself ended, by the state sent to its framework. */
+  /**
+   * Counts a task that the master itself ended. `state` is the state that was sent to the
+   * framework, and selects the counter.
+   */
   refused(state: MesosTaskState, reason: MesosReason): void {
     this.departed(state);
     this.#add(`task_${wordOf(state)}/source_master/${reason.toLowerCase()}`);

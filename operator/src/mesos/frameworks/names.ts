@@ -2,8 +2,9 @@ import { hash } from 'node:crypto';
 import type { FrameworkId, TaskId } from '../../../../common/model/ids.ts';
 
 /**
- * Names of Kubernetes objects for Mesos ids. Ids may contain upper case, `_`, `.`, spaces and 255
- * characters; names may not. Ids are never derived from names; they are stored in annotations.
+ * Derives Kubernetes object names from Mesos ids. Unlike names, ids may contain upper case, `_`,
+ * `.` and spaces, and may be 255 characters long. Ids are never derived from names; they are stored
+ * in annotations.
  */
 
 const ALPHABET = 'abcdefghijklmnopqrstuvwxyz234567';
@@ -32,8 +33,8 @@ function slugOf(text: string, maxLength: number): string {
 }
 
 /**
- * Name of a task's Pod: readable start of the task id, then a hash of framework id and task id. A
- * DNS label.
+ * Returns the name of a task's Pod, which is a DNS label. It consists of the readable start of the
+ * task id and a hash of the framework id and task id.
  */
 export function taskPodName(framework: FrameworkId, task: TaskId): string {
   return `${slugOf(task, 50)}-${hashOf(`${framework}\u0000${task}`)}`;
@@ -48,8 +49,8 @@ export function groupPodName(framework: FrameworkId, tasks: readonly TaskId[]): 
 }
 
 /**
- * Name of a framework's object and value of its Pods' framework label: the id itself if it is a DNS
- * label.
+ * Returns the name of a Framework object, which is also the value of the framework label on its
+ * Pods. If the id is a DNS label, the name is the id itself.
  */
 export function frameworkObjectName(framework: FrameworkId): string {
   if (DNS_LABEL.test(framework)) return framework;
@@ -62,7 +63,8 @@ export function frameworkObjectName(framework: FrameworkId): string {
  */
 export function updateUuid(podUid: string, step: string): string {
   const hex = hash('sha256', `${podUid}\u0000${step}`, 'hex');
-  // Version 8 and the variant of RFC 9562: the first digits of the third and the fourth group.
+  // Sets UUID version 8 and the RFC 9562 variant, in the first digits of the third and fourth
+  // groups.
   const variant = (8 + (Number.parseInt(hex.charAt(16), 16) & 3)).toString(16);
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 }

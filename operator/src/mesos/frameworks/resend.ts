@@ -15,8 +15,8 @@ export interface PendingUpdate {
 }
 
 /**
- * Sends an update now and repeats it until `stopResending`; `deliver` returns false when the
- * framework is not connected.
+ * Sends an update now and resends it until `stopResending` is called. `deliver` returns false when
+ * the framework is not connected.
  */
 export function resendUntilAcknowledged(
   clock: Clock,

@@ -25,13 +25,16 @@ export interface EventSink {
   /** Closes the stream after everything sent so far. */
   end(): void;
   /**
-   * Closes the connection without the final chunk, so that the client assumes a failed master and
-   * reconnects.
+   * Closes the connection without the final chunk, so that the client assumes that the master
+   * failed and reconnects.
    */
   cut(reason: string): void;
 }
 
-/** The framework's description from its last subscription; stored in the spec of its object. */
+/**
+ * The description that a framework sent in its last subscription. It is stored in the Framework
+ * object's spec.
+ */
 export interface FrameworkProfile {
   readonly name: string;
   readonly user: string;
@@ -90,13 +93,13 @@ export interface FrameworkHubConfig {
    */
   readonly recoveryGraceMs: number;
   /**
-   * How long after a restart requests about unknown tasks go unanswered, because their Pods may not
-   * be in the cache yet.
+   * For this long after a restart, requests about unknown tasks get no answer, because those tasks'
+   * Pods may not be in the cache yet.
    */
   readonly reconcileQuietMs: number;
 }
 
-/** Metrics of a Mesos master that distinguish valid and invalid calls. */
+/** Mesos master metrics that count valid and invalid calls separately. */
 export type JudgedCalls =
   | 'status_update_acknowledgements'
   | 'operation_status_update_acknowledgements'
@@ -116,7 +119,7 @@ export interface CallCounts {
 /** A call that ends a task, an executor or a framework. */
 export type ActingCall = Extract<Call, { readonly kind: 'KILL' | 'SHUTDOWN' | 'TEARDOWN' }>;
 
-/** An action of a framework other than launching tasks. */
+/** Any action by a framework, except launching tasks. */
 export type FrameworkAction =
   | { readonly kind: 'call'; readonly call: ActingCall }
   | {

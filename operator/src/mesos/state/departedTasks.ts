@@ -7,8 +7,9 @@ import { viewedTasks } from './gatherTasks.ts';
 import { BUCKETS, type ViewedTask } from './types.ts';
 
 /**
- * Tasks that a change removes from the cluster view, each in its final state. A task whose end is
- * acknowledged quickly can disappear between two snapshots, so its end would otherwise be missed.
+ * Returns the tasks that a Pod change removes from the cluster view, each in its final state.
+ * Without this, a task's end could be missed: if the end is acknowledged quickly, the task can
+ * disappear between two snapshots.
  */
 export function departedTasks(event: CacheEvent<Pod>, usage: UsageBoard): readonly ViewedTask[] {
   switch (event.kind) {

@@ -114,7 +114,7 @@ describe('frameworks', () => {
     expect(frameworks[0]?.allocated.resources['cpus']).toBe(500);
   });
 
-  test("are connected if the hub reports so, regardless of their object's status", () => {
+  test("are connected if the hub reports them as connected, regardless of their object's status", () => {
     const summary = { id: 'Marathon_1', connected: true, completed: false, tasks: [] };
     expect(gather([summary as never]).frameworks[1]?.connected).toBe(true);
   });
@@ -220,7 +220,7 @@ describe('tasks of a group', () => {
     expect(gather().frameworks[1]?.allocated.resources['cpus']).toBe(400);
   });
 
-  test('each end with the state of their own container', () => {
+  test('each get their end state from their own container', () => {
     const ended = (name: string, exitCode: number) =>
       ({ name, state: { terminated: { exitCode } } }) as never;
     all.pod(group(RUNNING));
@@ -329,7 +329,7 @@ describe('agents', () => {
     });
   });
 
-  test('are draining during an open Drain window until they have no tasks', () => {
+  test('are draining during an open Drain window, until no tasks remain on them', () => {
     all.make(MAINTENANCE_WINDOWS, 'now', {
       agents: ['node-1', 'node-2'],
       start: inHours(-1),
@@ -394,7 +394,7 @@ test('a parent role is listed with the summed resources of its sub-roles', async
   });
 });
 
-test('a quota shows its latest spec, or the values in effect once that spec is rejected', () => {
+test('a quota shows its latest spec, or the values in effect if that spec was rejected', () => {
   const key = { name: 'web' };
   const shown = () => gather().roles.find((viewedRole) => viewedRole.role === 'web');
   const judged = (observedGeneration: number): void => {
@@ -413,7 +413,7 @@ test('a quota shows its latest spec, or the values in effect once that spec is r
   });
 });
 
-test("the sorter's share of a role includes its offers, as in Mesos", async () => {
+test("a role's share in the sorter includes the role's offers, as in Mesos", async () => {
   await operator.hoard(clock, 'idle');
   expect(gather().roles.find(({ role }) => role === 'idle')?.sorterSharePpm).toBeGreaterThan(0);
 });

@@ -202,8 +202,8 @@ function viewedReservation(
 }
 
 /**
- * Mezzo's own job scheduler, which is listed as a framework while it has tasks; it has no object
- * and no stream.
+ * Returns Mezzo's own job scheduler as a framework. It is listed while it has tasks or offers. It
+ * has no Framework object and no stream.
  */
 function jobsFramework(input: ClusterViewInput, own: readonly ViewedTask[]): ViewedFramework[] {
   const offers = input.outstanding(JOBS_FRAMEWORK);

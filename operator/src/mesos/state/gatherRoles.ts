@@ -58,7 +58,8 @@ export function viewedRoles(
 }
 
 /**
- * The quota from the object, so that a write can be read back before the allocator has applied it.
+ * Reads the quota from its Quota object, so that clients can read back a write before the allocator
+ * has applied it.
  */
 function viewedQuota(
   quota: QuotaObject | undefined,

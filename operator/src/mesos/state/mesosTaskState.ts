@@ -2,8 +2,8 @@ import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 
 /**
- * Maps Mezzo's task states to Mesos's, which has only one state before the start and one while a
- * task is being killed.
+ * Maps Mezzo's task states to Mesos's task states. Mesos has only one state for a task that has not
+ * started, and only one for a task that is being killed.
  */
 export const MESOS_STATES = {
   INIT: 'TASK_STAGING',

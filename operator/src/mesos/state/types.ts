@@ -9,7 +9,7 @@ export interface ClusterView {
   readonly frameworks: readonly ViewedFramework[];
   /** All tasks whose Pod exists, including ended ones. */
   readonly tasks: readonly ViewedTask[];
-  /** All executors that run or are starting, with or without tasks; absent: none. */
+  /** All executors that are running or starting, with or without tasks. Default: none. */
   readonly executors?: readonly ViewedExecutor[];
   readonly roles: readonly ViewedRole[];
   readonly windows: readonly ViewedWindow[];
@@ -33,7 +33,7 @@ export interface ViewedInverseAnswer {
   readonly framework: string;
   readonly agent: string;
   readonly answer: 'unknown' | 'accepted' | 'declined';
-  /** Time of the answer, or of the inverse offer if there is none. */
+  /** Time of the answer. Until the framework answers, the time of the inverse offer. */
   readonly atMs: number;
 }
 
@@ -164,7 +164,7 @@ export interface ViewedTask extends Holding {
   readonly volumes: readonly string[];
   readonly state: MesosTaskState;
   readonly message: string;
-  /** Past statuses that are known from its Pod, oldest first. */
+  /** Past statuses that are known from the task's Pod, oldest first. */
   readonly statuses: readonly ViewedStatus[];
   readonly image: string | undefined;
   readonly podIp: string | undefined;
@@ -187,7 +187,9 @@ export interface ViewedRole {
   readonly guarantees: Resources;
   /** Limits by resource. A missing resource is unlimited; a limit of 0 forbids it. */
   readonly limits: Resources;
-  /** Resources of tasks and reservations, used or not; without offers. */
+  /**
+   * Resources of tasks and of reservations, including unused reservations. Offers are not included.
+   */
   readonly consumed: Resources;
   readonly allocated: Resources;
   readonly offered: Resources;
@@ -206,7 +208,10 @@ export interface ViewedWindow {
   readonly active: boolean;
   /** True if the MaintenanceWindow selects agents by label. */
   readonly bySelector: boolean;
-  /** True for a DRAIN_AGENT call, which is not part of the schedule. */
+  /**
+   * True if a DRAIN_AGENT call created the window. Such a window is not part of the maintenance
+   * schedule.
+   */
   readonly isAgentDrain: boolean;
 }
 

@@ -9,7 +9,7 @@ export interface ViewIndex {
   readonly liveOf: (framework: string) => readonly ViewedTask[];
   readonly tasksOf: (framework: string) => readonly ViewedTask[];
   readonly offersOn: (agent: string) => readonly ViewedOffer[];
-  /** The host name of an agent; its id if it is not in the view. */
+  /** Returns the host name of an agent, or its id if the agent is not in the view. */
   readonly hostnameOf: (agent: string) => string;
 }
 

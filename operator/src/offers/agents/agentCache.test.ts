@@ -22,7 +22,7 @@ const offerOn = (agent: string): OutstandingOffer => ({
   issuedAtMs: 0,
 });
 
-test('gives the same facts for each agent as a full snapshot', () => {
+test('returns the same facts for each agent as a full snapshot', () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   for (const name of NAMES) all.node(name, { cpu: '4', memory: '4Gi', pods: '10' });
@@ -125,7 +125,7 @@ test('calls a follower for all existing agents, then for each agent that changes
   const changes = [
     () => all.report(key.name, RUNNING),
     () => all.report(key.name, ended(0)),
-    // An ended Pod already counts for no resources.
+    // The resources of an ended Pod are already no longer counted.
     () => all.api.patch(PODS, key, 'merge', { metadata: { finalizers: null } }),
     () => all.api.delete(PODS, key),
   ];

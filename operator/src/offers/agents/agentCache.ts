@@ -73,7 +73,7 @@ export class AgentCache {
     this.#sources = sources;
     const { pods, nodes, agents } = sources.world;
     pods.subscribe((event) => {
-      // A launch whose outcome is unknown counts again once its Pod is gone.
+      // If the outcome of a launch is unknown, its resources count again after its Pod is deleted.
       if (isAfterPodEnd(event) && sources.launcher.assumed().length === 0) return;
       this.#invalidateName(agentOfPod(event.object));
       if (event.kind === 'modified') this.#invalidateName(agentOfPod(event.previous));
@@ -88,8 +88,8 @@ export class AgentCache {
   }
 
   /**
-   * Calls the follower for each agent now, and after each change of a record; returns a function
-   * that stops it.
+   * Calls the follower for each agent immediately, and again whenever a record changes. Returns a
+   * function that unsubscribes.
    */
   follow(follower: (agent: AgentId) => void): () => void {
     for (const agent of this.#records.keys()) follower(agent);
@@ -166,7 +166,7 @@ export class AgentCache {
   }
 
   /**
-   * True when a change of the agent was missed: its record is outdated, and was not invalidated.
+   * True if the cache missed a change of the agent: the record is outdated but was not invalidated.
    */
   isWrong(agent: AgentId): boolean {
     const nowMs = this.#sources.clock.nowMs();
@@ -177,7 +177,10 @@ export class AgentCache {
     return !equalJson(record?.facts ?? NO_FACTS, this.#readNow(agent).facts);
   }
 
-  /** The figures of a node, read now instead of from its record. */
+  /**
+   * Computes a node's capacity and allocations from the current objects, bypassing its cached
+   * record.
+   */
   figures(node: Node): { readonly agent: AllocatorAgent; readonly ledger: Ledger } {
     const id = agentId(node.metadata.name);
     const ledger = this.#ledgerOn(id);
@@ -351,8 +354,8 @@ function isAfterPodEnd(event: CacheEvent<Pod>): boolean {
 }
 
 /**
- * Reuses the previous objects where nothing changed, because the ledger re-enters an agent only
- * when it gets a different object.
+ * Reuses the previous objects where nothing changed, because the ledger reloads an agent only when
+ * it receives a different object.
  */
 function withFormer(before: AgentFacts, now: AgentFacts): AgentFacts {
   if (!equalJson(before.agent, now.agent)) return now;

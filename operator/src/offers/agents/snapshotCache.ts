@@ -14,8 +14,8 @@ export class SnapshotCache {
   }
 
   /**
-   * Returns the current snapshot, without the filters and allocation counts that only the allocator
-   * has.
+   * Returns the current snapshot. It has no filters or allocation counts, because only the
+   * allocator knows them.
    */
   now(roles: readonly RoleSpec[], frameworks: readonly AllocatorFramework[]): GatheredSnapshot {
     const cache = this.#cache;

@@ -11,7 +11,7 @@ import { type AgentHost, Simulation, type SimulationInput } from '../simulation.
 export interface SimulationSources extends Pick<SimulationInput<AgentHost>, 'cluster' | 'places'> {
   readonly snapshot: AllocatorSnapshot;
   readonly kept: readonly KeptRoom[];
-  /** The role and all tasks of the one job that the simulation is for, ended tasks included. */
+  /** The role and all tasks of the simulated job, including ended tasks. */
   readonly role: RolePath;
   readonly tasks: readonly TaskView[];
   readonly nowMs: number;

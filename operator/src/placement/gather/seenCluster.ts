@@ -6,7 +6,7 @@ import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import type { SeenCluster, SeenNode, SeenPod } from '../podRules/seen.ts';
 import { seenPodOf } from '../seenPod.ts';
 
-/** The index of Pods with required anti-affinity, and its only value. */
+/** Name of the index of Pods with required anti-affinity. It is also the only key in that index. */
 export const AVOIDING = 'avoiding';
 
 /** True for a Pod with required anti-affinity. */

@@ -14,7 +14,7 @@ export const isSamePort = (first: HostPort, other: HostPort): boolean =>
     first.address === EVERY_ADDRESS ||
     other.address === EVERY_ADDRESS);
 
-/** Conflicts between the host ports of a Pod and those in use on nodes. */
+/** Detects conflicts between a Pod's host ports and the ports already in use on nodes. */
 export class HostPorts {
   readonly #wanted: readonly HostPort[];
   readonly #cluster: SeenCluster;

@@ -7,7 +7,7 @@ import type { SeenNode } from './seen.ts';
 
 type Selected = Pick<SeenNode, 'name' | 'labels'>;
 
-/** Whether node selector and required node affinity of a Pod match the node. */
+/** True if the node matches the Pod's node selector and required node affinity. */
 export function selectsNode(
   { nodeSelector, nodeAffinity }: Pick<PodPlacement, 'nodeSelector' | 'nodeAffinity'>,
   node: Selected,

@@ -23,8 +23,8 @@ export interface PodLike {
 }
 
 /**
- * Returns the placement rules of a Pod. Returns undefined if it has no rules and no labels that the
- * anti-affinity of other Pods could match.
+ * Returns the placement rules of a Pod. Returns undefined if the Pod has neither rules nor labels.
+ * Labels matter because the anti-affinity of other Pods can match them.
  */
 export function placementOf(pod: PodLike, namespace: string): PodPlacement | undefined {
   const placement = readPlacement(pod, namespace);
@@ -86,8 +86,8 @@ const preferredTerms = (
   }));
 
 /**
- * Without namespaces and a namespace selector, a term applies to the namespace of the Pod. Source:
- * Kubernetes `getNamespacesFromPodAffinityTerm`.
+ * A term that has neither namespaces nor a namespace selector applies to the Pod's own namespace.
+ * Source: Kubernetes `getNamespacesFromPodAffinityTerm`.
  */
 function podTerm(term: PodAffinityTerm, { namespace, labels }: Owner): PodTerm {
   const { topologyKey, labelSelector, namespaceSelector, matchLabelKeys, mismatchLabelKeys } = term;
@@ -104,7 +104,10 @@ function podTerm(term: PodAffinityTerm, { namespace, labels }: Owner): PodTerm {
   };
 }
 
-/** Source: Kubernetes `filterTopologySpreadConstraints`, for the defaults. */
+/**
+ * Converts a spread constraint to a rule, filling in the defaults.
+ * Source: Kubernetes `filterTopologySpreadConstraints`.
+ */
 function spreadRule(constraint: SpreadConstraint, labels: Labels): SpreadRule {
   return {
     topologyKey: constraint.topologyKey,
@@ -132,7 +135,10 @@ function withKeys(
   return { ...selector, matchExpressions: [...(selector.matchExpressions ?? []), ...added] };
 }
 
-/** Ignores keys that the Pod does not have. */
+/**
+ * Builds a requirement for each key from the Pod's own label value. Ignores keys that the Pod does
+ * not have.
+ */
 const sameLabels = (
   keys: readonly string[] | undefined,
   labels: Labels,

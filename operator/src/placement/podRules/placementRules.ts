@@ -22,9 +22,9 @@ function nodeFaultFor(placement: PodPlacement, node: SeenNode): string | undefin
 }
 
 /**
- * Decides which nodes may run a Pod, using the rules of kube-scheduler except the rules for
- * resources and volumes. Call `change` when Pods are added or removed.
- * A fault is the name of a rule, followed by a colon and the value that breaks it.
+ * Decides which nodes may run a Pod. Applies all of kube-scheduler's rules except its resource and
+ * volume rules. Call `change` when Pods are added or removed.
+ * A fault is a rule's name, followed by a colon and the value that violates the rule.
  */
 export class PlacementRules {
   readonly #placement: PodPlacement;
@@ -70,7 +70,7 @@ export class PlacementRules {
     this.#affinity?.change(pod, by);
   }
 
-  /** Faults that do not depend on other Pods. */
+  /** Returns a fault that does not depend on other Pods, if any. */
   nodeFault(name: string): string | undefined {
     const node = this.#node(name);
     return node === undefined ? undefined : nodeFaultFor(this.#placement, node);

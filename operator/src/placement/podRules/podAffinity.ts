@@ -62,7 +62,7 @@ export class PodAffinity {
       if (this.#means(term, this.#placement)) this.#averse.change(term.topologyKey, node, by);
   }
 
-  /** Why the Pod cannot run on a node; undefined when it can. */
+  /** Returns why the Pod cannot run on a node; undefined if it can. */
   faultOn(node: SeenNode): string | undefined {
     const { podAffinity, podAntiAffinity } = this.#placement;
     for (const { topologyKey } of podAffinity)
@@ -74,7 +74,7 @@ export class PodAffinity {
     return shared === undefined ? undefined : `AvoidedByPods:${shared}`;
   }
 
-  /** The first of several Pods with affinity to each other may run anywhere. */
+  /** If several Pods have affinity to each other, the first of them may run anywhere. */
   #mayBeFirst(node: SeenNode): boolean {
     const { podAffinity } = this.#placement;
     return (

@@ -36,7 +36,7 @@ export class Spreading {
     return undefined;
   }
 
-  /** The number of matching Pods in the domains of the node, over all rules. */
+  /** Returns the number of matching Pods in the node's topology domains, summed over all rules. */
   countAt(node: SeenNode): number {
     let sum = 0;
     for (const rule of this.#rules) sum += rule.countAt(node);

@@ -15,7 +15,7 @@ export class TopologyCounts {
     else domains.set(domain, count);
   }
 
-  /** The count in the domain of the node. */
+  /** Returns the count in the node's domain. */
   at(topologyKey: string, node: SeenNode): number {
     const domain = node.labels[topologyKey];
     return domain === undefined ? 0 : (this.#counts.get(topologyKey)?.get(domain) ?? 0);
@@ -25,7 +25,7 @@ export class TopologyCounts {
     return [...this.#counts.values()].every((domains) => domains.size === 0);
   }
 
-  /** The first topology whose domain of this node contains a counted Pod. */
+  /** Returns the first topology key for which the node shares a domain with a counted Pod. */
   sharedWith(node: SeenNode): string | undefined {
     for (const key of this.#counts.keys()) if (this.at(key, node) > 0) return key;
     return undefined;

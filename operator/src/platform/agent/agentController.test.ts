@@ -119,7 +119,7 @@ test('an Agent is not ready if its node agent reaches the API server but not the
   expect(await ready()).toMatchObject([{ reason: 'UsageNotReported' }]);
 });
 
-test('tasks on a node that has been silent too long are declared lost, except tasks never bound to it', async () => {
+test('tasks on a node that has been silent too long are declared lost, except tasks that were never bound to the node', async () => {
   const sinceMs = clock.nowMs() - DEFAULT_CONFIG.lostAfterMs;
   const silent = { type: 'Ready', status: 'Unknown', lastTransitionTime: isoTime(sinceMs) };
   all.api.create(NODES, nodeOf('node-2', {}, { status: { conditions: [silent] } }));

@@ -36,13 +36,13 @@ import { otherPodsOn } from './otherPods.ts';
 
 export interface AgentControllerOptions extends LostOptions {
   /**
-   * Returns the resource totals of one node. It is called for every agent, so all calls together
-   * must cost only one pass over the cluster.
+   * Returns the resource totals of one node. This is called for every agent, so all calls together
+   * must cost no more than one pass over the cluster.
    */
   readonly figuresOf: (node: Node) => AgentFigures;
   /** Names of the agents that became suspect or are no longer suspect. */
   readonly suspectChanges: Source<string>;
-  /** Write the hardware of nodes as labels. */
+  /** Whether to write each node's hardware as node labels. */
   readonly labelNodes: boolean;
   /**
    * Usage reports from node agents, used to detect missing reports. Undefined if node agents are
@@ -55,7 +55,7 @@ export interface AgentControllerOptions extends LostOptions {
 const REFRESH_MS = 15_000;
 
 /**
- * Creates one Agent object per Node, and updates its status and the revocable capacity that the
+ * Creates one Agent object per Node. Updates the Agent's status and the revocable capacity that the
  * node publishes. Keys are node names.
  */
 export function createAgentController(options: AgentControllerOptions): Controller {
@@ -94,7 +94,10 @@ export function createAgentController(options: AgentControllerOptions): Controll
   };
 }
 
-/** An Agent object without a node has no effect; its name may be misspelt. */
+/**
+ * Reports that an Agent object has no node. Such an Agent has no effect, and its name may be
+ * misspelt.
+ */
 async function reportMissingNode(
   { world, kube, clock }: AgentControllerOptions,
   name: string,
@@ -102,7 +105,7 @@ async function reportMissingNode(
   const agent = world.agents.get({ name });
   if (agent === undefined || world.agents.isUnreadable({ name })) return;
   const { metadata, status } = agent;
-  // An Agent whose node was deleted is deleted with it.
+  // If the Agent's node was deleted, the Agent is deleted too.
   if (metadata.deletionTimestamp !== undefined || metadata.ownerReferences !== undefined) return;
   const message = `no node is named ${name}, so this Agent has no effect until that node joins; delete the Agent if the name is misspelt`;
   const fault = { type: 'Ready', status: 'False', reason: 'NodeNotFound', message } as const;
@@ -119,7 +122,9 @@ async function reconcileNodeOnly(options: AgentControllerOptions, node: Node): P
   return { kind: 'requeueAfter', delayMs: REFRESH_MS };
 }
 
-/** The Agent is owned by its Node, and deleted with it. */
+/**
+ * Creates the Agent for a Node. The Node owns the Agent, so deleting the Node deletes the Agent.
+ */
 async function ensureAgent(kube: KubeApi, node: Node): Promise<AgentObject> {
   const object: AgentObject = {
     apiVersion: API_VERSION,
@@ -182,8 +187,8 @@ function agentStatus(
 
 /**
  * Detects which of the node agent's reports are missing. The node agent writes its heartbeat to the
- * API server and sends usage to the leader, which has no usage data right after an election. A node
- * agent with no heartbeat may not have started yet.
+ * API server and sends its usage to the leader. Right after an election, the leader has no usage
+ * data. A node agent with no heartbeat may not have started yet.
  */
 function silence(
   { usage, clock }: AgentControllerOptions,
@@ -255,9 +260,9 @@ function readyCondition(fault: string | undefined): ConditionValue {
 }
 
 /**
- * Returns the revocable capacity that a node publishes: the larger of the target and the amount
- * already granted. A restarted kubelet re-admits running Pods against the published amount, and
- * would fail the newest Pods if it were lower.
+ * Returns the revocable capacity that a node publishes: the target or the amount already granted,
+ * whichever is larger. A restarted kubelet re-admits running Pods against the published amount. If
+ * that amount were below the granted amount, the kubelet would fail the newest Pods.
  */
 function revocableOf(
   { clock, figuresOf }: AgentControllerOptions,
@@ -269,7 +274,10 @@ function revocableOf(
   return max(resources({ cpus: cpuMillis, mem: memoryBytes }), granted);
 }
 
-/** Publishes extended resources, which kubelets and kube-scheduler understand. */
+/**
+ * Publishes the revocable capacity as extended resources, which kubelets and kube-scheduler
+ * understand.
+ */
 async function publishRevocable(kube: KubeApi, node: Node, revocable: Resources): Promise<void> {
   const wanted = {
     [REVOCABLE_CPU]: String(amountOf(revocable, 'cpus')),

@@ -1,11 +1,11 @@
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { FEATURE_PREFIX } from '../../capacity/hardwareLabels.ts';
 
-/** Names of the labels that Mezzo wrote, without their common prefix. */
+/** The annotation that lists the labels that Mezzo wrote, without their common prefix. */
 export const OWN_LABELS = 'mezzo.dev/hardware-labels';
 /**
- * The annotation in which node-feature-discovery lists its labels. It may run several instances:
- * `NAME.nfd.node.kubernetes.io/…`.
+ * Matches the annotation in which node-feature-discovery lists its labels. If it runs several
+ * instances, each has its own annotation: `NAME.nfd.node.kubernetes.io/…`.
  */
 const NFD_LABELS = /(^|\.)nfd\.node\.kubernetes\.io\/feature-labels$/;
 
@@ -19,7 +19,7 @@ export interface NodeLabelsPatch {
 }
 
 /**
- * The patch that sets the hardware labels of a node; undefined when they are up to date.
+ * Returns the patch that sets a node's hardware labels; undefined if the labels are up to date.
  * Guarantees: changes only labels that Mezzo wrote and that node-feature-discovery does not claim.
  */
 export function decideNodeLabels(
@@ -56,7 +56,10 @@ export function decideNodeLabels(
   };
 }
 
-/** Full label names; node-feature-discovery omits the prefix of its own labels. */
+/**
+ * Returns the full names of the listed labels. node-feature-discovery lists its own labels without
+ * their prefix.
+ */
 function namesIn(list: string | undefined): readonly string[] {
   return (list ?? '')
     .split(',')

@@ -56,7 +56,7 @@ test.each([
   [69_000, []],
   [70_000, ['node-1']],
 ])(
-  '%i ms after an outage, the agents suspected for still being silent are %j',
+  '%i ms after an outage, suspects these agents that are still silent: %j',
   (sinceOutageMs, suspects) => {
     const heard = every5s(60, 1, 1);
     expect(decideSuspects({ heard, sinceOutageMs })).toEqual({ suspects, isOutage: false });

@@ -1,4 +1,4 @@
-/** The reports of one node agent; times in milliseconds. */
+/** Report times of one node agent, in milliseconds. */
 export interface HeardAgent {
   readonly agent: string;
   /** Time since the node agent's last report. */
@@ -10,7 +10,7 @@ export interface HeardAgent {
 export interface SuspectsInput {
   readonly heard: readonly HeardAgent[];
   /**
-   * Time since a majority of agents was last overdue simultaneously; infinite if that never
+   * Time since a majority of agents were last overdue at the same time; infinite if that never
    * happened.
    */
   readonly sinceOutageMs: number;
@@ -27,15 +27,15 @@ export interface Suspicion {
 }
 
 /**
- * An agent is overdue after missing this many of its report intervals, and never before the minimum
- * silence below.
+ * An agent is overdue after it has missed this many reports, but never before `MIN_SILENCE_MS` has
+ * passed.
  */
 const MISSED_REPORTS = 4;
 const MIN_SILENCE_MS = 20_000;
 /**
- * Kubernetes marks a dead node NotReady within 40 to 50 s. If the node is still ready after this
- * time, only its node agent is down: the condition becomes `NodeAgentSilent`, and tasks start there
- * as usual.
+ * Maximum time for which an agent is suspect. Kubernetes marks a dead node NotReady within 40 to 50
+ * s. If the node is still ready after this time, only its node agent is down: the condition becomes
+ * `NodeAgentSilent`, and tasks start on the node as usual.
  */
 const MAX_SUSPICION_MS = 120_000;
 /**

@@ -19,9 +19,9 @@ export interface LostOptions {
 }
 
 /**
- * Declares the tasks of a node lost once Kubernetes has reported it not ready for `lostAfterMs`.
- * Jobs then replace them (`decideSlots`), and frameworks get a status update. New tasks avoid the
- * node earlier (`decideSuspects`).
+ * Declares a node's tasks lost once Kubernetes has reported the node as not ready for
+ * `lostAfterMs`. Jobs then replace the tasks (`decideSlots`), and frameworks get a status update.
+ * New tasks already avoid the node before that (`decideSuspects`).
  */
 export async function maybeDeclareLost(options: LostOptions, node: Node): Promise<void> {
   const sinceMs = notReadySinceMs(node);
@@ -39,17 +39,17 @@ export function notReadySinceMs(node: Node): number | undefined {
 }
 
 /**
- * Live tasks on a node that are not declared lost yet. Omits tasks that are not bound to it, which
- * may still start elsewhere.
+ * Returns a node's live tasks that have not been declared lost yet. Omits tasks that are not bound
+ * to the node, because they may still start elsewhere.
  */
 function losable(pods: readonly Pod[]): readonly Pod[] {
   return pods.filter((pod) => isCreatedByMezzo(pod) && hasNode(pod) && !taskViewOf(pod).terminal);
 }
 
 /**
- * Marks a task as lost, so that its instance is replaced even though it may still run behind the
- * network partition. The write is conditional on the resourceVersion that was read, so it fails if
- * the node has come back since.
+ * Marks a task as lost, so that its instance is replaced even though the task may still run behind
+ * the network partition. The write is conditional on the resourceVersion that was read, so it fails
+ * if the node has come back since.
  * Source: Aurora declares a partitioned task LOST after a delay and kills it when it comes back.
  */
 async function declareLost(kube: KubeApi, pod: Pod, nowMs: number): Promise<void> {

@@ -14,9 +14,7 @@ export function otherPodsOn({ pods }: Pick<World, 'pods'>, agent: string): reado
 const hasEnded = ({ status }: Pod): boolean =>
   status?.phase === 'Succeeded' || status?.phase === 'Failed';
 
-/**
- * True if the Pod belongs to a DaemonSet, is a static Pod, or manages the directory of a volume.
- */
+/** True if the Pod belongs to a DaemonSet, is a static Pod, or manages a volume's directory. */
 const isDaemon = ({ metadata }: Pod): boolean =>
   metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet' || kind === 'Node') === true ||
   metadata.labels?.[VOLUME_LABEL] !== undefined;

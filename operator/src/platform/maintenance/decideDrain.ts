@@ -4,7 +4,10 @@ export interface DrainTask {
   readonly key: string;
   /** `kind/namespace/name`; undefined for tasks of external frameworks. */
   readonly jobKey: string | undefined;
-  /** Ready and not being stopped, so moving it costs its job an instance. */
+  /**
+   * True if the task is ready and not being stopped. Moving such a task costs its job a ready
+   * instance.
+   */
   readonly ready: boolean;
   readonly deleting: boolean;
 }
@@ -44,8 +47,8 @@ export interface DrainStep {
 /**
  * Decides which tasks to evict from which agents.
  *
- * Guarantees: while jobs are honoured, no job loses more ready instances than it may, over all
- * agents together; at most `concurrency` agents are drained at the same time; an eviction is
+ * Guarantees: while `honoursJobs` is true, no job loses more ready instances than allowed, counted
+ * over all agents; at most `concurrency` agents are drained at the same time; an eviction is
  * repeated until the task leaves.
  */
 export function decideDrain({

@@ -9,7 +9,7 @@ import type { DrainInput, DrainTask } from './decideDrain.ts';
 import { isBeingReplaced } from './waitingJobs.ts';
 import { agentsOf, startOf } from './windows.ts';
 
-/** Mezzo's tasks on an agent that have not ended. */
+/** Returns Mezzo's live tasks on an agent. */
 export function tasksOn(world: World, agent: string): readonly TaskView[] {
   return world.pods
     .byIndex('node', agent)
@@ -19,8 +19,8 @@ export function tasksOn(world: World, agent: string): readonly TaskView[] {
 }
 
 /**
- * Reads the input for a drain decision. `starting` lists Pods that are being created; their agent
- * does not count as empty until it is known whether they exist.
+ * Reads the input for a drain decision. `starting` lists Pods that are being created. An agent with
+ * such a Pod does not count as empty until the result of the creation is known.
  */
 export function gatherDrain(
   world: World,
@@ -56,7 +56,7 @@ function drainTaskOf(task: TaskView): DrainTask {
   return {
     key,
     jobKey,
-    // A task that is first removed from its Services is stopped by its job controller.
+    // If a task has been removed from its Services before stopping, its job controller stops it.
     deleting: deleting || (jobKey !== undefined && hasLeft(task.pod)),
     ready: task.readySinceMs !== undefined && !leaving,
   };
@@ -72,8 +72,8 @@ const comingTaskOf = ({ key, jobKey }: TaskView): DrainTask => ({
 
 /**
  * Returns, for each service job with minAvailable, the number of ready instances above that
- * minimum. Extra instances of an update do not count, because the update relies on them: the drain
- * and the update could otherwise both use up the same spare instance.
+ * minimum. An update's extra instances do not count, because the update relies on them. Otherwise
+ * the drain and the update could both use up the same spare instance.
  */
 function disruptionsAllowedOf(world: World): ReadonlyMap<string, number> {
   const disruptionsAllowed = new Map<string, number>();

@@ -194,7 +194,7 @@ describe('the Ready condition', () => {
     ['freezes', { mode: 'Freeze' }, 'accept no new tasks; 0 task(s) remain'],
     ['will begin', { start: '2027-01-01T00:00:00Z' }, 'enter maintenance at 2027-01-01T00:00:00Z'],
   ])(
-    'is False for a window that %s while it names an agent that does not exist',
+    'is False if spec.agents names an agent that does not exist, for a window that %s',
     async (_what, spec, rest) => {
       open({ agents: ['node-1', 'node-22'], ...spec });
       expect(await ready()).toMatchObject({

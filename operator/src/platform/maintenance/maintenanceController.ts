@@ -31,7 +31,7 @@ export interface MaintenanceOptions {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly inverseAnswers: () => readonly InverseAnswerRow[];
-  /** Pods that are being created, whose creation has no known result yet. */
+  /** Returns the Pods whose create requests have no known result yet. */
   readonly starting: () => readonly Pod[];
 }
 
@@ -114,7 +114,7 @@ export function createMaintenanceController(options: MaintenanceOptions): Contro
 
 /**
  * Returns as many agents as fit in a status, in their original order. Draining agents take
- * precedence, because jobs read them from the status to place successors elsewhere.
+ * precedence, because jobs look them up in the status in order to place successors on other agents.
  */
 function listedOf(agents: readonly AgentProgress[]): AgentProgress[] {
   const rankOf = ({ state }: AgentProgress): number => (state === 'Draining' ? 0 : 1);
@@ -140,8 +140,8 @@ function absentAgents(
 }
 
 /**
- * True if the window's status already records how it ended. Later tasks on its agents do not change
- * that.
+ * True if the window's status already records how the window ended. Tasks that start on its agents
+ * later do not change that record.
  */
 const isClosed = ({ metadata, status }: MaintenanceWindowObject): boolean =>
   status?.phase === 'Done' && status.observedGeneration === metadata.generation;
@@ -243,7 +243,7 @@ function agentsIn(
   }));
 }
 
-/** Answers of frameworks to the inverse offers of each agent. */
+/** Returns a function that looks up how frameworks answered the inverse offers for an agent. */
 function answersBy({ inverseAnswers }: MaintenanceOptions) {
   const byAgent = Map.groupBy(inverseAnswers(), (row): string => row.agent);
   return (agent: string): Partial<AgentProgress> => {

@@ -17,8 +17,8 @@ export interface WindowProgress {
 }
 
 /**
- * Computes the Ready condition, which is True when every agent of the window is frozen or drained,
- * according to its mode.
+ * Computes the Ready condition. It is True when every agent of the window is frozen or drained,
+ * depending on the window's mode.
  */
 export function readyCondition(
   { spec }: MaintenanceWindowObject,

@@ -29,7 +29,7 @@ test.each<[string, NonNullable<Status>, Omit<WaitingJob, 'key'>]>([
     { update: { ...UPDATE, state: 'ROLL_FORWARD_PAUSED' } },
     { remedy: 'None' },
   ],
-])('the remedy for a job at minAvailable that %s', (_what, status, remedy) => {
+])('chooses the remedy for a job that is at minAvailable and %s', (_what, status, remedy) => {
   expect(waitingJobOf(KEY, { spec: SPEC, status }, false)).toEqual({ key: KEY, ...remedy });
 });
 
@@ -38,12 +38,15 @@ test.each<[string, Partial<ServiceJobObject['spec']>, WaitingJob['remedy']]>([
   ['allows no extra instance', { update: { maxSurge: 0 } }, 'None'],
   ['needs strict instance numbers', { strictNumbers: true }, 'None'],
   ['can lose an instance once all are ready', { sla: { minAvailable: 1 } }, 'Others'],
-])('the remedy for a job that has not reacted to the drain yet and %s', (_what, more, remedy) => {
-  const spec = { ...SPEC, ...more };
-  expect(waitingJobOf(KEY, { spec, status: {} }, true).remedy).toBe(remedy);
-});
+])(
+  'chooses the remedy for a job that has not reacted to the drain yet and %s',
+  (_what, more, remedy) => {
+    const spec = { ...SPEC, ...more };
+    expect(waitingJobOf(KEY, { spec, status: {} }, true).remedy).toBe(remedy);
+  },
+);
 
-test('lists jobs that need user action first', () => {
+test('jobs that need user action are listed before other jobs', () => {
   const text = describeWaiting([
     { key: 'a', remedy: 'Extra' },
     { key: 'b', remedy: 'Room', why: PENDING.summary },

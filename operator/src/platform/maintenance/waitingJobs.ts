@@ -1,7 +1,10 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 
-/** A job that cannot lose an instance on an agent that is being drained, and what happens next. */
+/**
+ * A job that blocks a drain because it cannot lose an instance on the agent, and the remedy that
+ * applies.
+ */
 export interface WaitingJob {
   readonly key: string;
   /**

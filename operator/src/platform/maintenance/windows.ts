@@ -14,7 +14,7 @@ export function phaseOf(window: MaintenanceWindowObject, nowMs: number): Phase {
   return nowMs < endOf(window) ? 'Active' : 'Done';
 }
 
-/** Names of the agents of a window, sorted. */
+/** Returns the sorted names of a window's agents. */
 export function agentsOf(world: World, window: MaintenanceWindowObject): readonly string[] {
   const { agents, selector } = window.spec;
   return world.nodes
@@ -38,7 +38,8 @@ export function agentsInMaintenance(world: World, nowMs: number): ReadonlySet<st
 }
 
 /**
- * Returns when each agent will be unavailable, from the earliest of its windows that has not ended.
+ * Returns when each agent will be unavailable. The times come from the agent's earliest window that
+ * has not ended.
  * Source: Mesos `Unavailability` of offers.
  */
 export function unavailableAgents(

@@ -181,7 +181,7 @@ describe('a guarantee', () => {
 test.each([
   ['old', ['old']],
   ['first', ['old', 'first']],
-])('stops after the verdict on quota %s without judging later quotas', (name, judged) => {
+])('stops after the verdict on quota %s, and does not check later quotas', (name, judged) => {
   const quotas = [quota('old', { holds: 'same' }), quota('first', {}), quota('last', { made: 1 })];
   const quotaOf = new Map(quotas.map((each) => [rolePath(each.spec.role), each]));
   const verdicts = judgeQuotas({ table: { quotaOf }, consumed: new Map(), capacity: {} }, name);

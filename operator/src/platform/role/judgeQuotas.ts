@@ -13,7 +13,10 @@ import {
 
 export interface JudgeInput {
   readonly table: Pick<RoleTable, 'quotaOf'>;
-  /** Usage of tasks and reservations of each role and the roles below it, as quotas count it. */
+  /**
+   * Resources that each role and its sub-roles consume through tasks and reservations, as quotas
+   * count them.
+   */
   readonly consumed: ReadonlyMap<string, Resources>;
   /** Usage of tasks by tier and role; absent while no quota limits a tier. */
   readonly tierUse?: TierUse;
@@ -48,10 +51,10 @@ interface Candidate {
 type Check = (candidate: Candidate, input: JudgeInput) => string | undefined;
 
 /**
- * The checks of a new quota, which `spec.force` skips. They refuse only changes that make things
+ * The checks of a new quota; `spec.force` skips them. They refuse only changes that make things
  * worse: a raised limit or a lowered guarantee is never refused because of other quotas or usage.
  * Source: Mesos `UPDATE_QUOTA` (limit below consumption, guarantees above capacity); the checks
- * between levels are Mezzo's.
+ * between parent and child roles are Mezzo's own.
  */
 const CHECKS = {
   LimitBelowConsumption: limitBelowConsumption,
@@ -63,8 +66,10 @@ const CHECKS = {
 
 /**
  * Returns the verdict on each quota, by object name. Quotas already in effect are counted first,
- * then new quotas, oldest first, so two quotas that do not fit together are never both accepted.
- * `until`: stop after the verdict on the quota with this name, which later quotas cannot change.
+ * then new quotas, oldest first. Two quotas that do not fit together are therefore never both
+ * accepted.
+ * If `until` is given, stops after the quota with that name, because later quotas cannot change its
+ * verdict.
  */
 export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<string, QuotaVerdict> {
   const verdicts = new Map<string, QuotaVerdict>();
@@ -200,8 +205,8 @@ function firstFault(
 const format = formatQuantity;
 
 /**
- * Guarantees over the tree of roles. A role is owed its own guarantee, or the sum of those below it
- * if that is larger.
+ * Guarantees across the role tree. A role is owed its own guarantee or the sum of its sub-roles'
+ * guarantees, whichever is larger.
  */
 export class GuaranteeTree {
   readonly #values: ReadonlyMap<string, QuotaValues>;
@@ -228,8 +233,8 @@ export class GuaranteeTree {
   }
 
   /**
-   * Returns the bound on the guarantees below a role: the role's own guarantee for the resource, or
-   * else its limit.
+   * Returns the upper bound for the guarantees of a role's sub-roles. The bound is the role's own
+   * guarantee for the resource, or its limit if it has no guarantee.
    */
   boundOf(
     path: string,

@@ -25,7 +25,7 @@ export interface QuotaFigures {
 
 type QuotaStatus = NonNullable<QuotaObject['status']>;
 
-/** The status of a Quota. `verdict`: undefined when an older Quota has the same role. */
+/** Computes the status of a Quota. `verdict` is undefined if an older Quota has the same role. */
 export function quotaStatus(
   quota: QuotaObject,
   figures: QuotaFigures,
@@ -127,8 +127,8 @@ const IN_EFFECT: ConditionValue = {
 };
 
 /**
- * Computes the OverCommitted condition: True if the cluster cannot meet a quota in effect, because
- * it was forced or agents have left.
+ * Computes the OverCommitted condition. It is True if the cluster cannot meet a quota that is in
+ * effect, because the quota was forced or agents have left.
  */
 function overCommitted(
   { limits, guarantees, tierLimits }: QuotaValues,

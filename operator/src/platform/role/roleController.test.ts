@@ -173,7 +173,7 @@ describe('a Quota', () => {
     all.make(ROLES, 'web', { path: 'eng/web' });
     expect(await ready()).toBe('True');
   });
-  test('is refused when lowered below consumption, and the previous values apply until it fits or is forced', async () => {
+  test('is refused when lowered below consumption, and keeps its previous values until the change fits or is forced', async () => {
     all.make(ROLES, 'web', { path: 'web' });
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '4' } });
     consumed.set('web', { cpus: 3000 });
@@ -209,7 +209,7 @@ describe('a Quota', () => {
       { type: 'Ready', status: 'True' },
     ]);
   });
-  test('is checked against current consumption, not cached figures', async () => {
+  test('is checked against current consumption, not cached values', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     all.make(QUOTAS, 'ops', { role: 'ops', limits: { cpus: '1' }, force: true });
     const caching = controller();
@@ -218,7 +218,7 @@ describe('a Quota', () => {
     await caching.reconcile('Quota/web');
     expect(quotaStatus('web')?.inEffect).toEqual({ generation: 0 });
   });
-  test('that is new and refused has no effect', async () => {
+  test('has no effect if it is new and was refused', async () => {
     all.make(QUOTAS, 'web', { role: 'web', guarantees: { cpus: '10' } });
     await reconcile('Quota/web');
     expect(quotaStatus('web')).toMatchObject({
@@ -336,7 +336,7 @@ test('reconciles each role less often when there are many roles', async () => {
   expect(await delayOf()).toBe(10_000);
 });
 
-test('does not write a status whose figures are unchanged', async () => {
+test('does not write a status whose values are unchanged', async () => {
   all.make(ROLES, 'eng', { path: 'eng' });
   views = [view('eng', { allocated: { cpus: 1000 }, tasks: 1 })];
   await reconcile('Role/eng');

@@ -27,11 +27,14 @@ export interface RoleControllerOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly roleViews: () => readonly RoleView[];
-  /** Usage of tasks and reservations of each role and the roles below it, as quotas count it. */
+  /**
+   * Returns the resources that each role and its sub-roles consume through tasks and reservations,
+   * as quotas count them.
+   */
   readonly consumed: () => ReadonlyMap<string, Resources>;
 }
 
-/** The options, with figures that the statuses share for `FIGURES_MS`. */
+/** The options, plus cached totals that all statuses share for `FIGURES_MS`. */
 interface Context extends RoleControllerOptions {
   /** Like `consumed`, but never cached. Used for decisions, not for display. */
   readonly consumedNow: RoleControllerOptions['consumed'];
@@ -41,14 +44,14 @@ interface Context extends RoleControllerOptions {
 }
 
 /**
- * Interval of status updates, since shares and consumption change with every task. Metrics are
- * current at every scrape.
+ * Interval between status updates. Updates are periodic because shares and consumption change with
+ * every task. Metrics are current at every scrape.
  */
 const REFRESH_MS = 5_000;
 /** Maximum number of status updates per second. With many roles, the intervals grow. */
 const CHECKS_PER_SECOND = 20;
 
-/** Maximum age of the cached figures that the statuses share. */
+/** Maximum age of the cached totals that all statuses share. */
 const FIGURES_MS = 500;
 
 /** Updates the status of Role and Quota objects. Keys: `Role/<name>` and `Quota/<name>`. */
@@ -70,7 +73,8 @@ export function createRoleController(options: RoleControllerOptions): Controller
     watches: [watchSpecs('Role', world.roles), watchSpecs('Quota', world.quotas)],
     async reconcile(key) {
       const [kind = '', name = ''] = key.split('/');
-      // The cache substitutes an invalid Quota. The substitute is enforced but gets no status.
+      // The cache replaces an invalid Quota with a substitute. The substitute is enforced but gets
+      // no status.
       if (kind === 'Quota' && world.quotas.isUnreadable({ name })) return { kind: 'awaitChange' };
       const role = kind === 'Role' ? world.roles.get({ name }) : undefined;
       const quota = kind === 'Quota' ? world.quotas.get({ name }) : undefined;

@@ -67,7 +67,7 @@ function inEffectCondition({ spec }: RoleObject): ConditionValue {
   return { ...ready, reason: 'InEffect', message: `the role takes part in allocation${turns}` };
 }
 
-/** Rounds usage so that small changes cause no status writes. Metrics have the exact figures. */
+/** Rounds usage so that small changes cause no status writes. Metrics have the exact values. */
 function coarse(used: Resources): Resources {
   const rounded: { [name: string]: number } = {};
   const cpus = Math.round(amountOf(used, 'cpus') / 100) * 100;

@@ -3,7 +3,8 @@ import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { claimName, persistentVolumeName, VOLUME_LABEL } from './volumeNames.ts';
 
 /**
- * Kubernetes objects of a volume: a PersistentVolume and a claim for each namespace that uses it.
+ * The Kubernetes objects of a volume. Each namespace that uses the volume gets its own
+ * PersistentVolume and claim.
  */
 
 export interface PersistentVolumeObject extends KubeObject {
@@ -35,7 +36,8 @@ export interface ClaimedVolume {
 /**
  * Builds the PersistentVolume for a folder on the agent. The folder is deleted only when the volume
  * is destroyed, and Kubernetes does not enforce its size.
- * `claimUid` is the uid of an already bound claim, which Kubernetes requires to bind it again.
+ * `claimUid` is the uid of an already bound claim. Kubernetes needs the uid to bind that claim
+ * again.
  */
 export function persistentVolume(volume: ClaimedVolume, claimUid?: string): PersistentVolumeObject {
   const { name, node, sizeBytes, path, namespace, owner } = volume;
@@ -97,8 +99,8 @@ export function persistentVolumeClaim(volume: ClaimedVolume): ClaimObject {
 }
 
 /**
- * All Pods that use a volume run on its agent, so access from one node is enough for shared volumes
- * too.
+ * All Pods that use a volume run on the volume's agent, so `ReadWriteOnce` is enough even for
+ * shared volumes.
  */
 const SHARED_FIELDS = {
   accessModes: ['ReadWriteOnce'],

@@ -13,10 +13,10 @@ import {
 import { claimName, persistentVolumeName } from './volumeNames.ts';
 
 /**
- * Creates the claim of a volume in one namespace, and its PersistentVolume. If either was deleted,
- * it is created again, since the data still exist. False while deleted objects are still being
+ * Creates a volume's claim and PersistentVolume for one namespace. If either was deleted, it is
+ * created again, because the data still exist. Returns false while deleted objects are still being
  * removed.
- * Assumes that no container is running with the claim.
+ * Assumes that no running container uses the claim.
  */
 export async function ensureClaim(kube: KubeApi, claimed: ClaimedVolume): Promise<boolean> {
   const key = { namespace: claimed.namespace, name: claimName(claimed.name) };
@@ -42,8 +42,8 @@ export async function ensureClaim(kube: KubeApi, claimed: ClaimedVolume): Promis
 }
 
 /**
- * Removes a deleted claim's finalizers to avoid a deadlock: Kubernetes keeps the claim while Pods
- * use it, but starts no Pod that uses it.
+ * Removes a deleted claim's finalizers to avoid a deadlock. Kubernetes keeps a deleted claim while
+ * Pods refer to it, but does not start those Pods.
  */
 async function removeFinalizers(
   kube: KubeApi,

@@ -2,9 +2,12 @@ import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type FolderWork, folderPodName, VOLUME_LABEL } from './volumeNames.ts';
 
-/** The location of volumes on agents, and the Pod that creates and removes their folders. */
+/**
+ * Settings for where volumes are stored on agents, and for the Pod that creates and removes their
+ * folders.
+ */
 export interface VolumeConfig {
-  /** Absolute path of the folder on every agent that contains one folder per volume. */
+  /** Absolute path of the root folder on every agent. It contains one folder per volume. */
   readonly root: string;
   /** Image with a shell, mkdir, chmod and rm. */
   readonly image: string;
@@ -15,8 +18,9 @@ export interface VolumeConfig {
 const MOUNTED = '/volumes';
 
 /**
- * Tasks of any user can write to the folder, but its parent is closed to other users of the node.
- * The name of the volume is passed as an argument and is never part of the script.
+ * Tasks can write to the volume's folder whichever user they run as, but other users of the node
+ * cannot enter the parent folder. The volume name is passed as an argument and is never part of the
+ * script.
  */
 const SCRIPTS = {
   make: `chmod 0700 ${MOUNTED} && mkdir -p "${MOUNTED}/$1" && chmod 0777 "${MOUNTED}/$1"`,
@@ -24,8 +28,9 @@ const SCRIPTS = {
 } as const satisfies Record<FolderWork, string>;
 
 /**
- * A short-lived Pod on the agent of a volume. It runs as root, which owns the folders, and mounts
- * only the folder of all volumes. It requests no resources, so that it runs on full agents too.
+ * Builds a short-lived Pod that runs on a volume's agent. The Pod runs as root, which owns the
+ * folders, and mounts only the volume root folder. It requests no resources, so that it also runs
+ * on full agents.
  */
 export function folderPod(
   work: FolderWork,

@@ -114,7 +114,7 @@ describe('a volume', () => {
     expect(marks()).not.toContain(FOLDER_MADE);
   });
 
-  test('gets one claim in each namespace that uses it, with no duplicates after a restart', async () => {
+  test('gets one claim in each namespace that uses the volume, with no duplicates after a restart', async () => {
     await made();
     expect(namesOf(PERSISTENT_VOLUME_CLAIMS)).toEqual([]);
     usedBy('apps');
@@ -165,7 +165,7 @@ describe('its claim', () => {
     all.api.delete(PODS, first.metadata, { gracePeriodSeconds: 0 });
   };
 
-  test('is recreated with its PersistentVolume for the next task after it was deleted', async () => {
+  test('is recreated after deletion, together with its PersistentVolume, for the next task', async () => {
     end();
     all.api.delete(PERSISTENT_VOLUME_CLAIMS, claimKey);
     usedBy('apps');
@@ -173,7 +173,7 @@ describe('its claim', () => {
     expect(claim()).toBeDefined();
     expect(boundTo()).toEqual([undefined]);
   });
-  test('is replaced after deletion once no container uses it, even though Kubernetes keeps it for a pending Pod', async () => {
+  test('is replaced after deletion once no container uses it, even if a pending Pod keeps its finalizer in place', async () => {
     const finalizers = ['kubernetes.io/pvc-protection'];
     all.api.patch(PERSISTENT_VOLUME_CLAIMS, claimKey, 'merge', { metadata: { finalizers } });
     all.api.delete(PERSISTENT_VOLUME_CLAIMS, claimKey);
@@ -256,7 +256,7 @@ describe('destroying a volume', () => {
     expect([volume(), folderPods()]).toEqual([undefined, []]);
   });
 
-  test('by kubectl does not wait for the framework', async () => {
+  test('does not wait for the framework if the volume is deleted with kubectl', async () => {
     await made();
     tellOf('create-1');
     all.api.delete(RESERVATIONS, { name: 'volume-v' }, {});
@@ -266,7 +266,7 @@ describe('destroying a volume', () => {
     expect(volume()).toBeUndefined();
   });
 
-  test('by kubectl waits for the task that uses it', async () => {
+  test('waits for the task that uses the volume if it is deleted with kubectl', async () => {
     await made();
     const pod = usedBy('apps', { phase: 'Running' });
     all.api.delete(RESERVATIONS, { name: 'volume-v' }, {});

@@ -46,15 +46,15 @@ export interface VolumeControllerOptions {
 }
 
 const AWAIT: WorkResult = { kind: 'awaitChange' };
-/** Interval of checks without an event. */
+/** Requeues for a periodic check, in case no event arrives. */
 const CHECK_AGAIN: WorkResult = { kind: 'requeueAfter', delayMs: 15_000 };
 const SOON: WorkResult = { kind: 'requeueAfter', delayMs: 1_000 };
 /** Delay before a failed Pod is replaced. */
 const RETRY: WorkResult = { kind: 'requeueAfter', delayMs: 5_000 };
 
 /**
- * Creates volumes on their agents: a folder, and claims in the namespaces of the tasks that use it.
- * Removes all of them when the volume is destroyed.
+ * Creates volumes on their agents. A volume gets a folder, and a claim in each namespace where a
+ * task uses it. All of these are removed when the volume is destroyed.
  *
  * Guarantees: data are removed only after the object is marked as destroyed; each step can be
  * repeated after a crash.
@@ -97,7 +97,7 @@ type ClaimedNamespaces = Map<string, Set<string>>;
 
 const namespaceOf = ({ metadata }: Pod): string => metadata.namespace ?? '';
 
-/** Destroys a volume whose object was deleted, once no task uses it. */
+/** Destroys a volume whose Reservation object was deleted, as soon as no task uses the volume. */
 async function end(
   { world, kube }: VolumeControllerOptions,
   object: ReservationObject,
@@ -144,8 +144,8 @@ async function keep(
   await patchMetadata(kube, object, {
     annotations: { [FOLDER_MADE]: 'true' },
   });
-  // The folder Pod is deleted after the cache shows this change; until then it proves that the work
-  // is done.
+  // The folder Pod is deleted only after the cache shows this change. Until then, the Pod is the
+  // proof that the work is done.
   return AWAIT;
 }
 
@@ -177,8 +177,8 @@ async function remove(
 }
 
 /**
- * Deletes the claims and PersistentVolumes of a volume. Kubernetes keeps them while ended Pods
- * exist, which does no harm, since names and folder are never reused.
+ * Deletes a volume's claims and PersistentVolumes. Kubernetes keeps them while ended Pods still
+ * exist. That is harmless, because neither the names nor the folder are ever reused.
  */
 async function dropClaims(kube: KubeApi, volume: string): Promise<void> {
   const labelSelector = `${VOLUME_LABEL}=${volume}`;
@@ -267,7 +267,10 @@ async function make(kube: KubeApi, ref: ResourceRef, object: KubeObject): Promis
   }
 }
 
-/** Fails with a conflict, and is then retried, if the object has changed. */
+/**
+ * Patches the object's metadata. If the object has changed, the patch fails with a conflict and the
+ * reconcile is retried.
+ */
 async function patchMetadata(
   kube: KubeApi,
   { metadata }: ReservationObject,

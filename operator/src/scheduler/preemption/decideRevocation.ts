@@ -13,7 +13,7 @@ export interface BorrowingTask {
   /** The task's recent usage, or 0 if unknown. */
   readonly usedMillis: number;
   readonly usedBytes: number;
-  /** True if the task uses more memory than it requested, which no limit prevents. */
+  /** True if the task uses more memory than it requested. No limit prevents that. */
   readonly isGreedy: boolean;
 }
 
@@ -23,18 +23,18 @@ export interface Revocation<Task extends BorrowingTask> {
    * evicted instead.
    */
   readonly victims: readonly Task[];
-  /** The reason, shown in the status of the task and its job. */
+  /** The reason for the eviction, shown in the statuses of the task and of its job. */
   readonly why: string;
 }
 
 /**
- * Decides which revocable task of a node to evict. Under memory pressure, tasks that use more than
- * they requested go first. The order is then lowest priority, highest use of the scarce resource
- * (so that few evictions are enough), and newest task.
+ * Decides which revocable task on a node to evict. Under memory pressure, tasks that use more than
+ * they requested go first. After that, the order is: lowest priority, highest use of the scarce
+ * resource (so that few evictions are enough), newest task.
  *
  * Guarantees: only tasks of tier `revocable` are chosen. For CPU, no further task is evicted while
- * a task is terminating, because that may be enough. For memory, evictions do not wait out a long
- * grace period.
+ * a task is terminating, because its exit may free enough. For memory, the next eviction does not
+ * wait for a long grace period to end.
  */
 export function decideRevocation<Task extends BorrowingTask>(
   need: RevocationNeed,

@@ -18,7 +18,7 @@ export interface Step<Victim> {
   readonly next: Preemption;
 }
 
-/** Time after which unused freed capacity is released. */
+/** Time after which the hold on freed capacity is released if the capacity is still unused. */
 const HOLD_MS = 180_000;
 
 /**
@@ -35,7 +35,7 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   };
   if (placedOn !== undefined) return finish('Completed', `was placed on ${placedOn}`);
   if (!isNeeded) return finish('Abandoned', 'is no longer needed');
-  // The time limit for using the freed capacity starts after the grace period of the victims.
+  // The time limit for using the freed capacity starts when the victims' grace period ends.
   const freeAtMs = Math.max(timeOf(record.startedAt) ?? 0, timeOf(record.graceDeadline) ?? 0);
   if (nowMs - freeAtMs > HOLD_MS)
     return finish(

@@ -3,8 +3,8 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
 
 /**
- * Waiting instances of one group. The decision is the same for all of them, so if one fails, the
- * others are skipped.
+ * Waiting instances of one group. The preemption decision is the same for all of them, so if it
+ * fails for one instance, the others are skipped.
  */
 export interface Contender {
   /** The waiting tasks, most urgent first. */
@@ -13,13 +13,13 @@ export interface Contender {
   readonly queues: readonly string[];
 }
 
-/** For each queue, the number of the last pass in which one of its groups was judged. */
+/** For each queue, the number of the last pass that evaluated one of the queue's groups. */
 export type LastTurns = ReadonlyMap<string, number>;
 
 /**
  * Returns the nested queues in which a group waits, outermost first: tier, role, requirements, job.
- * Groups that may not evict any task can only have offers rescinded. They get separate queues,
- * because a full cluster has many such groups.
+ * For a group that may not evict any task, preemption can only rescind offers. Such groups get
+ * separate queues, because a full cluster has many of them.
  */
 export function queuesOf(group: TaskGroup, mayEvict: boolean): readonly string[] {
   const { tier, role, priority, resources, constraints, placement, jobKey } = group;
@@ -53,7 +53,9 @@ export function decideTurns(
   );
 }
 
-/** The first item of every list, then the second of every list, and so on. */
+/**
+ * Interleaves lists: the first item of every list, then the second item of every list, and so on.
+ */
 function alternate<T>(lists: readonly (readonly T[])[]): readonly T[] {
   const rounds: T[][] = [];
   for (const list of lists)
@@ -66,7 +68,10 @@ const VISITS_PER_PASS = 25_000;
 const MIN_DECISIONS = 5;
 const MAX_DECISIONS = 100;
 
-/** The number of decisions in one pass. `clusterSize`: agents plus running tasks. */
+/**
+ * Returns the maximum number of decisions in one pass. `clusterSize` is the number of agents plus
+ * running tasks.
+ */
 export function decideBudget(clusterSize: number): number {
   const affordable = Math.floor(VISITS_PER_PASS / clusterSize);
   return Math.min(MAX_DECISIONS, Math.max(MIN_DECISIONS, affordable));

@@ -8,7 +8,7 @@ import { preemptsFromMs } from '../mayPreempt.ts';
 import type { Workloads } from '../workload.ts';
 import { openPreemptions } from './records.ts';
 
-/** A workload with this many open preemptions starts no more. */
+/** Maximum number of open preemptions per workload. */
 const MAX_OPEN = 5;
 
 interface CandidateSources {
@@ -18,7 +18,7 @@ interface CandidateSources {
   readonly delayMs: number;
 }
 
-/** The waiting tasks of one group that may preempt now, most urgent first. */
+/** Returns the tasks of one group that are waiting and may preempt now, most urgent first. */
 export function gatherCandidates(
   { world, workloads, clock, delayMs }: CandidateSources,
   group: TaskGroup,

@@ -26,8 +26,9 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { Claim } from './records.ts';
 
 /**
- * Returns a check that is false for a group that may evict none of the running tasks.
- * It keeps only the lowest priority of each role and tier, so one check takes constant time.
+ * Returns a function that checks whether a group may evict at least one running task.
+ * The function stores only the lowest priority of each role and tier, so each call takes constant
+ * time.
  */
 export function evictionCheck(
   tasks: readonly TaskView[],
@@ -66,11 +67,11 @@ export function gatherPreemption(
   }: FitSources & {
     readonly offers: readonly OutstandingOffer[];
     readonly claims: readonly Claim[];
-    /** The number of further Pods that agents accept. */
+    /** The number of additional Pods that each agent accepts. */
     readonly places: Pick<PodPlaces, 'left'>;
     /**
-     * Returns the current tier and priority of a running task's job. The task's Pod holds the
-     * original values.
+     * Returns the current tier and priority of a running task's job. The task's Pod has only the
+     * values from when it was created.
      */
     readonly rankOf: (task: TaskView) => Rank;
   },
@@ -128,7 +129,10 @@ export function gatherPreemption(
 
 type FitSources = Required<Pick<SimulationInput<AgentHost>, 'cluster' | 'refusedBy'>>;
 
-/** Evictions free resources and Pod slots, so the choice of victims checks these two. */
+/**
+ * The checks that an agent must pass before victims are chosen. Resources and the Pod limit are
+ * checked while choosing victims, because evictions free both.
+ */
 const CHECKS_BEFORE_EVICTION = checksReading('agent', 'otherPods');
 
 /** Returns the agents on which the task could run if they had enough free resources. */
@@ -164,7 +168,7 @@ function withPlaces(agent: PreemptionAgent, left: number, held: number): Preempt
   };
 }
 
-/** The room in the cluster; needed only if a role has guarantees. */
+/** Computes the available capacity of the cluster. It is needed only if a role has guarantees. */
 function roomIn(
   snapshot: AllocatorSnapshot,
   staying: readonly TaskView[],

@@ -46,19 +46,22 @@ export interface PreemptionOptions {
   readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'nudge'>;
   readonly workloads: Workloads;
   readonly transientHolds: TransientHolds;
-  /** Enqueue the workloads that have an open preemption. */
+  /** Watches that enqueue the workloads with an open preemption. */
   readonly watches: readonly Watch[];
-  /** Minimum time that a task must wait before it may preempt. Its role may require more. */
+  /**
+   * Minimum time that a task must wait before it may preempt. The task's role may require a longer
+   * wait.
+   */
   readonly delayMs: number;
 }
 
-/** Its `reconcile` continues the open preemptions of one workload. */
+/** A controller whose `reconcile` continues the open preemptions of one workload. */
 export interface PreemptionController extends Controller {
   /** Checks whether waiting tasks may preempt others; starts at most a few preemptions. */
   consider(): Promise<void>;
   /**
-   * Returns the preemption that would make room for a task if it had waited long enough, without
-   * changing anything. `besides` lists other allocations that would start now.
+   * Returns the preemption that would make room for a task once the task has waited long enough.
+   * Changes nothing. `besides` lists other allocations that would start now.
    */
   propose(task: PendingTask, besides: readonly Allocation[]): PreemptionPlan | NoPreemption;
 }
@@ -119,7 +122,8 @@ async function runPass(options: PreemptionOptions, turns: Turns): Promise<void> 
   let decisions = decideBudget(snapshot.agents.length + ledger.tasks.length);
   let starts = MAX_STARTS;
   for (const { queues, tasks } of decideTurns(contenders, turns.last)) {
-    // The turn counts before the writes, so a workload whose writes fail does not stay first.
+    // Record the turn before any write, so that a workload whose writes fail does not stay first in
+    // line.
     for (const queue of queues) turns.last.set(queue, turns.pass);
     for (const task of tasks) {
       const plan = decidePreemption(gatherPreemption(task, present.gathered, present));
@@ -135,7 +139,9 @@ async function runPass(options: PreemptionOptions, turns: Turns): Promise<void> 
   }
 }
 
-/** The groups for which there is something to decide. Drops the turns of queues that are empty. */
+/**
+ * Returns the groups that need a preemption decision. Also forgets the last turns of empty queues.
+ */
 function gatherContenders(
   waiting: readonly { readonly group: TaskGroup; readonly tasks: readonly PendingTask[] }[],
   { gathered, offers, rankOf }: ReturnType<typeof presentState>,
@@ -167,7 +173,7 @@ async function applyPlan(
   options.scheduler.nudge(task.group.role);
 }
 
-/** The number of further Pods that agents accept, from the ledger. */
+/** Computes from the ledger how many more Pods each agent accepts. */
 const placesIn = ({ nodes }: World, { podCount }: Ledger): Pick<PodPlaces, 'left'> => ({
   left: (agent) => {
     const node = nodes.get({ name: agent });
@@ -177,7 +183,7 @@ const placesIn = ({ nodes }: World, { podCount }: Ledger): Pick<PodPlaces, 'left
 });
 
 /**
- * Gathers the input for the decisions of a pass. It stays valid until a decision changes the
+ * Gathers the input for the decisions of a pass. The input stays valid until a decision changes the
  * cluster.
  */
 function presentState(
@@ -197,8 +203,9 @@ function presentState(
 }
 
 /**
- * A changed tier or priority applies immediately, also to running tasks. Only whether a task is
- * revocable is fixed when its Pod is created.
+ * Returns a function that looks up a task's current tier and priority. Changes to them apply
+ * immediately, even to running tasks. The exception is whether a task is revocable, which is fixed
+ * when its Pod is created.
  */
 function rankNow(workloads: Workloads): (task: TaskView) => Rank {
   const byUid = new Map<string, Workload | undefined>();
@@ -217,8 +224,9 @@ function holdFor(task: PendingTask, plan: PreemptionPlan): CapacityHold {
 }
 
 /**
- * Records the preemption before any Pod is changed. The write puts the workload into the work
- * queue, which continues the preemption. After a crash, the next leader continues it.
+ * Records the preemption before any Pod is changed. The write adds the workload to the work queue,
+ * whose reconcile continues the preemption. After a crash, the next leader continues the
+ * preemption.
  */
 async function beginPreemption(
   options: PreemptionOptions,
@@ -315,7 +323,7 @@ async function advance(options: PreemptionOptions, key: string, record: Preempti
 
 /**
  * Evicts a victim. The eviction is first recorded on the victim's workload, unless a
- * PodDisruptionBudget refuses it.
+ * PodDisruptionBudget forbids the eviction.
  */
 async function evictVictim(
   options: PreemptionOptions,

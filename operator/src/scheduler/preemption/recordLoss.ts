@@ -11,8 +11,8 @@ export interface Loss {
 }
 
 /**
- * Records on a task's workload, before the eviction, why the task is evicted and which workload or
- * Pod benefits.
+ * Records on a task's workload why the task is evicted, and which workload or Pod benefits. Called
+ * before the eviction.
  */
 export async function recordLoss(
   { workloads, recorder }: { readonly workloads: Workloads; readonly recorder: Recorder },

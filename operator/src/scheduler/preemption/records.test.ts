@@ -48,7 +48,7 @@ describe('the preemption history of a workload', () => {
     ['Held', true],
     ['Completed', false],
     ['Abandoned', false],
-  ])('whether phase %s counts as open: %s', (phase, open) => {
+  ])('reports whether phase %s counts as open: %s', (phase, open) => {
     expect(isOpen(record('r', phase))).toBe(open);
   });
 });
@@ -64,7 +64,7 @@ describe("the history of a workload's preempted tasks", () => {
   test('reports each eviction once', () => {
     expect(withPreempted([lost('a')], lost('a'))).toEqual([lost('a')]);
   });
-  test('keeps the ten newest', () => {
+  test('keeps the ten newest records', () => {
     const full = Array.from({ length: 10 }, (_, index) => lost(`r${index}`));
     expect(idsOf(withPreempted(full, lost('new')))).toEqual([...idsOf(full).slice(1), 'new']);
   });

@@ -15,10 +15,10 @@ const OPEN: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting', 
 export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
 
 /**
- * Capacity that open preemptions hold for their instances; derived from the objects, so it survives
- * a restart.
- * Capacity that live victims still use is not held yet: the hold grows as they end, so that nothing
- * is charged twice to an agent or a role's limit.
+ * Returns the capacity that open preemptions hold for their instances. It is derived from the
+ * stored objects, so it survives a restart.
+ * Capacity that live victims still use is not held yet. The hold grows as the victims end, so that
+ * nothing is counted twice against an agent or a role's limit.
  */
 export function holdsOf(world: World, workloads: Workloads): readonly CapacityHold[] {
   return claimsOf(world, workloads).map(({ hold, victims }) => ({
@@ -53,7 +53,7 @@ export function claimsOf(world: World, workloads: Workloads): readonly Claim[] {
 export const openPreemptions = (workloads: Workloads, key: string): readonly Preemption[] =>
   workloads.get(key)?.records.preemptions.filter(isOpen) ?? [];
 
-/** Victims of a record that still hold resources. */
+/** Returns the record's victims that still hold resources. */
 export function liveVictims(world: World, record: Preemption): readonly TaskView[] {
   return record.victims.flatMap((victim) => {
     const { namespace, name } = parseKey(victim.pod);
@@ -65,8 +65,8 @@ export function liveVictims(world: World, record: Preemption): readonly TaskView
 }
 
 /**
- * Adds or replaces `record` by id. Beyond the maximum, finished records are dropped before open
- * records.
+ * Adds or replaces `record` by id. If the list gets too long, finished records are dropped before
+ * open records.
  */
 export function withRecord(
   records: readonly Preemption[] | undefined,

@@ -19,7 +19,7 @@ test('passes continue after one has failed', async () => {
   expect(passes()).toBe(3);
 });
 
-test('no pass follows one that was running when the loop stopped', async () => {
+test('no further pass starts if the loop is stopped during a pass', async () => {
   const running = Promise.withResolvers<void>();
   const { clock, stop, passes } = start(() => running.promise);
   await clock.advance(1_000);

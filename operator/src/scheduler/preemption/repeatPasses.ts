@@ -4,7 +4,7 @@ import type { PreemptionController } from './preemptionController.ts';
 
 const PAUSE_MS = 1_000;
 
-/** Runs preemption passes with a pause between them. Returns a function that stops it. */
+/** Runs preemption passes with a pause between them. Returns a function that stops the loop. */
 export function repeatPasses(
   preemption: Pick<PreemptionController, 'consider'>,
   clock: Clock,

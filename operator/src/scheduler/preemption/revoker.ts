@@ -52,8 +52,8 @@ const STATIC_POD_HASH = 'kubernetes.io/config.hash';
 const RETRY_MS = 200;
 
 /**
- * Reports to the actuators which Pods use revocable capacity, and evicts such a Pod when throttling
- * did not help the owners.
+ * Reports to the actuators which Pods use revocable capacity. Evicts such a Pod if throttling it
+ * did not free enough for the Pods that own the capacity.
  */
 export class Revoker {
   readonly #options: RevokerOptions;
@@ -127,8 +127,8 @@ export class Revoker {
   }
 
   /**
-   * Evicts the first task that may be evicted; a PodDisruptionBudget protects only its own tasks.
-   * Stops after any other error: the eviction may have succeeded, and the actuator asks again.
+   * Evicts the first candidate that no PodDisruptionBudget protects. Stops after any other error,
+   * because the eviction may have succeeded, and the actuator will ask again if needed.
    */
   async #revoke(node: string, need: Need): Promise<void> {
     const { log } = this.#options;
@@ -147,8 +147,8 @@ export class Revoker {
   }
 
   /**
-   * Evicts the task, retrying with the latest Pod version on a conflict. The eviction has already
-   * been recorded on its job by then.
+   * Evicts the task. On a conflict, retries with the latest Pod version, because the eviction has
+   * already been recorded on the task's job.
    */
   async #evictWithRetry(task: TaskView, cause: Cause): Promise<string | undefined> {
     const { world, clock } = this.#options;

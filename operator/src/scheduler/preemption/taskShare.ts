@@ -8,8 +8,8 @@ interface Holding {
 }
 
 /**
- * The dominant share of the tasks of a role and the roles below it: `12.5%`. Offers do not count,
- * since offered resources are not in use.
+ * Returns the dominant share that the tasks of a role and its sub-roles hold, such as `12.5%`.
+ * Offers do not count, because offered resources are not in use.
  */
 export function taskShareOf(
   role: string,

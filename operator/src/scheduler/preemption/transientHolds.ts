@@ -4,8 +4,9 @@ import type { CapacityHold } from '../../capacity/capacityHold.ts';
 const HOLD_MS = 10_000;
 
 /**
- * Capacity held for a task after offers were rescinded for it: for seconds, and in memory only.
- * Capacity freed by victims is recorded in the status of the preempting job instead.
+ * Capacity that is held for a task after offers were rescinded to make room for it. These holds
+ * last only seconds and exist only in memory. Capacity freed by victims is instead recorded in the
+ * preempting job's status.
  */
 export class TransientHolds {
   readonly #clock: Clock;

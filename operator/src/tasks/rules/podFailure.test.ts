@@ -9,7 +9,7 @@ test.each([
   ['OutOfcpu', false],
   ['NodePorts', false],
   [undefined, false],
-])('the reason %s is caused by the template: %s', (reason, expected) => {
+])('decides whether the reason %s is caused by the template: %s', (reason, expected) => {
   expect(isOfTemplate(reason)).toBe(expected);
 });
 

@@ -1,6 +1,6 @@
 /**
- * The cause of a Pod-level failure, which the Pod reports instead of an exit code. Every cause
- * except `outOfDisk` is attributed to the agent, not the task.
+ * The cause of a Pod-level failure. A Pod that fails this way reports a reason instead of an exit
+ * code. Every cause except `outOfDisk` is attributed to the agent, not the task.
  */
 export type PodFailure =
   | 'outOfDisk'
@@ -50,7 +50,10 @@ export function podFailureOf(reason = '', message = ''): PodFailure | undefined 
     ?.failure;
 }
 
-/** True for rejections caused by the Pod's own spec, which every similar agent would repeat. */
+/**
+ * True for rejections caused by the Pod's own spec. Every similar agent would reject such a Pod
+ * too.
+ */
 export const isOfTemplate = (reason = ''): boolean =>
   /^(SysctlForbidden|AppArmor|PodOS.*|.*NotSupported|.*Unsupported|InitContainerRestartPolicyForbidden)$/.test(
     reason,

@@ -11,9 +11,9 @@ type Shape = NonNullable<Parameters<typeof taskPod>[0]>;
 const STARTED_AT = '2026-01-01T00:00:01Z';
 const ENDED_AT = '2026-01-01T00:10:01Z';
 
-/** Deleted while it ran, one second before `ENDED_AT`. */
+/** Metadata of a Pod that was deleted while running, one second before `ENDED_AT`. */
 const DELETED = { deletionTimestamp: '2026-01-01T00:10:30Z', deletionGracePeriodSeconds: 30 };
-/** Deleted long after `ENDED_AT`. */
+/** Metadata of a Pod that was deleted long after `ENDED_AT`. */
 const RELEASED = { deletionTimestamp: '2026-01-01T01:00:00Z', deletionGracePeriodSeconds: 0 };
 const PREEMPTED = { [ANNOTATION.preemptedBy]: 'p-1' };
 const LOST = { [ANNOTATION.lost]: 'node-1' };

@@ -12,8 +12,8 @@ import { whyUnbound } from '../whyUnbound.ts';
 import { CONTAINER_UNKNOWN } from './podFailure.ts';
 
 /**
- * Maps each value of the intent annotation, which is written before a Pod is deleted, to a task
- * state.
+ * Maps each value of the intent annotation to a task state. The annotation is written before a Pod
+ * is deleted.
  */
 export const INTENT_STATES = {
   kill: 'KILLING',
@@ -32,7 +32,8 @@ export interface PodTaskState {
 }
 
 /**
- * Default message for a waiting container. A failing image pull reports no message for a minute.
+ * Default message for a waiting container. It is needed because a failing image pull has no message
+ * for the first minute.
  */
 const CREATING_MESSAGE = 'the node is fetching the image and creating the container';
 /**
@@ -41,7 +42,7 @@ const CREATING_MESSAGE = 'the node is fetching the image and creating the contai
  */
 export const CREATING: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
 
-/** A container exited, and waits for its restart. */
+/** The waiting reason of a container that exited and is waiting to be restarted. */
 export const CRASH_LOOP = 'CrashLoopBackOff';
 
 /** The state of a Pod's task, with the reason. */
@@ -137,7 +138,10 @@ const LEAVING_REASONS: Readonly<Partial<Record<TaskState, string>>> = {
   DRAINING: 'Drained',
 };
 
-/** Why a task is stopped. Mezzo's own record takes precedence over a disruption. */
+/**
+ * Returns why a task is being stopped. A reason that Mezzo recorded takes precedence over a
+ * disruption that Kubernetes recorded.
+ */
 const stopReason = (pod: Pod): string =>
   pod.metadata.annotations?.[ANNOTATION.killReason] ??
   LEAVING_REASONS[intendedStateOf(pod) ?? 'KILLING'] ??
@@ -161,7 +165,10 @@ const vanished: Ending = (pod) =>
     ? { state: 'LOST', reason: CONTAINER_UNKNOWN, message: 'its agent lost track of it' }
     : failed(pod);
 
-/** A starved task has not failed: the program may be fine, and another agent may have the CPU. */
+/**
+ * A task that was starved of CPU does not count as failed. The program may be fine, and another
+ * agent may have enough CPU.
+ */
 const failed: Ending = (pod) =>
   wasStarved(pod)
     ? {
@@ -202,8 +209,9 @@ const JOB_ENDINGS = {
 } as const satisfies Record<EndCause, Ending>;
 
 /**
- * Reasons of a container whose program could not be started; the message is the runtime's. Source:
- * containerd, CRI-O.
+ * Termination reasons of a container whose program could not be started. The message comes from the
+ * container runtime.
+ * Source: containerd, CRI-O.
  */
 const START_ERRORS: ReadonlySet<string> = new Set(['StartError', 'ContainerCannotRun']);
 

@@ -16,7 +16,7 @@ export const EFFECT_ORDER = [
 ] as const;
 export type Effect = (typeof EFFECT_ORDER)[number];
 
-/** Requested target states; DELETED ends the record of the task. */
+/** The states that can be requested. DELETED removes the task's record. */
 export type Target = TaskState | 'DELETED';
 
 interface Transition {
@@ -61,8 +61,8 @@ const LEAVING = {
 } as const satisfies Partial<Record<Target, Transition>>;
 
 /**
- * These states can return to a live state, because the eviction may still be rejected if the
- * PodDisruptionBudget is used up in the meantime.
+ * Transitions from PREEMPTING and DRAINING. They include a return to a live state, because the
+ * eviction may still be rejected if the PodDisruptionBudget is used up in the meantime.
  */
 const LEAVING_FOR_OTHERS = {
   ...LEAVING,
@@ -143,7 +143,7 @@ export const TASK_LIFECYCLE = {
   FINISHED: ENDED,
   FAILED: ENDED,
   KILLED: ENDED,
-  // The node came back and reported how the task really ended. Its replacement stays.
+  // The node came back and reported how the task really ended. The replacement task keeps running.
   LOST: { DELETED: DELETE, FINISHED: SAVE, FAILED: SAVE, KILLED: SAVE },
 } as const satisfies Record<TaskState, Partial<Record<Target, Transition>>>;
 
@@ -182,9 +182,9 @@ export function step(state: TaskState, to: Target): TransitionResult {
 }
 
 /**
- * True when a task in `from` may next be observed in `to`, by one step or by several, since a watch
- * may show only the last of several changes. The state of a zombie is allowed here; `step` handles
- * it.
+ * True if a task in state `from` may next be observed in state `to`. This may take several
+ * transitions, because a watch may show only the last of several changes. A zombie's state is
+ * allowed here; `step` handles zombies.
  */
 export function isReachable(from: TaskState, to: TaskState): boolean {
   return REACHABLE[from].has(to);
@@ -208,8 +208,8 @@ const REACHABLE = Object.fromEntries(
 const TRANSIENT_MS = 300_000;
 
 /**
- * How long a task may stay in a state before it is declared LOST; null: without limit.
- * STARTING is not transient: health and progress deadlines bound it.
+ * How long a task may stay in a state before it is declared LOST; null means no limit.
+ * STARTING has no timeout here, because the health and progress deadlines limit it.
  * Source: Aurora `TaskTimeout.java`.
  */
 export const STATE_TIMEOUT_MS = {

@@ -23,7 +23,7 @@ interface AgentRowsOptions {
   readonly lostAt: (agent: AgentId) => number | undefined;
 }
 
-/** Updates the rows of agents and offers from the allocation loop's latest figures. */
+/** Updates the rows of agents and offers from the allocation loop's latest data. */
 export class AgentRows {
   readonly #options: AgentRowsOptions;
   readonly #marked = new Set<AgentId>();
@@ -44,8 +44,9 @@ export class AgentRows {
   }
 
   /**
-   * Marks the next few agents for refresh and yields the tasks of each, so that all agents are
-   * covered in `turns` calls. Usage changes constantly, and readers do not need it every second.
+   * Marks the next few agents for refresh and yields each agent's tasks. All agents are covered
+   * once every `turns` calls. This is enough, because usage changes constantly and readers do not
+   * need it every second.
    */
   *takeTurn(turns: number): Generator<readonly TaskView[], void> {
     for (let left = Math.ceil(this.#offers.size / turns); left > 0; left -= 1) {
@@ -102,8 +103,8 @@ export class AgentRows {
   }
 
   /**
-   * Offers are visible with their framework. Mezzo's own job scheduler has no object, so its offers
-   * are visible with the agents.
+   * A user who may see a framework may also see its offers. Mezzo's own job scheduler has no
+   * Framework object, so its offers are visible to users who may see the agents.
    */
   #accessTo({ framework }: Offer): AccessScope {
     if (framework === JOBS_FRAMEWORK) return { ref: AGENTS };

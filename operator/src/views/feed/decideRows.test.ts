@@ -88,7 +88,7 @@ test("an agent's zone and rack come from its node labels or Agent attributes", (
   expect(agentIn({ zone: 'cellar' })).toMatchObject({ zone: 'cellar', rack: undefined });
 });
 
-test('a role without a Role object takes its consumed resources from its Quota', () => {
+test("the row of a role without a Role object shows the consumed resources from the role's Quota", () => {
   const quota = {
     metadata: { name: 'eng' },
     spec: { role: 'eng', limits: { cpus: '8' } },

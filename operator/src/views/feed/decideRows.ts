@@ -16,8 +16,8 @@ import { ZONE } from '../../placement/jobPlaces.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
-// Builds the rows of the feed from the objects they show. Readers see these rows change with their
-// objects.
+// Builds the feed's rows from the objects that they show. A row changes whenever its object
+// changes.
 
 /** Maximum length of a task's or job's message in a row. The object has the full text. */
 const MAX_MESSAGE_LENGTH = 300;
@@ -85,8 +85,8 @@ export function agentRow(agent: AllocatorAgent, sums: FeedSums): FeedRows['agent
 }
 
 /**
- * Builds a role's row. `spec` is the spec in effect; it is undefined for a role that only tasks
- * use.
+ * Builds a role's row. `spec` is the spec in effect. It is undefined for a role that exists only
+ * because tasks use it.
  */
 export function roleRow(
   role: string,
@@ -161,7 +161,7 @@ function isAtParallelism(spec: AdhocJobObject['spec'], status: AdhocJobObject['s
   return assigned + starting + running + killing >= (spec.parallelism ?? Infinity);
 }
 
-/** Builds a CronJob's row. Tasks are counted on its AdhocJobs instead. */
+/** Builds a CronJob's row. Its tasks are counted in the rows of its AdhocJobs, not here. */
 export const cronJobRow = (
   { metadata, spec, status }: CronJobObject,
   sums: FeedSums,

@@ -6,7 +6,7 @@ import { allRows, decideUpdates, type TableUpdate } from './decideUpdates.ts';
 import { FeedHistory } from './feedChanges.ts';
 import { FeedTables } from './feedTables.ts';
 
-/** The history is this short so that readers sometimes have to start over. */
+/** The history is deliberately short, so that readers sometimes have to start over. */
 const CHANGES_KEPT = 5;
 const ROWS = 6;
 const NAMESPACES = ['a', 'b'] as const;
@@ -20,8 +20,8 @@ const anyStep = fc.oneof(
 );
 
 /**
- * Reader 1 reads the full state while a row is briefly in its namespace, a state that no other
- * reader sees.
+ * Reader 1 reads the full state while a row is briefly in that reader's namespace. No other reader
+ * sees this state.
  */
 const SEEN_FOR_A_MOMENT = [
   { kind: 'set', row: 0, value: 0 },
@@ -38,7 +38,7 @@ class Feed {
   /** Where each row has been, as `row namespace`. */
   readonly places = new Set<string>();
 
-  /** A deleted row may reappear in another namespace, which is visible to other readers. */
+  /** A deleted row may reappear in another namespace, where different readers can see it. */
   set(row: number, since: number): void {
     const offer = `${row}`;
     const namespace = NAMESPACES[since % 2] ?? 'a';
@@ -111,7 +111,7 @@ class Reader {
   }
 }
 
-test('a reader that follows changes has the same rows as a full read, and none from other namespaces', () => {
+test('a reader that follows changes has the same rows as a full read, and no rows from other namespaces', () => {
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40 }), (steps) => {
       const feed = new Feed();

@@ -15,7 +15,7 @@ export interface TableUpdate {
 /** Maximum rows in one update, so that neither the operator nor the reader is blocked. */
 const MAX_ROWS_PER_UPDATE = 400;
 
-/** All rows that a reader may see, in parts. Rows may change between two parts. */
+/** Yields all rows that a reader may see, in batches. Rows may change between two batches. */
 export function* allRows(
   tables: Pick<FeedTables, 'rows'>,
   sees: (access: AccessScope) => boolean,
@@ -34,8 +34,8 @@ export function* allRows(
 }
 
 /**
- * Computes the updates for a reader that was up to date before these changes. Rows that it may no
- * longer see are removed; rows that it could never see are left out.
+ * Computes the updates for a reader that was up to date before these changes. Rows that the reader
+ * may no longer see are removed. Rows that the reader could never see are left out.
  */
 export function decideUpdates(
   tables: Pick<FeedTables, 'row'>,

@@ -8,7 +8,8 @@ export type FeedListener = (changes: FeedChanges) => void;
 const IDLE_TIMEOUT_MS = 120_000;
 
 /**
- * Maintains the console's rows and publishes their changes. It is idle while there is no reader.
+ * Maintains the console's rows and publishes their changes. The feed is idle while there is no
+ * reader.
  */
 export class Feed {
   readonly #options: FeedOptions;

@@ -1,7 +1,7 @@
 import type { AccessScope } from '../../../../common/ports/access.ts';
 import type { FeedTable } from '../../../../common/schema/http/feed.ts';
 
-/** The keys of changed rows, each with the rules by which it was visible before. */
+/** The keys of changed rows, each with the access rules that the row had before the change. */
 type ChangedRows = ReadonlyMap<string, readonly AccessScope[]>;
 
 /** A set of changed rows, with the access rules that they had before. */
@@ -37,8 +37,8 @@ export class FeedChanges {
 }
 
 /**
- * Recent changes, for readers that reconnect after a short break. It stores which rows changed, not
- * how: readers get the current rows.
+ * Recent changes, for readers that reconnect after a short break. The history stores which rows
+ * changed, but not how they changed, because readers get the current rows.
  */
 export class FeedHistory {
   readonly #maxChanges: number;
@@ -69,7 +69,7 @@ export class FeedHistory {
     }
   }
 
-  /** The changes after a revision; undefined when it is unknown or too old. */
+  /** Returns the changes after a revision; undefined if the revision is unknown or too old. */
   since(revision: number): FeedChanges | undefined {
     if (revision < this.#oldest || revision > this.#newest) return undefined;
     const all = new FeedChanges();

@@ -33,8 +33,8 @@ const SLICE_MS = 4;
 /** Maximum number of changes published in one batch. */
 const MAX_CHANGES_PER_BATCH = 1_000;
 /**
- * Maximum number of changes retained for reconnecting readers. With more changes, a full read costs
- * the same.
+ * Maximum number of changes retained for reconnecting readers. Beyond this number, replaying the
+ * changes costs as much as a full read.
  */
 const CHANGES_KEPT = 10_000;
 /** The usage on each agent is read once in this many updates. */
@@ -95,7 +95,7 @@ export class FeedRun {
     return this.#history.revision;
   }
 
-  /** The changes after a revision; undefined when it is unknown or too old. */
+  /** Returns the changes after a revision; undefined if the revision is unknown or too old. */
   changesSince(revision: number): FeedChanges | undefined {
     return this.#history.since(revision);
   }

@@ -8,8 +8,8 @@ import {
 import { FeedChanges } from './feedChanges.ts';
 
 /**
- * The access rules in use. Rows with equal rules share one object, so that only a few rules must be
- * evaluated.
+ * The access rules in use. Rows with equal rules share one rule object, so that only a few rules
+ * need to be evaluated.
  */
 class FeedAccesses {
   readonly #known = new Map<string, { readonly access: AccessScope; rows: number }>();
@@ -18,7 +18,7 @@ class FeedAccesses {
     return [...this.#known.values()].map((entry) => entry.access);
   }
 
-  /** Returns the shared rule of a new row. */
+  /** Returns the shared rule object for a new row. */
   share(access: AccessScope): AccessScope {
     const key = keyOf(access);
     const known = this.#known.get(key) ?? { access, rows: 0 };
@@ -48,7 +48,7 @@ export interface FeedRow {
 
 const COLUMNS: { readonly [Table in FeedTable]: readonly (keyof FeedRows[Table])[] } = FEED_COLUMNS;
 
-/** The current rows of the feed, and which have changed. */
+/** The feed's current rows, and a record of which rows have changed. */
 export class FeedTables {
   readonly #tables = new Map<FeedTable, Map<string, FeedRow>>(
     FEED_TABLES.map((table) => [table, new Map<string, FeedRow>()]),
@@ -56,7 +56,7 @@ export class FeedTables {
   readonly #accesses = new FeedAccesses();
   #changes = new FeedChanges();
 
-  /** Rows changed since `takeChanges`. */
+  /** Number of rows changed since the last `takeChanges` call. */
   get changed(): number {
     return this.#changes.size;
   }

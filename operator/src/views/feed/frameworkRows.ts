@@ -44,7 +44,7 @@ export class FrameworkRows {
     });
   }
 
-  /** Updates the rows of marked frameworks, and of those whose sums changed. */
+  /** Updates the rows of frameworks that are marked or whose sums changed. */
   *refresh(): Generator<void, void> {
     for (const id of this.#options.sums.frameworks.takeChanged()) this.#marked.add(id);
     for (const id of this.#marked) {

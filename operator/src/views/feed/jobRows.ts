@@ -74,7 +74,7 @@ export class JobRows {
     };
   }
 
-  /** Updates the rows of marked jobs, and of those whose sums changed. */
+  /** Updates the rows of jobs that are marked or whose sums changed. */
   *refresh(): Generator<void, void> {
     for (const key of this.#options.sums.jobs.takeChanged()) this.#marked.add(key);
     for (const key of this.#marked) {

@@ -39,7 +39,7 @@ export class RoleRows {
     };
   }
 
-  /** Updates the rows of marked roles, and of those whose sums changed. */
+  /** Updates the rows of roles that are marked or whose sums changed. */
   *refresh(): Generator<void, void> {
     for (const path of this.#options.sums.roles.takeChanged()) this.#marked.add(path);
     for (const path of this.#marked) {

@@ -20,14 +20,16 @@ interface TaskRowsOptions {
   readonly ownerOf: (framework: string) => string | undefined;
 }
 
-/** Updates the rows of tasks, and their share of the sums. */
+/** Updates the rows of tasks, and each task's contribution to the sums. */
 export class TaskRows {
   readonly #options: TaskRowsOptions;
   /** Pods whose rows must be updated, by uid. */
   readonly #marked = new Map<string, Pod>();
   /** Pods that existed at startup and have not been read yet. */
   #unread: Iterable<Pod> = [];
-  /** The tasks in the sums, by the key of their Pod, and the usage with which each is counted. */
+  /**
+   * The tasks counted in the sums, by Pod key. `#used` has the usage that is counted for each task.
+   */
   readonly #counted = new Map<string, TaskView>();
   readonly #used = new Map<TaskView, Sums['used']>();
 
@@ -37,7 +39,7 @@ export class TaskRows {
 
   /**
    * Marks each changed Pod for refresh, and returns a function that unsubscribes. Existing Pods are
-   * not marked, because doing that in one step would take too long.
+   * not marked, because marking them all in one step would take too long.
    */
   follow(): () => void {
     const { pods } = this.#options;

@@ -16,8 +16,8 @@ const othersIn = (list: string): readonly string[] =>
   list.split(',').filter((entry) => entry !== '');
 
 /**
- * Lists tasks of the same job, or those matching a typed filter, which has the same syntax as on
- * the tasks page.
+ * Lists the tasks of the same job or, if the user types a filter, the tasks that match it. The
+ * filter has the same syntax as on the tasks page.
  */
 function Choice({ row }: { readonly row: TaskRow }) {
   const [text, setText] = useState('');

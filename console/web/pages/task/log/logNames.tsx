@@ -4,13 +4,13 @@ import { hrefOf } from '../../../route/route.ts';
 
 const COLOURS = 7;
 
-/** The coloured edge that marks the lines of one log. */
+/** Returns the CSS class of the coloured border that marks the lines of one log. */
 export const edgeOf = (pods: readonly string[], pod: string): string =>
   `of${pods.indexOf(pod) % COLOURS}`;
 
 /**
- * Legend of the log colours. Every log can be removed except the first, which belongs to the page's
- * task.
+ * Legend of the log colours. The first log belongs to this page's task and cannot be removed; all
+ * others can.
  */
 export function LogNames({ pods }: { readonly pods: readonly string[] }) {
   const others = inQuery('with').split(',');

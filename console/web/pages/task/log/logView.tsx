@@ -15,8 +15,8 @@ import { type Logs, useLogs } from './useLogs.ts';
 
 const LINE = 18;
 /**
- * Maximum number of lines shown when wrapping. Wrapped lines vary in height, so all of them must be
- * rendered.
+ * Maximum number of lines shown when line wrapping is on. Wrapped lines vary in height, so
+ * off-screen lines must be rendered too.
  */
 const MAX_WRAPPED = 2_000;
 
@@ -87,7 +87,7 @@ function download(lines: readonly LogLine[], name: string): void {
   URL.revokeObjectURL(link.href);
 }
 
-/** Notes about the logs: refused, interrupted, or longer than the browser keeps. */
+/** Returns notices for logs that were refused, were interrupted, or exceed the browser's buffer. */
 function notesOf({ pods, buffer, isCut }: Logs): readonly string[] {
   const refused = [...pods.values()].filter(({ state }) => state === 'refused');
   return [
@@ -100,8 +100,8 @@ function notesOf({ pods, buffer, isCut }: Logs): readonly string[] {
 }
 
 /**
- * Selects where the log starts. The choice is stored in the URL as an absolute time, which the
- * dropdown then shows too.
+ * Dropdown that selects where the log starts. The choice is stored in the URL as an absolute time,
+ * and the dropdown then shows that time.
  */
 function Beginning() {
   const given = inQuery('since');

@@ -10,7 +10,7 @@ export interface Logs {
   readonly buffer: LogBuffer;
   /** State of each log: open, ended or refused. */
   readonly pods: ReadonlyMap<string, LogPod>;
-  /** The server has refused to continue. */
+  /** True if the stream was interrupted and the server refused to resume it. */
   readonly isCut: boolean;
 }
 
@@ -46,7 +46,8 @@ export function useLogs(pods: readonly string[], isPaused: boolean): Logs {
     on('dropped', ({ lines }) => buffer.current.skip(lines));
     on('pod', (pod) => {
       states.current.set(pod.pod, pod);
-      // Frees the connection: browsers allow only six.
+      // Close the stream once all logs have ended, because browsers allow only six connections per
+      // server.
       const ended = [...states.current.values()].filter(({ state }) => state !== 'open');
       if (ended.length === pods.length) source.close();
     });

@@ -3,7 +3,10 @@ export interface TextEvent {
   readonly data: string;
 }
 
-/** Reads server-sent events from the text of a reply: `EventSource` cannot send a body. */
+/**
+ * Parses server-sent events from a response body. `EventSource` cannot be used here, because it
+ * cannot send a request body.
+ */
 export class EventText {
   #rest = '';
 

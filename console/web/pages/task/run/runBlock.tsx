@@ -37,7 +37,9 @@ function useRun(pod: string, container: string | undefined) {
   return { ran, run, stop: () => running.current?.abort() };
 }
 
-/** Form that runs commands in a task, one at a time. Use kubectl for anything more. */
+/**
+ * Form that runs commands in a task, one at a time. For anything more complex, users need kubectl.
+ */
 export function RunBlock(props: { readonly task: string; readonly container: string | undefined }) {
   const { task, container } = props;
   const { namespace, name } = parseKey(task);

@@ -4,10 +4,13 @@ import { showToast } from '../../../actions/showToast.ts';
 import { session } from '../../../data/api.ts';
 import { inQuery, setQuery } from '../../../route/navigation.ts';
 
-/** Whether the command form is open, which is stored in the URL. */
+/** Whether the command form is open. This state is stored in the URL. */
 export const isRunOpen = (): boolean => inQuery('run') === 'yes';
 
-/** Button that opens the command form. If the user lacks the permission, the button names it. */
+/**
+ * Button that opens the command form. If the user lacks the required permission, the button names
+ * that permission.
+ */
 export function RunButton({ task }: { readonly task: string }) {
   const { namespace, name } = parseKey(task);
   const right = { group: '', resource: 'pods', subresource: 'exec', namespace, name } as const;

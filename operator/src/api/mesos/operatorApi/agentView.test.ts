@@ -52,7 +52,7 @@ async function ask(body: object, headers: object = asAgent) {
   return { status: response.status, reply: AgentViewReply.safeParse(JSON.parse(text)).data };
 }
 
-test('an agent receives the tasks and frameworks on its node that its caller may see', async () => {
+test("a node agent receives only the tasks and frameworks on its node that the agent's caller may see", async () => {
   const { status, reply } = await ask({ node: 'node-1', authorization: 'Bearer bob' });
   expect(status).toBe(200);
   expect(reply).toMatchObject({
@@ -94,8 +94,8 @@ test("an unauthenticated caller is reported as rejected, and does not get the ag
 });
 
 test.each([
-  ['another node than its own', { node: 'node-2' }, asAgent, 403],
-  ['somebody who is no agent', { node: 'node-1' }, { authorization: 'Bearer alice' }, 403],
+  ['an agent that asks about another node', { node: 'node-2' }, asAgent, 403],
+  ['a caller that is not a node agent', { node: 'node-1' }, { authorization: 'Bearer alice' }, 403],
   ['a bad token', { node: 'node-1' }, { authorization: 'Bearer bad' }, 401],
   ['an unknown field', { node: 'node-1', more: 1 }, asAgent, 400],
   ['no node', {}, asAgent, 400],

@@ -26,7 +26,7 @@ const REQUEST_BYTES = 64 * 1024;
 /** Maximum requests per second per agent. Agents cache the responses for a few seconds. */
 const VIEWS_PER_SECOND = 20;
 
-/** Routes through which a node agent learns which parts of its node a given caller may see. */
+/** Routes that a node agent calls to learn which parts of its node a given caller may see. */
 export function agentViewRoutes(context: RouteContext): Router {
   const guard = createGuard(context);
   const perNode = limitOf(context.clock, VIEWS_PER_SECOND);
@@ -133,7 +133,10 @@ type NamespacePermissions = ReadonlyMap<
   { readonly logs: boolean; readonly files: boolean }
 >;
 
-/** Whether the caller may use `kubectl logs` and `kubectl exec`, by namespace. */
+/**
+ * Checks, for each namespace of these tasks, whether the caller may use `kubectl logs` and
+ * `kubectl exec`.
+ */
 async function rightsIn(
   tasks: readonly ViewedTask[],
   may: (question: AccessQuestion) => Promise<boolean>,

@@ -19,8 +19,8 @@ const UNAVAILABILITY = { start: { nanoseconds: 2e18 }, duration: { nanoseconds: 
 const FILE = { path: '/var/log' };
 
 /**
- * A complete body for each call that takes one. Every call type must be listed, so that none is
- * forgotten.
+ * A complete request body for each call type that has a body. Every call type must be listed, so
+ * that none is forgotten.
  */
 const BODIES = {
   UNKNOWN: undefined,

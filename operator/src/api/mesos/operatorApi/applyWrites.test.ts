@@ -91,15 +91,18 @@ describe('applyWrites', () => {
     ['notFound', 'conflict'],
     ['unavailable', 'unavailable'],
     ['unknownOutcome', 'unavailable'],
-  ] as const)('%s is reported as %s, with the failed write', async (code, kind) => {
-    const recorder = new Recorder();
-    recorder.failAt = { write: 1, code };
-    expect(await applyWrites(WRITES, recorder.writer(false))).toEqual({
-      kind,
-      message: 'patch Role b: the server says no',
-    });
-    expect(recorder.sent).toEqual(['try create a']);
-  });
+  ] as const)(
+    'the Kubernetes error %s is reported as %s, and the message names the failed write',
+    async (code, kind) => {
+      const recorder = new Recorder();
+      recorder.failAt = { write: 1, code };
+      expect(await applyWrites(WRITES, recorder.writer(false))).toEqual({
+        kind,
+        message: 'patch Role b: the server says no',
+      });
+      expect(recorder.sent).toEqual(['try create a']);
+    },
+  );
 
   test('a failure half-way reports how many changes were made', async () => {
     const recorder = new Recorder();

@@ -49,8 +49,8 @@ export async function applyWrites(
 }
 
 /**
- * Describes the missing permission. For a namespaced delete it omits the object's name and
- * namespace, which the caller may not be allowed to know.
+ * Describes the missing permission. For the deletion of a namespaced object, the text omits the
+ * object's name and namespace, because the caller may not be allowed to see them.
  */
 const missingText = (write: PlannedWrite, missing: string): string =>
   write.verb === 'delete' && write.namespace !== undefined

@@ -7,22 +7,25 @@ import type { CallRefusal } from '../../../mesos/calls/types.ts';
 import type { RouteContext } from '../../context.ts';
 import { applyWrites } from './applyWrites.ts';
 
-/** Carries out a write call; undefined when it has succeeded. Throws on unexpected errors. */
+/**
+ * Performs a write call. Resolves with undefined on success, or with the reason for rejection.
+ * Throws on unexpected errors.
+ */
 export type CallWriter = (
   call: WriteCall,
   principal: Principal,
 ) => Promise<CallRefusal | undefined>;
 
 /**
- * Maximum attempts when a plan is stale. Controllers update the objects that a call has just
- * changed, so the next call may conflict.
+ * Maximum number of attempts for a call whose plan is stale. Controllers update objects right after
+ * a call changes them, so the next call may hit a conflict.
  */
 const MAX_TRIES = 5;
 const PAUSE: BackOff = { firstMs: 50, longestMs: 400 };
 
 /**
- * Carries out the writes of all routes in sequence, since each is planned from the result of the
- * previous one.
+ * Creates a writer that runs the write calls of all routes one at a time, because each call is
+ * planned from the state that the previous call left.
  */
 export function createCallWriter(context: RouteContext): CallWriter {
   let last: Promise<unknown> = Promise.resolve();
@@ -57,7 +60,7 @@ export function createCallWriter(context: RouteContext): CallWriter {
   };
 }
 
-/** Calls that are answered before they are complete. */
+/** Calls that return 202 Accepted, because they complete after the response is sent. */
 const ACCEPTED: ReadonlySet<OperatorCallType> = new Set([
   'RESERVE_RESOURCES',
   'UNRESERVE_RESOURCES',

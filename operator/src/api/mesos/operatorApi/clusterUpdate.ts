@@ -37,8 +37,8 @@ interface UpdateOptions {
 }
 
 /**
- * A view of the cluster and the events since the previous one, encoded once for all callers with
- * the same permissions.
+ * A view of the cluster, and the events since the previous view. Each result is encoded once and
+ * shared by all callers with the same permissions.
  */
 export class ClusterUpdate {
   readonly view: ClusterView;
@@ -53,8 +53,8 @@ export class ClusterUpdate {
   }
 
   /**
-   * The SUBSCRIBED event with all that the caller may see. Rejects with `ReviewUnavailable` if
-   * permissions cannot be reviewed.
+   * Returns the SUBSCRIBED event, which contains everything that the caller may see. Rejects with
+   * `ReviewUnavailable` if permissions cannot be checked.
    */
   async snapshot(principal: Principal, type: WireType): Promise<StoredRecord> {
     const visibility = await this.#visibility('view', this.view, principal);
@@ -63,12 +63,18 @@ export class ClusterUpdate {
     );
   }
 
-  /** Whether the caller may see the whole cluster. Rejects as `snapshot` does. */
+  /**
+   * Whether the caller may see the whole cluster. Rejects with `ReviewUnavailable` if permissions
+   * cannot be checked.
+   */
   async isWholeFor(principal: Principal): Promise<boolean> {
     return (await this.#visibility('view', this.view, principal)).isWhole;
   }
 
-  /** The events the caller may see, in order. Rejects as `snapshot` does. */
+  /**
+   * Returns the events that the caller may see, in order. Rejects with `ReviewUnavailable` if
+   * permissions cannot be checked.
+   */
   async records(principal: Principal, type: WireType): Promise<readonly StoredRecord[]> {
     const { view, events, departed } = this.#change;
     // Removed tasks need the same permissions as current tasks.

@@ -39,10 +39,16 @@ const view = (...tasks: ViewedTask[]): ClusterView => ({
 const RUNNING = task('t', 'TASK_RUNNING');
 const FINISHED = task('t', 'TASK_FINISHED');
 test.each<[string, ClusterView, ClusterView, ViewedTask[], string[]]>([
-  ['ended and gone since', view(RUNNING), view(), [FINISHED], ['TASK_UPDATED TASK_FINISHED']],
-  ['was reported as ended', view(FINISHED), view(), [FINISHED], []],
   [
-    'came and went',
+    'ended and was removed between two views gets TASK_UPDATED',
+    view(RUNNING),
+    view(),
+    [FINISHED],
+    ['TASK_UPDATED TASK_FINISHED'],
+  ],
+  ['was already reported as ended gets no event', view(FINISHED), view(), [FINISHED], []],
+  [
+    'started and ended between two views gets TASK_ADDED and TASK_UPDATED',
     view(),
     view(),
     [FINISHED],

@@ -18,9 +18,9 @@ export type ClusterEvent =
     };
 
 /**
- * Returns the events between two views. Agents and frameworks are added before their tasks and
- * removed after them. `departed` lists the tasks that disappeared between the views, in their final
- * state.
+ * Returns the events between two views. Events that add agents and frameworks come before the task
+ * events, and events that remove them come after. `departed` lists the tasks that disappeared
+ * between the views, in their final state.
  */
 export function diffEvents(
   before: ClusterView,
@@ -51,8 +51,8 @@ export function diffEvents(
 const keyOfTask = (task: ViewedTask): string => `${task.podUid} ${task.id}`;
 
 /**
- * Final states that were not reported yet; a task that started and ended between the two views gets
- * both events.
+ * Returns events for the final task states that have not been reported yet. A task that started and
+ * ended between the two views gets both TASK_ADDED and TASK_UPDATED.
  */
 function departures(
   { added, kept, removed }: Comparison<ViewedTask>,

@@ -3,7 +3,7 @@ import { asciiJson } from '../../../../../common/http/recordIo.ts';
 /** Number of list elements per chunk. */
 const ELEMENTS_PER_CHUNK = 64;
 
-/** JSON whose long lists are created only when they are written. */
+/** A JSON value whose long lists are built lazily, when they are serialized. */
 export interface Parts {
   readonly [field: string]: Parts | string | number | (() => Lists);
 }

@@ -17,7 +17,8 @@ export function quantities(of: Resources): Scalars {
 }
 
 /**
- * Always contains the four names that old clients require; revocable resources have separate names.
+ * Renders resources in the legacy format. The result always contains the four resource names that
+ * old clients require. Revocable resources have separate names.
  * Source: Mesos `src/common/http.cpp`, JSON of `Resources`.
  */
 export function written(of: Holding): LegacyResourceJson {

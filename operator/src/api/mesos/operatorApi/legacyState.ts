@@ -132,7 +132,7 @@ export function legacyAgent(agent: ViewedAgent): object {
   };
 }
 
-/** An agent in `/slaves`, which lists all resources in full. */
+/** Renders an agent for `/slaves`. That endpoint lists all resources in full detail. */
 function legacyAgentInFull(agent: ViewedAgent, view: ClusterView): object {
   const here = indexOf(view).liveOn(agent.id);
   const offers = indexOf(view).offersOn(agent.id);
@@ -267,7 +267,9 @@ export interface TaskQuery {
   readonly taskId: string | undefined;
 }
 
-/** Tasks sorted by their earliest status; tasks without one count as oldest. */
+/**
+ * Renders tasks sorted by the time of their first status. A task without a status counts as oldest.
+ */
 export function legacyTasks(view: ClusterView, query: TaskQuery): object {
   const sign = query.ascending ? 1 : -1;
   const startOf = (task: ViewedTask): number => task.statuses[0]?.atMs ?? Number.NEGATIVE_INFINITY;

@@ -15,8 +15,8 @@ import { answeredElsewhere, createGuard, tooManyRequests } from '../../routes/gu
 import { type CallWriter, statusOfWrite } from './callWriter.ts';
 
 /**
- * The write endpoints of a Mesos master that are older than its operator API. Each is translated
- * into a call of that API and then handled in the same way.
+ * The Mesos master's write endpoints that predate the operator API. Each request is translated into
+ * an operator API call and then handled like any other call.
  * Source: Mesos `src/master/http.cpp`, `quota_handler.cpp`, `weights_handler.cpp`.
  */
 
@@ -33,7 +33,7 @@ interface Endpoint {
   readonly method: 'POST' | 'PUT' | 'DELETE';
   readonly path: string;
   readonly kind: OperatorCallType;
-  /** Translates the request into the call's body in the JSON of the operator API. */
+  /** Translates the request into the JSON body of the equivalent operator API call. */
   readonly read: (asked: LegacyRequest) => Result<object, string>;
 }
 
@@ -45,7 +45,7 @@ function field(body: Buffer, name: string): Result<string, string> {
     : ok(value);
 }
 
-/** Reads `slaveId` and a JSON list of resources, the parameters of four endpoints. */
+/** Reads `slaveId` and a JSON list of resources. Four endpoints take these parameters. */
 const onAgent =
   (list: 'resources' | 'volumes') =>
   ({ body }: LegacyRequest): Result<object, string> => {
@@ -128,8 +128,8 @@ const PATHS_WITH_READ_ENDPOINT: ReadonlySet<string> = new Set([
 type Method = Lowercase<Endpoint['method']>;
 
 /**
- * Old write endpoints, each also under `/master`. Must come before the read endpoints, which share
- * some paths.
+ * The legacy write endpoints. Each is also served under `/master`. Mount them before the read
+ * endpoints, because some paths are shared.
  */
 export function legacyWriteRoutes(context: RouteContext, write: CallWriter): Router {
   const guard = createGuard(context);

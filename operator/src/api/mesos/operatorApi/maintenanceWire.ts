@@ -6,8 +6,8 @@ import type {
 } from '../../../mesos/state/types.ts';
 
 /**
- * JSON of Mesos's `maintenance.Schedule` and `maintenance.ClusterStatus`, the same in both versions
- * of its API.
+ * JSON form of Mesos's `maintenance.Schedule` and `maintenance.ClusterStatus`. It is the same in
+ * the legacy API and the v1 API.
  */
 
 export interface WireMachine {
@@ -58,8 +58,8 @@ const wireAnswer = ({ framework, answer, atMs }: ViewedInverseAnswer): object =>
 });
 
 /**
- * Renders the maintenance status. A machine is down if an open window drains it, and draining if it
- * is scheduled but not down.
+ * Renders the maintenance status. A machine is `down` if an open window is draining it. A machine
+ * is `draining` if it is in the schedule but not down.
  */
 export function wireMaintenanceStatus(view: ClusterView): object {
   const agents = new Map(view.agents.map((agent) => [agent.id, agent]));

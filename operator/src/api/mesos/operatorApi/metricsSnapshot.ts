@@ -11,7 +11,7 @@ import {
 } from '../../../mesos/state/types.ts';
 
 export interface SnapshotInput {
-  /** The whole cluster, used for totals, which any authenticated caller may see. */
+  /** The whole cluster. It is used for the totals, which any authenticated caller may see. */
   readonly all: ClusterView;
   /**
    * The part of the cluster that the caller may see, used for per-role and per-framework metrics.
@@ -25,8 +25,8 @@ export interface SnapshotInput {
 type Snapshot = { [key: string]: number };
 
 /**
- * `/metrics/snapshot`: the metrics of a Mesos master. Metrics that Mezzo does not have are omitted,
- * not zero.
+ * Renders `/metrics/snapshot`, the metrics of a Mesos master. Metrics that Mezzo does not have are
+ * omitted instead of being reported as zero.
  * Source: Mesos `docs/monitoring.md`, `src/master/metrics.cpp`.
  */
 export function metricsSnapshot(input: SnapshotInput): Snapshot {
@@ -80,8 +80,8 @@ export function metricsSnapshot(input: SnapshotInput): Snapshot {
 }
 
 /**
- * Adds ended tasks that are still in the view. The counters only include a task after it has left
- * the view.
+ * Adds the ended tasks that are still in the view to the counters. The stored counters include a
+ * task only after it has left the view.
  */
 function addEnds(snapshot: Snapshot, { counts, tasks }: ClusterView): void {
   if (counts === undefined) return;

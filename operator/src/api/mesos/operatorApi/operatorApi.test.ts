@@ -272,7 +272,7 @@ describe('reads', () => {
     }
   });
 
-  test('return only objects the caller may see, and name the missing permission for flags', async () => {
+  test('return only objects that the caller may see, and name the missing permission when the caller may not read flags', async () => {
     runTask(taskPod({ job: 'shop', agent: 'big' }));
     rights = () => false;
     const { body } = await send({ type: 'GET_STATE' });
@@ -395,7 +395,7 @@ describe('writes', () => {
     expect(messageOf(reply)).toMatch(message);
   });
 
-  test('UPDATE_QUOTA rejects guarantees whose total over the role tree exceeds cluster capacity, unless forced', async () => {
+  test('UPDATE_QUOTA rejects guarantees that exceed cluster capacity when summed over the role tree, unless forced', async () => {
     const configs = [
       { role: 'a', guarantees: { cpus: { value: 3 } } },
       { role: 'a/x', guarantees: { cpus: { value: 5 } } },
@@ -407,7 +407,7 @@ describe('writes', () => {
     expect(all(QUOTAS)).toEqual([]);
     expect((await send(quota(configs, true))).status).toBe(200);
     expect(all(QUOTAS)).toHaveLength(3);
-    // Lowering a forced guarantee does not require `force`.
+    // A guarantee that was set with `force` can be lowered without `force`.
     expect((await send(quota({ role: 'b', guarantees: { cpus: { value: 3.5 } } }))).status).toBe(
       200,
     );
@@ -437,7 +437,7 @@ describe('writes', () => {
     );
   });
 
-  test("a framework's hostname and web UI URL are shown until it stops sending them", async () => {
+  test("a framework's hostname and web UI URL are shown until the framework stops sending them", async () => {
     const mine = { name: 'mine', hostname: 'sched.test', webui_url: 'http://sched.test/ui' };
     const who = await api.world.subscribe({ ...mine, failover_timeout: 60 });
     const shown = async (): Promise<unknown[]> => {
@@ -488,7 +488,7 @@ describe('agents', () => {
     expect((await agent('DEACTIVATE_AGENT', 'none')).status).toBe(400);
   });
 
-  test('DRAIN_AGENT drains an agent until it is reactivated, and does not appear in the maintenance schedule', async () => {
+  test('DRAIN_AGENT drains an agent until it is reactivated, and the drain does not appear in the maintenance schedule', async () => {
     runTask(taskPod({ job: 'shop', agent: 'big' }));
     expect((await agent('DRAIN_AGENT', 'big')).status).toBe(200);
     expect((await agent('DRAIN_AGENT', 'big')).status).toBe(200);
@@ -662,7 +662,7 @@ describe('SUBSCRIBE', () => {
     const who = await api.world.subscribe({ name: 'mine' });
     changed();
     await until('three additions', () => typesOf(stream).length >= 6);
-    // The job scheduler becomes a framework with its first task.
+    // Mezzo's job scheduler appears as a framework once it has its first task.
     expect(typesOf(stream).slice(2)).toEqual([
       'AGENT_ADDED',
       'FRAMEWORK_ADDED',

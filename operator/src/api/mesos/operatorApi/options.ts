@@ -21,7 +21,7 @@ export interface OperatorApiOptions {
   /** Called when a call has changed objects. */
   readonly onWritten?: (call: WrittenCall) => void;
   readonly facts: () => MasterFacts;
-  /** Flags of this process as given, without secrets. */
+  /** This process's command-line flags as they were given, without secrets. */
   readonly flags: { readonly [name: string]: string };
   readonly logLevel: string;
   /**

@@ -8,7 +8,10 @@ const scalarMap = (of: Resources): object =>
 const unlessEmpty = (of: Resources, fields: object): object =>
   Object.keys(of).length === 0 ? {} : fields;
 
-/** Mesos's `QuotaStatus`: `configs`, and the older `infos`, which contain only guarantees. */
+/**
+ * Renders Mesos's `QuotaStatus`. It has the list `configs` and the older list `infos`. `infos`
+ * contains only guarantees.
+ */
 export function wireQuota(view: ClusterView): object {
   const bound = view.roles.filter((viewedRole) => viewedRole.quotaObject !== undefined);
   if (bound.length === 0) return {};

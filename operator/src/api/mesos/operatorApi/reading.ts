@@ -14,7 +14,7 @@ export interface Reading {
   readonly flags: { readonly [name: string]: string } | undefined;
 }
 
-/** The permission to see the flags: `get` on the path that shows them. */
+/** The permission to see the operator's flags: `get` on the path `/flags`. */
 export const FLAGS_QUESTION = { path: '/flags', verb: 'get' } as const;
 
 /**

@@ -481,7 +481,7 @@ describe("responses in Mesos's format", () => {
   });
 });
 
-describe("visibility follows the caller's Kubernetes permissions and own frameworks", () => {
+describe("visibility depends on the caller's Kubernetes permissions and on which frameworks it owns", () => {
   beforeEach(() => {
     rights = () => false;
   });

@@ -30,7 +30,10 @@ export type ReadCall = Extract<OperatorCallType, `GET_${string}`>;
 /** Mesos log verbosity for each log level. All other levels map to 0, which omits debug output. */
 const VERBOSITY: { readonly [level: string]: number } = { debug: 1, trace: 2 };
 
-/** The body of the reply to each read; `undefined` if the caller may not see it. */
+/**
+ * Builds the reply body for each read call. A builder returns `undefined` if the caller may not see
+ * the data.
+ */
 const REPLIES = {
   GET_HEALTH: () => ({ healthy: true }),
   GET_FLAGS: ({ flags }) =>
@@ -46,7 +49,7 @@ const REPLIES = {
   GET_AGENTS: ({ view }) => getAgents(view),
   GET_FRAMEWORKS: ({ view }) => getFrameworks(view),
   GET_EXECUTORS: ({ view }) => getExecutors(view),
-  // Always empty, since operations are complete when they are answered.
+  // Always empty: an operation is already complete when its response is sent.
   GET_OPERATIONS: () => ({}),
   GET_TASKS: ({ view }) => getTasks(view),
   GET_ROLES: ({ view }) => getRoles(view),
@@ -67,7 +70,7 @@ export function isRead(kind: OperatorCallType): kind is ReadCall {
   return Object.hasOwn(REPLIES, kind);
 }
 
-/** The whole reply to a read; undefined if the caller may not see it. */
+/** Returns the full reply to a read call, or undefined if the caller may not see the data. */
 export function replyTo(kind: ReadCall, input: ReplyInput): WireObject | undefined {
   const body = REPLIES[kind](input);
   return body === undefined ? undefined : { type: kind, [kind.toLowerCase()]: body };

@@ -169,7 +169,7 @@ describe('reservations', () => {
     ]);
   });
 
-  test('UNRESERVE on one of several agents chosen by a selector is refused with a hint', () => {
+  test("UNRESERVE is rejected with a hint if the Reservation's selector covers several agents", () => {
     const resources = { cpus: 2_000 };
     const chosen = {
       role: 'eng',

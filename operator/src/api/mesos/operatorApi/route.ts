@@ -51,8 +51,8 @@ interface Caller {
 }
 
 /**
- * The Mesos v1 operator API. Checks run in the order of Mesos `src/master/http.cpp`,
- * `Master::Http::api`.
+ * Routes of the Mesos v1 operator API. Requests are checked in the same order as in Mesos
+ * (`src/master/http.cpp`, `Master::Http::api`).
  */
 export function operatorRoutes(
   context: RouteContext,

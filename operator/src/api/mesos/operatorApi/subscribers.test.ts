@@ -72,8 +72,8 @@ beforeEach(async () => {
 const answers: ((response: ServerResponse) => void)[] = [];
 
 /**
- * Waits while advancing the server's clock, no faster than the kernel reports the readers'
- * progress.
+ * Waits for a condition while advancing the server's clock. The clock advances slowly enough for
+ * the kernel to report the readers' progress.
  */
 const passing = (what: string, condition: () => boolean): Promise<void> =>
   until(

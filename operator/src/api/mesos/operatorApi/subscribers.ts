@@ -20,7 +20,10 @@ export interface SubscribersOptions {
   readonly cluster: () => ClusterView;
   /** Calls the listener after every relevant change; returns a function that unsubscribes. */
   readonly onChange: (listener: ClusterListener) => () => void;
-  /** Maximum bytes of events queued for one reader. A burst may be several times as large. */
+  /**
+   * Maximum bytes of events queued for one reader. A short burst may exceed this limit several
+   * times over.
+   */
   readonly bufferBytes: number;
   /**
    * Maximum bytes queued for all readers together, including bytes in flight to slow readers.
@@ -34,15 +37,18 @@ const HEARTBEAT_MS = 15_000;
 const HEARTBEAT = { type: 'HEARTBEAT' };
 /** Changes within this time are combined into one update. */
 const UPDATE_MS = 100;
-/** Updates and snapshots may each use at most 1/N of the time. */
+/**
+ * Limits the time spent on updates to 1/`UPDATE_SHARE` of the elapsed time. Snapshots have the same
+ * limit.
+ */
 const UPDATE_SHARE = 10;
 /** Maximum wait for a snapshot that is shared with other subscribers. */
 const MAX_SNAPSHOT_WAIT_MS = 1_000;
 /** Maximum number of updates queued for a subscriber while its permissions are checked. */
 const MAX_BEHIND = 100;
 /**
- * Maximum number of tasks removed since the last update. If it is exceeded, the next update runs
- * immediately.
+ * Maximum number of removed tasks to buffer between updates. If more are removed, the next update
+ * runs immediately.
  */
 const MAX_DEPARTED = 5_000;
 
@@ -58,7 +64,10 @@ interface Opening extends Pick<Subscriber, 'principal' | 'mediaType'> {
   readonly snapshot: StoredRecord;
 }
 
-/** The subscribers of the operator API. The cluster is only watched while there is at least one. */
+/**
+ * The subscribers of the operator API. The cluster is watched only while there is at least one
+ * subscriber.
+ */
 export class Subscribers {
   readonly #options: SubscribersOptions;
   readonly #all = new Set<Subscriber>();
@@ -90,8 +99,8 @@ export class Subscribers {
   }
 
   /**
-   * Opens the stream. Throws `ReviewUnavailable`, before anything is sent, if permissions cannot be
-   * reviewed.
+   * Opens the stream. If permissions cannot be checked, throws `ReviewUnavailable` before sending
+   * anything.
    */
   async add(response: ServerResponse, principal: Principal, mediaType: WireType): Promise<void> {
     const update = await this.#updateForSnapshot();
@@ -113,8 +122,9 @@ export class Subscribers {
   }
 
   /**
-   * Returns the update from which a new subscriber's snapshot is built. If a snapshot was created
-   * recently, waits for the next update, which all subscribers that arrive in the meantime share.
+   * Returns the update from which to build a new subscriber's snapshot. If a snapshot was created
+   * recently, waits for the next update. All subscribers that arrive during the wait share that
+   * update.
    */
   async #updateForSnapshot(): Promise<ClusterUpdate> {
     const { clock } = this.#options;

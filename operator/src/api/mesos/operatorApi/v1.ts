@@ -16,7 +16,10 @@ import { scalars } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
 import { heldResources, inBothForms, totalResources } from './wireResources.ts';
 
-/** Messages of the v1 operator API, for both wire types. Empty lists are omitted, as in Mesos. */
+/**
+ * Messages of the v1 operator API, for both JSON and protobuf. Empty lists are omitted, as in
+ * Mesos.
+ */
 
 const id = (value: string): WireObject => ({ value });
 const timeInfo = (ms: number): WireObject => ({ nanoseconds: ms * 1_000_000 });

@@ -73,8 +73,9 @@ export async function visibilityFor(
 }
 
 /**
- * Filters the roles and offers of Mezzo's own job scheduler, which span the jobs of all namespaces.
- * A caller without permission to list roles and agents gets only the roles of its visible `tasks`.
+ * Filters the roles and offers of Mezzo's own job scheduler, because they cover jobs in all
+ * namespaces. A caller that may not list roles and agents sees only the roles of its visible
+ * `tasks`.
  */
 export function visibleFramework(
   framework: ViewedFramework,
@@ -92,8 +93,8 @@ export function visibleFramework(
 }
 
 /**
- * The visible part of the cluster. Agents, roles and windows of visible tasks and offers are
- * visible too.
+ * Returns the part of the cluster that a caller may see. If a task or offer is visible, its agent,
+ * role and maintenance windows are visible too.
  */
 export function visiblePart(view: ClusterView, visibility: Visibility): ClusterView {
   const tasks = view.tasks.filter((task) => visibility.task(task));

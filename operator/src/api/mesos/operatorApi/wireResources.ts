@@ -25,7 +25,8 @@ interface WireReservation {
 }
 
 /**
- * Resources in the current and in the deprecated format, for old tools.
+ * Returns a resource with the fields of both the current format and the deprecated format. Old
+ * tools need the deprecated fields.
  * Source: Mesos `src/common/resources_utils.cpp`, `convertResourceFormat` to `ENDPOINT`.
  */
 export function inBothForms(

@@ -128,7 +128,7 @@ describe('decideCronRuns', () => {
     expect(decision).toMatchObject({ start: [], waiting: [12 * HOUR], missed: 1 });
   });
 
-  test('while the job is blocked, the latest scheduled run waits and no active run is stopped', () => {
+  test('while the template is invalid, the latest scheduled run waits and no active run is stopped', () => {
     const blocked = decide({
       nowMs: 12 * HOUR,
       catchUp: { kind: 'latest' },
@@ -172,8 +172,8 @@ describe('decideCronRuns', () => {
     const all = { catchUp: { kind: 'all' as const, most: 3 } };
     const first = decide({ ...all, nowMs: 14 * HOUR + 5 * MINUTE });
     expect(first).toMatchObject({ start: [12 * HOUR], waiting: [13 * HOUR, 14 * HOUR], missed: 1 });
-    // Runs that become due during the catch-up wait, so that the outage does not cause more lost
-    // runs.
+    // Runs that become due during the catch-up are queued, so that the outage does not cause more
+    // lost runs.
     const behind = decide({ ...all, ...first, nowMs: 15 * HOUR, runs: [run(13 * HOUR)] });
     expect(behind).toMatchObject({ start: [], waiting: [14 * HOUR, 15 * HOUR], cancelled: 0 });
     const next = decide({
@@ -258,7 +258,7 @@ describe('decideCronRuns', () => {
         let accounted = 0;
         for (const { passMs, ends, suspended } of history) {
           nowMs = Math.max(0, nowMs + passMs);
-          // A target that was due before the clock went back may still start.
+          // A scheduled run that was due before the clock jumped back may still start.
           latestMs = Math.max(latestMs, nowMs);
           if (ends) runs = [];
           const decision = decide({

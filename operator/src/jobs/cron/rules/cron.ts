@@ -8,9 +8,11 @@ export type CatchUp =
   | { readonly kind: 'all'; readonly most: number };
 
 /**
- * `active`: it runs, or may still start. `stuck`: it has not started and will not, since its image
- * cannot be pulled or its template has been corrected. `ending`: it is being stopped, but some
- * tasks may still run.
+ * The state of a run.
+ * `active`: the run is running, or may still start.
+ * `stuck`: the run has not started and never will, because its image cannot be pulled or the
+ * CronJob's template has since been corrected.
+ * `ending`: the run is being stopped, but some tasks may still be running.
  */
 export type CronRunState = 'active' | 'stuck' | 'ending' | 'ended';
 
@@ -22,13 +24,13 @@ export interface CronRun {
 
 export interface CronInput {
   /**
-   * Returns the first target (scheduled start time) strictly after `afterMs`, or undefined if there
-   * is none. It applies the schedule and its time zone.
+   * Returns the first target (scheduled start time) strictly after `afterMs`, according to the
+   * schedule and its time zone. Returns undefined if there is none.
    */
   readonly nextAfter: (afterMs: number) => number | undefined;
   /**
-   * Scheduled times up to and including this time have been handled. Initially the object's
-   * creation time.
+   * All scheduled times up to and including this time have been handled. The initial value is the
+   * CronJob's creation time.
    */
   readonly lastScheduleMs: number;
   /**
@@ -59,8 +61,8 @@ export interface CronDecision {
   /** Ids of runs to stop. */
   readonly kill: readonly string[];
   /**
-   * Number of scheduled runs that this decision skips because they are too late, superseded or
-   * suspended.
+   * Number of scheduled runs that this decision skips. A run is skipped if it is too late, if a
+   * newer run supersedes it, or if the CronJob is suspended.
    */
   readonly missed: number;
   /** Number of scheduled runs dropped because another run was active. */
@@ -76,8 +78,8 @@ export interface CronDecision {
 }
 
 /**
- * A run may be this late and still count as on time, so that an operator restart or a leader change
- * does not miss it.
+ * A run may be this late and still count as on time. This prevents missed runs after an operator
+ * restart or a leader change.
  */
 export const ON_TIME_MS = 60_000;
 
@@ -142,8 +144,8 @@ function dueTargets(input: CronInput): {
 } {
   const first = walk(input, input.lastScheduleMs);
   if (first.length < MAX_TARGETS) return { targets: first, skipped: 0 };
-  // There are too many scheduled times to list. Search backwards from now, doubling the window
-  // until it contains some.
+  // There are too many scheduled times to list. Search backwards from now, and double the window
+  // until it contains a scheduled time.
   let windowMs = ON_TIME_MS;
   const pauseMs = input.nowMs - input.lastScheduleMs;
   while (windowMs < pauseMs && walk(input, input.nowMs - windowMs, 1).length === 0) windowMs *= 2;
@@ -214,10 +216,12 @@ function resolveCollision(input: CronInput, candidates: Candidates): Outcome {
 }
 
 /**
- * Drops a new run while another is active, except during a catch-up. Missed runs execute
- * sequentially, and runs that become due meanwhile wait, so that the outage does not cause more
- * lost runs. After the last missed run, new runs are dropped again. Otherwise a job that takes
- * longer than its period would stay behind forever.
+ * Drops a new run while another run is active, except during a catch-up.
+ *
+ * In a catch-up, missed runs execute one after another. Runs that become due in the meantime are
+ * queued, so that the outage does not cause more lost runs. After the last missed run, colliding
+ * runs are dropped again. Otherwise a job that takes longer than its period would stay behind
+ * forever.
  */
 function waitOrCancel(input: CronInput, { waiting, fresh }: Candidates): Outcome {
   if (input.catchUp.kind !== 'all')

@@ -135,7 +135,7 @@ describe('an instance that waits for capacity', () => {
     });
   });
 
-  test('takes the capacity freed by a replaced instance, which then waits instead', () => {
+  test('can take the capacity freed by a replaced instance, and the replaced instance then waits', () => {
     const before = { replaced: new Set([0]), waiting: new Set([2]) };
     const starting = [instance(1, 'old'), broken(2, 'new')];
     expect(decide(starting, { before })).toMatchObject({
@@ -162,7 +162,7 @@ describe('an unhealthy instance', () => {
     expect(decide([broken(0), broken(1), broken(2)])).toMatchObject({ restart: [0, 1, 2] });
   });
 
-  test('is replaced first, and healthy instances keep running until it is back', () => {
+  test('is replaced first, and healthy instances keep running until its replacement is ready', () => {
     const unready = instance(2, 'old', { ready: false });
     expect(decide([instance(0, 'old'), instance(1, 'old'), unready])).toMatchObject({
       restart: [2],

@@ -35,7 +35,7 @@ export interface UpdateInput {
   readonly limit?: number | undefined;
   /** How long an updated instance must have been ready before it counts as updated. */
   readonly watchMs: number;
-  /** The results of the previous decision; empty when an update begins. */
+  /** The absences that the previous decision returned; empty when an update begins. */
   readonly before: Absences;
   /** Instances without a Pod that failed on the target template and wait for their back-off. */
   readonly throttled: ReadonlySet<number>;
@@ -99,8 +99,8 @@ interface Rolling extends UpdateCounts {
   readonly waitingFor: readonly number[];
   readonly absences: Absences;
   /**
-   * When the next updated instance has been ready for long enough; absent when only an event can
-   * change the decision.
+   * The next time at which an updated instance will have been ready for long enough. Absent if only
+   * an event can change the decision.
    */
   readonly nextWakeMs?: number;
 }

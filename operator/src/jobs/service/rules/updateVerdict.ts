@@ -1,11 +1,11 @@
-/** The newest task of one instance with the target template of an update. */
+/** An instance's newest task that uses the update's target template. */
 export interface Attempt {
   readonly instance: number;
   /** Number of consecutive failed runs of this template before this attempt. */
   readonly failures: number;
   /** True if the task failed before it had been ready for long enough. */
   readonly failed: boolean;
-  /** When the task was placed. Absent once it has been ready or has ended. */
+  /** When the task was placed. Absent once the task has become ready or has ended. */
   readonly unreadySinceMs?: number;
 }
 

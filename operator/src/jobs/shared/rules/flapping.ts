@@ -3,7 +3,7 @@ import type { TerminalState } from '../../../../../common/model/taskState.ts';
 
 /** The delays after consecutive flaps. */
 export interface BackoffPolicy extends BackOff {
-  /** A run shorter than this that ended on its own is a flap. */
+  /** A run is a flap if it ends on its own in less than this time. */
   readonly shortRunMs: number;
 }
 
@@ -26,10 +26,10 @@ export interface EndedRun {
  *
  * KILLED never counts, whether the cause was a restart, a drain, a preemption or a user. LOST does
  * not count if the task had started, because then its node failed. LOST counts if the task never
- * started, because its node rejected it and would immediately reject it again.
- * Source: Aurora `RescheduleCalculator`, with three differences: it checks the run that ended, not
- * its predecessor; it measures the length from the start, not from the latest active event;
- * preempted runs do not count.
+ * started, because the node rejected the task and would immediately reject the next task too.
+ * Source: Aurora `RescheduleCalculator`, with three differences. Mezzo checks the run that ended,
+ * not its predecessor. It measures the length from the start, not from the latest active event. It
+ * does not count preempted runs.
  */
 export function isFlap(run: EndedRun, policy: BackoffPolicy): boolean {
   if (run.state === 'KILLED') return false;

@@ -81,7 +81,7 @@ describe('decideSlots for a service', () => {
     },
   );
 
-  test('a dead instance is replaced by the generation after the highest one seen', () => {
+  test('the replacement of a dead instance gets the highest generation seen plus one', () => {
     const pods = [pod(0, 4, 'KILLED'), pod(0, 2, 'FAILED')];
     expect(check(input(1, pods)).pending).toEqual(['0/5']);
   });
@@ -94,7 +94,7 @@ describe('decideSlots for a service', () => {
     ]);
   });
 
-  test("schedules a wake-up for the end of a superseded Pod's retention period", () => {
+  test("schedules a wake-up for when a superseded Pod's retention period ends", () => {
     const decision = decideSlots(input(1, [pod(0, 0, 'KILLED'), pod(0, 1, 'RUNNING')]));
     expect(decision.nextWakeMs).toBe(NOW - 1000 + 120_000);
   });

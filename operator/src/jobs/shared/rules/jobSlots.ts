@@ -40,20 +40,23 @@ export interface SlotsDecision {
 }
 
 /**
- * Decides which Pods a job's slots need, which to kill, and which dead ones to delete.
+ * Decides which Pods a job's slots need, which Pods to kill, and which dead Pods to delete.
  *
- * Pod names follow from job, instance and generation, so a second create of the same Pod fails with AlreadyExists,
- * however late it comes. These rules keep that true:
- * 1. At most one live Pod per instance: none is created while another Pod of the instance may still run.
- * 2. A replacement has the highest known generation of the instance plus one. So two processes with the same view choose
- *    the same name, and one with an older view chooses a name that is taken.
- * 3. The finalizer of a dead Pod keeps its name taken until `releaseAtMs`. When it is deleted without a successor, its
- *    generation may be used again, so its slot is filled only after it is gone.
- * 4. Instances that are not in `replicas` are killed, the highest first.
- * 5. Two live Pods of one instance should never exist. If they do, the lowest generation that is not being deleted
- *    stays: it was there first, and every process chooses the same.
- * 6. `completion`: an instance that finished, or failed more than `maxRetries` times, never runs again. Its Pod is
- *    deleted only after that was recorded, or a restart of the operator would run it again.
+ * A Pod's name is derived from job, instance and generation, so a second create of the same Pod
+ * fails with AlreadyExists, however late it arrives. The rules are:
+ * 1. At most one live Pod per instance: none is created while another Pod of the instance may still
+ *    run.
+ * 2. A replacement gets the instance's highest known generation plus one. So two processes with the
+ *    same view choose the same name, and a process with an older view chooses a name that is taken.
+ * 3. A dead Pod's finalizer keeps the Pod's name taken until `releaseAtMs`. If the Pod is deleted
+ *    without a successor, its generation may be reused, so its slot is filled only after the Pod is
+ *    gone.
+ * 4. Instances that are not in `replicas` are killed, highest number first.
+ * 5. An instance should never have two live Pods. If it does, the lowest generation that is not
+ *    being deleted stays, because it came first and every process makes the same choice.
+ * 6. `completion`: an instance that finished, or failed more than `maxRetries` times, never runs
+ *    again. Its Pod is deleted only after that result is recorded; otherwise a restarted operator
+ *    would run the instance again.
  */
 export function decideSlots(input: SlotsInput): SlotsDecision {
   const own = input.pods.filter((pod) => pod.jobUidHash === input.jobUidHash);

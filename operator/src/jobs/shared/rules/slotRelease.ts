@@ -12,14 +12,14 @@ import {
  * Returns when a terminated Pod may be deleted and its finalizer removed, or undefined if an event
  * must happen first.
  *
- * Until then the Pod is the only record of how its instance ended and of the number of failures.
- * Its name also makes a late create fail.
- * - A Pod that is not being deleted stays until it has a successor or needs none, and for two
- *   minutes (`retentionMs`) so that its logs are available.
- * - A Pod that is being deleted is released immediately, unless a create in flight needs its name
- *   to stay taken. The creates of a previous leader are unknown, so after a leader change all names
- *   stay taken until those creates have arrived or timed out.
- * - No deletion waits longer than those two minutes.
+ * Until then, only the Pod records how its instance ended and how often it failed. The Pod also
+ * keeps its name taken, so that a late create fails.
+ * - A Pod that is not being deleted stays until it has a successor or needs none. It also stays for
+ *   two minutes (`retentionMs`), so that its logs are available.
+ * - A Pod that is being deleted is released immediately, unless a create in flight needs the name
+ *   to stay taken. A previous leader's creates are unknown, so after a leader change all names stay
+ *   taken until those creates have arrived or timed out.
+ * - No deletion waits longer than `retentionMs`.
  */
 export function releaseAtMs(
   input: SlotsInput,
@@ -36,7 +36,10 @@ export function releaseAtMs(
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
-/** A finished run must be recorded first, even when its slot is no longer needed. */
+/**
+ * True if the instance has ended but its result is not recorded yet. The result must be recorded
+ * before the Pod is released, even if the slot is no longer needed.
+ */
 function isUnrecordedEnd(input: SlotsInput, pod: SlotPod, ended: Ended): boolean {
   const isRecorded = input.restart.kind === 'service' || ended.recorded.has(pod.instance);
   const isDone = ended.finished.has(pod.instance) || ended.failed.has(pod.instance);
@@ -76,7 +79,7 @@ function deletedUntilMs(
   return Math.max(readyMs, input.previousLeaderWritesUntilMs ?? input.nowMs);
 }
 
-/** True if the next attempt needs this Pod for its failure count. */
+/** True if the next attempt must read the failure count from this Pod. */
 function countsFailures({ restart }: SlotsInput, { state, failures }: SlotPod): boolean {
   return restart.kind === 'completion' && (state === 'FAILED' || failures > 0);
 }

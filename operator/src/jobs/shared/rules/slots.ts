@@ -16,8 +16,8 @@ export interface SlotPod {
   /** LOST only: the Pod's phase is not terminal, so it may still run behind a partition. */
   readonly mayStillRun?: boolean;
   /**
-   * True if kube-scheduler did not bind the Pod. Its successor needs to know on which node that
-   * happened.
+   * True if kube-scheduler did not bind the Pod. The Pod's successor needs to know on which node
+   * the binding failed.
    */
   readonly notBound?: boolean;
   readonly createdAtMs: number;
@@ -48,7 +48,10 @@ export type RestartPolicy =
     };
 
 export interface SlotsInput {
-  /** How many instances the job should have, numbered from 0, or their numbers. */
+  /**
+   * Either the number of instances (numbered from 0) or the set of instance numbers that the job
+   * should have.
+   */
   readonly replicas: number | ReadonlySet<number>;
   readonly jobUidHash: string;
   readonly pods: readonly SlotPod[];
@@ -57,9 +60,12 @@ export interface SlotsInput {
   readonly retentionMs: number;
   readonly restart: RestartPolicy;
   readonly backoff: BackoffPolicy;
-  /** Hash of the template for replacement Pods. Failures of other templates do not delay them. */
+  /**
+   * Hash of the template for replacement Pods. Failures with other templates do not delay
+   * replacements.
+   */
   readonly templateHash: string;
-  /** Instances whose replacements use another template, with its hash. */
+  /** Template hash by instance, for instances whose replacements use a different template. */
   readonly otherTemplates?: ReadonlyMap<number, string>;
   /**
    * When the job was last scaled to 0. Failures of Pods created before then do not delay

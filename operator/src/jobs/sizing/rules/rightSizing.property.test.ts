@@ -31,7 +31,7 @@ interface Seen {
   readonly mem: number;
 }
 
-test("never suggests less than the job's peak usage in the last week, or than a limit at which it was OOM-killed", () => {
+test("never suggests less than the job's peak usage in the last week, or less than a limit at which the job was OOM-killed", () => {
   let judged = 0;
   fc.assert(
     fc.property(amounts, fc.array(anyEvent, { maxLength: 80, size: 'max' }), (first, events) => {

@@ -9,7 +9,10 @@ export interface Suggestion {
   readonly suggested: Resources;
   /** Resources that one instance would free. */
   readonly saves: Resources;
-  /** The resource whose request is more than twice the need over the whole window, if any. */
+  /**
+   * The resource, if any, whose request is more than twice the amount needed during the whole
+   * window.
+   */
   readonly oversized: 'cpus' | 'mem' | undefined;
 }
 

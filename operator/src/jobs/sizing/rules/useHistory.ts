@@ -10,8 +10,8 @@ export interface Peak {
 }
 
 /**
- * The usage of a job's instances, in periods of measured time; time without measurements does not
- * count.
+ * Usage history of a job's instances, divided into periods. Only time with measurements counts
+ * towards a period.
  */
 export interface UseHistory {
   /** Peak usage of instances past their start-up, one entry per period, current period first. */
@@ -33,7 +33,7 @@ export interface UseHistory {
   readonly mem: Histogram;
 }
 
-/** Number of periods with starts that are kept. */
+/** Number of periods for which start-up peaks are retained. */
 const START_PERIODS = 3;
 
 /** Number of complete periods in a window: a week if periods are days. */
@@ -85,8 +85,8 @@ function withStart(starts: readonly Resources[], used: Resources): readonly Reso
 }
 
 /**
- * Returns the higher usage, rounded up to two significant digits so that the stored value rarely
- * changes.
+ * Returns the higher of two usage values, rounded up to two significant digits so that the stored
+ * value rarely changes.
  */
 function higherOf(before: Resources, used: Resources): Resources {
   const [cpus, mem] = [used['cpus'] ?? 0, used['mem'] ?? 0];
@@ -120,8 +120,8 @@ export function withTime(history: UseHistory, elapsedMs: number, periodMs: numbe
 }
 
 /**
- * Returns the history after a change of the requests. After an increase, it takes a whole new
- * window to tell whether the increase is needed. Until then, the previous peak is used as the
+ * Returns the history after the requests have changed. After an increase, a whole new window must
+ * be measured to show whether the increase is needed. Until then, the previous peak is used as the
  * current peak.
  */
 export function withRequest(history: UseHistory, requested: Resources): UseHistory {

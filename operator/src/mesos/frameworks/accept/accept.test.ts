@@ -63,7 +63,7 @@ const group = (executor: object, ...tasks: object[]): object => ({
   launch_group: { executor: { ...EXECUTOR, ...executor }, task_group: { tasks } },
 });
 
-test('the Pods of two launches of one task id can be distinguished', async () => {
+test('two launches with the same task id produce Pods that can be distinguished', async () => {
   const launch = async (): Promise<string | undefined> => {
     await accept({ type: 'LAUNCH', launch: { task_infos: [taskInfo('a')] } });
     return world.podOf('a').metadata.annotations?.[ANNOTATION.launch];
@@ -100,7 +100,7 @@ test('the id of a task that has ended may be used again while the rest of its gr
   expect(world.pods()).toHaveLength(2);
   const statesOfA = (): readonly string[] => who.sink.updates('a').map((update) => update.state);
   expect(statesOfA().at(-1)).toBe('TASK_STARTING');
-  // Later events in the group send no update for this task, and do not wait for its
+  // Later events in the group send no update for this task, and do not wait for the task's
   // acknowledgement.
   const before = statesOfA().length;
   const exited = containerStatuses.map((containerStatus) => ({ ...containerStatus, state: ended }));
@@ -211,7 +211,7 @@ describe('LAUNCH_GROUP', () => {
       expect([state, reason]).toEqual(['TASK_ERROR', 'REASON_TASK_GROUP_INVALID']);
   });
 
-  test('a refused Pod is reported for every task', async () => {
+  test('if a Pod is refused, every task in it gets the error', async () => {
     world.scheduling.failNext = { reason: 'Forbidden', message: 'no' };
     await accept(group({}, taskInfo('a'), taskInfo('b')));
     world.scheduling.failNext = { reason: 'Forbidden', message: 'no' };
@@ -245,7 +245,7 @@ const reserve = (more: object = {}, id: string | null = 'op'): object => ({
 });
 
 describe('RESERVE and UNRESERVE', () => {
-  test('are processed in order with the launches, and reported when they are durable', async () => {
+  test('are processed in order along with the launches, and reported once they are stored', async () => {
     const labels = { labels: [{ key: 'k', value: 'v' }] };
     const refined = [
       ...RESERVED.reservations,

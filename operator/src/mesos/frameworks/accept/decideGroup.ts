@@ -10,9 +10,8 @@ import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/
 const MIN_EXECUTOR = { cpus: 10, mem: 32 * 1_048_576 } as const;
 
 /**
- * Why a task group cannot run, with the name of the field; undefined when its executor and its
- * structure are valid.
- * The tasks themselves are checked when their Pod is built.
+ * Returns why a task group cannot run, naming the invalid field. Returns undefined if the group's
+ * executor and structure are valid. The tasks themselves are checked when their Pod is built.
  * Source: Mesos `src/master/validation.cpp`, `task::group::validate` and `executor::validate`.
  */
 export function groupFault(

@@ -52,7 +52,7 @@ export interface LaunchingFramework {
   /** True if the framework has the SHARED_RESOURCES capability. */
   readonly seesShared: boolean;
   readonly podTemplate: FrameworkObject['spec']['podTemplate'];
-  /** Privileges that the principal has in addition to a restricted Pod's. Default: none. */
+  /** Privileges that the principal has beyond those allowed in a restricted Pod. Default: none. */
   readonly privileges?: Privileges;
 }
 
@@ -258,7 +258,7 @@ export class Launches {
         const context = this.#podContext(framework, accepted);
         const made = taskGroupToPod(step.tasks, step.executor, context);
         if (!made.ok) return refusedTasks(invalidGroup(step.tasks, made.refusal));
-        // SHUTDOWN names the executor of a group, so its id is stored on the Pod.
+        // A SHUTDOWN call names the group's executor, so the executor id is stored on the Pod.
         const executor = { [ANNOTATION.executorId]: step.executor.executor_id.value };
         const group = { ...made.value, pod: annotated(made.value.pod, executor) };
         accepted.ports.claim(group.pod);

@@ -41,7 +41,8 @@ export class OfferCalls {
       this.#launch(id, body, new Set());
       return;
     }
-    // The offers stay valid until the permissions are known and the agents needed are connected.
+    // Wait until the permissions are known and the required agents are connected. The offers stay
+    // valid meanwhile.
     Promise.all([this.#grantedPrivileges(registration, asked), ...arrivals])
       .then(([held]) => this.#launch(id, body, held))
       .catch((error: unknown) => log.warn('accept failed', { framework: id, error }));
@@ -103,7 +104,7 @@ export class OfferCalls {
     return held;
   }
 
-  /** How many of these offers are valid offers of the framework. */
+  /** Counts the named offers that are valid and belong to the framework. */
   #ownOffers(id: FrameworkId, named: readonly { readonly value: string }[]): number {
     const { scheduling } = this.#options;
     const asked = new Set(named.map((wireId) => offerId(wireId.value)));
@@ -122,7 +123,10 @@ export class OfferCalls {
   }
 }
 
-/** A task of a custom executor needs no privileges itself; the Pod belongs to its executor. */
+/**
+ * Returns the info from which the task's Pod is built. A task of a custom executor needs no
+ * privileges itself, because the Pod belongs to the executor.
+ */
 const asPod = (info: TaskInfo): TaskInfo =>
   info.executor === undefined || info.executor.type === 'DEFAULT'
     ? info

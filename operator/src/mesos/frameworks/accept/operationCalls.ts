@@ -13,7 +13,7 @@ export interface OperationCallsOptions extends Pick<FrameworkHubOptions, 'counts
 
 type Question = CallOf<'RECONCILE_OPERATIONS'>['body']['operations'][number];
 
-/** Handles the calls of subscribed frameworks about operations that have an id. */
+/** Handles subscribed frameworks' calls about operations that have an id. */
 export class OperationCalls {
   readonly #options: OperationCallsOptions;
 
@@ -28,7 +28,7 @@ export class OperationCalls {
     counts?.judged('operation_status_update_acknowledgements', isValid);
   }
 
-  /** An empty list means all operations. The answers have no uuid. */
+  /** Answers RECONCILE_OPERATIONS. An empty list means all operations. The answers have no uuid. */
   reconcile(id: FrameworkId, questions: readonly Question[]): void {
     const { isQuiet, operations, send } = this.#options;
     const known = new Map(

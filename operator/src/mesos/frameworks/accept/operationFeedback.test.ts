@@ -24,8 +24,8 @@ import { OperatorWorld } from '../../../../../test/support/operatorWorld.ts';
 import { createFrameworkHub, type FrameworkHub } from '../hub.ts';
 
 /**
- * Tests operation feedback across operator crashes, with real controllers and hub and a fake API
- * server that survives them.
+ * Tests operation feedback across operator crashes. The controllers and the hub are real. The API
+ * server is a fake that survives the crashes.
  */
 
 let clock: FakeClock;
@@ -233,7 +233,7 @@ test('an unacknowledged outcome is sent again by the next master, unchanged', as
   ]);
 });
 
-test('the next master reports an operation if the previous one stopped between the write and the report', async () => {
+test('the next master reports an operation if the previous master stopped between the write and the report', async () => {
   onWritten = (what) => {
     if (what === 'create Reservation') master.kill();
   };
@@ -284,7 +284,7 @@ describe('an UNRESERVE of a whole reservation', () => {
     expect(reservations()).toEqual([]);
   });
 
-  test("preserves the object's records of other operations if it has no id", async () => {
+  test("preserves the object's records of other operations if the UNRESERVE has no id", async () => {
     await master.accept(reserve('r2', 1));
     await master.accept(unreserve(undefined, 2));
     await restart();
@@ -325,7 +325,7 @@ test('an operation on two objects finishes when both are written, and fails if o
   expect(master.sent()).toEqual([finished('u2')]);
 });
 
-test('a failure is stored on the Framework before it is sent, and the next master sends it too', async () => {
+test('a failure is stored on the Framework object before it is sent, and the next master resends it', async () => {
   onWrite = (what) => {
     if (what === 'create Reservation') throw new KubeApiError('forbidden', 'not you');
   };
@@ -343,7 +343,7 @@ test('a failure is stored on the Framework before it is sent, and the next maste
   expect(master.sent()).toEqual([]);
 });
 
-test('an operation that ends while its framework is disconnected is reported when it returns', async () => {
+test('an operation that ends while its framework is disconnected is reported when the framework reconnects', async () => {
   onWritten = (what) => {
     if (what === 'create Reservation') master.leave();
   };

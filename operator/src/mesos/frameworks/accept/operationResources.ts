@@ -18,11 +18,14 @@ export interface AcceptContext {
   readonly roles: readonly string[];
   /** True if the framework has the SHARED_RESOURCES capability. */
   readonly seesShared: boolean;
-  /** Agent and role of the offers; undefined when they are not valid. */
+  /** Agent and role of the offers; undefined if the offers are invalid. */
   readonly offer: { readonly agent: string; readonly role: string } | undefined;
 }
 
-/** A valid RESERVE or UNRESERVE; whether the offers cover it is checked when it is planned. */
+/**
+ * A valid RESERVE or UNRESERVE. Whether the offers cover the operation is checked later, during
+ * planning.
+ */
 export interface RequestedReservation {
   readonly kind: 'reserve' | 'unreserve';
   readonly resources: Resources;
@@ -89,7 +92,8 @@ function resourceFault(
   const innermost = stackOfResource(resource).at(-1);
   if (innermost === undefined || !isDynamic(resource)) return 'is not dynamically reserved';
   if (kind === 'unreserve') return undefined;
-  // Anonymous callers do not know their principal, so a reservation without one is accepted.
+  // Anonymous callers do not know their principal, so a reservation without a principal is
+  // accepted.
   if (innermost.principal !== undefined && innermost.principal !== principal)
     return `is reserved by principal '${printable(innermost.principal)}', but the framework's principal is '${principal}'`;
   if (!roles.includes(innermost.role))

@@ -112,7 +112,7 @@ describe("an operation's outcome", () => {
   });
 });
 
-test('a failure is sent once it is durable', () => {
+test('a failure is sent only after it is stored', () => {
   statuses.begin(F, O);
   expect([statuses.underWay, statuses.known(F)]).toMatchObject([
     1,

@@ -14,18 +14,18 @@ export interface OperationStatusesOptions {
   /** Sends one status; false when the framework is not connected. */
   readonly deliver: (framework: FrameworkId, status: WireOperationStatus) => boolean;
   /**
-   * Stores the changed `failures` of a framework, then calls `onStored`. Finished operations are
-   * stored on their objects.
+   * Stores a framework's `failures` after they change, then calls `onStored`. Finished operations
+   * are stored on their Reservation objects instead.
    */
   readonly store: (framework: FrameworkId) => void;
   /**
-   * Called when the operation is acknowledged or its framework has completed, so its records can be
-   * removed.
+   * Called when an operation is acknowledged or its framework has completed. The operation's
+   * records can then be removed.
    */
   readonly onOver: (uuid: string) => void;
 }
 
-/** An operation that has an id from its framework. */
+/** An operation to which its framework gave an id. */
 export interface RequestedOperation {
   /** Unique name. */
   readonly operation: string;
@@ -50,21 +50,22 @@ interface TrackedOperation extends RequestedOperation, PendingUpdate {
 /** Maximum number of operations tracked per framework. The oldest is dropped first. */
 const MAX_REMEMBERED = 1_000;
 /**
- * Maximum number of acknowledged operations to remember. They are needed because the cache may
- * still show their records.
+ * Maximum number of acknowledged operations to remember. They must be remembered because the cache
+ * may still show their records.
  */
 const MAX_ACKNOWLEDGED = 10_000;
 
 /**
- * The uuid of an operation's status, derived from the operation, so that it is the same after a
- * restart.
+ * Returns the uuid for an operation's status. The uuid is derived from the operation, so it is the
+ * same after a restart.
  */
 export const operationUuid = (framework: string, operation: string): string =>
   updateUuid(framework, operation);
 
 /**
- * Status updates of operations that have an id. An outcome is resent until it is acknowledged, by
- * the next master too; a refusal by the master itself has no uuid and is sent once.
+ * Sends status updates for operations that have an id. An outcome is resent until it is
+ * acknowledged, even after a change of master. If the master itself refuses an operation, the
+ * status has no uuid and is sent once.
  * Source: Mesos `docs/operation-reconciliation.md`.
  */
 export class OperationStatuses {
@@ -78,12 +79,12 @@ export class OperationStatuses {
     this.#options = options;
   }
 
-  /** Operations in progress, of all frameworks. */
+  /** Number of operations in progress, across all frameworks. */
   get underWay(): number {
     return this.#underWay;
   }
 
-  /** Reports an operation that the master refuses: once, without an agent. */
+  /** Reports that the master refused an operation. The status is sent once and names no agent. */
   refuse(framework: FrameworkId, id: string, message: string): void {
     this.#options.deliver(framework, {
       operation_id: { value: id },

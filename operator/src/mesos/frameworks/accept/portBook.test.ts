@@ -54,7 +54,7 @@ const podWith = (more: Partial<Pod['spec']>, ...hostPorts: readonly number[]): P
   },
 });
 
-test('an offer contains all free ports of its agent, in the format of its other resources', () => {
+test("an offer contains all free ports of its agent, in the same format as the offer's other resources", () => {
   expect(offered('1')).toBe('100-109');
   const wire = book.onto(WIRE, US, { id: offerId('2'), agent: agentId('n2') });
   expect(wire.resources[1]).toEqual({

@@ -13,7 +13,7 @@ export interface PortBookOptions {
   readonly clock: Clock;
   /** All Pods on the agent, including those that are not tasks. */
   readonly podsOn: (agent: AgentId) => readonly Pod[];
-  /** Ports held by the tasks of an executor's Pod, whether its spec lists them or not. */
+  /** Ports held by the tasks in an executor's Pod, whether or not the Pod's spec lists them. */
   readonly portsInExecutor: (pod: Pod) => readonly number[];
   readonly isOutstanding: (framework: FrameworkId, offer: OfferId) => boolean;
 }

@@ -34,8 +34,8 @@ const INTERRUPTED =
   'the operator stopped during the operation, which may be partly done; check the next offers';
 
 /**
- * Reads the operation records on Reservation objects: reports operations that the previous master
- * finished, and removes the records of acknowledged ones.
+ * Processes the operation records on Reservation objects. Reports operations that the previous
+ * master finished, and removes the records of acknowledged operations.
  */
 export class RecordedOperations {
   readonly #options: RecordedOperationsOptions;
@@ -102,7 +102,10 @@ export class RecordedOperations {
     return !statuses.isOver(record.framework, record.operation) && isAwaited(record);
   }
 
-  /** Objects with a record of the operation, those with a `begun` record first. */
+  /**
+   * Returns the objects that have a record of the operation. Objects with a `begun` record come
+   * first.
+   */
   #objectsWith(uuid: string): readonly string[] {
     const begun: string[] = [];
     const finished: string[] = [];
@@ -113,8 +116,8 @@ export class RecordedOperations {
   }
 
   /**
-   * Removes the records sequentially, `begun` records first: if a crash left only a `begun` record,
-   * it would be reported as a failure.
+   * Removes the records one at a time, `begun` records first. If a crash left only a `begun`
+   * record, the operation would be reported as failed.
    */
   async #clean(uuid: string): Promise<void> {
     for (const name of this.#objectsWith(uuid)) await this.#removeRecord(uuid, name);

@@ -5,7 +5,10 @@ import { volumeNames } from '../../../reservations/planVolume.ts';
 import type { HeldVolume } from '../pod/podConfig.ts';
 import type { RequestedVolumes } from './volumeOperations.ts';
 
-/** The persistent volumes of accepted offers, after the operations that precede a launch. */
+/**
+ * Tracks the persistent volumes in accepted offers, including changes made by operations that
+ * precede a launch.
+ */
 export class VolumeBook {
   readonly #volumes = new Map<string, HeldVolume>();
   readonly #framework: string;
@@ -33,7 +36,8 @@ export class VolumeBook {
   }
 
   /**
-   * Applies an operation that precedes the next launch; if it is refused, that launch fails too.
+   * Applies an operation that precedes the next launch. If the operation is refused, that launch
+   * fails too.
    */
   note(asked: RequestedVolumes, operation: string): void {
     switch (asked.kind) {

@@ -12,7 +12,10 @@ import { type AcceptContext, stackOfResource } from './operationResources.ts';
 
 type Unnamed<Operation> = Operation extends unknown ? Omit<Operation, 'operation'> : never;
 
-/** A valid operation on volumes; whether the offers contain them is checked when it is planned. */
+/**
+ * A valid operation on volumes. Whether the offers contain the volumes is checked later, during
+ * planning.
+ */
 export type RequestedVolumes = Unnamed<VolumeOperation>;
 
 export const VOLUME_OPERATIONS = ['CREATE', 'DESTROY', 'GROW_VOLUME', 'SHRINK_VOLUME'] as const;

@@ -72,7 +72,7 @@ const part = (reservationId: string, mb: number) => ({
   reservationId,
 });
 
-/** An offer with 8 MB of the reservation left, and both volumes. */
+/** Sends an offer that contains both volumes and the remaining 8 MB of the reservation. */
 const offerTo = (subscription: Subscription) =>
   world.scheduling.offer(frameworkId(subscription.id), {
     resources: { cpus: 4000, mem: 2 ** 30, disk: 64 * MB },
@@ -266,7 +266,7 @@ describe('a task with volumes', () => {
   const mounts = (pod: Pod | undefined) =>
     pod?.spec.containers[0]?.volumeMounts?.map((mount) => [mount.name, mount.mountPath]);
 
-  test('mounts their claims, and counts an exclusive volume but not a shared volume as its disk', async () => {
+  test("mounts the volumes' claims, and counts exclusive volumes but not shared volumes as the task's disk", async () => {
     await accept(task(volume('data', 16), volume('all', 8, { shared: {} }, '/all'), disk(4)));
     const [pod] = world.pods();
     expect(claims(pod)).toEqual(['mezzo-own', 'mezzo-common']);

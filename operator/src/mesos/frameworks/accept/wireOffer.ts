@@ -23,7 +23,7 @@ export const DEFAULT_AGENT_PORT = 5051;
 const AGENT_PATH = '/slave(1)';
 const NANOS_PER_MS = 1_000_000;
 
-/** Data from outside the offer that its wire form includes. */
+/** Additional data needed to build an offer's wire form. */
 export interface OfferSurroundings {
   readonly node: Node | undefined;
   /** Reservations by name. */
@@ -131,7 +131,10 @@ function wireUnavailability({ startMs, durationMs }: Unavailability): WireUnavai
   };
 }
 
-/** Labels of Kubernetes itself are not attributes; region and zone are reported as the domain. */
+/**
+ * Matches Kubernetes's own labels, which do not become attributes. Region and zone are reported as
+ * the domain.
+ */
 const KUBERNETES_OWN = /(^|\.)(kubernetes|k8s)\.io\//;
 
 function attributesOf(node: Node | undefined): Pick<WireOffer, 'attributes'> {

@@ -102,8 +102,8 @@ export const isShrinkRefused = (message: string): boolean =>
   message.includes('memory limits cannot be decreased');
 
 /**
- * Annotations for the ledger: resources that Pod requests cannot express, and those charged to
- * reservations.
+ * Returns the annotations for the ledger. They list resources that Pod requests cannot express, and
+ * resources charged to reservations.
  */
 export function ledgerAnnotations(
   pod: Pod,
@@ -119,8 +119,9 @@ export const reservedOf = (
   formatResources(parsedAmounts(annotations?.[ANNOTATION.reserved]));
 
 /**
- * Computes the annotations for reserved resources. The Pod starts with the reserved part of its
- * first task; each later task adds its part, which is removed when that task ends.
+ * Computes the annotations for reserved resources. The Pod starts with its first task's reserved
+ * resources. Each later task's reserved resources are added when the task starts and removed when
+ * it ends.
  */
 function reservedAnnotations(
   pod: Pod,
@@ -149,8 +150,8 @@ function reservedAnnotations(
 }
 
 /**
- * The patch of the annotation for resources that Pod requests cannot express; undefined when it is
- * up to date.
+ * Returns the patch for the annotation that lists resources that Pod requests cannot express.
+ * Returns undefined if the annotation is up to date.
  */
 function countedAnnotation(
   pod: Pod,
@@ -186,9 +187,9 @@ export function resizeStateOf(pod: Pod): ResizeState {
 }
 
 /**
- * Returns false while the kubelet may still apply an earlier size to the container. If the Pod
- * shrank during that time, it would appear to take back resources that were already offered to
- * others.
+ * Returns false while the kubelet may still apply an earlier size to the container. If the Pod were
+ * shrunk during that time, it would appear to take back resources that were already offered to
+ * other frameworks.
  */
 function hasKubeletSeen({ metadata: { generation }, status }: Pod): boolean {
   const observed = status?.observedGeneration;

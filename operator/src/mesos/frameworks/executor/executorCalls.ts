@@ -104,10 +104,10 @@ export class ExecutorCalls {
   }
 
   /**
-   * Authenticates the caller. It must call from the Pod's own address, or present the Pod's token
-   * from an address that belongs to no other Pod. A token, if sent, must always be valid. The token
-   * alone is not proof, because anyone who may read Pods can read it. The address alone is not
-   * proof for a Pod on the host network.
+   * Authenticates the caller. The caller must call from the Pod's own address, or present the Pod's
+   * token from an address that belongs to no other Pod. A token, if sent, must always be valid. The
+   * token alone is not proof, because anyone with permission to read Pods can read the token. The
+   * address alone is not proof for a Pod on the host network.
    */
   #callerFault({ pod }: ExecutorEntry, peer: string, token: string | undefined): Reply | undefined {
     const own = addressesOf(pod);
@@ -168,8 +168,8 @@ export class ExecutorCalls {
   }
 
   /**
-   * Writes an update to the Pod and acknowledges it; undefined when the executor must send it again
-   * later.
+   * Writes an update to the Pod and returns the acknowledgement. Returns undefined if the executor
+   * must resend the update later.
    */
   async #record(
     entry: ExecutorEntry,
@@ -210,7 +210,10 @@ const addressesOf = ({ status }: Pod): readonly string[] => [
   ...(status?.podIPs ?? []).map((podIp) => podIp.ip),
 ];
 
-/** Executors send unacknowledged updates in any order; the terminal one must come last. */
+/**
+ * Sorts updates so that a terminal update comes last. Executors send unacknowledged updates in any
+ * order.
+ */
 const endsLast = (updates: readonly ExecutorStatus[]): readonly ExecutorStatus[] =>
   updates.toSorted(
     (left, right) =>

@@ -47,8 +47,8 @@ export interface ExecutorEntry {
 }
 
 /**
- * Container end causes that are reported to the executor's tasks as "Executor terminated". Other
- * causes are reported individually.
+ * Causes of a container's end that are reported as "Executor terminated" for the executor's tasks.
+ * Other causes are reported individually.
  */
 const TERMINATED: ReadonlySet<EndCause> = new Set([
   'finished',
@@ -75,7 +75,7 @@ export const isExecutorAlive = (entry: ExecutorEntry): boolean =>
   !hasExecutorEnded(entry) && entry.pod.metadata.deletionTimestamp === undefined;
 
 /**
- * The next update of the executor that its framework has not acknowledged; undefined when there is
+ * Returns the task's next update that the framework has not acknowledged; undefined if there is
  * none.
  */
 export function recordedStatus(entry: ExecutorEntry, task: TaskId): StoredStatus | undefined {
@@ -89,8 +89,8 @@ export function recordedStatus(entry: ExecutorEntry, task: TaskId): StoredStatus
 export type EndedExecutor = Pick<ExecutorEntry, 'agent' | 'executor' | 'gone' | 'pod' | 'view'>;
 
 /**
- * The terminal status of a task whose executor ended without sending one; undefined while the
- * executor runs.
+ * Returns the terminal status for a task whose executor ended without sending a terminal status.
+ * Returns undefined while the executor runs.
  */
 export function endStatus(entry: EndedExecutor, task: TaskId): StoredStatus | undefined {
   const { pod, gone, view } = entry;
@@ -113,7 +113,7 @@ export function endStatus(entry: EndedExecutor, task: TaskId): StoredStatus | un
   });
 }
 
-/** A status that the operator creates instead of the executor. */
+/** Builds a status that the operator sends in place of the executor. */
 export function statusFor(
   entry: Pick<ExecutorEntry, 'agent' | 'executor'>,
   task: string,

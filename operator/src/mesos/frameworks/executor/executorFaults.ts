@@ -6,12 +6,12 @@ import { taskFault } from '../pod/taskToPod.ts';
 import { amountsFault } from './executorAmounts.ts';
 import { jsonBytes, newTask } from './executorRecord.ts';
 
-/** Maximum size of one task's description, which is stored on its executor's Pod. */
+/** Maximum size of one task's description. The description is stored on the executor's Pod. */
 const MAX_TASK_BYTES = 65_536;
 
 /**
- * Why a task of a custom executor is invalid, with the name of the field; undefined when it is
- * valid.
+ * Returns why a custom executor's task is invalid, naming the invalid field. Returns undefined if
+ * the task is valid.
  * Source of the checks: Mesos `src/master/validation.cpp`, `task::internal::validateTask` and
  * `executor::validate`.
  */
@@ -53,7 +53,10 @@ function executorFault(executor: ExecutorInfo, framework: FrameworkId): string |
   return undefined;
 }
 
-/** Why a running executor differs from the one that a task names; undefined when they are equal. */
+/**
+ * Describes how a running executor differs from the executor that a task names; undefined if they
+ * are equal.
+ */
 export function mismatchFault(running: ExecutorInfo, named: ExecutorInfo): string | undefined {
   const left = comparable(running);
   const right = comparable(named);

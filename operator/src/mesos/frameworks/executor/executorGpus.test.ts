@@ -21,7 +21,7 @@ afterEach(() => all.world.stop());
 const gpus = (value: number): object => ({ name: 'gpus', type: 'SCALAR', scalar: { value } });
 const OFFERED = { resources: { cpus: 4000, mem: 2 ** 30, gpus: 4000 } };
 
-test("an executor holds its own GPUs and its first task's GPUs until it ends", async () => {
+test("an executor holds its own GPUs and its first task's GPUs until the executor ends", async () => {
   const executor = { ...EXECUTOR, resources: [...EXECUTOR.resources, gpus(1)] };
   const first = inExecutor('one', { executor, resources: [...EXECUTOR.resources, gpus(2)] });
   const second = inExecutor('two', { executor });

@@ -41,7 +41,7 @@ interface StartingExecutor {
   cancel: CancelTimer | undefined;
 }
 
-/** After this time without a Pod in the cache, the launch has failed. */
+/** A launch fails if its Pod is not in the cache after this time. */
 const STARTING_LIMIT_MS = 120_000;
 const GONE: LaunchFailure = {
   reason: 'AgentLost',
@@ -49,8 +49,8 @@ const GONE: LaunchFailure = {
 };
 
 /**
- * Launches the tasks of custom executors. The first task creates the Pod; later tasks are added to
- * it, and the Pod is resized.
+ * Launches the tasks of custom executors. The first task creates the Pod. Later tasks are added to
+ * that Pod, which is then resized.
  */
 export class ExecutorLaunches {
   readonly #options: ExecutorLaunchesOptions;
@@ -133,8 +133,8 @@ export class ExecutorLaunches {
   }
 
   /**
-   * Plans a task that joins an existing executor. The Pod in the request is never created: it only
-   * reserves capacity in the ledger until the executor's Pod is resized.
+   * Plans a task that joins an existing executor. The Pod in the launch request is never created.
+   * It only reserves capacity in the ledger until the executor's Pod is resized.
    */
   #joining(
     info: TaskInfo,

@@ -28,8 +28,8 @@ interface Link {
 const CONNECT_TIMEOUT_MS = 10_000;
 
 /**
- * The streams of node agents, which relay the streams of their executors. Each node has one stream:
- * a new stream replaces the old.
+ * Manages the streams to node agents, which relay their executors' streams. Each node has one
+ * stream; a new stream replaces the old stream.
  */
 export class ExecutorLinks {
   readonly #links = new Map<string, Link>();
@@ -58,8 +58,8 @@ export class ExecutorLinks {
   }
 
   /**
-   * Resolves when the agent of the node connects, or after a time-out; undefined if it is
-   * connected.
+   * Returns a promise that resolves when the node agent connects or the wait times out. Returns
+   * undefined if the node agent is already connected.
    */
   arrival(node: string): Promise<void> | undefined {
     if (this.#links.has(node)) return undefined;
@@ -73,7 +73,7 @@ export class ExecutorLinks {
     return arrival.promise;
   }
 
-  /** `host:port` of the agent on the node; undefined while it is not connected. */
+  /** `host:port` of the node agent; undefined while the node agent is not connected. */
   endpointOf(node: string): string | undefined {
     return this.#links.get(node)?.endpoint;
   }

@@ -16,17 +16,17 @@ import { portsIn } from './executorPorts.ts';
 import { newTask, taskKey } from './executorRecord.ts';
 
 /**
- * Source: Mesos `src/slave/constants.hpp`, `DEFAULT_EXECUTOR_SHUTDOWN_GRACE_PERIOD` and its
- * neighbours.
+ * Source: Mesos `src/slave/constants.hpp`, `DEFAULT_EXECUTOR_SHUTDOWN_GRACE_PERIOD` and the
+ * constants next to it.
  */
 const SHUTDOWN_GRACE_SECONDS = 5;
 const RECOVERY_TIMEOUT = '15mins';
 const SUBSCRIPTION_BACKOFF_MAX = '2secs';
 const TOKEN_VARIABLE = 'MESOS_EXECUTOR_AUTHENTICATION_TOKEN';
 
-/** Facts for an executor's Pod that other Pods do not need. */
+/** Inputs that only an executor's Pod needs. */
 export interface ExecutorFacts {
-  /** `host:port` of the agent on its node. */
+  /** `host:port` of the node agent on the executor's node. */
   readonly endpoint: string;
   /** Authenticates the calls of this executor. */
   readonly token: string;
@@ -35,9 +35,9 @@ export interface ExecutorFacts {
 }
 
 /**
- * The Pod of a custom executor with its first task, complete except for its node. The executor's
- * command and container are translated and checked like those of a task.
- * Errors: a message with the field, for TASK_ERROR with REASON_TASK_INVALID.
+ * Builds the Pod for a custom executor and its first task. Everything is set except the node. The
+ * executor's command and container are translated and checked in the same way as a task's.
+ * Errors: a message that names the field, for TASK_ERROR with REASON_TASK_INVALID.
  */
 export function executorToPod(
   info: TaskInfo,
@@ -70,8 +70,8 @@ export function executorToPod(
 }
 
 /**
- * On the host network, ports belong to the tasks instead of the Pod and are freed when the task
- * ends, so the container lists only the executor's own ports.
+ * On the host network, the container lists only the executor's own ports. Other ports belong to a
+ * task instead of the Pod, and are freed when that task ends.
  */
 function withOwnPorts(
   container: Container,
@@ -92,7 +92,7 @@ const NAMES = {
   shared: undefined,
 };
 
-/** The executor and the resources of its first task, as one task. */
+/** Combines the executor and its first task's resources into one TaskInfo. */
 export function executorAsTask(info: TaskInfo, executor: ExecutorInfo): TaskInfo {
   const { command, container, labels } = executor;
   return {

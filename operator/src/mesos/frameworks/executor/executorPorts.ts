@@ -4,12 +4,12 @@ import { takenPorts } from '../pod/ports.ts';
 import { executorViewOf, hasTaskEnded } from './executorRecord.ts';
 
 /**
- * Ports of an executor's tasks. The host ports of a Pod with its own network are fixed when it is
- * created. A Pod on the host network can listen on any port, so each of its tasks holds its ports
- * until it ends.
+ * Ports of an executor's tasks. If a Pod has its own network, its host ports are fixed when the Pod
+ * is created. A Pod on the host network can listen on any port, so each task holds its ports only
+ * until the task ends.
  */
 
-/** Ports held by the live tasks of an executor; none for other Pods. */
+/** Ports held by the live tasks in an executor's Pod. Empty if the Pod is not an executor. */
 export function portsInExecutor(pod: Pod): readonly number[] {
   const view = executorViewOf(pod);
   if (view === undefined) return [];

@@ -16,10 +16,7 @@ const FIRST_LIMIT_MS = 60_000;
 /** The same limit as in the executor's `MESOS_RECOVERY_TIMEOUT`. */
 const RETURN_LIMIT_MS = 15 * 60_000;
 
-/**
- * Limits the time that a running executor may be unsubscribed while the agent of its node is
- * connected.
- */
+/** Limits how long a running executor may stay unsubscribed while its node agent is connected. */
 export class ExecutorPresence {
   readonly #options: ExecutorPresenceOptions;
   /** Timers by Pod uid. */

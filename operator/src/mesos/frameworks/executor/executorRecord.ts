@@ -25,8 +25,8 @@ import { frameworkOf } from '../status/taskRecord.ts';
  */
 
 /**
- * A status that its framework has not acknowledged; other fields from the executor are stored
- * unchanged.
+ * A status that the framework has not acknowledged yet. Any other fields that the executor sent are
+ * stored unchanged.
  */
 const StoredStatus = z.looseObject({
   task_id: z.object({ value: z.string() }),
@@ -47,8 +47,8 @@ const StoredTask = z.object({
   /** Uuids of the last updates, to recognize duplicates. */
   known: z.array(z.string()),
   /**
-   * The part of the task's resources that is charged to reservations, as quantities. For the first
-   * task, it is stored on the Pod itself.
+   * The part of the task's resources that is charged to reservations, as quantities. The first
+   * task's part is stored on the Pod itself instead.
    */
   reserved: z.record(z.string(), z.string()).optional(),
   /** Set when the framework has killed the task. */
@@ -105,7 +105,7 @@ function readView(pod: Pod): ExecutorView | undefined {
   return { framework, agent, info, tasks, volumes };
 }
 
-/** Quantities of an annotation; one that cannot be parsed counts as empty. */
+/** Parses the quantities in an annotation. An annotation that cannot be parsed counts as empty. */
 export function parsedAmounts(text: string | undefined): Resources {
   return parseResources(parsed(Quantities, text));
 }
@@ -150,8 +150,8 @@ export const hasNoUpdate = (task: StoredTask): boolean =>
   task.updates.length === 0 && task.state === 'TASK_STAGING';
 
 /**
- * Returns the task with the update appended. Returns it unchanged for a duplicate or after the task
- * has ended, and undefined if too many updates are waiting.
+ * Returns the task with the update appended. Returns the task unchanged if the update is a
+ * duplicate or the task has ended. Returns undefined if too many updates are waiting.
  */
 export function withUpdate(task: StoredTask, status: StoredStatus): StoredTask | undefined {
   if (task.known.includes(status.uuid) || hasTaskEnded(task)) return task;
@@ -164,8 +164,8 @@ export function withUpdate(task: StoredTask, status: StoredStatus): StoredTask |
 }
 
 /**
- * Returns the task with an acknowledged update removed, or undefined if that was its terminal
- * update.
+ * Returns the task with an acknowledged update removed. Returns undefined if the acknowledged
+ * update was the task's terminal update.
  */
 export function withoutUpdate(task: StoredTask, uuid: string): StoredTask | undefined {
   const acknowledged = task.updates.find((update) => update.uuid === uuid);
@@ -178,7 +178,7 @@ export function withoutUpdate(task: StoredTask, uuid: string): StoredTask | unde
   };
 }
 
-/** The annotations that differ between two records; null removes one. */
+/** Returns the annotations that differ between two records. A null value removes the annotation. */
 export function annotationsFor(
   framework: FrameworkId,
   before: ReadonlyMap<TaskId, StoredTask>,

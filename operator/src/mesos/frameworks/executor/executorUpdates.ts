@@ -43,7 +43,7 @@ export interface ExecutorUpdatesOptions {
   readonly send: (framework: FrameworkId, event: SchedulerEvent) => boolean;
   /** Called when a new task has been stored on its executor's Pod. */
   readonly onTaskSeen: (framework: FrameworkId, task: TaskId) => void;
-  /** Called when the record of an ended task has been removed, so its id may be reused. */
+  /** Called when an ended task's record has been removed, so the task id may be reused. */
   readonly onTaskForgotten: (entry: ExecutorEntry, task: TaskId) => void;
   readonly onChanged: (entry: ExecutorEntry) => void;
   /** Called when the framework has killed the task. */
@@ -63,8 +63,8 @@ export interface ExecutorUpdatesOptions {
 const LAST_UPDATES_MS = 6_000;
 
 /**
- * Watches the Pods of custom executors and sends task updates to frameworks: in order, until
- * acknowledged.
+ * Watches the Pods of custom executors and sends task updates to frameworks. Updates are sent in
+ * order, and each is resent until it is acknowledged.
  */
 export class ExecutorUpdates implements PodFollower {
   readonly #options: ExecutorUpdatesOptions;
@@ -246,7 +246,7 @@ export class ExecutorUpdates implements PodFollower {
     else releasePod(this.#options.pods, entry.pod);
   }
 
-  /** Updates stay in order: the next one waits for the acknowledgement of the previous one. */
+  /** Updates stay in order: an update is sent only after the previous update is acknowledged. */
   #offer(entry: ExecutorEntry, task: TaskId, followed: TaskEntry): void {
     if (followed.pending !== undefined || followed.isOver) return;
     const status =

@@ -19,8 +19,8 @@ import {
 } from './executorRecord.ts';
 
 /**
- * Changes the record in place; false when it would get too large. Must be repeatable, since it runs
- * again after a conflict.
+ * Changes the record in place. Returns false if the record would get too large. An edit must be
+ * repeatable, since it runs again after a conflict.
  */
 export type RecordEdit = (tasks: Map<TaskId, StoredTask>, view: ExecutorView) => boolean;
 
@@ -58,9 +58,9 @@ interface Queue {
 const RETRY: BackOff = { firstMs: 200, longestMs: 10_000 };
 
 /**
- * Writes the records of executors, one write at a time per Pod; changes that arrive meanwhile are
- * merged into the next write. Retries through conflicts, lost replies and outages of the API server
- * until the change is stored.
+ * Writes executor records, one write at a time per Pod. Changes that arrive during a write are
+ * merged into the next write. Retries after conflicts, lost replies and API server outages, until
+ * the change is stored.
  */
 export class ExecutorWriter {
   readonly #options: ExecutorWriterOptions;
@@ -139,14 +139,14 @@ export class ExecutorWriter {
     this.#queues.delete(queue.uid);
   }
 
-  /** Ends all waiting changes: the Pod cannot be written any more. */
+  /** Resolves all waiting changes as `gone`, because the Pod can no longer be written. */
   #end(queue: Queue): void {
     queue.isRunning = false;
     this.#queues.delete(queue.uid);
     for (const pendingEdit of queue.waiting.splice(0)) pendingEdit.resolve('gone');
   }
 
-  /** True when it made progress, so that more may be left to write. */
+  /** Makes one write. Returns true if it made progress, in which case more may be left to write. */
   async #writeOnce(queue: Queue): Promise<boolean> {
     const pod = queue.latest;
     const view = executorViewOf(pod);

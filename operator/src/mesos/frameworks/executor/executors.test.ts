@@ -72,7 +72,7 @@ describe('launch', () => {
     expect(named()).toBeUndefined();
   });
 
-  test('an additional task is charged to the reservations of its offer until it ends', async () => {
+  test("an additional task is charged to its offer's reservations until the task ends", async () => {
     const reserved = async (task: string, cpus: number): Promise<void> => {
       const offer = world.scheduling.offer(frameworkId(harness.who.id), {
         resources: { cpus: 4000, mem: 2 ** 30 },
@@ -93,7 +93,7 @@ describe('launch', () => {
     harness.run();
     await harness.subscribe();
     await harness.update('one', 'TASK_FINISHED', 1);
-    // The executor's own part stays.
+    // The reserved resources of the executor itself are still charged.
     expect(charged()).toBe('{"cpus":"200m"}');
     await harness.update('three', 'TASK_FINISHED', 2);
     expect(charged()).toBe('{"cpus":"100m"}');
@@ -228,7 +228,7 @@ describe('launch', () => {
     expect(world.pods()).toEqual([]);
   });
 
-  test('a different ExecutorInfo with the same id is refused, an equal one is accepted', async () => {
+  test('refuses a different ExecutorInfo with the same id, and accepts an identical ExecutorInfo', async () => {
     await harness.launch(inExecutor('one'));
     await harness.launch(
       inExecutor('two', { executor: { ...EXECUTOR, command: { value: './other' } } }),
@@ -309,7 +309,7 @@ describe('updates', () => {
     expect((await harness.update('one', 'TASK_RUNNING', 17)).status).toBe(202);
   });
 
-  test('of an unknown task are acknowledged, and the task is killed', async () => {
+  test('for an unknown task are acknowledged, and the task is killed', async () => {
     expect(types(await harness.update('ghost', 'TASK_RUNNING', 1))).toEqual([
       'ACKNOWLEDGED',
       'KILL',
@@ -318,7 +318,7 @@ describe('updates', () => {
     expect(harness.statesOf('ghost')).toEqual([]);
   });
 
-  test('that the framework has not acknowledged are sent again by the next operator, with the same uuid', async () => {
+  test('are resent by the next operator, with the same uuid, if the framework has not acknowledged them', async () => {
     await harness.update('one', 'TASK_RUNNING', 1);
     world.restart();
     harness.who = await world.subscribe({ id: { value: harness.who.id }, failover_timeout: 600 });
@@ -331,7 +331,7 @@ describe('updates', () => {
     expect(harness.commands).toEqual([]);
   });
 
-  test('that an executor buffered while its node agent was down arrive with SUBSCRIBE and are sent in order', async () => {
+  test('buffered by an executor while its node agent was down arrive with SUBSCRIBE and are forwarded in order', async () => {
     const reply = await harness.subscribe(
       [inExecutor('one')],
       [statusOf('one', 'TASK_FINISHED', 2), statusOf('one', 'TASK_RUNNING', 1)],
@@ -358,7 +358,7 @@ describe('updates', () => {
     expect(types(await harness.subscribe([inExecutor('one')]))).toEqual(['SUBSCRIBED']);
   });
 
-  test('a restarted operator sends a task again unless the agent reports it as sent', async () => {
+  test('a restarted operator resends a task unless the node agent reports that the task was already sent', async () => {
     world.restart();
     harness.link([{ pod: uid(), launched: ['one'] }]);
     expect(harness.commands).toEqual([]);
@@ -383,7 +383,7 @@ describe('authentication of executors', () => {
     ).toBe(200);
   });
 
-  test('rejects a wrong token, another address without a token, and another Pod that has the token', async () => {
+  test('rejects a wrong token, a call from another address without a token, and a call from another Pod with the right token', async () => {
     expect((await harness.call(subscribeCall, { token: 'wrong' })).status).toBe(401);
     expect((await harness.call(subscribeCall, { peer: '192.0.2.9' })).status).toBe(401);
     const status = { phase: 'Running', podIP: '10.1.0.77' };
@@ -425,7 +425,7 @@ describe('authentication of executors', () => {
     expect(await harness.call({ type: 'UPDATE' })).toMatchObject({ status: 400 });
   });
 
-  test('the type UNKNOWN is answered with 501, a type that does not exist with 400', async () => {
+  test('a call of type UNKNOWN gets 501, and a call of a nonexistent type gets 400', async () => {
     expect(await harness.call({ type: 'UNKNOWN' })).toMatchObject({ status: 403 });
     await harness.subscribe();
     expect(await harness.call({ type: 'UNKNOWN' })).toMatchObject({ status: 501 });
@@ -458,7 +458,7 @@ describe('messages, kills and termination', () => {
     expect(harness.commands.map((command) => command.event)).toEqual([
       { type: 'KILL', kill: { task_id: { value: 'one' }, kill_policy } },
     ]);
-    // A KILL lost with the stream is resent on the next stream.
+    // If a KILL is lost because the stream broke, it is resent on the next stream.
     expect(types(await harness.subscribe([inExecutor('one'), inExecutor('two')]))).toEqual([
       'SUBSCRIBED',
       'KILL',

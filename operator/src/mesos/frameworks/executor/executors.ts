@@ -107,8 +107,8 @@ export class Executors {
   }
 
   /**
-   * Returns the promises to await before launching these tasks: one for each node agent that their
-   * executors need and that is not connected yet.
+   * Returns the promises to await before launching these tasks. There is one promise for each node
+   * agent that an executor needs and that has not connected yet.
    */
   arrivalsFor(tasks: readonly TaskInfo[]): readonly Promise<void>[] {
     const agents = tasks.flatMap((task) =>
@@ -284,8 +284,8 @@ export class Executors {
   }
 
   /**
-   * The events to send to the executor now, in order; marks them as sent. Empty while it is not
-   * connected.
+   * Returns the events to send to the executor now, in order, and marks them as sent. Returns no
+   * events while the executor is not connected.
    */
   #takePendingEvents(entry: ExecutorEntry): readonly ExecutorEvent[] {
     const session = this.#sessionOf(entry);

@@ -7,7 +7,10 @@ import { AskedPrivileges } from './privileges.ts';
 import { partsOf } from './taskParts.ts';
 
 const NAMES = { container: 'task', fetcher: 'fetch', sandbox: 'sandbox', shared: 'shared' };
-/** Placeholder resources: they need no privilege and could not be checked without the offers. */
+/**
+ * Placeholder for a task's resources. The real resources need no privilege, and cannot be checked
+ * without the offers.
+ */
 const PLACEHOLDER_RESOURCES: TaskInfo['resources'] = [
   { name: 'cpus', type: 'SCALAR', scalar: { value: 0 }, reservations: [] },
 ];
@@ -39,7 +42,8 @@ export function privilegesAsked(infos: readonly TaskInfo[]): ReadonlySet<Privile
 const SERVICE_ACCOUNT = /^system:serviceaccount:([^:]+):[^:]+$/;
 
 /**
- * The principal with this name; for a service account, with the groups that follow from the name.
+ * Returns the principal with this name. For a service account, adds the groups that the name
+ * implies.
  */
 export function principalNamed(name: string): Principal {
   const namespace = SERVICE_ACCOUNT.exec(name)?.[1];

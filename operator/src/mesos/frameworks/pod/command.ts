@@ -13,8 +13,8 @@ export interface ImageChoice {
 /**
  * Translates a CommandInfo to a container's command and arguments. With `shell` (the default),
  * `value` runs in `/bin/sh -c`. Otherwise `value` is the program and `arguments` is its whole argv,
- * including argv[0]; with a Docker image, all of them are passed as arguments. Without `value`, the
- * image's entrypoint gets the arguments.
+ * including argv[0]. With a Docker image, every entry of `arguments` is passed as an argument.
+ * Without `value`, the image's entrypoint gets the arguments.
  * Source: Mesos `docs/container-image.md`, `src/docker/docker.cpp`.
  */
 export function commandOf(

@@ -18,10 +18,13 @@ export interface ParameterEffects {
 }
 
 type Effect = Partial<ParameterEffects>;
-/** Translates the value of one parameter; the error says what is wrong with it. */
+/**
+ * Translates the value of one parameter. On error, returns a message that explains why the value is
+ * invalid.
+ */
 type Reader = (value: string) => Translated<Effect>;
 
-/** `docker run` flags that are translated; every other one is refused. */
+/** `docker run` flags that are translated. All other flags are refused. */
 const READERS: { readonly [key: string]: Reader } = {
   env: (value) => {
     const [name = '', ...rest] = value.split('=');

@@ -12,10 +12,10 @@ const SECRET_NAME = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
 const SECRET_KEY = /^[-._a-zA-Z0-9]{1,253}$/;
 
 /**
- * The environment of a task: its own variables, then those that Mesos sets for every task, which
- * cannot be overridden.
- * For duplicate names the last value wins, since Kubernetes requires unique names.
- * Like Mesos, it sets no `PORT` variables: frameworks do that themselves.
+ * Returns a task's environment: its own variables, followed by the variables that Mesos sets for
+ * every task. A task cannot override the Mesos variables. For duplicate names the last value wins,
+ * since Kubernetes requires unique names. As in Mesos, no `PORT` variables are set: frameworks set
+ * them.
  * Source: Mesos `src/slave/slave.cpp`, `executorEnvironment`; `src/launcher/executor.cpp`.
  */
 export function environmentOf(
@@ -72,7 +72,7 @@ function variableOf(variable: EnvironmentVariable, field: string): Translated<En
   return ok({ name: variable.name, valueFrom: { secretKeyRef: secret.value } });
 }
 
-/** The entry of a Kubernetes Secret, in the task's namespace, that a Mesos secret refers to. */
+/** Resolves a Mesos secret to an entry of a Kubernetes Secret in the task's namespace. */
 export function secretKeyOf(
   secret: Secret,
   field: string,

@@ -15,12 +15,13 @@ const SHARED = 'shared';
 const MAX_TASKS = 64;
 
 /**
- * One Pod with a container per task, for LAUNCH_GROUP. Its tasks start together, share a network
- * and, on request, a folder. When one of them fails or is killed, the others are killed too, as by
- * Mesos's default executor.
- * The executor itself has no process here and uses no resources.
+ * Builds the Pod for a LAUNCH_GROUP, with one container per task. The tasks start together and
+ * share a network. They can also share a folder on request. When one task fails or is killed, the
+ * others are killed too, as with Mesos's default executor. The executor itself has no process here
+ * and uses no resources.
  *
- * Output: `task` is the first task's id. Errors: as for `taskToPod`, with the id of the task.
+ * Output: `task` is the first task's id. Errors: the same as for `taskToPod`, plus the id of the
+ * invalid task.
  */
 export function taskGroupToPod(
   infos: readonly TaskInfo[],
@@ -32,7 +33,7 @@ export function taskGroupToPod(
   if (infos.length > MAX_TASKS) return refuse(`task_group.tasks: more than ${MAX_TASKS}`);
   const all: TaskParts[] = [];
   for (const [index, given] of infos.entries()) {
-    // The executor is set for the group; its tasks may omit it.
+    // The executor is set on the group, so the group's tasks may omit it.
     const info = { ...given, executor };
     const fault = taskFault(info) ?? memberFault(info);
     const parts = fault === undefined ? partsOf(info, context, namesAt(index)) : refuse(fault);

@@ -8,8 +8,8 @@ const DEFAULT_GRACE_SECONDS = 3;
 const MAX_GRACE_SECONDS = 86_400;
 
 /**
- * Returns a kill policy's grace period, rounded up to whole seconds. Returns the default if none is
- * set, and undefined if it is negative.
+ * Returns a kill policy's grace period, rounded up to whole seconds. Returns the default if no
+ * period is set, and undefined if the period is negative.
  */
 export function graceSecondsOf(policy: KillPolicy | undefined): number | undefined {
   const nanoseconds = policy?.grace_period?.nanoseconds;

@@ -21,8 +21,8 @@ export interface PersistentVolumes {
 }
 
 /**
- * The mounts for the persistent volumes among a task's resources. The name of the claim is derived
- * only from the accepted offers, never from input of the client.
+ * Returns the mounts for the persistent volumes in a task's resources. Claim names come only from
+ * the accepted offers, never from client input.
  * Source: Mesos `src/master/validation.cpp`, `validateUniquePersistenceID`;
  * `docs/persistent-volume.md`.
  */
@@ -62,7 +62,7 @@ export function persistentVolumesOf(
   });
 }
 
-/** The volume from the accepted offers that a resource refers to. */
+/** Finds the volume that a resource refers to. The volume must be in the accepted offers. */
 function heldVolume(
   resource: MesosResource,
   id: string,

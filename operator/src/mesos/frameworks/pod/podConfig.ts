@@ -11,7 +11,8 @@ export interface FetcherConfig {
   /** Image pull Secrets for the fetcher image, in the frameworks' namespaces. */
   readonly pullSecrets?: readonly string[];
   /**
-   * Maximum bytes that all URIs of one task may download. Archives count with their unpacked size.
+   * Maximum total bytes downloaded for all URIs of one task. For archives, the unpacked size
+   * counts.
    */
   readonly maxBytes: number;
   /** Hosts from which files may be downloaded. If undefined, any host is allowed. */

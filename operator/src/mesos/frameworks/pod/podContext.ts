@@ -5,7 +5,10 @@ import type { FrameworkPlace } from '../types.ts';
 import type { FetcherConfig, HeldVolume, PortRange } from './podConfig.ts';
 import type { Privileges } from './privileges.ts';
 
-/** Input for a task's Pod from its framework, its offers and the operator's configuration. */
+/**
+ * Inputs for building a task's Pod. They come from the framework, the accepted offers and the
+ * operator's configuration.
+ */
 export interface PodContext {
   readonly place: FrameworkPlace;
   readonly role: RolePath;
@@ -14,15 +17,18 @@ export interface PodContext {
   readonly runAsUser: number;
   /** Fetcher settings. Without them, tasks with URIs are rejected. */
   readonly fetcher?: FetcherConfig;
-  /** Ports of the accepted offers; absent: none. */
+  /** Ports in the accepted offers. Defaults to none. */
   readonly offeredPorts?: readonly PortRange[];
-  /** Persistent volumes of the accepted offers; absent: none. */
+  /** Persistent volumes in the accepted offers. Defaults to none. */
   readonly volumes?: readonly HeldVolume[];
-  /** Privileges of the framework's principal; absent: none. */
+  /** Privileges of the framework's principal. Defaults to none. */
   readonly privileges?: Privileges;
 }
 
-/** A value, or an error message with the field, for TASK_ERROR with REASON_TASK_INVALID. */
+/**
+ * A value, or an error message that names the invalid field. The message is sent with TASK_ERROR
+ * and REASON_TASK_INVALID.
+ */
 export type Translated<T> = Result<T, string>;
 
 /**

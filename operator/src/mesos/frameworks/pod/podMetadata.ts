@@ -11,7 +11,7 @@ import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { frameworkObjectName } from '../names.ts';
 import type { PodContext } from './podContext.ts';
 
-/** Prefix of the Pod labels for a task's own labels. */
+/** Prefix added to a task's own labels when they are copied to its Pod. */
 const TASK_LABEL_PREFIX = 'task.mezzo.dev/';
 const LABEL_NAME = /^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const MAX_LABELS = 64;
@@ -94,7 +94,7 @@ function taskInfoOf({ labels, discovery }: TaskInfo): object {
   return Buffer.byteLength(JSON.stringify(taskInfo)) > MAX_TASK_INFO_BYTES ? {} : taskInfo;
 }
 
-/** The tasks of a Pod; empty when it has no such annotations. */
+/** Reads a Pod's tasks from its annotations. Returns no tasks if the annotations are missing. */
 export function podTasks(pod: Pod): readonly PodTask[] {
   const annotations = pod.metadata.annotations ?? {};
   const single = annotations[ANNOTATION.taskId];
@@ -134,8 +134,8 @@ const isStoredTask = (value: unknown): value is StoredTask =>
   typeof value.name === 'string';
 
 /**
- * A task's own labels with a prefix, so that no selector of a Service or policy matches them by
- * accident.
+ * Returns a task's own labels with a prefix added, so that Service and policy selectors cannot
+ * match them by accident.
  */
 function taskLabels(info: TaskInfo): { [key: string]: string } {
   const labels: { [key: string]: string } = {};

@@ -1,7 +1,7 @@
 import type { Container, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { PortRange } from './podConfig.ts';
 
-/** Host ports of a Pod, or only of the given containers. */
+/** Returns a Pod's host ports. If `containers` is given, only those containers are considered. */
 export function hostPortsOf(
   pod: Pod,
   containers: readonly Container[] = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])],
@@ -13,7 +13,7 @@ export function hostPortsOf(
   );
 }
 
-/** The ranges without these ports, in order. */
+/** Removes the given ports from the ranges. The result is in order. */
 export function without(
   ranges: readonly PortRange[],
   ports: ReadonlySet<number>,
@@ -25,7 +25,7 @@ export function without(
   );
 }
 
-/** The ranges without the ports of other ranges, in order. */
+/** Removes the ranges in `cuts` from `ranges`. The result is in order. */
 export function minus(
   ranges: readonly PortRange[],
   cuts: readonly PortRange[],

@@ -25,7 +25,7 @@ function accept(who: Subscription, ...tasks: readonly object[]): void {
   all.call(who, 'ACCEPT', launchOf([id], tasks));
 }
 
-test('an unauthorized privileged task is rejected with the missing permission, and another task of the call still runs', async () => {
+test('a privileged task without permission gets an error that names the permission, and another task in the call still runs', async () => {
   const who = await all.subscribe();
   accept(who, taskInfo('bad', PRIVILEGED), taskInfo('good'));
   await clock.settle();
@@ -48,7 +48,7 @@ test('a privileged task is created if its principal has the permission', async (
   expect(all.podOf('p').spec.containers[0]?.securityContext).toMatchObject({ privileged: true });
 });
 
-test('a permission that cannot be reviewed is denied', async () => {
+test('a permission that cannot be checked counts as denied', async () => {
   all.authorizer.granted.add('alice use privileged tenants');
   const who = await all.subscribe();
   all.authorizer.unavailable = true;

@@ -27,7 +27,10 @@ export class AskedPrivileges implements Privileges {
 /** Capabilities that the restricted Pod Security level allows. */
 const UNPRIVILEGED_CAPABILITIES: ReadonlySet<string> = new Set(['NET_BIND_SERVICE']);
 
-/** Why a capability is refused; undefined when it needs no privilege or the principal has it. */
+/**
+ * Returns why a capability is refused. Returns undefined if the capability needs no privilege, or
+ * if the principal has that privilege.
+ */
 export function capabilityFault(
   capability: string,
   {

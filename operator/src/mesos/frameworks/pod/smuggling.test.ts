@@ -22,8 +22,8 @@ const sourceVolume = {
 };
 
 /**
- * Every way to request access to the node, with the permission it requires and the field that the
- * error names.
+ * Every way to request access to the node. Each row has the required permission and the field named
+ * in the error.
  */
 const PRIVILEGED_REQUESTS: readonly (readonly [string, object, Privilege, string])[] = [
   ['privileged', dockerImage('x', { privileged: true }), 'privileged', 'docker.privileged'],

@@ -20,7 +20,7 @@ const scalars = (amounts: { readonly [name: string]: number }): object => ({
 });
 
 describe('environment', () => {
-  test('a secret by reference is read by the kubelet, never by the operator', () => {
+  test('a secret given by reference is read by the kubelet, never by the operator', () => {
     const secret = { type: 'REFERENCE', reference: { name: 'db', key: 'password' } };
     const { env } = translatedContainer(variables({ name: 'PASSWORD', type: 'SECRET', secret }));
     expect(env).toContainEqual({
@@ -154,7 +154,7 @@ describe('ports', () => {
     ]);
   });
 
-  test('a mapping sets the port of the container', () => {
+  test('a port mapping sets the container port', () => {
     const port_mappings = [
       { host_port: 31_000, container_port: 80 },
       { host_port: 31_001, container_port: 53, protocol: 'udp' },
@@ -236,7 +236,7 @@ describe('resources and limits', () => {
 describe('URIs', () => {
   const uris = (...list: readonly object[]): object => ({ command: { value: 'x', uris: list } });
 
-  test('an init container fetches them into the sandbox', () => {
+  test('an init container fetches the URIs into the sandbox', () => {
     const pod = translatedPod(
       uris(
         { value: 'https://files.test/a/app.tar.gz?x=1' },

@@ -40,7 +40,10 @@ export interface PartNames {
   readonly shared: string | undefined;
 }
 
-/** Container, volumes and Pod fields of one task; the checks are in the order of Mesos. */
+/**
+ * Builds one task's container, volumes and Pod fields. The checks run in the same order as in
+ * Mesos.
+ */
 export function partsOf(
   info: TaskInfo,
   context: PodContext,
@@ -89,7 +92,8 @@ export function partsOf(
       ...imageFields,
       ...argv.value,
       ...(entrypoint === undefined ? {} : { command: [entrypoint] }),
-      // An image set by the task keeps its working directory, as in Mesos's Docker containerizer.
+      // If the task sets its own image, the image's working directory applies, as in Mesos's Docker
+      // containerizer.
       ...(workingDir === undefined ? {} : { workingDir }),
       env: env.value,
       ...(ports.value.length === 0 ? {} : { ports: ports.value }),
@@ -119,7 +123,10 @@ export function partsOf(
   });
 }
 
-/** The sandbox, limited to the task's disk; the kubelet ends a task that exceeds it. */
+/**
+ * Returns the sandbox volume, limited to the task's disk resource. The kubelet ends a task that
+ * exceeds the limit.
+ */
 function sandboxVolume(name: string, { resources }: TaskAmounts, volumeBytes: number): PodVolume {
   const diskBytes = amountOf(resources, 'disk') - volumeBytes;
   return {

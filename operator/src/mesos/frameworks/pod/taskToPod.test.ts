@@ -143,7 +143,7 @@ describe('other translated fields', () => {
     expect(podOf().spec.containers[0]?.image).toBe('busybox:1');
   });
 
-  test('revocable tasks request only extended resources and record the rest in an annotation', () => {
+  test('a revocable task requests only extended resources, and its other resources are recorded in an annotation', () => {
     const pod = podOf({
       resources: [
         { name: 'cpus', type: 'SCALAR', scalar: { value: 0.5 }, revocable: {} },
@@ -346,7 +346,7 @@ describe('names', () => {
   });
 });
 
-test('limits the labels that a Pod stores in bytes, not characters', () => {
+test("measures the size limit for a Pod's stored labels in bytes, not characters", () => {
   const stored = (letter: string): boolean => {
     const labels = { labels: [{ key: 'note', value: letter.repeat(40_000) }] };
     return podOf({ labels }).metadata.annotations?.[ANNOTATION.taskInfo] !== undefined;

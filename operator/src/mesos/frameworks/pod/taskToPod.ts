@@ -30,12 +30,12 @@ const NAMES = {
 };
 
 /**
- * The Pod of one task, complete except for its node.
+ * Builds the Pod for one task. Everything is set except the node.
  *
- * Guarantees: built from a constant restricted base, to which only checked fields are added.
- * Privileges and host access therefore require a permission of the framework's principal; service
- * accounts and arbitrary labels cannot be set.
- * Errors: a message with the field, for TASK_ERROR with REASON_TASK_INVALID.
+ * Guarantees: the Pod starts from a fixed, restricted base, and only validated fields are added. So
+ * privileges and host access require the framework's principal to have a permission. A task cannot
+ * set a service account or arbitrary labels.
+ * Errors: a message that names the field, for TASK_ERROR with REASON_TASK_INVALID.
  */
 export function taskToPod(info: TaskInfo, context: PodContext): Translated<TranslatedTask> {
   const fault = taskFault(info) ?? commandFault(info);
@@ -100,7 +100,7 @@ function commandFault(info: TaskInfo): string | undefined {
   return undefined;
 }
 
-/** Kubernetes requires at least one second. */
+/** Converts `max_completion_time` to a Pod deadline. Kubernetes requires at least one second. */
 function deadlineOf(info: TaskInfo): { activeDeadlineSeconds?: number } {
   const nanoseconds = info.max_completion_time?.nanoseconds;
   return nanoseconds === undefined

@@ -29,11 +29,15 @@ const MAX_URIS = 64;
  * files of any size.
  */
 const FETCHER_MEMORY = '256Mi';
-/** Archives that Mesos unpacks but the fetcher does not, since its image has no tool for them. */
+/**
+ * Archive formats that Mesos unpacks but the fetcher cannot, because the fetcher image has no tool
+ * for them.
+ */
 const NOT_UNPACKED = /\.(tar\.bz2|tbz2|tar\.xz|txz)$/i;
 
 /**
- * The init container that downloads a task's URIs into its sandbox; undefined without URIs.
+ * Returns the init container that downloads a task's URIs into the sandbox; undefined if the task
+ * has no URIs.
  * Source of the rules for archives and file names: Mesos `docs/fetcher.md`.
  */
 export function fetcherOf(
@@ -80,7 +84,7 @@ function itemOf(uri: CommandUri, field: string, fetcher: FetcherConfig): Transla
   return ok({ url: url.href, output, extract, executable });
 }
 
-/** The last part of the path, as Mesos names the file. */
+/** Returns the last segment of the URL's path, which Mesos uses as the file name. */
 function fileNameOf(url: URL): string {
   const last = url.pathname.split('/').at(-1) ?? '';
   try {
@@ -90,7 +94,7 @@ function fileNameOf(url: URL): string {
   }
 }
 
-/** Why a relative path is invalid or leaves its folder; undefined when it is valid. */
+/** Returns why a relative path is invalid or escapes its folder; undefined if the path is valid. */
 export function pathFault(path: string): string | undefined {
   if (path === '' || path.length > 1024) return 'is empty or longer than 1,024 characters';
   if (path.startsWith('/')) return `'${path}' must be relative to the sandbox`;

@@ -22,9 +22,10 @@ export interface SandboxNames {
 const MAX_VOLUMES = 64;
 
 /**
- * The volumes of a ContainerInfo: folders of the sandbox, entries of Secrets, and paths of the host
- * for principals that may mount them. Source of the rules: Mesos `src/common/validation.cpp`,
- * `validateVolume`; `src/docker/docker.cpp`.
+ * Translates the volumes in a ContainerInfo: sandbox folders, Secret entries and host paths. Host
+ * paths are allowed only if the principal has permission to mount them.
+ * Source of the rules: Mesos `src/common/validation.cpp`, `validateVolume`;
+ * `src/docker/docker.cpp`.
  */
 export function volumesOf(
   info: TaskInfo,

@@ -17,12 +17,12 @@ export interface CompletedFrameworksOptions {
 const MAX_COMPLETED = 50;
 
 /**
- * Deletes the objects of all but the newest completed frameworks. Objects created by hand are never
- * deleted.
+ * Deletes the Framework objects of completed frameworks, except the newest. Objects that a user
+ * created are never deleted.
  */
 export class CompletedFrameworks {
   readonly #options: CompletedFrameworksOptions;
-  /** Frameworks that completed during this process, in order. */
+  /** Frameworks that completed while this process was running, in order of completion. */
   readonly #order = new Set<FrameworkId>();
   /** Uids of objects that are being deleted. */
   readonly #leaving = new Set<string>();
@@ -62,8 +62,8 @@ export class CompletedFrameworks {
 }
 
 /**
- * Newest first: frameworks that completed during this process, then earlier ones by their last
- * subscription.
+ * Sorts newest first. Frameworks that completed while this process was running come first. The
+ * other frameworks follow, sorted by the time of their last subscription.
  */
 function latestFirst(
   objects: readonly FrameworkObject[],

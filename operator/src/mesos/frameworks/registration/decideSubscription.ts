@@ -26,7 +26,7 @@ export interface SubscriptionInput {
   readonly namespace: string;
   readonly namespaceForbidden: boolean;
   readonly roles: ReadonlyMap<RolePath, RoleRule>;
-  /** The known framework with the id in the call, if any. */
+  /** The known framework that has the id given in the call, if any. */
   readonly known: { readonly principal: string; readonly completed: boolean } | undefined;
 }
 
@@ -39,8 +39,8 @@ export type SubscriptionVerdict =
   | { readonly kind: 'returning'; readonly profile: FrameworkProfile };
 
 /**
- * Whether a framework may subscribe; permissions are reviewed by the caller.
- * Source: Mesos `src/master/master.cpp`, `Master::subscribe`; a refusal is an ERROR event, not a
+ * Decides whether a framework may subscribe. The calling code checks permissions.
+ * Source: Mesos `src/master/master.cpp`, `Master::subscribe`. A refusal is an ERROR event, not a
  * status code.
  */
 export function decideSubscription(input: SubscriptionInput): SubscriptionVerdict {
@@ -58,10 +58,10 @@ export type UpdateVerdict =
   | { readonly kind: 'updated'; readonly profile: FrameworkProfile };
 
 /**
- * Whether a connected framework may change its FrameworkInfo; permissions are reviewed by the
- * caller.
- * Source: Mesos `src/master/master.cpp`, `Master::updateFramework`: all or nothing, and some fields
- * never change.
+ * Decides whether a connected framework may change its FrameworkInfo. The calling code checks
+ * permissions.
+ * Source: Mesos `src/master/master.cpp`, `Master::updateFramework`. Either all changes apply or
+ * none, and some fields can never change.
  */
 export function decideUpdate(
   input: Omit<SubscriptionInput, 'known'>,
@@ -103,7 +103,7 @@ function refusalOf(input: SubscriptionInput): string | undefined {
 /** The namespace of a framework, and the Role objects. */
 type RoleAccess = Pick<SubscriptionInput, 'namespace' | 'roles'>;
 
-/** The framework's roles that it may no longer subscribe to. */
+/** Returns the roles in `own` that the framework is no longer allowed to subscribe to. */
 export const closedRoles = (own: readonly RolePath[], access: RoleAccess): readonly RolePath[] =>
   own.filter((role) => roleRefusal(role, access) !== undefined);
 

@@ -106,7 +106,8 @@ export class FrameworkObjects {
       ...object,
       spec: { ...withoutOptionalFields(object.spec), ...specOf(id, profile), ...kept },
     });
-    // The status of a former, completed owner must not apply to the new one.
+    // The object may still hold the status of an earlier, completed framework. That status must not
+    // apply to the new framework.
     return await this.#options.kube.update<FrameworkObject>(
       FRAMEWORKS,
       {
@@ -138,7 +139,8 @@ export class FrameworkObjects {
       return { kind: 'created', object: await this.#options.kube.create(FRAMEWORKS, wanted) };
     } catch (error) {
       if (!isKubeError(error, 'alreadyExists')) throw error;
-      // An earlier request with a lost reply, or the previous master, may have created it.
+      // The object may have been created by the previous master, or by an earlier request whose
+      // reply was lost.
       const found = await this.#options.kube.get<FrameworkObject>(FRAMEWORKS, { name, namespace });
       if (found.spec.frameworkId !== id || found.spec.principal !== profile.principal)
         return { kind: 'taken' };
@@ -146,7 +148,10 @@ export class FrameworkObjects {
     }
   }
 
-  /** Writes profile and status when they differ from what is stored; repeated until it succeeds. */
+  /**
+   * Writes the profile and status if they differ from the stored values. Retries until the write
+   * succeeds.
+   */
   save(
     place: FrameworkPlace,
     profile: FrameworkProfile,
@@ -260,7 +265,7 @@ function isClaimable(object: FrameworkObject): boolean {
   return object.status?.completed === true && !managed;
 }
 
-/** A failover time-out as stored in an object. */
+/** Converts a failover timeout to the seconds that a Framework object stores. */
 export const failoverSeconds = (ms: number): number =>
   Math.min(Math.ceil(ms / 1000), MAX_FAILOVER_SECONDS);
 
@@ -268,7 +273,9 @@ const failoverIn = ({ spec }: FrameworkObject) => ({
   failoverTimeoutSeconds: spec.failoverTimeoutSeconds ?? 0,
 });
 
-/** True when a user has set a failover time-out that differs from the framework's own. */
+/**
+ * True if a user has set a failover timeout that differs from the timeout the framework requested.
+ */
 function isFailoverEdited({ spec, status }: FrameworkObject): boolean {
   const { failoverTimeoutSeconds: seconds = 0, frameworkId: id } = spec;
   return seconds !== (status?.askedFailoverTimeoutSeconds ?? (id === undefined ? 0 : seconds));

@@ -12,7 +12,7 @@ function stream(clock: FakeClock): { readonly sink: EventSink; readonly beatsAtM
 }
 
 describe('Heartbeats', () => {
-  test('a stream never waits longer than the interval for a heartbeat, whenever it was opened', async () => {
+  test('a stream never waits longer than the interval for a heartbeat, regardless of when the stream was opened', async () => {
     const clock = new FakeClock();
     const heartbeats = new Heartbeats(clock, INTERVAL_MS);
     const opened = [];

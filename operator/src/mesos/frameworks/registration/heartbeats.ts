@@ -11,9 +11,10 @@ interface Round {
 
 /**
  * Sends the heartbeats of all event streams. Streams that were opened at nearly the same time share
- * a round, so that thousands of idle subscribers need only some tens of timers per interval.
+ * a round, so that thousands of idle subscribers need only a few dozen timers per interval.
  *
- * Guarantees: at most `intervalMs` before the first heartbeat of a stream and between any two.
+ * Guarantees: a stream waits at most `intervalMs` for its first heartbeat, and at most `intervalMs`
+ * between heartbeats.
  */
 export class Heartbeats {
   readonly #clock: Clock;

@@ -74,8 +74,8 @@ export class Lifecycle {
   }
 
   /**
-   * Registers a framework from its object, which the previous master or a user created, and waits
-   * for it to connect.
+   * Registers a framework from its Framework object, and waits for the framework to connect. The
+   * object was created by the previous master or by a user.
    */
   recover(object: FrameworkObject): void {
     const { clock, config, registry, operations, saves } = this.#options;
@@ -131,7 +131,10 @@ export class Lifecycle {
     }
   }
 
-  /** Applies a failover timeout that a user has edited, also to a disconnection in progress. */
+  /**
+   * Applies a failover timeout that a user has edited. If the framework is currently disconnected,
+   * the new timeout applies to that disconnection too.
+   */
   #applyFailoverTimeout(registration: Registration, failoverTimeoutMs: number | undefined): void {
     if (failoverTimeoutMs === undefined) return;
     registration.failoverTimeoutMs = failoverTimeoutMs;

@@ -23,8 +23,9 @@ export class Places {
   }
 
   /**
-   * Uses the Framework object with this id, else a pre-created object, else creates a new object.
-   * Returns undefined if the object's name belongs to another framework.
+   * Uses the Framework object with this id if there is one. Otherwise uses an object created in
+   * advance, or creates a new object. Returns undefined if the object's name belongs to another
+   * framework.
    */
   async placeFor(
     id: FrameworkId | undefined,
@@ -46,7 +47,7 @@ export class Places {
     return undefined;
   }
 
-  /** Registers the framework of the object, unless the watch has already reported it. */
+  /** Registers the object's framework, unless the watch has already reported the object. */
   #remember(object: FrameworkObject): FrameworkPlace | undefined {
     const { lifecycle, registry } = this.#options;
     lifecycle.recover(object);

@@ -35,7 +35,9 @@ export const isCompleted = (presence: Presence): boolean =>
 export interface Registration {
   readonly place: FrameworkPlace;
   profile: FrameworkProfile;
-  /** The failover time-out: from the framework, or from a later edit of its object. */
+  /**
+   * The failover timeout, as requested by the framework or as later edited in its Framework object.
+   */
   failoverTimeoutMs: number;
   podTemplate: FrameworkObject['spec']['podTemplate'];
   presence: Presence;
@@ -74,7 +76,10 @@ export function applyProfile(registration: Registration, profile: FrameworkProfi
   registration.profile = profile;
 }
 
-/** The failover time-out from an edit of the object; undefined if it is already in effect. */
+/**
+ * Returns the failover timeout that a user set on the object; undefined if that timeout is already
+ * in effect.
+ */
 export function editedFailoverMs(
   { profile, failoverTimeoutMs }: Registration,
   { spec, status }: FrameworkObject,
@@ -131,8 +136,9 @@ const failedIn = (
   }));
 
 /**
- * How long a framework recovered after a restart may take to reconnect: the rest of its failover
- * time-out, and at least the grace period, since it could not reconnect while there was no master.
+ * How long a recovered framework may take to reconnect after an operator restart. It gets the rest
+ * of its failover timeout. It gets at least the grace period, since it could not reconnect while
+ * there was no master.
  */
 export function recoveryDelayMs(
   object: FrameworkObject,

@@ -51,7 +51,7 @@ export class Registry {
     return true;
   }
 
-  /** Whether updates of a framework's tasks in a namespace are sent. */
+  /** Decides whether to send updates for a framework's tasks in the given namespace. */
   audience(id: FrameworkId, namespace: string): Audience {
     const registration = this.#known.get(id);
     if (registration === undefined || registration.place.namespace !== namespace)

@@ -3,8 +3,8 @@ import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
 export interface SpacedSavesOptions<Id> {
   readonly clock: Clock;
   /**
-   * Time from the first change to the round that saves it; also the shortest interval between saves
-   * of one id.
+   * Delay from the first change until the round that saves it. Also the minimum interval between
+   * two saves of one id.
    */
   readonly intervalMs: number;
   readonly save: (id: Id) => void;

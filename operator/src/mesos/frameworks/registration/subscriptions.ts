@@ -283,7 +283,7 @@ export class Subscriptions {
   }
 }
 
-/** The description of a framework for the allocation cycle. */
+/** Describes a framework for the allocation cycle. */
 function membershipOf(
   id: FrameworkId,
   { roles, capabilities, offerRules }: FrameworkProfile,

@@ -24,8 +24,8 @@ export class MasterUpdates {
   }
 
   /**
-   * Sends an update. Pass the state for partition-aware frameworks; it is converted for other
-   * frameworks.
+   * Sends an update. Pass the state that a partition-aware framework would get; the state is
+   * converted for other frameworks.
    */
   send(
     id: FrameworkId,

@@ -10,7 +10,10 @@ export function releasePod(writer: Pick<PodWriter, 'request'>, pod: Pod): void {
     writer.request(pod, { release: true });
 }
 
-/** Ends a Pod whose container will never start, as Mesos does; the kubelet would retry forever. */
+/**
+ * Kills a Pod whose container will never start. Mesos does the same, whereas the kubelet would
+ * retry forever.
+ */
 export function killIfUnstartable(writer: Pick<PodWriter, 'request'>, pod: Pod): void {
   const why = launchFailureOf(pod);
   if (why === undefined || pod.metadata.deletionTimestamp !== undefined) return;

@@ -358,7 +358,7 @@ test.each([
   expect([ending?.state, ending?.reason]).toEqual([state, reason]);
 });
 
-test('reports TASK_GONE as soon as Kubernetes marks the Pod of a lost node as failed, before it is deleted', () => {
+test('reports TASK_GONE as soon as Kubernetes marks a Pod on a lost node as failed, before the Pod is deleted', () => {
   const state = { running: { startedAt: BEFORE } };
   const marked = podWith({ phase: 'Failed', state, disruption: 'DeletionByPodGC' });
   expect(updatesOf(marked, false).at(-1)).toMatchObject({

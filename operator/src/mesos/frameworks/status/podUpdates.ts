@@ -18,9 +18,9 @@ import { type HealthVerdict, verdictOf } from '../../../tasks/taskHealth.ts';
 import { ENDINGS, type EndingRule } from './endings.ts';
 
 /**
- * The status updates of a task, derived from its Pod. `updatesOf` lists all updates up to now, in
- * order. The last acknowledged step and health result are therefore enough to know which ones are
- * still to be sent.
+ * Derives a task's status updates from its Pod. `updatesOf` lists all updates so far, in order. So
+ * the last acknowledged step and health result are enough to determine which updates still have to
+ * be sent.
  */
 
 /**
@@ -87,7 +87,7 @@ export function updatesOf(pod: Pod, gone: boolean, container = TASK_CONTAINER): 
   return updates;
 }
 
-/** Causes that show that the task ended by itself, even if its Pod was deleted afterwards. */
+/** Causes that mean the task ended on its own, even if its Pod was deleted afterwards. */
 const STOPPED_BEFORE: ReadonlySet<string> = new Set(['finished', 'failed', 'outOfMemory']);
 
 const plain = (step: UpdateStep, state: MesosTaskState, atMs: number | undefined): TaskUpdate => ({

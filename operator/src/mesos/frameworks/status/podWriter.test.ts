@@ -52,7 +52,7 @@ const cached = (): Pod => cache.get(KEY) as Pod;
 const stored = (): Pod => api.get(PODS, KEY) as Pod;
 
 describe('PodWriter', () => {
-  test('removes only its own finalizer, even when its copy of the Pod is stale', async () => {
+  test('removes only its own finalizer, even when the cached Pod is stale', async () => {
     const old = cached();
     const second = 'example.com/second';
     api.update(PODS, {
@@ -221,7 +221,7 @@ describe('PodWriter', () => {
     writer.stop();
   });
 
-  test('leaves a Pod with the same name and another uid alone', async () => {
+  test('does not change a Pod that has the same name but a different uid', async () => {
     const former = cached();
     api.update(PODS, { ...former, metadata: { ...former.metadata, finalizers: [] } });
     api.delete(PODS, KEY, { gracePeriodSeconds: 0 });

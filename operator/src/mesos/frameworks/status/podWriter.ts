@@ -14,7 +14,10 @@ import { podTasks } from '../pod/podMetadata.ts';
 import { writeQueue } from '../writeQueue.ts';
 import { stepRank, type UpdateStep } from './podUpdates.ts';
 
-/** The desired state of one Pod; it accumulates changes and is dropped once reached. */
+/**
+ * The desired state of one Pod. Requested changes accumulate here until the Pod reaches this state;
+ * then the entry is dropped.
+ */
 export interface DesiredPod {
   readonly uid: string;
   /** The last acknowledged step of each container. */
@@ -31,7 +34,10 @@ export type PodWrite =
   | { readonly kind: 'patch'; readonly body: unknown }
   | { readonly kind: 'delete'; readonly graceSeconds: number | undefined };
 
-/** The next write towards the desired state: first annotations and finalizer, then the deletion. */
+/**
+ * Returns the next write towards the desired state. Annotations and the finalizer are written
+ * first, and then the Pod is deleted.
+ */
 export function nextPodWrite(pod: Pod, desired: DesiredPod): PodWrite {
   const annotations = annotationsToWrite(pod, desired);
   const isReleased = desired.release === true && hasTaskFinalizer(pod);
@@ -65,7 +71,8 @@ function annotationsToWrite(pod: Pod, desired: DesiredPod): { readonly [key: str
   const { reason } = desired.kill;
   if (reason !== undefined && stored[ANNOTATION.killReason] === undefined)
     owed[ANNOTATION.killReason] = reason;
-  // The patch has a precondition on the version, so it proves which containers had not ended yet.
+  // The patch has a resourceVersion precondition, so the annotation reliably lists the containers
+  // that had not ended before the kill.
   if (stored[ANNOTATION.killing] === undefined)
     owed[ANNOTATION.killing] = podTasks(pod)
       .map((task) => task.container)
@@ -111,8 +118,8 @@ export interface PodWriterOptions {
 /** Maximum number of concurrent writes to task Pods. */
 const CONCURRENT_WRITES = 16;
 /**
- * Maximum number of consecutive writes to one Pod. Needing more means that another writer reverts
- * them, so this writer backs off.
+ * Maximum number of consecutive writes to one Pod. If more are needed, another writer is reverting
+ * the changes, so this writer backs off.
  */
 const MAX_WRITES_PER_RUN = 6;
 
@@ -126,16 +133,15 @@ const GATHER_MS = 250;
 const MAX_GATHER_MS = 30_000;
 
 /**
- * Brings Pods to their desired state; retries through lost replies, conflicts and outages of the
- * API server.
+ * Brings Pods to their desired state. Retries after lost replies, conflicts and API server outages.
  */
 export class PodWriter {
   readonly #options: PodWriterOptions;
   readonly #desired = new Map<string, DesiredPod>();
   readonly #queue: WorkQueue;
   /**
-   * Pods that only need acknowledgements written, each with the time its write is due, oldest
-   * first.
+   * Pods that need only their acknowledgements written, oldest first. The value is the time at
+   * which the write is due.
    */
   readonly #gathering = new Map<string, number>();
   #timer: CancelTimer | undefined;

@@ -41,8 +41,8 @@ export class Reachability {
   }
 
   /**
-   * Processes a change of a node; returns its agent if that has become unreachable or reachable
-   * again.
+   * Processes a node change. Returns the node's agent if the agent has become unreachable, or
+   * reachable again.
    */
   observe(change: Pick<CacheEvent<Node>, 'kind' | 'object'>): AgentId | undefined {
     const agent = agentId(change.object.metadata.name);

@@ -45,7 +45,7 @@ export function refusedByCycle(
   }
 }
 
-/** The status for each reason why the API server refuses a Pod. */
+/** Maps each reason for which the API server refuses a Pod to a task status. */
 const FAILURES = {
   Forbidden: { state: 'TASK_ERROR', reason: 'REASON_TASK_UNAUTHORIZED' },
   Invalid: { state: 'TASK_ERROR', reason: 'REASON_TASK_INVALID' },
@@ -58,7 +58,7 @@ const FAILURES = {
   { readonly state: MesosTaskState; readonly reason: MesosReason }
 >;
 
-/** The Mesos reasons that differ for tasks of a group. */
+/** Replacement Mesos reasons for tasks that belong to a group. */
 const GROUP_REASONS: { readonly [reason: string]: MesosReason } = {
   REASON_TASK_UNAUTHORIZED: 'REASON_TASK_GROUP_UNAUTHORIZED',
   REASON_TASK_INVALID: 'REASON_TASK_GROUP_INVALID',

@@ -106,8 +106,8 @@ describe('health', () => {
       reason: 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED',
       container_status: { container_id: { value: 'task' } },
     });
-    // The task recovers before the failure is acknowledged. The recovery is sent after the failure,
-    // not instead of it.
+    // The task recovers before the failure is acknowledged. The recovery is sent after the failure
+    // and does not replace it.
     await clock.advance(60_000);
     is(true);
     await clock.settle();
@@ -175,7 +175,7 @@ describe('task groups', () => {
     });
   });
 
-  test('after a restart, resends only the update of the task that was not acknowledged', async () => {
+  test("after a restart, resends only the update that was not acknowledged, not the other task's update", async () => {
     const who = await group();
     report({ phase: 'Succeeded', containerStatuses: [exits('task-0', 0), exits('task-1', 0)] });
     await clock.settle();

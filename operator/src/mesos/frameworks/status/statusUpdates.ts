@@ -41,9 +41,9 @@ export interface StatusUpdatesOptions {
 }
 
 /**
- * Sends the status updates of tasks, derived from their Pods: in order per task, at least once,
- * each only after the previous one is acknowledged. Acknowledgements are stored on the Pod, so a
- * restart resends only what is missing.
+ * Sends task status updates, which are derived from Pods. A task's updates are sent in order and at
+ * least once. Each update is sent only after the previous update is acknowledged. Acknowledgements
+ * are stored on the Pod, so after a restart only unacknowledged updates are resent.
  */
 export class StatusUpdates implements PodFollower {
   readonly #options: StatusUpdatesOptions;
@@ -213,7 +213,7 @@ export class StatusUpdates implements PodFollower {
         releasePod(this.#options.writer, record.pod);
       return;
     }
-    // Updates stay in order: the next one waits for the acknowledgement of the previous one.
+    // Updates stay in order: an update is sent only after the previous update is acknowledged.
     if (record.pending !== undefined) return;
     const next = updates.find(
       (update) =>
@@ -230,7 +230,9 @@ export class StatusUpdates implements PodFollower {
     this.#send(record, record.pending);
   }
 
-  /** True when all other tasks of its Pod have ended and are acknowledged. */
+  /**
+   * True when all other tasks in the Pod have ended and their terminal updates are acknowledged.
+   */
   #areAllFinished({ framework, pod }: TaskRecord): boolean {
     const tasks = this.#frameworks.get(framework);
     return podTasks(pod).every(({ task }) => {

@@ -84,7 +84,7 @@ export class TaskCalls {
       this.#sendState(id, status);
       return;
     }
-    // The task may still appear, and a wrong answer would be worse than none.
+    // The task may still appear, and a wrong answer would be worse than no answer.
     if (isQuiet()) return;
     masterUpdates.send(id, {
       task_id: { value: task_id.value },

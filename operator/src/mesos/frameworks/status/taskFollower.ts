@@ -13,7 +13,10 @@ export interface TaskStatus {
   readonly state: MesosTaskState;
 }
 
-/** Tracks a subset of the frameworks' tasks, each until its terminal update is acknowledged. */
+/**
+ * Tracks a subset of all framework tasks. A task is tracked until its terminal update is
+ * acknowledged.
+ */
 export interface TaskFollower {
   statusOf(framework: FrameworkId, task: TaskId): TaskStatus | undefined;
   statusesOf(framework: FrameworkId): readonly TaskStatus[];
@@ -23,7 +26,7 @@ export interface TaskFollower {
 
 /** Tracks tasks that have a Pod, and sends their updates. */
 export interface PodFollower extends TaskFollower {
-  /** Processes a change of a Pod; returns the framework of its tasks if they are tracked here. */
+  /** Processes a Pod change. If the Pod's tasks are tracked here, returns their framework. */
   observe(change: Pick<CacheEvent<Pod>, 'kind' | 'object'>): FrameworkId | undefined;
   /** Called when the agent has become unreachable, or reachable again. */
   onReachability(agent: AgentId): void;

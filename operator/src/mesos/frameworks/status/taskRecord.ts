@@ -27,7 +27,7 @@ export interface TaskRecord {
   /** Name of the task's container in the Pod. */
   readonly container: string;
   readonly agent: AgentId;
-  /** Uids of earlier Pods with a task of this id. */
+  /** Uids of earlier Pods that had a task with this id. */
   readonly formerPods: ReadonlySet<string>;
   pod: Pod;
   gone: boolean;
@@ -67,8 +67,8 @@ export function newRecord(
 }
 
 /**
- * Returns true if the task in this Pod has ended, so its id may belong to a newer Pod. The rest of
- * its group may still be running.
+ * Returns true if the task in this Pod has ended, so the task id may belong to a newer Pod. Other
+ * tasks in the same group may still be running.
  */
 export function isFormerOf(pod: Pod, { task, formerPods }: TaskRecord): boolean {
   const { uid = '', annotations = {} } = pod.metadata;
@@ -109,7 +109,7 @@ export function needsSending(update: TaskUpdate, record: TaskRecord): boolean {
   return record.ackedRank < stepRank('killing') && update.key !== record.ackedHealth;
 }
 
-/** The update last sent to its framework, or about to be sent. */
+/** The update that was last sent to the task's framework, or that is about to be sent. */
 export function latestSent(record: TaskRecord): TaskUpdate | undefined {
   if (record.pending !== undefined) return record.pending.update;
   return updatesFor(record).findLast((update) => stepRank(update.step) <= record.ackedRank);

@@ -7,14 +7,14 @@ import type { PodFollower, TaskFollower, TaskStatus } from './taskFollower.ts';
 export interface TasksOptions {
   /** Tasks whose Pod is not in the cache yet. */
   readonly launching: TaskFollower;
-  /** Trackers of tasks that run in their own Pods and of tasks that run in executors. */
+  /** Trackers for tasks that run in their own Pods, and for tasks that run in executors. */
   readonly inPods: readonly PodFollower[];
   readonly reachability: Reachability;
 }
 
 /**
- * The single entry point for the status of a framework's tasks and for calls about them, wherever
- * they run.
+ * The single entry point for task status and task-related calls, regardless of where a framework's
+ * task runs.
  */
 export class Tasks {
   readonly #options: TasksOptions;
@@ -56,7 +56,9 @@ export class Tasks {
     return undefined;
   }
 
-  /** Reports the tasks of a node when it becomes unreachable and when it returns. */
+  /**
+   * Reports a node's tasks when the node becomes unreachable and when it becomes reachable again.
+   */
   observeNode(change: Pick<CacheEvent<Node>, 'kind' | 'object'>): void {
     const agent = this.#options.reachability.observe(change);
     if (agent !== undefined)

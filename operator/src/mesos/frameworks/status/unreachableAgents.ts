@@ -7,7 +7,7 @@ import { timeOf } from '../../../tasks/podTimes.ts';
 export class UnreachableAgents {
   readonly #sinceMs = new Map<AgentId, number>();
 
-  /** Processes a change of a node; true when its reachability changed. */
+  /** Processes a node change. Returns true if the node's reachability changed. */
   observe(agent: AgentId, { kind, object }: Pick<CacheEvent<Node>, 'kind' | 'object'>): boolean {
     const sinceMs = kind === 'deleted' ? undefined : unreachableSince(object);
     const changed = this.#sinceMs.has(agent) !== (sinceMs !== undefined);
