@@ -159,13 +159,13 @@ const purityRules = [
 const sizeRules = [
   rule(
     'model-ports-and-schema-stay-light',
-    'Browsers, the client and the command load them.',
+    'These modules are loaded by browsers, the client library and the CLI.',
     { path: '^common/(model|ports|schema)/' },
     { pathNot: '^common/|node_modules/(zod|cron-parser)/' },
   ),
   rule(
     'client-has-no-dependencies',
-    'Framework authors install it.',
+    'The client library is installed by framework authors.',
     { path: '^client/' },
     {
       pathNot: '^client/|^common/(model/|schema/|http/(reasons|recordReader)\\.ts$)',

@@ -16,12 +16,12 @@ function runWith(version: string, mezzo = MEZZO, flags: string[] = []): Promise<
   return tryExec(process.execPath, [...flags, '--import', preload, mezzo, '--version']);
 }
 
-test('a checkout runs with Node 22.19', async () => {
+test('the CLI runs from a Git checkout with Node.js 22.19', async () => {
   const stdout = expect.stringMatching(/^\d+\.\d+\.\d+\n$/);
   expect(await runWith('v22.19.0')).toEqual({ code: 0, stdout, stderr: '' });
 });
 
-test('a checkout switches to the packaged Node if the current Node cannot strip types', async () => {
+test('in a Git checkout, the CLI switches to the packaged Node.js if the current Node.js cannot strip types', async () => {
   // Use a small copy of the checkout, so that the test never reinstalls the real checkout's
   // dependencies.
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-checkout-'));
@@ -50,7 +50,7 @@ test('a checkout switches to the packaged Node if the current Node cannot strip 
   }
 });
 
-test('an installed package reports its minimum Node version, and runs on that version', async () => {
+test('the installed CLI reports its minimum Node.js version, and runs on that version', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-package-'));
   const mezzo = join(folder, 'cli', 'mezzo.mjs');
   const compiled = join(folder, 'lib', 'cli');

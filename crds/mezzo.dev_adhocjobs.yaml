@@ -42,7 +42,7 @@ spec:
           jsonPath: .status.counts.running
         - name: Pending
           type: integer
-          description: Instances that wait for their start.
+          description: Instances waiting to start.
           jsonPath: .status.counts.pending
         - name: Finished
           type: integer
@@ -94,8 +94,8 @@ spec:
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 40 && !self.metadata.name.contains('.')
               message: >-
-                metadata.name must be at most 40 characters and hold no dot, so that the names of its tasks
-                stay within 63 characters
+                metadata.name must be at most 40 characters and contain no dots, so that the names of its
+                tasks stay within 63 characters
             - rule: >-
                 has(self.spec.parameters) == has(oldSelf.spec.parameters) && (!has(self.spec.parameters) ||
                 self.spec.parameters == oldSelf.spec.parameters) || !has(self.status) ||
@@ -144,7 +144,7 @@ spec:
                         . and - joined by single slashes, none starting with . or - and none being *; a lone *
                         is the default role
                 instances:
-                  description: Instances that must finish.
+                  description: Number of instances that must finish.
                   type: integer
                   default: 1
                   minimum: 1
@@ -250,7 +250,7 @@ spec:
                                           must be the name of a Kubernetes object: lower-case letters, digits,
                                           dashes and dots
                                   key:
-                                    description: Key in its data.
+                                    description: Key in the data of the secret or config map.
                                     type: string
                                     minLength: 1
                                     maxLength: 253
@@ -278,7 +278,7 @@ spec:
                                           must be the name of a Kubernetes object: lower-case letters, digits,
                                           dashes and dots
                                   key:
-                                    description: Key in its data.
+                                    description: Key in the data of the secret or config map.
                                     type: string
                                     minLength: 1
                                     maxLength: 253
@@ -312,7 +312,7 @@ spec:
                         type: object
                         properties:
                           prefix:
-                            description: Prefix of the names.
+                            description: Prefix added to each variable name.
                             type: string
                             maxLength: 256
                           secretRef:
@@ -386,7 +386,7 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                     resources:
-                      description: Resources of one task, as request and as limit.
+                      description: Resources of one task, used as both its requests and its limits.
                       type: object
                       minProperties: 1
                       maxProperties: 16
@@ -430,7 +430,7 @@ spec:
                           message: an extended resource must be at most 1G (one billion); check the unit
                         - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                           message: >-
-                            resources of mezzo.dev cannot be requested by name; set tier: revocable on the job
+                            mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                             instead
                         - rule: >-
                             !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
@@ -478,8 +478,8 @@ spec:
                             k.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                             && self[k].matches('^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$'))
                           message: >-
-                            must hold labels as Kubernetes knows them: keys such as app or example.com/app,
-                            values of letters, digits, - _ and . that begin and end with a letter or digit
+                            must contain valid Kubernetes labels: keys such as app or example.com/app, values
+                            of letters, digits, - _ and . that begin and end with a letter or digit
                     health:
                       description: Health check of a running task.
                       type: object
@@ -498,7 +498,7 @@ spec:
                               maxLength: 1024
                               x-kubernetes-validations:
                                 - rule: self.matches('^\\/\\S*$')
-                                  message: must start with / and hold no space
+                                  message: must start with / and contain no spaces
                             port:
                               description: Name of one of the ports of the template.
                               type: string
@@ -538,7 +538,7 @@ spec:
                           minimum: 1
                           maximum: 3600
                         timeoutSeconds:
-                          description: A check that takes longer fails.
+                          description: Timeout of one check. A check that times out counts as failed.
                           type: integer
                           default: 1
                           minimum: 1
@@ -578,8 +578,8 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches('^(\\/[^/:]+)+$')
                                 message: >-
-                                  must be an absolute path such as /etc/app, without : and without / at its
-                                  end
+                                  must be an absolute path such as /etc/app, with no colon and no trailing
+                                  slash
                           subPath:
                             description: File or folder of the volume to mount; all of it when omitted.
                             type: string
@@ -618,7 +618,7 @@ spec:
                                     - path
                                   properties:
                                     key:
-                                      description: Key in its data.
+                                      description: Key in the data of the secret or config map.
                                       type: string
                                       minLength: 1
                                       maxLength: 253
@@ -626,7 +626,7 @@ spec:
                                         - rule: self.matches('^[-._a-zA-Z0-9]+$')
                                           message: must be letters, digits, - _ and .
                                     path:
-                                      description: File that holds its value.
+                                      description: Path of the file that holds the value of the key.
                                       type: string
                                       minLength: 1
                                       maxLength: 256
@@ -636,8 +636,8 @@ spec:
                                 x-kubernetes-list-type: atomic
                               defaultMode:
                                 description: >-
-                                  Permissions of the files, as a decimal number: 256 is 0400; 0644 when
-                                  omitted.
+                                  Permissions of the files, as a decimal number: write 256 for octal 0400.
+                                  Defaults to octal 0644.
                                 type: integer
                                 minimum: 0
                                 maximum: 511
@@ -671,7 +671,7 @@ spec:
                                     - path
                                   properties:
                                     key:
-                                      description: Key in its data.
+                                      description: Key in the data of the secret or config map.
                                       type: string
                                       minLength: 1
                                       maxLength: 253
@@ -679,7 +679,7 @@ spec:
                                         - rule: self.matches('^[-._a-zA-Z0-9]+$')
                                           message: must be letters, digits, - _ and .
                                     path:
-                                      description: File that holds its value.
+                                      description: Path of the file that holds the value of the key.
                                       type: string
                                       minLength: 1
                                       maxLength: 256
@@ -689,8 +689,8 @@ spec:
                                 x-kubernetes-list-type: atomic
                               defaultMode:
                                 description: >-
-                                  Permissions of the files, as a decimal number: 256 is 0400; 0644 when
-                                  omitted.
+                                  Permissions of the files, as a decimal number: write 256 for octal 0400.
+                                  Defaults to octal 0644.
                                 type: integer
                                 minimum: 0
                                 maximum: 511
@@ -825,7 +825,7 @@ spec:
                       message: must be the name of one of the ports of the template
                       fieldPath: .health.tcp.port
                     - rule: '!has(self.labels) || !self.labels.exists(k, k.startsWith(''mezzo.dev/''))'
-                      message: labels of mezzo.dev are set by Mezzo; choose another prefix
+                      message: mezzo.dev labels are set by Mezzo; choose another prefix
                       fieldPath: .labels
                 podTemplate:
                   description: >-
@@ -873,12 +873,12 @@ spec:
                         - rule: >-
                             !has(self.labels) || !self.labels.exists(k, k.startsWith('mezzo.dev/') ||
                             k.startsWith('executor-task.mezzo.dev/'))
-                          message: labels of mezzo.dev are set by Mezzo; choose another prefix
+                          message: mezzo.dev labels are set by Mezzo; choose another prefix
                           fieldPath: .labels
                         - rule: >-
                             !has(self.annotations) || !self.annotations.exists(k, k.startsWith('mezzo.dev/')
                             || k.startsWith('executor-task.mezzo.dev/'))
-                          message: annotations of mezzo.dev are set by Mezzo; choose another prefix
+                          message: mezzo.dev annotations are set by Mezzo; choose another prefix
                           fieldPath: .annotations
                     spec:
                       description: Any field of a PodSpec, as in a Deployment.
@@ -1173,7 +1173,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                         schedulingGates:
-                          description: 'Must be left out: Mezzo creates each Pod with its node.'
+                          description: 'Must be left out: Mezzo assigns each Pod to a node at creation.'
                           type: array
                           nullable: true
                           maxItems: 1024
@@ -1195,11 +1195,11 @@ spec:
                           fieldPath: .schedulerName
                         - rule: '!has(self.ephemeralContainers) || self.ephemeralContainers.size() == 0'
                           message: >-
-                            can only be added to a Pod that runs, as kubectl debug does; leave them out, or
-                            make them containers
+                            can only be added to a running Pod, as kubectl debug does; leave them out, or make
+                            them containers
                           fieldPath: .ephemeralContainers
                         - rule: '!has(self.schedulingGates) || self.schedulingGates.size() == 0'
-                          message: have no use, as Mezzo creates each Pod with its node; leave them out
+                          message: have no effect, as Mezzo assigns each Pod to a node at creation; leave them out
                           fieldPath: .schedulingGates
                   x-kubernetes-preserve-unknown-fields: true
                 constraints:
@@ -1256,7 +1256,7 @@ spec:
                         message: limit must be set when operator is MaxPerValue, and only then
                   x-kubernetes-list-type: atomic
                 maxRetries:
-                  description: Times a failed instance is retried.
+                  description: Maximum number of retries of a failed instance.
                   type: integer
                   default: 0
                   minimum: 0
@@ -1290,8 +1290,9 @@ spec:
                     - name
                 maxRunSeconds:
                   description: >-
-                    Time limit after which the job fails. It counts from the start of the program or, until
-                    the program starts, from placement on an agent. If omitted, there is no limit.
+                    Time limit after which the job fails. It is measured from the start of the program. If the
+                    program has not started yet, it is measured from placement on an agent. If omitted, there
+                    is no limit.
                   type: integer
                   minimum: 1
                   maximum: 31536000
@@ -1319,14 +1320,14 @@ spec:
                 - rule: >-
                     !has(self.template) || !has(self.template.borrowsMemory) || !self.template.borrowsMemory
                     || (has(self.tier) && self.tier == 'revocable')
-                  message: may be true only when tier is revocable; other tasks own their memory
+                  message: may be true only when tier is revocable; other tiers cannot borrow memory
                   fieldPath: .template.borrowsMemory
                 - rule: >-
                     !has(self.podTemplate) || !has(self.podTemplate.spec.restartPolicy) ||
                     self.podTemplate.spec.restartPolicy != 'Always'
                   message: >-
-                    must not be Always, as the instances of this job end; leave it out, or use a ServiceJob,
-                    which keeps them running
+                    must not be Always, as an AdhocJob runs its instances to completion; leave it out, or use
+                    a ServiceJob, which keeps them running
                   fieldPath: .podTemplate.spec.restartPolicy
                 - rule: self.role == oldSelf.role
                   message: spec.role may not be changed; delete the job and create another
@@ -1442,7 +1443,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     updated:
-                      description: Instances of the newest template.
+                      description: Instances that have the newest template.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -1493,7 +1494,7 @@ spec:
                     - Succeeded
                     - Failed
                 preemptions:
-                  description: The newest preemptions for this job.
+                  description: The most recent preemptions that make room for this job.
                   type: array
                   maxItems: 10
                   items:
@@ -1516,8 +1517,8 @@ spec:
                         maxLength: 253
                       phase:
                         description: >-
-                          Progress: Intended is written before any Pod is touched, Held keeps the freed
-                          capacity for the instance.
+                          Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed
+                          capacity is kept for the preempting instance.
                         type: string
                         enum:
                           - Intended
@@ -1584,11 +1585,11 @@ spec:
                         type: string
                         maxLength: 64
                       startedAt:
-                        description: When it was decided.
+                        description: When the preemption was decided.
                         type: string
                         maxLength: 64
                       finishedAt:
-                        description: When it was completed or abandoned.
+                        description: When the preemption was completed or abandoned.
                         type: string
                         maxLength: 64
                       shareBefore:
@@ -1605,7 +1606,7 @@ spec:
                         maxLength: 1024
                   x-kubernetes-list-type: atomic
                 preempted:
-                  description: The newest preemptions of tasks of this job.
+                  description: The most recent preemptions that evicted tasks of this job.
                   type: array
                   maxItems: 10
                   items:
@@ -1717,7 +1718,7 @@ spec:
                             type: string
                             maxLength: 64
                           agents:
-                            description: Agents on which it failed.
+                            description: Number of agents that failed this check.
                             type: integer
                             minimum: 0
                             maximum: 2147483647

@@ -130,7 +130,7 @@ spec:
                   default: {}
                   properties:
                     enabled:
-                      description: If true, CPU that tasks reserve but do not use is lent.
+                      description: If true, CPU that is allocated to tasks but idle is lent to revocable tasks.
                       type: boolean
                       default: true
                     maxRevocableCpuPercent:
@@ -264,7 +264,7 @@ spec:
                               - count
                             properties:
                               level:
-                                description: 'Level of the cache: 1 is next to the core.'
+                                description: Level of the cache, such as 1 for L1.
                                 type: integer
                                 minimum: 1
                                 maximum: 8
@@ -355,11 +355,11 @@ spec:
                             minimum: 0
                             maximum: 1023
                           cpus:
-                            description: 'Its logical CPUs as the kernel lists them: 0-15,32-47.'
+                            description: Logical CPUs of the NUMA node, in kernel list format, such as 0-15,32-47.
                             type: string
                             maxLength: 512
                           totalBytes:
-                            description: Memory of the node.
+                            description: Memory of the NUMA node.
                             type: integer
                             minimum: 0
                             maximum: 9007199254740991
@@ -518,7 +518,7 @@ spec:
                           type: string
                           maxLength: 128
                         cgroupVersion:
-                          description: Version of control groups that accounts for Pods.
+                          description: The cgroup version used for the resource accounting of Pods.
                           type: integer
                           minimum: 1
                           maximum: 2
@@ -587,8 +587,8 @@ spec:
                       maxLength: 32
                 revocablePublished:
                   description: >-
-                    Revocable capacity that the node publishes: the estimate, or the amount that tasks have
-                    borrowed if that is larger.
+                    Revocable capacity published on the node: the larger of the estimate and the amount that
+                    tasks have already borrowed.
                   type: object
                   maxProperties: 32
                   additionalProperties:

@@ -34,7 +34,7 @@ spec:
           jsonPath: .spec.timeZone
         - name: Suspend
           type: boolean
-          description: True while no run is started.
+          description: True while the CronJob is suspended and starts no new runs.
           jsonPath: .spec.suspend
         - name: Active
           type: integer
@@ -83,8 +83,8 @@ spec:
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 29 && !self.metadata.name.contains('.')
               message: >-
-                metadata.name must be at most 29 characters and hold no dot, so that the names of its runs,
-                which end in - and up to ten digits, stay within 40 characters
+                metadata.name must be at most 29 characters and contain no dots, so that the names of its
+                runs, which end in - and up to ten digits, stay within 40 characters
           required:
             - spec
           properties:
@@ -202,13 +202,13 @@ spec:
                   default: {}
                   properties:
                     succeeded:
-                      description: Succeeded runs that are kept.
+                      description: Number of successful runs to keep.
                       type: integer
                       default: 3
                       minimum: 0
                       maximum: 100
                     failed:
-                      description: Failed runs that are kept.
+                      description: Number of failed runs to keep.
                       type: integer
                       default: 3
                       minimum: 0
@@ -233,8 +233,8 @@ spec:
                             k.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                             && self[k].matches('^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$'))
                           message: >-
-                            must hold labels as Kubernetes knows them: keys such as app or example.com/app,
-                            values of letters, digits, - _ and . that begin and end with a letter or digit
+                            must contain valid Kubernetes labels: keys such as app or example.com/app, values
+                            of letters, digits, - _ and . that begin and end with a letter or digit
                     spec:
                       description: What to run to completion.
                       type: object
@@ -253,7 +253,7 @@ spec:
                                 digits, _ . and - joined by single slashes, none starting with . or - and none
                                 being *; a lone * is the default role
                         instances:
-                          description: Instances that must finish.
+                          description: Number of instances that must finish.
                           type: integer
                           default: 1
                           minimum: 1
@@ -360,7 +360,7 @@ spec:
                                                   must be the name of a Kubernetes object: lower-case letters,
                                                   digits, dashes and dots
                                           key:
-                                            description: Key in its data.
+                                            description: Key in the data of the secret or config map.
                                             type: string
                                             minLength: 1
                                             maxLength: 253
@@ -390,7 +390,7 @@ spec:
                                                   must be the name of a Kubernetes object: lower-case letters,
                                                   digits, dashes and dots
                                           key:
-                                            description: Key in its data.
+                                            description: Key in the data of the secret or config map.
                                             type: string
                                             minLength: 1
                                             maxLength: 253
@@ -426,7 +426,7 @@ spec:
                                 type: object
                                 properties:
                                   prefix:
-                                    description: Prefix of the names.
+                                    description: Prefix added to each variable name.
                                     type: string
                                     maxLength: 256
                                   secretRef:
@@ -500,7 +500,7 @@ spec:
                               x-kubernetes-list-map-keys:
                                 - name
                             resources:
-                              description: Resources of one task, as request and as limit.
+                              description: Resources of one task, used as both its requests and its limits.
                               type: object
                               minProperties: 1
                               maxProperties: 16
@@ -544,7 +544,7 @@ spec:
                                   message: an extended resource must be at most 1G (one billion); check the unit
                                 - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                                   message: >-
-                                    resources of mezzo.dev cannot be requested by name; set tier: revocable on
+                                    mezzo.dev/ resources cannot be requested by name; set tier: revocable on
                                     the job instead
                                 - rule: >-
                                     !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
@@ -592,9 +592,9 @@ spec:
                                     k.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                                     && self[k].matches('^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$'))
                                   message: >-
-                                    must hold labels as Kubernetes knows them: keys such as app or
-                                    example.com/app, values of letters, digits, - _ and . that begin and end
-                                    with a letter or digit
+                                    must contain valid Kubernetes labels: keys such as app or example.com/app,
+                                    values of letters, digits, - _ and . that begin and end with a letter or
+                                    digit
                             health:
                               description: Health check of a running task.
                               type: object
@@ -613,7 +613,7 @@ spec:
                                       maxLength: 1024
                                       x-kubernetes-validations:
                                         - rule: self.matches('^\\/\\S*$')
-                                          message: must start with / and hold no space
+                                          message: must start with / and contain no spaces
                                     port:
                                       description: Name of one of the ports of the template.
                                       type: string
@@ -653,7 +653,7 @@ spec:
                                   minimum: 1
                                   maximum: 3600
                                 timeoutSeconds:
-                                  description: A check that takes longer fails.
+                                  description: Timeout of one check. A check that times out counts as failed.
                                   type: integer
                                   default: 1
                                   minimum: 1
@@ -695,8 +695,8 @@ spec:
                                     x-kubernetes-validations:
                                       - rule: self.matches('^(\\/[^/:]+)+$')
                                         message: >-
-                                          must be an absolute path such as /etc/app, without : and without /
-                                          at its end
+                                          must be an absolute path such as /etc/app, with no colon and no
+                                          trailing slash
                                   subPath:
                                     description: File or folder of the volume to mount; all of it when omitted.
                                     type: string
@@ -735,7 +735,7 @@ spec:
                                             - path
                                           properties:
                                             key:
-                                              description: Key in its data.
+                                              description: Key in the data of the secret or config map.
                                               type: string
                                               minLength: 1
                                               maxLength: 253
@@ -743,7 +743,7 @@ spec:
                                                 - rule: self.matches('^[-._a-zA-Z0-9]+$')
                                                   message: must be letters, digits, - _ and .
                                             path:
-                                              description: File that holds its value.
+                                              description: Path of the file that holds the value of the key.
                                               type: string
                                               minLength: 1
                                               maxLength: 256
@@ -755,8 +755,8 @@ spec:
                                         x-kubernetes-list-type: atomic
                                       defaultMode:
                                         description: >-
-                                          Permissions of the files, as a decimal number: 256 is 0400; 0644
-                                          when omitted.
+                                          Permissions of the files, as a decimal number: write 256 for octal
+                                          0400. Defaults to octal 0644.
                                         type: integer
                                         minimum: 0
                                         maximum: 511
@@ -790,7 +790,7 @@ spec:
                                             - path
                                           properties:
                                             key:
-                                              description: Key in its data.
+                                              description: Key in the data of the secret or config map.
                                               type: string
                                               minLength: 1
                                               maxLength: 253
@@ -798,7 +798,7 @@ spec:
                                                 - rule: self.matches('^[-._a-zA-Z0-9]+$')
                                                   message: must be letters, digits, - _ and .
                                             path:
-                                              description: File that holds its value.
+                                              description: Path of the file that holds the value of the key.
                                               type: string
                                               minLength: 1
                                               maxLength: 256
@@ -810,8 +810,8 @@ spec:
                                         x-kubernetes-list-type: atomic
                                       defaultMode:
                                         description: >-
-                                          Permissions of the files, as a decimal number: 256 is 0400; 0644
-                                          when omitted.
+                                          Permissions of the files, as a decimal number: write 256 for octal
+                                          0400. Defaults to octal 0644.
                                         type: integer
                                         minimum: 0
                                         maximum: 511
@@ -953,7 +953,7 @@ spec:
                               message: must be the name of one of the ports of the template
                               fieldPath: .health.tcp.port
                             - rule: '!has(self.labels) || !self.labels.exists(k, k.startsWith(''mezzo.dev/''))'
-                              message: labels of mezzo.dev are set by Mezzo; choose another prefix
+                              message: mezzo.dev labels are set by Mezzo; choose another prefix
                               fieldPath: .labels
                         podTemplate:
                           description: >-
@@ -1001,12 +1001,12 @@ spec:
                                 - rule: >-
                                     !has(self.labels) || !self.labels.exists(k, k.startsWith('mezzo.dev/') ||
                                     k.startsWith('executor-task.mezzo.dev/'))
-                                  message: labels of mezzo.dev are set by Mezzo; choose another prefix
+                                  message: mezzo.dev labels are set by Mezzo; choose another prefix
                                   fieldPath: .labels
                                 - rule: >-
                                     !has(self.annotations) || !self.annotations.exists(k,
                                     k.startsWith('mezzo.dev/') || k.startsWith('executor-task.mezzo.dev/'))
-                                  message: annotations of mezzo.dev are set by Mezzo; choose another prefix
+                                  message: mezzo.dev annotations are set by Mezzo; choose another prefix
                                   fieldPath: .annotations
                             spec:
                               description: Any field of a PodSpec, as in a Deployment.
@@ -1301,7 +1301,7 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   x-kubernetes-list-type: atomic
                                 schedulingGates:
-                                  description: 'Must be left out: Mezzo creates each Pod with its node.'
+                                  description: 'Must be left out: Mezzo assigns each Pod to a node at creation.'
                                   type: array
                                   nullable: true
                                   maxItems: 1024
@@ -1325,11 +1325,13 @@ spec:
                                   fieldPath: .schedulerName
                                 - rule: '!has(self.ephemeralContainers) || self.ephemeralContainers.size() == 0'
                                   message: >-
-                                    can only be added to a Pod that runs, as kubectl debug does; leave them
-                                    out, or make them containers
+                                    can only be added to a running Pod, as kubectl debug does; leave them out,
+                                    or make them containers
                                   fieldPath: .ephemeralContainers
                                 - rule: '!has(self.schedulingGates) || self.schedulingGates.size() == 0'
-                                  message: have no use, as Mezzo creates each Pod with its node; leave them out
+                                  message: >-
+                                    have no effect, as Mezzo assigns each Pod to a node at creation; leave
+                                    them out
                                   fieldPath: .schedulingGates
                           x-kubernetes-preserve-unknown-fields: true
                         constraints:
@@ -1390,7 +1392,7 @@ spec:
                                 message: limit must be set when operator is MaxPerValue, and only then
                           x-kubernetes-list-type: atomic
                         maxRetries:
-                          description: Times a failed instance is retried.
+                          description: Maximum number of retries of a failed instance.
                           type: integer
                           default: 0
                           minimum: 0
@@ -1424,9 +1426,9 @@ spec:
                             - name
                         maxRunSeconds:
                           description: >-
-                            Time limit after which the job fails. It counts from the start of the program or,
-                            until the program starts, from placement on an agent. If omitted, there is no
-                            limit.
+                            Time limit after which the job fails. It is measured from the start of the
+                            program. If the program has not started yet, it is measured from placement on an
+                            agent. If omitted, there is no limit.
                           type: integer
                           minimum: 1
                           maximum: 31536000
@@ -1456,14 +1458,14 @@ spec:
                         - rule: >-
                             !has(self.template) || !has(self.template.borrowsMemory) ||
                             !self.template.borrowsMemory || (has(self.tier) && self.tier == 'revocable')
-                          message: may be true only when tier is revocable; other tasks own their memory
+                          message: may be true only when tier is revocable; other tiers cannot borrow memory
                           fieldPath: .template.borrowsMemory
                         - rule: >-
                             !has(self.podTemplate) || !has(self.podTemplate.spec.restartPolicy) ||
                             self.podTemplate.spec.restartPolicy != 'Always'
                           message: >-
-                            must not be Always, as the instances of this job end; leave it out, or use a
-                            ServiceJob, which keeps them running
+                            must not be Always, as an AdhocJob runs its instances to completion; leave it out,
+                            or use a ServiceJob, which keeps them running
                           fieldPath: .podTemplate.spec.restartPolicy
             status:
               description: Observed state. Only the operator writes it.
@@ -1544,7 +1546,9 @@ spec:
                   type: string
                   maxLength: 64
                 queuedScheduleTimes:
-                  description: Scheduled starts that wait behind waitingScheduleTime, the oldest first.
+                  description: >-
+                    Further scheduled starts that are queued after the one in waitingScheduleTime, oldest
+                    first.
                   type: array
                   maxItems: 100
                   items:
@@ -1554,8 +1558,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 madeUpUntil:
                   description: >-
-                    Runs that were missed up to this time are being started late. Later runs wait until these
-                    have started.
+                    End of the period whose missed runs are being caught up. Runs scheduled after it wait
+                    until the missed runs have started.
                   type: string
                   maxLength: 64
                 nextScheduleTime:
@@ -1589,7 +1593,9 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                 sizing:
-                  description: Use of the instances, measured by the node agents, compared with what they request.
+                  description: >-
+                    Resource usage of the instances compared with their requests. The node agents measure the
+                    usage.
                   type: object
                   required:
                     - measuredSeconds
@@ -1613,7 +1619,7 @@ spec:
                           - used
                         properties:
                           used:
-                            description: Highest use of one instance.
+                            description: Peak usage of one instance.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -1635,7 +1641,7 @@ spec:
                           - used
                         properties:
                           used:
-                            description: Highest use of one instance in its first minutes.
+                            description: Peak usage of one instance in its first minutes.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -1661,9 +1667,9 @@ spec:
                         maxLength: 32
                     suggested:
                       description: >-
-                        Suggested request for one instance, never below its usage over a whole week. Memory is
-                        lowered only once the CPU request fits. Available earlier if an instance ran out of
-                        memory.
+                        Suggested request for one instance, never below its usage over a whole week. Less
+                        memory is suggested only once the CPU request is the right size. If an instance ran
+                        out of memory, a suggestion appears before a week has been measured.
                       type: object
                       maxProperties: 32
                       additionalProperties:

@@ -34,7 +34,7 @@ spec:
           jsonPath: .status.connected
         - name: Offers
           type: integer
-          description: Offers it has not answered.
+          description: Offers that the framework has not answered.
           jsonPath: .status.offers.outstanding
         - name: Running
           type: integer
@@ -338,7 +338,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     outstanding:
-                      description: Offers it has not answered.
+                      description: Offers that the framework has not answered.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -375,7 +375,7 @@ spec:
                         type: string
                         maxLength: 255
                       operation:
-                        description: Offer of the operation, and its position in the call.
+                        description: Identifies the operation by its offer and its position in the call.
                         type: string
                         maxLength: 255
                       agent:

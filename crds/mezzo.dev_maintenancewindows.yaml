@@ -109,8 +109,8 @@ spec:
                         k.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                         && self[k].matches('^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$'))
                       message: >-
-                        must hold labels as Kubernetes knows them: keys such as app or example.com/app, values
-                        of letters, digits, - _ and . that begin and end with a letter or digit
+                        must contain valid Kubernetes labels: keys such as app or example.com/app, values of
+                        letters, digits, - _ and . that begin and end with a letter or digit
                 start:
                   description: When the window opens.
                   type: string
@@ -137,15 +137,15 @@ spec:
                     - Drain
                 slaPolicy:
                   description: >-
-                    Honour does not move a ready instance of a ServiceJob that is at its
-                    spec.sla.minAvailable, until the deadline; Ignore moves all tasks.
+                    Honour: until the deadline, a ready instance is not moved if its ServiceJob would fall
+                    below spec.sla.minAvailable. Ignore: all tasks are moved.
                   type: string
                   default: Honour
                   enum:
                     - Honour
                     - Ignore
                 concurrency:
-                  description: Agents drained at the same time.
+                  description: Maximum number of agents drained at the same time.
                   type: integer
                   default: 1
                   minimum: 1
@@ -250,7 +250,7 @@ spec:
                           - Drained
                           - Released
                       tasksLeft:
-                        description: Tasks still on it.
+                        description: Tasks that remain on the agent.
                         type: integer
                         minimum: 0
                         maximum: 2147483647

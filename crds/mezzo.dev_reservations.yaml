@@ -87,7 +87,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: Keeps resources on chosen agents for a role, used or not.
+          description: Reserves resources on chosen agents for a role, whether or not the role uses them.
           type: object
           required:
             - spec
@@ -125,7 +125,7 @@ spec:
                         role may not be changed; create another Reservation for the other role and delete this
                         one
                     - rule: self != '*'
-                      message: may not be *; resources of the default role are those nobody reserved
+                      message: may not be *; the default role stands for unreserved resources
                 resources:
                   description: Resources to reserve on each agent.
                   type: object
@@ -167,7 +167,7 @@ spec:
                       message: an extended resource must be at most 1G (one billion); check the unit
                     - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                       message: >-
-                        resources of mezzo.dev cannot be requested by name; set tier: revocable on the job
+                        mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                         instead
                     - rule: >-
                         !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
@@ -217,15 +217,15 @@ spec:
                         k.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                         && self[k].matches('^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$'))
                       message: >-
-                        must hold labels as Kubernetes knows them: keys such as app or example.com/app, values
-                        of letters, digits, - _ and . that begin and end with a letter or digit
+                        must contain valid Kubernetes labels: keys such as app or example.com/app, values of
+                        letters, digits, - _ and . that begin and end with a letter or digit
                 count:
                   description: Number of selected agents to reserve on; 1 when left out.
                   type: integer
                   minimum: 1
                   maximum: 10000
                 labels:
-                  description: Labels frameworks see on the reserved resources.
+                  description: Labels that frameworks see on the reserved resources.
                   type: object
                   maxProperties: 16
                   additionalProperties:
@@ -238,8 +238,8 @@ spec:
                         k.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                         && self[k].matches('^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$'))
                       message: >-
-                        must hold labels as Kubernetes knows them: keys such as app or example.com/app, values
-                        of letters, digits, - _ and . that begin and end with a letter or digit
+                        must contain valid Kubernetes labels: keys such as app or example.com/app, values of
+                        letters, digits, - _ and . that begin and end with a letter or digit
                 principal:
                   description: Principal that may release the reservation, besides administrators.
                   type: string
@@ -296,7 +296,7 @@ spec:
                           - disk
                         properties:
                           reservation:
-                            description: Reservation that part of the disk comes from.
+                            description: Reservation that provides part of the disk space of the volume.
                             type: string
                             minLength: 1
                             maxLength: 253
@@ -310,7 +310,7 @@ spec:
                             maximum: 9007199254740991
                             minLength: 1
                             maxLength: 32
-                            description: Disk taken from it.
+                            description: Amount of disk taken from that reservation.
                             x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                           - rule: >-
@@ -326,7 +326,7 @@ spec:
                   message: may be set only together with selector
                   fieldPath: .count
                 - rule: '!has(self.volume) || (has(self.agent) && self.resources.all(k, k == ''disk''))'
-                  message: needs agent, and resources with disk only
+                  message: requires agent to be set, and resources to contain only disk
                   fieldPath: .volume
                 - rule: >-
                     has(self.volume) == has(oldSelf.volume) && (!has(self.volume) || (self.volume.id ==
@@ -430,12 +430,12 @@ spec:
                     type: string
                     maxLength: 32
                 wanted:
-                  description: Number of agents to bind it on.
+                  description: Number of agents that the reservation should be bound on.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
                 boundCount:
-                  description: Number of agents it is bound on.
+                  description: Number of agents that the reservation is bound on.
                   type: integer
                   minimum: 0
                   maximum: 2147483647

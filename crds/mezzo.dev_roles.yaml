@@ -38,19 +38,19 @@ spec:
           jsonPath: .status.dominantShare
         - name: Allocated CPU
           type: string
-          description: CPUs allocated to tasks of the role and below.
+          description: CPUs allocated to tasks of the role and its sub-roles.
           jsonPath: .status.allocated.cpus
         - name: Allocated Mem
           type: string
-          description: Memory allocated to tasks of the role and below.
+          description: Memory allocated to tasks of the role and its sub-roles.
           jsonPath: .status.allocated.mem
         - name: Used CPU
           type: string
-          description: CPUs actually used by tasks of the role and below.
+          description: CPUs actually used by tasks of the role and its sub-roles.
           jsonPath: .status.used.cpus
         - name: Used Mem
           type: string
-          description: Memory actually used by tasks of the role and below.
+          description: Memory actually used by tasks of the role and its sub-roles.
           jsonPath: .status.used.mem
         - name: Offered CPU
           type: string
@@ -64,22 +64,22 @@ spec:
           priority: 1
         - name: Reserved CPU
           type: string
-          description: CPUs reserved to the role and below.
+          description: CPUs reserved for the role and its sub-roles.
           jsonPath: .status.reserved.cpus
           priority: 1
         - name: Reserved Mem
           type: string
-          description: Memory reserved to the role and below.
+          description: Memory reserved for the role and its sub-roles.
           jsonPath: .status.reserved.mem
           priority: 1
         - name: Guaranteed CPU
           type: string
-          description: CPUs kept for the role.
+          description: CPUs guaranteed to the role.
           jsonPath: .status.guaranteed.cpus
           priority: 1
         - name: Guaranteed Mem
           type: string
-          description: Memory kept for the role.
+          description: Memory guaranteed to the role.
           jsonPath: .status.guaranteed.mem
           priority: 1
         - name: Limit CPU
@@ -94,7 +94,7 @@ spec:
           priority: 1
         - name: Tasks
           type: integer
-          description: Live tasks of the role and below.
+          description: Live tasks of the role and its sub-roles.
           jsonPath: .status.tasks
           priority: 1
         - name: Ready
@@ -111,7 +111,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: A place in the role tree, with its weight and what its jobs may do.
+          description: A role in the role tree, with its weight and the permissions of its jobs.
           type: object
           required:
             - spec
@@ -194,8 +194,8 @@ spec:
                 sorter:
                   description: >-
                     Order in which the direct children of the role, and its own frameworks, are offered
-                    resources: drf takes the lowest dominant share first, random draws by weight. Roles
-                    further down have their own setting.
+                    resources. drf: lowest dominant share first. random: a weighted random order. Each
+                    sub-role has its own setting.
                   type: string
                   default: drf
                   enum:
@@ -313,7 +313,7 @@ spec:
                     type: string
                     maxLength: 32
                 reserved:
-                  description: Reserved to the role and to the roles below.
+                  description: Resources reserved for the role and its sub-roles.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -321,7 +321,7 @@ spec:
                     type: string
                     maxLength: 32
                 allocated:
-                  description: Allocated to tasks of the role and of the roles below.
+                  description: Resources allocated to tasks of the role and its sub-roles.
                   type: object
                   maxProperties: 32
                   additionalProperties:

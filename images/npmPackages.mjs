@@ -50,7 +50,7 @@ export function writeLicences(folder, packages) {
   for (const { name, version, license, folder: source } of packages) {
     const files = readdirSync(source).filter((file) => LICENCE_FILE.test(file));
     if (files.length === 0 && license === undefined)
-      throw new Error(`${name} ${version} is bundled, and names no licence; replace it`);
+      throw new Error(`${name} ${version} is bundled but declares no licence; replace it`);
     const texts = files.sort().map((file) => readFileSync(join(source, file), 'utf8').trim());
     const all = texts.length === 0 ? licenceInReadme(source) : texts;
     const target = join(folder, `${name}@${version}.txt`);

@@ -93,7 +93,7 @@ export async function restoreBackup(dir: string): Promise<void> {
 async function compact(url: string): Promise<void> {
   const range = await post(url, '/v3/kv/range', { key: Buffer.from('x').toString('base64') });
   const revision = (range as { header?: { revision?: string } }).header?.revision;
-  if (revision === undefined) throw new Error('etcd answered a range without its revision');
+  if (revision === undefined) throw new Error('the range response from etcd has no revision');
   await post(url, '/v3/kv/compaction', { revision, physical: true });
 }
 

@@ -30,7 +30,7 @@ describe('the published package.json', () => {
   });
 });
 
-test('the files that a local cluster reads exist and are included in the package', () => {
+test('the data files that a local cluster needs all exist and are included in the package', () => {
   expect(CLUSTER_FILES.filter((path) => !existsSync(path))).toEqual([]);
   const { files } = publishedManifest(checkout);
   expect(files).toEqual(expect.arrayContaining([...CLUSTER_FILES, 'local-cluster/programs']));
@@ -45,7 +45,7 @@ interface Manifest {
 const manifestIn = (folder: string): Manifest =>
   JSON.parse(readFileSync(`${folder}/package.json`, 'utf8')) as Manifest;
 
-test("the root package has only the CLI's dependencies, because npm installs them when the package is installed from a git URL", () => {
+test("the root package depends only on the CLI's dependencies, because an install from a git URL installs them all", () => {
   const root = manifestIn('.');
   expect(Object.keys(root.dependencies ?? {})).toEqual(['commander', 'js-yaml']);
   expect(root).not.toHaveProperty('optionalDependencies');

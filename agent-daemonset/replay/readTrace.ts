@@ -55,7 +55,7 @@ export function readTrace(text: string, cpus: number): Result<Trace, string> {
   const columns = header.map((name) => name.trim());
   const time = columnOf(columns, COLUMNS.time, []);
   if (time < 0) {
-    return refuse('the header has no column with the time, such as time or timestamp');
+    return refuse('the header has no time column; add one named time or timestamp');
   }
   const cells = longRows(columns, rows, time) ?? wideRows(columns, rows, time);
   if (cells.some(({ metric }) => /%|percent(age)?\s*$/i.test(metric)))

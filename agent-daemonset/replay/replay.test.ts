@@ -22,7 +22,7 @@ const usesOf = ({ intervals }: Trace): readonly object[] =>
     Object.fromEntries(pods.map(({ pod, cpuMillis }) => [pod, Math.round(cpuMillis)])),
   );
 
-describe('readTrace reads', () => {
+describe('readTrace', () => {
   test.each([
     {
       name: 'one row per Pod and time, in millicores',
@@ -109,7 +109,7 @@ describe('readTrace reads', () => {
     expect(trace.leftOut).toBe(0);
   });
 
-  test('container counters, handling a counter reset and skipping the exported totals', () => {
+  test('reads container counters, handles a counter reset, and skips the exported totals', () => {
     const trace = read([
       'time,__name__,namespace,pod,container,memory,value',
       ...[
@@ -130,18 +130,18 @@ describe('readTrace reads', () => {
     expect(trace.leftOut).toBe(0);
   });
 
-  test('an empty cell as an absent Pod, and skips values that are not numbers', () => {
+  test('treats an empty cell as an absent Pod, and skips values that are not numbers', () => {
     const trace = read(['Time,a,b', '0,0.25,', '10,0.3,NaN', '20,1,1']);
     expect(usesOf(trace)).toEqual([{ a: 250 }, { a: 300 }, { a: 1000, b: 1000 }]);
     expect(trace.leftOut).toBe(1);
   });
 
   test.each([
-    { text: '', refusal: /column with the time/ },
-    { text: 'pod,usage\na,1\n', refusal: /column with the time/ },
+    { text: '', refusal: /no time column/ },
+    { text: 'pod,usage\na,1\n', refusal: /no time column/ },
     { text: 'time,pod,usage\n1,a,1\n', refusal: /at least two timestamps/ },
     { text: 'time,pod,CPU %\n1,a,1\n2,a,1\n', refusal: /percent/ },
-  ])('no trace from the invalid input $text, and reports the reason', ({ text, refusal }) => {
+  ])('rejects the invalid input $text with a reason', ({ text, refusal }) => {
     expect(readTrace(text, CPUS)).toMatchObject({ refusal: expect.stringMatching(refusal) });
   });
 });

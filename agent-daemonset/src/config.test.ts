@@ -159,7 +159,7 @@ describe('parseConfig', () => {
   test('requires a kubeconfig outside a Pod', () => {
     expect(parseConfig(['--node', 'n'], {})).toEqual({
       ok: false,
-      refusal: '--kubeconfig is missing, and this is not a Pod of a cluster; give its path',
+      refusal: '--kubeconfig is required when the node agent runs outside a cluster',
     });
   });
 });

@@ -144,7 +144,7 @@ const FLAGS = {
   'margin-percent': {
     type: integer(0, 1000),
     default: ESTIMATOR.marginPercent,
-    help: 'Margin added to the headroom, in percent of it.',
+    help: 'Extra margin, as a percentage of the headroom.',
   },
   'reserve-percent': {
     type: PERCENT,
@@ -164,7 +164,7 @@ const FLAGS = {
   'calm-samples': {
     type: integer(1, 1000),
     default: ESTIMATOR.calmSamples,
-    help: 'Samples that must allow a larger amount before it grows by a step.',
+    help: 'Number of samples that must show spare capacity before the lent amount grows by one step.',
   },
   'lend-guaranteed': {
     type: BOOLEAN,
@@ -200,7 +200,7 @@ type Values = FlagValues<typeof FLAGS>;
 
 export const parseConfig = parserOf(AGENT_COMMAND, (flags, env): Result<AgentConfig, string> => {
   if (flags.kubeconfig === undefined && !env['KUBERNETES_SERVICE_HOST'])
-    return refuse('--kubeconfig is missing, and this is not a Pod of a cluster; give its path');
+    return refuse('--kubeconfig is required when the node agent runs outside a cluster');
   const conflict = conflictIn(flags);
   return conflict === undefined ? ok(configOf(flags)) : refuse(conflict);
 });

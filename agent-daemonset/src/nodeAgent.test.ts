@@ -138,7 +138,7 @@ class Scene {
 }
 
 describe('NodeAgent', () => {
-  test('counts a burst as one violation, even if the actuator ends the loan before a sample shows the burst', async () => {
+  test("counts an owner's CPU burst as one violation, even if the actuator stops lending before a sample shows the burst", async () => {
     const scene = new Scene('/run/lending');
     void scene.agent.run(scene.stop.signal);
     let count = 0;

@@ -47,7 +47,11 @@ await runBenchmark({
     },
     agents: { type: COUNT, default: 1000, help: 'Agents.' },
     frameworks: { type: COUNT, default: 100, help: 'Frameworks.' },
-    roles: { type: COUNT, fallback: 'as many as frameworks', help: 'Roles of the recipe quota.' },
+    roles: {
+      type: COUNT,
+      fallback: 'as many as frameworks',
+      help: 'Number of roles in the "quota" recipe.',
+    },
     clock: { type: oneOf('CLOCK', ['wall', 'cpu']), default: 'wall', help: 'Time to measure.' },
     explain: {
       type: COUNT,

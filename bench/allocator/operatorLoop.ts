@@ -26,7 +26,7 @@ import { measureReads, type ReadTimes } from './measureReads.ts';
 
 const FLAGS = {
   agents: { type: COUNT, default: 2000, help: 'Agents.' },
-  'tasks-per-agent': { type: COUNT, default: 4, help: 'Tasks that fill an agent.' },
+  'tasks-per-agent': { type: COUNT, default: 4, help: 'Number of tasks that fit on one agent.' },
   frameworks: { type: COUNT, default: 200, help: 'Frameworks.' },
   rounds: { type: COUNT, default: 300, help: 'Rounds. One task ends in each.' },
   pause: { type: COUNT, default: 15, help: 'Milliseconds between rounds.' },

@@ -11,7 +11,7 @@ const FLAGS = {
   'warm-up': {
     type: COUNT_OR_ZERO,
     fallback: 'a tenth of the tasks',
-    help: 'Pods before each measurement, which are not counted.',
+    help: 'Number of warm-up Pods created before each measurement.',
   },
   'only-mezzo': { type: SWITCH, help: 'Skip the comparisons with raw creates and kube-scheduler.' },
 } as const;

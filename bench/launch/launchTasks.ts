@@ -132,7 +132,8 @@ export class LaunchingFramework {
   /** Relaunches a task whose offer was rescinded or whose launch failed. */
   #again(task: string, state: string): void {
     this.#lost += 1;
-    if (this.#lost === 1) warn('a task is launched again, and perhaps others', `${task} ${state}`);
+    if (this.#lost === 1)
+      warn('relaunching a task; further relaunches are not logged', `${task} ${state}`);
     this.#wanted += 1;
     this.#useOffers();
   }

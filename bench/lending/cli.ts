@@ -9,7 +9,7 @@ const FLAGS = {
   runs: {
     type: COUNT,
     default: 5,
-    help: 'Runs of a production Pod alone, and as many beside busy revocable Pods.',
+    help: 'Number of runs per case: a production Pod alone, and next to busy revocable Pods.',
   },
   seconds: { type: integer(3, 20), default: 10, help: 'Duration of each run.' },
   'operator-down': { type: SWITCH, help: 'Kill the operator just before each run.' },

@@ -148,7 +148,7 @@ export class Tenants {
   static async on(node: LendingNode): Promise<Tenants> {
     await node.cluster.apply(JSON.stringify(SHOP));
     const [shop] = await running(node, 'shop', 1);
-    if (shop === undefined) throw new Error('the shop has no Pod');
+    if (shop === undefined) throw new Error('the production job (the shop) has no Pod');
     const fromMs = performance.now();
     const seconds = (): number => Math.round((performance.now() - fromMs) / 1000);
     await node.cluster.apply(JSON.stringify(BORROWER));

@@ -22,7 +22,7 @@ export const GROUPS: { readonly [word: string]: string } = {
   agent: 'nodes managed by Mezzo',
   framework: 'programs that are offered resources',
   journal: 'what happened to tasks and jobs',
-  import: 'jobs of other systems',
+  import: 'converts jobs from other schedulers',
 };
 
 /** Every command. The program, its help and its reference page are generated from this table. */

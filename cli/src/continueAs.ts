@@ -14,7 +14,7 @@ export function tooOldFor(what: string, version: string): string | undefined {
   const [major = 0, minor = 0] = version.replace(/^v/, '').split('.').map(Number);
   const { major: minMajor, minor: minMinor } = MIN_NODE;
   if (major > minMajor || (major === minMajor && minor >= minMinor)) return undefined;
-  return `${what} needs Node ${minMajor}.${minMinor} or newer, and this is ${version}; the other commands run with it`;
+  return `${what} needs Node ${minMajor}.${minMinor} or newer, and this is ${version}; the other commands work with this version`;
 }
 
 interface Program {

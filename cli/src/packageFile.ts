@@ -8,7 +8,8 @@ function manifest(): URL {
   let file = new URL('../package.json', import.meta.url);
   while (!existsSync(file)) {
     const above = new URL('../package.json', file);
-    if (above.href === file.href) throw new Error('mezzo lacks its package.json; install it again');
+    if (above.href === file.href)
+      throw new Error('the package.json of mezzo is missing; reinstall mezzo');
     file = above;
   }
   return file;

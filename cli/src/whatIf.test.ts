@@ -43,7 +43,7 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
     [
       'web: 0 of 3 instances would start now',
       'it waits: the only agent does not fit',
-      'room for the next on node-1, once it has waited 60 s: these tasks would be stopped: lab/batch-0-0 of AdhocJob/lab/batch',
+      'to fit the next instance on node-1, once it has waited 60 s: these tasks would be stopped: lab/batch-0-0 of AdhocJob/lab/batch',
     ],
   ],
   [
@@ -53,7 +53,7 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
     }),
     [
       'web: 0 of 3 instances would start now',
-      'room for the next on node-1: these tasks would be stopped: 2 tasks that this service account may not list',
+      'to fit the next instance on node-1: these tasks would be stopped: 2 tasks that this service account may not list',
     ],
   ],
   [
@@ -64,12 +64,16 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
       'on node-1 (2), node-2 (1)',
     ],
   ],
-  ['it runs already', answer({ running: 3, asked: 0 }), ['web: has all instances it asks for']],
+  [
+    'it runs already',
+    answer({ running: 3, asked: 0 }),
+    ['web: already has all requested instances'],
+  ],
 ])('%s', (_what, given, lines) => {
   expect(describeAnswer('web', given)).toBe(lines.join('\n  '));
 });
 
-test('sends one what-if request per job in a manifest, and evaluates a CronJob as a run that starts immediately', () => {
+test('sends one what-if request per job in a manifest, and treats a CronJob as a run that starts immediately', () => {
   const metadata = { name: 'nightly', namespace: 'shop' };
   const of = (kind: string, more: object = {}): KubeObject => ({
     apiVersion: 'mezzo.dev/v1alpha1',

@@ -30,7 +30,7 @@ export function describeAnswer(name: string, answer: WhatIfAnswer): string {
   const { running, wanted, asked, starts, why, preempts } = answer;
   const started = starts.reduce((sum, { instances }) => sum + instances, 0);
   const beside = running === 0 ? '' : ` beside the ${running} it has`;
-  if (asked === 0 && why === undefined) return `${name}: has all instances it asks for`;
+  if (asked === 0 && why === undefined) return `${name}: already has all requested instances`;
   const rest = wanted > asked ? `; ${wanted - asked} more were not evaluated` : '';
   const lines = [`${name}: ${started} of ${asked} instances would start now${beside}${rest}`];
   const places = starts.map(({ agent, instances }) => `${agent} (${instances})`);
@@ -59,8 +59,8 @@ function preemptionText({
     ...(hiddenVictims === 0 ? [] : [hidden]),
   ].join(', ');
   return stopped === ''
-    ? `room for the next on ${agent}${when}: ${offers} offers to frameworks would be rescinded`
-    : `room for the next on ${agent}${when}: these tasks would be stopped: ${stopped}`;
+    ? `to fit the next instance on ${agent}${when}: ${offers} offers to frameworks would be rescinded`
+    : `to fit the next instance on ${agent}${when}: these tasks would be stopped: ${stopped}`;
 }
 
 interface Question {
@@ -88,7 +88,7 @@ async function whatIf({ cluster, options, now }: Call) {
   // The dry run fills in defaults, and fails if the user may not create the job.
   const questions = questionsOf(await cluster.tryOut(await manifestOf(options)), now);
   if (questions.length === 0)
-    throw new Error('the manifest has no ServiceJob, no AdhocJob and no CronJob of Mezzo');
+    throw new Error('the manifest has no ServiceJob, AdhocJob or Mezzo CronJob');
   const answers: (WhatIfAnswer & { readonly job: string })[] = [];
   // A service account may ask only about its own namespace.
   for (const namespace of new Set(questions.map(({ job }) => job.metadata.namespace))) {

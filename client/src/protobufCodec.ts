@@ -14,13 +14,16 @@ export const protobufCodec: Codec = {
     // ignoring them.
     const read = CALL_CODEC.fromJson(call);
     if (!read.ok)
-      throw new SchedulerError('badCall', `the call cannot be written (${read.refusal})`);
+      throw new SchedulerError('badCall', `the call cannot be encoded (${read.refusal})`);
     return new Uint8Array(CALL_CODEC.toProto(read.value));
   },
   decodeEvent(record) {
     const read = EVENT_CODEC.fromProto(record);
     if (!read.ok)
-      throw new SchedulerError('protocol', `a record of the stream is no event (${read.refusal})`);
+      throw new SchedulerError(
+        'protocol',
+        `a record of the stream is not a valid event (${read.refusal})`,
+      );
     return withNumbers(read.value as unknown as SchedulerEvent);
   },
 };

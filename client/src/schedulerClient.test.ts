@@ -114,7 +114,7 @@ describe('a framework on the real API', () => {
     ['JSON', jsonCodec],
     ['protobuf', protobufCodec],
   ])(
-    'launches a task, receives its updates in order and acknowledges each, in %s',
+    'launches a task, receives its updates in order and acknowledges each update (%s encoding)',
     async (_name, codec) => {
       const api = await harness();
       const probe = new Probe(api.url, { codec });
@@ -166,7 +166,7 @@ describe('a framework on the real API', () => {
     expect(probe.states('never-was')).toContain('TASK_LOST');
   });
 
-  test('reconciles until every task has an answer', async () => {
+  test('repeats reconciliation until it has received a status for every task', async () => {
     const api = await harness();
     const probe = new Probe(api.url);
     await probe.launch('t1');
@@ -240,7 +240,7 @@ describe('a framework on the real API', () => {
     );
   });
 
-  test('a decline reaches the allocator, and a kill reaches the Pod', async () => {
+  test('declining an offer reaches the allocator, and killing a task reaches its Pod', async () => {
     const api = await harness();
     const probe = new Probe(api.url);
     await until('an offer', () => probe.offers.length > 0);
@@ -332,7 +332,7 @@ describe('a framework on an unreliable network', () => {
     expect(streams).toBe(1);
   });
 
-  test('repeats RECONCILE only for the tasks that got no answer', async () => {
+  test('repeats RECONCILE only for the tasks whose status has not arrived', async () => {
     const asked: string[][] = [];
     let stream: { write(text: string): void } | undefined;
     const { url } = await serverOf((request, response) => {

@@ -29,12 +29,13 @@ export type SchedulerErrorCode =
 
 const ADVICE = {
   unreachable: 'check the URL and that the operator runs',
-  overloaded: 'send fewer calls per second, or ask the operator to raise its limits',
+  overloaded:
+    'send fewer calls per second, or ask an administrator to raise the limits of the operator',
   unauthenticated: 'pass a token that is valid for the audience of the operator',
   badCall: 'correct the call; the message names the field',
   notSubscribed:
     'wait until the client is subscribed again, then use new offers: earlier offers are invalid',
-  failedOver: 'another instance of this framework runs now; end this one',
+  failedOver: 'another instance of this framework has taken over; stop this instance',
   removed: 'delete the stored framework id and start as a new framework',
   refused: 'correct the FrameworkInfo or have the named permission granted',
   protocol: 'check that the URL points to a Mesos v1 master or a Mezzo operator',

@@ -34,20 +34,20 @@ test.each<[string, string[], ReviewOptions, AccessScope[]]>([
   expect(SCOPES.filter(sees)).toEqual(expected);
 });
 
-test('a kind, namespace or owner that was not reviewed stays hidden', async () => {
+test("a kind, namespace or owner stays hidden if the caller's access to it was not checked", async () => {
   const may = granting('pods shop', 'pods ml', 'roles *');
   const { sees } = await reviewScopes([SHOP], may, { owner: 'alice' });
   expect(SCOPES.filter(sees)).toEqual([SHOP]);
 });
 
-test('the key does not depend on the order of the scopes', async () => {
+test('the visibility key does not depend on the order of the scopes', async () => {
   const may = granting('pods shop', 'pods ml');
   const forward = await reviewScopes(SCOPES, may);
   const backward = await reviewScopes(SCOPES.toReversed(), may);
   expect(forward.key).toBe(backward.key);
 });
 
-test('callers who see different objects have different keys', async () => {
+test('callers who see different objects have different visibility keys', async () => {
   const reviews = await Promise.all([
     reviewScopes(SCOPES, granting()),
     reviewScopes(SCOPES, granting('pods ml')),

@@ -110,6 +110,9 @@ test.each<[string, RequestKind, number, string, KubeErrorCode]>([
     'poddisruptionbudgets.policy "a" already exists',
     'conflict',
   ],
-])('%s (%s, %i) is classified by its message', (_what, asked, status, message, code) => {
-  expect(meaningOf(asked, { status, message })).toBe(code);
-});
+])(
+  'maps %s to an error code based on the response message (%s, HTTP %i)',
+  (_what, asked, status, message, code) => {
+    expect(meaningOf(asked, { status, message })).toBe(code);
+  },
+);

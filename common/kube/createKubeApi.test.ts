@@ -239,7 +239,7 @@ describe('requests', () => {
     ]);
   });
 
-  test("reduces managedFields to the spec's last writer, and stores that writer in a non-enumerable property", async () => {
+  test('replaces managedFields with the last writer of the spec, stored in a non-enumerable property', async () => {
     const by = (manager: string, time: string, fields: string) => ({
       manager,
       time,
@@ -259,7 +259,7 @@ describe('requests', () => {
     expect(JSON.stringify({ ...metadata })).toBe('{"name":"a"}');
   });
 
-  test('many calls share few connections', async () => {
+  test('reuses a few connections for many calls', async () => {
     const { api, server } = await setUp((_request, response) => json(response, 200, pod('a')));
     await Promise.all(
       Array.from({ length: 300 }, () => api.get(PODS, { name: 'a', namespace: 'team' })),
@@ -306,7 +306,7 @@ describe('requests', () => {
   });
 });
 
-describe('a kubeconfig', () => {
+describe('kubeconfig credentials', () => {
   /**
    * Creates a client from a kubeconfig file. Also returns the credentials that the client has sent.
    * The server rejects the token `revoked`.
@@ -342,14 +342,14 @@ describe('a kubeconfig', () => {
     return { api, sent: () => server.seen.map(({ headers }) => headers.authorization) };
   };
 
-  test('with both a relative tokenFile and an inline token uses the file', async () => {
+  test('uses the token file if both a relative tokenFile and an inline token are set', async () => {
     writeFileSync(join(folder, 'token'), 'of-the-file\n');
     const { api, sent } = await clientOf({ tokenFile: 'token', token: 'old' });
     await api.get(NODES, { name: 'n' });
     expect(sent()).toEqual(['Bearer of-the-file']);
   });
 
-  test('with an exec plug-in reruns the plug-in only after a 401', async () => {
+  test('reruns an exec plug-in only after a 401', async () => {
     const token = join(folder, 'plugin-token');
     writeFileSync(token, 'revoked');
     const script = `printf '{"status":{"token":"%s"}}' "$(cat ${token})"; printf fresh > ${token}`;
@@ -502,13 +502,13 @@ describe('lost replies', () => {
     expect((await failure(api.get(NODES, { name: 'n' }))).code).toBe('unavailable');
   });
 
-  test('a connection that breaks after the request was sent gives unknownOutcome for a write, and unavailable for a read', async () => {
+  test('if the connection breaks after the request was sent, a write fails with unknownOutcome and a read with unavailable', async () => {
     const { api } = await setUp((_request, response) => response.socket?.destroy());
     expect((await failure(api.create(PODS, newPod('a')))).code).toBe('unknownOutcome');
     expect((await failure(api.get(NODES, { name: 'n' }))).code).toBe('unavailable');
   });
 
-  test('a truncated response gives unknownOutcome for a write', async () => {
+  test('a write fails with unknownOutcome if its response is truncated', async () => {
     const { api } = await setUp((_request, response) => {
       response.writeHead(201, { 'content-length': '100' });
       response.write('{"metadata":');
@@ -527,7 +527,7 @@ describe('lost replies', () => {
     expect((await failure(api.get(NODES, { name: 'n' }))).code).toBe('unavailable');
   });
 
-  test('aborting cancels a write in progress, and a queued write is never sent', async () => {
+  test('an abort signal cancels a write in progress, and prevents a queued write from being sent', async () => {
     const { api, server } = await setUp(() => undefined, { concurrentWrites: 1 });
     const abort = new AbortController();
     const underWay = failure(api.create(PODS, newPod('a'), { signal: abort.signal }));
@@ -561,7 +561,7 @@ describe('stillWanted', () => {
   });
 });
 
-describe('bounds', () => {
+describe('limits', () => {
   test('limits concurrent writes, and lease writes bypass the limit', async () => {
     let running = 0;
     let most = 0;
@@ -769,7 +769,7 @@ describe('watch', () => {
     },
   ];
 
-  test.each(ERRORS)('$name rejects with $code', async ({ answer, code }) => {
+  test.each(ERRORS)('on $name, fails with the error code $code', async ({ answer, code }) => {
     const { api } = await setUp(answer);
     expect(await failure(open(api, () => undefined))).toMatchObject({ name: 'KubeApiError', code });
   });

@@ -216,7 +216,7 @@ function writes(
       if (object.metadata.resourceVersion !== undefined)
         throw new KubeApiError(
           'badRequest',
-          `create of ${ref.kind} "${object.metadata.name}" must not name metadata.resourceVersion`,
+          `cannot create ${ref.kind} "${object.metadata.name}": metadata.resourceVersion must not be set`,
         );
       const path = collectionPath(ref, namespaceOf(ref, object.metadata));
       const call = writeCall('create', 'POST', ref, { path, options });

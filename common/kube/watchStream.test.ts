@@ -44,11 +44,11 @@ describe('parseObject', () => {
     ['without managedFields', '{"metadata":{"name":"p"},"spec":{}}'],
     ['whose metadata come last', `{"metadata":${metadata(plainFields)}}`],
     ['with an empty list', pod('')],
-  ])('parses the whole text of a Pod %s', (_what, text) => {
+  ])('does not skip any text when parsing a Pod %s', (_what, text) => {
     expect(parseObject(PODS, text)).toEqual(JSON.parse(text));
   });
 
-  test('parses the whole text of other kinds, whose keys may be in any order', () => {
+  test('does not skip any text for kinds other than Pod, because their keys may be in any order', () => {
     const text = `{"metadata":{"managedFields":[${plainFields}],"name":"c"},"data":[{"a":[{}]}],"spec":{}}`;
     expect(parseObject(CONFIG_MAPS, text)).toEqual(JSON.parse(text));
   });
@@ -87,7 +87,7 @@ describe('WatchStream', () => {
     expect(asked).toEqual([]);
   });
 
-  test('checks the cache only if the metadata fields are in Go struct order', () => {
+  test('checks the cache only if the metadata fields are in the order in which Go serializes them', () => {
     const sorted =
       '{"apiVersion":"mezzo.dev/v1alpha1","kind":"Role","metadata":{"name":"p","resourceVersion":"7","uid":"u-1"}}';
     expect(read([event('ADDED', sorted)], true)).toEqual(['added 7']);

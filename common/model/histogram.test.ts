@@ -22,7 +22,7 @@ const seen = (values: readonly number[], from: Histogram = EMPTY_HISTOGRAM, star
 const rounds = (value: number, times: number): readonly number[] =>
   Array.from({ length: times }, () => value);
 
-test('a quantile is never below the value, and at most a tenth above', () => {
+test('a quantile of a single recorded value is at least that value, and at most 10 percent higher', () => {
   for (const value of [11, 100, 999, 12_345]) {
     const found = quantileOf(seen([value]), 990);
     expect(found).toBeGreaterThanOrEqual(value);
@@ -44,7 +44,7 @@ test('old values decay until they no longer count', () => {
   expect(deviationOf(histogram)).toBeLessThan(1);
 });
 
-test('the deviation from zero of a constant series is about that constant', () => {
+test('if all recorded values are equal, their deviation from zero is approximately that value', () => {
   expect(deviationOf(seen(rounds(500, 9)))).toBeGreaterThanOrEqual(500);
   expect(deviationOf(seen(rounds(500, 9)))).toBeLessThan(551);
   expect(deviationOf(EMPTY_HISTOGRAM)).toBe(0);
@@ -59,10 +59,10 @@ test.each([
   expect(quantileOf(histogram, 300)).toBe(0);
 });
 
-describe('as text', () => {
+describe('the text form of a histogram', () => {
   const histogram = seen([...rounds(0, 90), 250, 3000]);
 
-  test('keeps its quantiles through a round trip, and is short', () => {
+  test('is short, and preserves the quantiles through a round trip', () => {
     const text = textOfHistogram(histogram);
     expect(text.length).toBeLessThan(512);
     const read = histogramOf(text) ?? EMPTY_HISTOGRAM;

@@ -51,7 +51,7 @@ test.each([
   ['(((a{9}){9}){9}){9}', 'more than 100 instructions'],
   ['('.repeat(60) + ')'.repeat(60), 'groups deeper than 50'],
   ['a'.repeat(5_000), 'longer than 4096'],
-])('%s is refused', (pattern, why) => {
+])('rejects the pattern %s', (pattern, why) => {
   const read = linearPattern(pattern);
   expect(read.ok ? '' : read.refusal).toContain(why);
 });
@@ -69,7 +69,7 @@ describe("compared with JavaScript's RegExp", () => {
         .map(([part, count]) => `(?:${part})${count}`),
     ),
   })).node;
-  test('the same texts match', () => {
+  test('matches the same strings', () => {
     fc.assert(
       fc.property(pattern, fc.string({ unit: fc.constantFrom('a', 'b', '1') }), (source, text) => {
         const read = linearPattern(source);
@@ -81,7 +81,7 @@ describe("compared with JavaScript's RegExp", () => {
   });
 });
 
-test('a pattern that causes catastrophic backtracking elsewhere runs quickly', () => {
+test('quickly matches a pattern that causes catastrophic backtracking in other regex engines', () => {
   const startMs = performance.now();
   expect(matches('(?:(?:a|a)*)*b', 'a'.repeat(5_000))).toBe(false);
   expect(performance.now() - startMs).toBeLessThan(1_000);

@@ -38,7 +38,7 @@ describe('createSeededRng', () => {
     expect(new Set(firsts).size).toBeGreaterThan(990);
   });
 
-  test('int stays below its bound', () => {
+  test('int() returns a number below the given bound', () => {
     const rng = createSeededRng('bound');
     const seen = new Set(Array.from({ length: 200 }, () => rng.int(3)));
     expect([...seen].toSorted((a, b) => a - b)).toEqual([0, 1, 2]);

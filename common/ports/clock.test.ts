@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../test/support/fakeClock.ts';
 import { repeat } from './clock.ts';
 
-test('repeat can be cancelled from inside its callback or from outside', async () => {
+test('a repeating timer can be cancelled from inside or outside its callback', async () => {
   const clock = new FakeClock();
   const seen: string[] = [];
   const endFirst = repeat(clock, 10, () => {

@@ -64,7 +64,7 @@ export const OPERATOR_METRICS = {
 
   mezzo_leader: gauge('1 while this process is the leader.', NONE),
   mezzo_leader_changes_total: counter(
-    'Leader changes since the lease was created; served by the leader.',
+    'Leader changes since the lease was created; only the leader reports this metric.',
     NONE,
   ),
   mezzo_quarantine_seconds: gauge(
@@ -106,7 +106,7 @@ export const OPERATOR_METRICS = {
   mezzo_guaranteed_cpu_cores: gauge('CPU guaranteed to all roles together.', NONE),
   mezzo_guaranteed_memory_bytes: gauge('Memory guaranteed to all roles together.', NONE),
   mezzo_pending_tasks: gauge('Pending instances of jobs.', ['role', 'tier']),
-  mezzo_pending_oldest_seconds: gauge('How long the longest pending job has waited.', [
+  mezzo_pending_oldest_seconds: gauge('Longest current waiting time of any pending job.', [
     'role',
     'tier',
   ]),
@@ -145,7 +145,7 @@ export const OPERATOR_METRICS = {
     ROLE,
   ),
   mezzo_role_dominant_share_ratio: gauge(
-    'Dominant share of the live tasks of a role and its sub-roles, before its weight.',
+    'Dominant share of the live tasks of a role and its sub-roles, not adjusted by the weight of the role.',
     ROLE,
   ),
   mezzo_role_saves_cpu_cores: gauge(
@@ -175,7 +175,7 @@ export const OPERATOR_METRICS = {
     [...JOB, 'quantile'],
   ),
   mezzo_job_suggested_cpu_cores: gauge(
-    'CPU one instance of a job should request; served after a whole week of measurements, or when it ran out of memory.',
+    'Suggested CPU request per instance of a job; reported after a full week of measurements, or after the job ran out of memory.',
     JOB,
   ),
   mezzo_job_suggested_memory_bytes: gauge('Memory one instance of a job should request.', JOB),

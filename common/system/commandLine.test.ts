@@ -36,7 +36,7 @@ Serves files.
 const parse = parserOf(COMMAND, ok);
 const NAMED = ['--name', 'a'];
 
-test('takes a value from the flag, then the variable, then the default', () => {
+test('a flag takes precedence over its environment variable, which takes precedence over the default', () => {
   const given = parse([...NAMED, '--http-port', '1', '--quiet'], { PORT: '2' });
   expect(given).toEqual(ok({ name: 'a', httpPort: 1, quiet: true }));
   expect(parse(NAMED, { PORT: '2' })).toEqual(ok({ name: 'a', httpPort: 2, quiet: false }));
@@ -62,7 +62,7 @@ test.each([
   expect(parse(args)).toEqual({ ok: false, refusal: expect.stringContaining(message) });
 });
 
-test('the usage text lists bounds, default and variable within 100 columns', () => {
+test("the usage text lists each flag's bounds, default and environment variable, and fits in 100 columns", () => {
   expect(usageOf(COMMAND)).toBe(USAGE);
 });
 

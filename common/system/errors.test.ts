@@ -26,7 +26,7 @@ describe('toOperatorError', () => {
   test.each([
     ['an unforeseen error', new TypeError('x is undefined'), 'x is undefined'],
     ['a thrown string', 'boom', 'a value that is not an Error was thrown: boom'],
-  ])('%s gets the error code bug and is retryable', (_name, thrown, message) => {
+  ])('%s is given the error code "bug" and is retryable', (_name, thrown, message) => {
     const error = toOperatorError(thrown);
     expect(error).toMatchObject({ code: 'bug', message, retryable: true });
     expect(error.cause).toBe(thrown);

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../test/support/fakeClock.ts';
 import { ExpiringCache } from './expiringCache.ts';
 
-test('set evicts expired values even if they are never read again', async () => {
+test('set() evicts expired values even if they are never read again', async () => {
   const clock = new FakeClock();
   const cache = new ExpiringCache<number>(clock, 32);
   cache.set('first', 1, 1_000);

@@ -43,7 +43,7 @@ describe('createSystemClock', () => {
     expect(waitedMs).toBe(YEAR_MS);
   });
 
-  test('cancelling a long delay between two of its timers prevents it from firing', () => {
+  test('a long delay that is split into several timers does not fire if cancelled partway through', () => {
     const timers = new HandTimers();
     let fired = 0;
     const cancel = createSystemClock(timers).setTimer(YEAR_MS, () => {

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { createSystemIds } from './systemIds.ts';
 import { createSystemRng } from './systemRng.ts';
 
-test('random numbers stay in their ranges and differ', () => {
+test('random numbers stay within their ranges and are not all the same', () => {
   const rng = createSystemRng();
   const drawn = Array.from({ length: 1_000 }, () => rng.next());
   expect(drawn.every((value) => value >= 0 && value < 1)).toBe(true);

@@ -126,7 +126,7 @@ test('users see only the rows they may list, and are told which permissions they
   expect((await ana.fetch('history?of=cluster')).status).toBe(403);
 });
 
-test('a page receives the changes its user may see, and resumes after a disconnect', async () => {
+test('a browser page receives the changes that its user may see, and resumes after a disconnect', async () => {
   const ana = await all.login({ token: 'ana' });
   const { position } = await ana.get<Snapshot>('snapshot?of=jobs');
   const first = ana.follow(`live?of=jobs&since=${position}`);
@@ -144,7 +144,7 @@ test('a page receives the changes its user may see, and resumes after a disconne
   expect(second.of('reset')).toEqual([]);
 });
 
-test('sends a reset to a page whose position comes from another console process', async () => {
+test('sends a reset to a browser page whose stream position was issued by another console process', async () => {
   const stream = admin.follow('live?of=jobs&since=other-1-abc');
   await until('the end of the stream', () => stream.ended);
   expect(stream.of('reset')).toHaveLength(1);

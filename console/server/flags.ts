@@ -47,13 +47,17 @@ const FLAGS = {
     fallback: '127.0.0.1; all addresses in a Pod',
     help: 'Address to listen on.',
   },
-  'http-port': { type: PORT, default: 8090, help: 'Port of the pages, /livez and /readyz.' },
+  'http-port': {
+    type: PORT,
+    default: 8090,
+    help: 'Port that serves the console, /livez and /readyz.',
+  },
   ...SERVER_FLAGS,
-  pages: { type: PATH, fallback: 'beside this program', help: 'Folder of the built pages.' },
+  pages: { type: PATH, fallback: 'beside this program', help: 'Folder with the built web pages.' },
   'cluster-name': {
     type: NAME,
     fallback: 'its name in the kubeconfig',
-    help: 'Name of the cluster on the pages.',
+    help: 'Cluster name shown in the console.',
   },
   'read-only': { type: SWITCH, help: "Disable all changes, whatever a user's permissions are." },
   'login-code-file': {
@@ -76,6 +80,6 @@ export const parseFlags = parserOf(CONSOLE_COMMAND, (flags, environment): Result
   const { httpHost = isInPod ? '0.0.0.0' : '127.0.0.1' } = flags;
   if (flags.loginCodeFile === undefined || isLoopback(httpHost)) return ok({ ...flags, httpHost });
   return refuse(
-    `--login-code-file with --http-host ${httpHost} would let others in as the user of the kubeconfig; use 127.0.0.1`,
+    `--login-code-file with --http-host ${httpHost} would let other machines log in as the kubeconfig's user; use 127.0.0.1`,
   );
 });

@@ -115,7 +115,7 @@ async function handleUpdate(task: string, isFinished: boolean): Promise<void> {
   const all = [...states.values()] as Parameters<typeof isTerminal>[0][];
   const state = states.get(task) as (typeof all)[number];
   if (isTerminal(state) && !isFinished && isLaunched) {
-    say(`${task} ended as ${state}: the gang starts anew`);
+    say(`${task} ended as ${state}: restarting the whole gang`);
     isLaunched = false;
     for (const [other, otherState] of states)
       if (!isTerminal(otherState as typeof state)) await client.kill(other);

@@ -44,7 +44,7 @@ const client = new SchedulerClient({
   handlers: {
     async onSubscribed(id) {
       isSuppressed = false;
-      say(`subscribed as ${id}; ${queue.running.length} tasks to ask about`);
+      say(`subscribed as ${id}; ${queue.running.length} tasks to reconcile`);
       await adjust();
     },
     onDisconnected: (reason) => say(`disconnected: ${reason.message}`),
@@ -57,7 +57,9 @@ const client = new SchedulerClient({
       );
       const item = await queue.record(status);
       if (item?.state === 'waiting' || item?.state === 'failed')
-        say(`item ${item.id} ${item.state === 'waiting' ? 'will be tried again' : 'is given up'}`);
+        say(
+          `item ${item.id} ${item.state === 'waiting' ? 'will be tried again' : 'will not be tried again'}`,
+        );
       await adjust();
     },
     onFault: (error) => say(`fault: ${error instanceof Error ? error.message : String(error)}`),

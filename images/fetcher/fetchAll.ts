@@ -63,9 +63,9 @@ async function* emptyBody(): AsyncGenerator<Uint8Array> {
 
 function checkUrl({ protocol, hostname }: URL, allowed: readonly string[] | undefined): void {
   if (protocol !== 'http:' && protocol !== 'https:')
-    throw new Error(`redirected to '${protocol}', which is not fetched`);
+    throw new Error(`redirected to '${protocol}', which is not a supported protocol`);
   if (allowed !== undefined && !allowed.includes(hostname))
-    throw new Error(`files are not fetched from the host '${hostname}'`);
+    throw new Error(`fetching from the host '${hostname}' is not allowed`);
 }
 
 /** Unpacks a file if its extension is an archive extension listed in Mesos `docs/fetcher.md`. */

@@ -248,7 +248,7 @@ describe('unpacking archives', () => {
     ['a device', tar(tarEntry('dev', '3')), 'neither file'],
     ['an end that is missing', tarEntry('x', '0', 'y'.repeat(600)).subarray(0, 600), 'cut off'],
     ['a file in another format', Buffer.alloc(2048, 'x'), 'the archive is damaged'],
-    ['one flipped bit', tar(tarEntry('y', '0', 'x')).fill('z', 0, 1), 'no tar archive'],
+    ['one flipped bit', tar(tarEntry('y', '0', 'x')).fill('z', 0, 1), 'not a tar archive'],
   ])('tar: rejects %s', async (_name, content, message) => {
     files = { '/a.tar': content };
     await expect(fetchItems([item('/a.tar')])).rejects.toThrow(message);
@@ -262,7 +262,7 @@ describe('unpacking archives', () => {
     ],
     ['a link', zip([{ name: 'l', content: '/etc', mode: 0o120777 }]), 'links are not unpacked'],
     ['a truncated archive', zip([{ name: 'a', content: 'x' }]).subarray(20), 'zip archive is'],
-    ['a file in another format', Buffer.alloc(2048, 'x'), 'no zip archive'],
+    ['a file in another format', Buffer.alloc(2048, 'x'), 'not a zip archive'],
   ])('zip: rejects %s', async (_name, content, message) => {
     files = { '/a.zip': content };
     await expect(fetchItems([item('/a.zip')])).rejects.toThrow(message);

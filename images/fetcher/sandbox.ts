@@ -54,7 +54,7 @@ export class Sandbox {
     const path = await this.#place(name);
     const existing = await this.#place(target);
     if ((await lstat(existing)).isSymbolicLink())
-      throw new Error(`the link '${name}' is to another link, '${target}'`);
+      throw new Error(`the link '${name}' points to another link, '${target}'`);
     await rm(path, { force: true });
     await link(existing, path);
   }

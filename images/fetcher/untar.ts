@@ -83,7 +83,8 @@ async function body(reader: ByteReader, { size }: Entry): Promise<Buffer> {
 function entryOf(header: Buffer): Entry {
   let sum = 0;
   for (let at = 0; at < BLOCK; at += 1) sum += at >= 148 && at < 156 ? 32 : (header[at] ?? 0);
-  if (sum !== octal(header, 148, 8)) throw new Error('this is no tar archive, or it is damaged');
+  if (sum !== octal(header, 148, 8))
+    throw new Error('the file is not a tar archive, or is damaged');
   const prefix = header.toString('latin1', 257, 262) === 'ustar' ? text(header, 345, 155) : '';
   const name = text(header, 0, 100);
   return {

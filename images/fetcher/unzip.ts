@@ -49,7 +49,7 @@ async function entriesOf(file: FileHandle): Promise<readonly Entry[]> {
   );
   let end = tail.length - END_BYTES;
   while (end >= 0 && tail.readUInt32LE(end) !== END_SIGNATURE) end -= 1;
-  if (end < 0) throw new Error('this is no zip archive');
+  if (end < 0) throw new Error('the file is not a zip archive');
   const directoryBytes = tail.readUInt32LE(end + 12);
   const start = tail.readUInt32LE(end + 16);
   if (start === ZIP64 || directoryBytes > MAX_DIRECTORY)

@@ -128,7 +128,7 @@ describe('asset lookup order: folder, cache, download, package, build', () => {
   });
 
   test.each(['micromamba', 'mamba', 'conda'])(
-    "prefers a package that %s installs over a build, and caches it under the package's version",
+    "uses a package installed by %s instead of building, and caches the program under the package's version",
     async (installer) => {
       const env = await withInstaller(installer);
       const dir = await ensureUnit(packaged(), options(env));
@@ -179,7 +179,7 @@ describe('asset lookup order: folder, cache, download, package, build', () => {
     );
   });
 
-  test('a folder named in MEZZO_ASSETS is used as it is', async () => {
+  test('uses the folder named in MEZZO_ASSETS unchanged', async () => {
     const folder = join(cache, 'mine');
     await mkdir(folder);
     await writeFile(join(folder, 'tool'), PROGRAM, { mode: 0o755 });

@@ -9,8 +9,8 @@ import { parseSources } from './ways.ts';
 const HELP = `Cluster binaries: MEZZO_ASSETS folder -> cache -> official release -> package -> build.
 
   npm run assets -- list                    names and versions
-  npm run assets -- ensure [names...]       fetch or build (all without names); prints name and path
-      --assets-from download,package,build  where missing ones may come from (default: all, in this order)
+  npm run assets -- ensure [names...]       fetch or build binaries (default: all); prints name and path
+      --assets-from download,package,build  sources for missing binaries (default: all, in this order)
       --kubernetes VERSION                  the version of Kubernetes, also for list
 `;
 

@@ -14,7 +14,7 @@ test.each([
   { has: 'cpuset cpu io memory hugetlb pids rdma misc\n', passesOn: /cpuset.*hugetlb/ },
   { has: 'cpu io memory pids\n', passesOn: /^\+cpu \+io \+memory \+pids$/ },
 ])(
-  'a cgroup enables exactly its own controllers for its children: $has',
+  'a cgroup with the controllers $has enables exactly those controllers for its children',
   async ({ has, passesOn }) => {
     await writeFile(join(dir, 'cgroup.controllers'), has);
     await passOnControllers(dir);

@@ -129,7 +129,7 @@ async function claimSlot(fabric: number, dir: string): Promise<number> {
     }
     if (!/exists/i.test(made.stderr)) throw new Error(`ip link add ${link}: ${made.stderr.trim()}`);
   }
-  throw new Error(`all ${SLOTS} address ranges from 10.${FIRST_OCTET}.0.0/16 on are in use`);
+  throw new Error(`all ${SLOTS} address ranges starting at 10.${FIRST_OCTET}.0.0/16 are in use`);
 }
 
 function network(slot: number, holder: ManagedProcess): NodeNetwork {

@@ -9,7 +9,10 @@ test('a slice name joins the cgroup path segments with dashes, and dashes within
   );
 });
 
-test.each(somePods())('the slice of a Pod is where the agent expects it: $qos', (pod) => {
-  const root = '/mezzo-1a2b/mezzo-node-1';
-  expect(slicePathOf(podPath(pod, 'cgroupfs', root))).toBe(podPath(pod, 'systemd', root));
-});
+test.each(somePods())(
+  'the systemd slice of a $qos Pod has the path that the node agent expects',
+  (pod) => {
+    const root = '/mezzo-1a2b/mezzo-node-1';
+    expect(slicePathOf(podPath(pod, 'cgroupfs', root))).toBe(podPath(pod, 'systemd', root));
+  },
+);

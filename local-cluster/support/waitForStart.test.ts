@@ -105,7 +105,7 @@ describe('waitForStart fails', () => {
   });
 });
 
-test('openWaits lists a wait with its last result until the wait completes', async () => {
+test('openWaits lists each unfinished wait with the last result of its check', async () => {
   const shown: (readonly string[])[] = [];
   const sleep = async () => void shown.push(openWaits());
   let asked = 0;
@@ -128,7 +128,7 @@ test('a slow check is polled less often', async () => {
   expect(asked).toBe(7);
 });
 
-test('the CPU demand of a CPU-bound process matches the elapsed time, however little CPU it gets', () => {
+test('the CPU demand of a busy process grows with elapsed time, even if the process gets little CPU', () => {
   const before = cpuDemandMs(process.pid);
   const until = performance.now() + 300;
   while (performance.now() < until);

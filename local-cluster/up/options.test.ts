@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { missingRequirement, parseName, parseUpOptions, UsageError } from './options.ts';
 
-describe('flags of up', () => {
+describe('(describe) the flags of the `up` command', () => {
   test('are parsed, and have defaults', () => {
     expect(parseUpOptions(['--nodes', 'fake:3'])).toEqual({
       name: 'mezzo',
@@ -25,7 +25,7 @@ describe('flags of up', () => {
     });
   });
 
-  test('--help asks for the help text', () => {
+  test('include --help, which requests the help text', () => {
     expect(parseUpOptions(['--help'])).toBeUndefined();
   });
 
@@ -43,12 +43,15 @@ describe('flags of up', () => {
     { args: ['--cluster', 'current', '--kubernetes', '1.33'], says: 'does not create a cluster' },
     { args: ['--cgroup-driver', 'docker'], says: 'use systemd or cgroupfs' },
     { args: ['--detatch'], says: "Unknown option '--detatch'" },
-  ])('the error for an invalid flag lists the allowed values: $args', ({ args, says }) => {
-    expect(() => parseUpOptions(args)).toThrow(says);
-  });
+  ])(
+    'are rejected when invalid, with an error that lists the allowed values: $args',
+    ({ args, says }) => {
+      expect(() => parseUpOptions(args)).toThrow(says);
+    },
+  );
 
   test.each(['../x', 'UPPER', '', 'a/b', '-x'])(
-    'rejects a cluster name that is not a safe folder name: %p',
+    'are rejected if the cluster name is not a safe folder name: %p',
     (name) => {
       expect(() => parseName(name)).toThrow(UsageError);
     },
@@ -60,6 +63,6 @@ test.each([
   [{ platform: 'linux', isRoot: true, hasCgroups: false }, expect.stringContaining('cgroups')],
   [{ platform: 'linux', isRoot: false, hasCgroups: true }, expect.stringContaining('root')],
   [{ platform: 'darwin', isRoot: true, hasCgroups: false }, expect.stringContaining('Linux')],
-])('%j: reports which requirement for real nodes is missing, if any', (machine, lack) => {
+])('reports the missing requirement for real nodes, if any, on the machine %j', (machine, lack) => {
   expect(missingRequirement(machine)).toEqual(lack);
 });

@@ -11,7 +11,7 @@ const valueOf = (argv: readonly string[], environment: Record<string, string> = 
 };
 
 describe('flags', () => {
-  test('may all be left out', () => {
+  test('are all optional', () => {
     expect(valueOf([])).toMatchObject({
       kubeconfig: undefined,
       httpHost: '0.0.0.0',
@@ -55,14 +55,14 @@ describe('flags', () => {
       logLevel: 'warn',
     });
   });
-  test('--insecure-loopback listens on loopback and gives callers the principal local', () => {
+  test('--insecure-loopback listens on loopback and treats anonymous callers as the principal `local`', () => {
     expect(valueOf(['--insecure-loopback'])).toMatchObject({
       httpHost: '127.0.0.1',
       anonymousPrincipal: 'local',
     });
     expect(valueOf(['--insecure-loopback', '--http-host', '::1']).httpHost).toBe('::1');
   });
-  test('anonymous callers can have a listener of their own', () => {
+  test('can configure a separate listener for anonymous callers', () => {
     const argv = ['--anonymous-principal', 'old', '--anonymous-listen'];
     expect(valueOf([...argv, '127.0.0.1:5050'])).toMatchObject({
       anonymousListen: { host: '127.0.0.1', port: 5050 },
@@ -93,7 +93,7 @@ describe('flags', () => {
         refusal: expect.stringContaining('--volume-root must be an absolute path'),
       });
   });
-  test('priority classes are named by tier', () => {
+  test('--priority-classes maps each tier to a PriorityClass', () => {
     expect(valueOf([]).priorityClasses).toEqual({});
     const given = ['--priority-classes', 'production=high,revocable=low.v1'];
     const classes = { production: 'high', revocable: 'low.v1' };
@@ -107,7 +107,7 @@ describe('flags', () => {
         refusal: expect.stringContaining('--priority-classes must be classes by tier'),
       });
   });
-  test('parses the agent port range and the fetcher settings, with no fetcher image by default', () => {
+  test('set the agent port range and the fetcher options, with no fetcher image by default', () => {
     expect(valueOf([])).toMatchObject({
       agentPorts: { begin: 20_000, end: 29_999 },
       fetcherImage: undefined,
@@ -141,7 +141,7 @@ describe('flags', () => {
       });
     expect(flags(['--fetch-max-mb', '0'])).toMatchObject({ ok: false });
   });
-  test('converts API limits from the units of their flags', () => {
+  test('API limits are converted from the units of their flags', () => {
     expect(valueOf([]).limits).toEqual({});
     const streams = ['--max-streams', '7', '--max-streams-per-principal', '3'];
     const waiting = ['--stream-records', '1000', '--stream-buffer-kb', '64'];
@@ -202,7 +202,7 @@ describe('an invalid flag is rejected with its name and the allowed values', () 
     ],
     [
       ['--http-port', '9000', '--metrics-port', '9000'],
-      '--http-port and --metrics-port are both 9000; choose another, or 0 for --metrics-port to serve both on one',
+      '--http-port and --metrics-port are both 9000; use different ports, or set --metrics-port to 0 to serve metrics on the HTTP port',
     ],
     [['--journal-days', '0'], '--journal-days must be a whole number from 1 to 3650, not "0"'],
     [
@@ -230,7 +230,7 @@ describe('an invalid flag is rejected with its name and the allowed values', () 
       { MEZZO_LEASE_SECONDS: '9' },
       /^--lease-seconds \(from MEZZO_LEASE_SECONDS\) must be .* not "9"$/,
     ],
-  ])('rejects %j in the environment', (environment, refusal) => {
+  ])('also when the environment sets %j', (environment, refusal) => {
     expect(flags([], environment)).toEqual({
       ok: false,
       refusal: expect.stringMatching(refusal),

@@ -32,7 +32,7 @@ const STREAMS = integer(1, 9_000);
 
 const VOLUME_ROOT = matching(
   'PATH',
-  'an absolute path of two folders or more, such as /var/lib/mezzo/volumes',
+  'an absolute path at least two levels deep, such as /var/lib/mezzo/volumes',
   (given) => /^(\/[A-Za-z0-9_-][A-Za-z0-9._-]*){2,}$/.test(given),
 );
 
@@ -117,7 +117,7 @@ const FLAGS = {
   },
   'protect-metrics': {
     type: SWITCH,
-    help: 'Require permission to get /metrics, which names the jobs of all namespaces.',
+    help: 'Require authorization for /metrics, because it shows job names from all namespaces.',
   },
 
   audience: { type: NAME, default: 'mezzo', help: 'Audience that bearer tokens must have.' },
@@ -142,7 +142,7 @@ const FLAGS = {
   },
   'anonymous-listen': {
     type: HOST_AND_PORT,
-    help: 'Accept callers without credentials only on this separate listener, which has no TLS.',
+    help: 'Separate listener, without TLS, for callers that have no credentials. The main listener then requires credentials.',
   },
 
   'framework-namespace': {
@@ -150,7 +150,10 @@ const FLAGS = {
     default: 'default',
     help: 'Namespace for frameworks that have none of their own.',
   },
-  impersonate: { type: SWITCH, help: "Create a framework's Pods as its principal." },
+  impersonate: {
+    type: SWITCH,
+    help: "Impersonate a framework's principal when creating its Pods.",
+  },
   // The minimum is 1 second: offers that expired immediately would be reissued in a tight loop.
   'offer-timeout-seconds': {
     type: integer(1, DAY),
@@ -160,7 +163,7 @@ const FLAGS = {
   'default-task-image': {
     type: IMAGE,
     default: 'docker.io/library/busybox:1.36',
-    help: 'Image for framework tasks that specify none.',
+    help: 'Default image for tasks of frameworks.',
   },
   'agent-ports': {
     type: PORT_RANGE,
@@ -235,7 +238,7 @@ const FLAGS = {
   journal: {
     type: JOURNAL,
     variable: 'MEZZO_JOURNAL',
-    help: 'Record the history of tasks and jobs: in a SQLite file for this replica only, or for all replicas in PostgreSQL (postgres://mezzo@db.example.com/mezzo) or in "operator journal serve" (http://mezzo-journal:8080).',
+    help: 'Where to record the history of tasks and jobs. A SQLite file serves one replica. PostgreSQL (postgres://mezzo@db.example.com/mezzo) or "operator journal serve" (http://mezzo-journal:8080) is shared by all replicas.',
   },
   'journal-days': { type: integer(1, 3_650), default: 30, help: 'How long entries are kept.' },
   'journal-password-file': {
@@ -312,7 +315,7 @@ export const parseFlags = parserOf(OPERATOR_COMMAND, (values): Result<Flags, str
 function conflictIn(flags: Values): string | undefined {
   const { httpHost, httpPort, journal } = flags;
   if (httpPort === flags.metricsPort)
-    return `--http-port and --metrics-port are both ${httpPort}; choose another, or 0 for --metrics-port to serve both on one`;
+    return `--http-port and --metrics-port are both ${httpPort}; use different ports, or set --metrics-port to 0 to serve metrics on the HTTP port`;
   if (flags.anonymousListen !== undefined && flags.anonymousPrincipal === undefined)
     return '--anonymous-listen needs --anonymous-principal: the principal for callers on that listener';
   if (flags.insecureLoopback && httpHost !== undefined && !isLoopback(httpHost))

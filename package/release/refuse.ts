@@ -18,7 +18,7 @@ export function refuseRelease(version: string, checkout: Checkout): string | und
   if (!VERSION.test(version))
     return `${JSON.stringify(version)} is not a valid version: write it like 1.2.3 or 1.2.3-rc.1`;
   if (checkout.tags.includes(tagOf(version)))
-    return `${version} is released, the tag ${tagOf(version)} exists: choose a higher version`;
+    return `${version} is already released, and the tag ${tagOf(version)} exists: choose a higher version`;
   const others = Object.entries(checkout.versions).filter(([, named]) => named !== version);
   if (others.length > 0)
     return `${others.map(([file, named]) => `${file} says ${named}`).join(', ')}: ${setVersion(version)}`;

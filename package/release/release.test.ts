@@ -11,7 +11,7 @@ const clean: Checkout = {
 };
 
 describe('a release is', () => {
-  test('allowed from a clean checkout that declares that version', () => {
+  test('allowed from a clean checkout that declares the version being released', () => {
     expect(refuseRelease('1.2.0', clean)).toBeUndefined();
   });
 
@@ -53,7 +53,7 @@ test('the notes of a release are the newest section of the changelog', () => {
   });
 });
 
-test('the bill of materials names each part by a package URL, with version and licence', () => {
+test('the bill of materials lists each component with its package URL, version and licence', () => {
   const release = { version: '1.2.0', revision: 'abc', created: new Date(0) };
   const parts = {
     npm: [{ name: '@a/b', version: '2.0.0', license: 'MIT', folder: '/somewhere' }],
@@ -94,7 +94,7 @@ test('the Dockerfile labels the image with the version from package.json', () =>
   expect(read('Dockerfile')).toContain('org.opencontainers.image.version="$VERSION"');
 });
 
-test('the changelog begins with unreleased changes, or with the present version', () => {
+test('the changelog begins with unreleased changes or with the current version', () => {
   const { version } = JSON.parse(read('package.json')) as { version: string };
   expect(['Unreleased', version]).toContain(newestChanges(read('CHANGELOG.md')).heading);
 });

@@ -42,7 +42,7 @@ const run = (
 const quick = ALL_RULES.filter((rule) => rule.offers === undefined);
 
 describe('the conformance suite fails on a faulty server', () => {
-  test('rules fail against a server that answers every request with 200', async () => {
+  test('when the server answers every request with 200', async () => {
     const server = createServer((incoming, outgoing) => {
       incoming.resume();
       outgoing.writeHead(200, { 'content-type': 'text/plain' }).end('fine');
@@ -64,7 +64,7 @@ describe('the conformance suite fails on a faulty server', () => {
     }
   }, 180_000);
 
-  test('the command prints a line per failure, then the count, and exits with 1', async () => {
+  test('and its command prints one line per failure, then the count, and exits with code 1', async () => {
     const server = createServer((incoming, outgoing) => {
       incoming.resume();
       outgoing.writeHead(500).end();
@@ -148,7 +148,7 @@ describe("the suite's own codec", () => {
       { type: 'ERROR', error: { message: 3 } },
       'scheduler.Event.error.message is 3, which is no string',
     ],
-  ])('validates the event %j against its proto', (event, misfit) => {
+  ])('validates the event %j against its protobuf definition', (event, misfit) => {
     expect(misfitOf('scheduler.Event', event)).toBe(misfit);
   });
 });

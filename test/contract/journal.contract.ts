@@ -80,7 +80,7 @@ export function describeJournal(create: () => JournalUnderTest | Promise<Journal
     expect(await idsOf()).toEqual(['e', 'd', 'b', 'a']);
   });
 
-  test('stores a message with a NUL or a lone surrogate by replacing those characters', async () => {
+  test('replaces NUL characters and lone surrogates in a message before storing it', async () => {
     await journal.append([entry('a', 1, { message: 'half \ud800, none \0' })]);
     const [kept] = (await journal.read({ limit: 1 })).entries;
     expect(kept?.message).toBe('half \ufffd, none \ufffd');

@@ -167,7 +167,7 @@ export function describeScheduling(
       expect(scheduling.offered(F, id)).toBeUndefined();
     });
 
-    test('a closed role gets no offers until the framework registers again', async () => {
+    test('after closeRoles, the framework gets no offers for that role until it registers again', async () => {
       const id = await offered();
       scheduling.closeRoles(F, [WEB]);
       expect(f.rescinded).toEqual([id]);
@@ -179,7 +179,7 @@ export function describeScheduling(
       expect(f.offers).toHaveLength(2);
     });
 
-    test('a suppressed role gets no offers until it is revived, and a revive call that names a foreign role is ignored', async () => {
+    test('a suppressed role gets no offers until revived; a revive call is ignored if it names a role the framework lacks', async () => {
       scheduling.register(membership(F, { suppressedRoles: [WEB] }), f);
       await cycle();
       scheduling.revive(F, [WEB, BATCH]);

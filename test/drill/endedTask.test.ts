@@ -22,7 +22,7 @@ const SPAN = {
 const wrongIn = (text: string): readonly string[] =>
   judgeHistory('a file', text, SPAN).flatMap(({ what, isRight }) => (isRight ? [] : what));
 
-test('a task history passes if it has the time, the reason, the exit code and the last log lines', () => {
+test("the check of a task's history passes if the history has the time, the reason, the exit code and the last log lines", () => {
   expect(wrongIn(formatEnds([END]))).toEqual([]);
 });
 
@@ -35,7 +35,7 @@ test.each([
   expect(wrongIn(formatEnds([{ ...END, ...change }]))).toEqual([`a file: ${what}`]);
 });
 
-test('an error message fails all four checks', () => {
+test("all four checks of a task's history fail if the output is an error message", () => {
   expect(wrongIn('Error: no answer')).toHaveLength(4);
 });
 

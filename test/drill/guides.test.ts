@@ -10,7 +10,7 @@ const block = (language: string, ...lines: readonly string[]): string =>
   ['```' + language, ...lines, '```'].join('\n');
 const textsIn = (page: string): readonly string[] => commandsIn(page).map(({ text }) => text);
 
-test('every page is run to its end and contains everything that its notes refer to', () => {
+test("the drill's plan covers every guide page to its end, and each page contains everything that its drill notes refer to", () => {
   const read = planned().flatMap(({ readings }) => readings);
   expect(new Set(read.map(({ page }) => page))).toEqual(new Set(Object.keys(NOTES)));
   for (const { page, steps } of read) expect([page, steps.length]).not.toEqual([page, 0]);
@@ -48,7 +48,7 @@ test('extracts commands and their expected output from a table', () => {
   ]);
 });
 
-test('extracts commands from prose only if the notes set inProse', () => {
+test("extracts commands from prose only if the page's drill notes set inProse", () => {
   const page = 'Run `kubectl get sj`, read `spec.role`, then `mezzo cron run a`.';
   expect(commandsIn(page)).toEqual([]);
   expect(commandsIn(page, { inProse: true }).map(({ text, finds }) => [text, finds])).toEqual([
@@ -61,13 +61,16 @@ test.each([
   ['echo a | grep b', true],
   ['false | grep b', false],
   ['false', false],
-])('a command that may return no results must still succeed: %s', async (command, works) => {
-  const notes = { commands: { [command]: { findsNothing: 'nothing is broken' } } };
-  const shell = new GuideShell(tmpdir(), process.env);
-  const [step] = stepsOf('page', block('sh', command), notes);
-  const { code } = await shell.run(step?.runs ?? '').finally(() => shell.close());
-  expect(code === 0).toBe(works);
-});
+])(
+  'a command that is allowed to print no results must still exit successfully: %s',
+  async (command, works) => {
+    const notes = { commands: { [command]: { findsNothing: 'nothing is broken' } } };
+    const shell = new GuideShell(tmpdir(), process.env);
+    const [step] = stepsOf('page', block('sh', command), notes);
+    const { code } = await shell.run(step?.runs ?? '').finally(() => shell.close());
+    expect(code === 0).toBe(works);
+  },
+);
 
 test('an output block belongs to the preceding command, and indented lines continue the previous line', () => {
   const output = block('text', 'Message: 4 of 50 run,', '   46 wait', 'Reason: Pending');
@@ -80,7 +83,7 @@ test('an output block belongs to the preceding command, and indented lines conti
 
 const PAGE = block('sh', 'export TOKEN=a', 'kubectl drain NODE', 'helm install x', 'unset TOKEN');
 
-test('notes fill placeholders, run something first, and replace commands', () => {
+test("a page's drill notes can fill in placeholders, add setup commands, and replace commands", () => {
   const values = { NODE: "node-1 '$&'" };
   const runs = (commands: NonNullable<Notes['commands']>): readonly string[] =>
     stepsOf('page', PAGE, { values, commands }).map((step) => step.runs);
@@ -91,7 +94,7 @@ test('notes fill placeholders, run something first, and replace commands', () =>
   expect(runs({ 'helm install x': { why: 'no' } })).toEqual([set, drain, unset]);
 });
 
-test('throws for a placeholder without a value and for a note that matches nothing', () => {
+test('throws if a placeholder has no value or a drill note matches nothing on the page', () => {
   const notes = {
     values: { NAME: 'a' },
     commands: { helm: { why: 'no' } },
@@ -107,7 +110,7 @@ test('throws for a placeholder without a value and for a note that matches nothi
   );
 });
 
-test('a page can stop at a heading and resume from there later', () => {
+test('the run of a page can stop at a heading and resume from there later', () => {
   const text = `# A\n${block('sh', 'ls a')}\n# B\n${block('sh', 'ls b')}`;
   const read = (...reads: readonly (readonly [string, string?])[]): unknown =>
     readingsOf([{ reads }], () => stepsOf('page', text, {})).flatMap(({ readings }) =>

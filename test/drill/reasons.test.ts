@@ -21,7 +21,7 @@ test.each([
   expect(finding.isRight).toBe(finding.seen === finding.right);
 });
 
-test("lineWith finds the line of kubectl's output that contains the sentence", () => {
+test("lineWith finds the line of kubectl's output that contains the expected message", () => {
   expect(lineWith(WHY, DESCRIBED)).toBe(`Message:  ${WHY}`);
   expect(lineWith('all instances run', DESCRIBED)).toBe('another sentence');
 });

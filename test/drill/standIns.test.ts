@@ -84,10 +84,13 @@ test.each([
     undefined,
   ],
   ['nowhere, without a probe', { containers: [{ name: 'web', image: 'web:1' }] }, undefined],
-])('callers use the port where %s', (_where, pod, port) => {
-  const [deployment] = standInsOf([web(pod)]);
-  expect(deployment && doorOf(deployment)).toBe(port);
-});
+])(
+  'doorOf returns the port that callers of a Deployment use, if there is one: %s',
+  (_where, pod, port) => {
+    const [deployment] = standInsOf([web(pod)]);
+    expect(deployment && doorOf(deployment)).toBe(port);
+  },
+);
 
 test('lackOf lists the features that the Deployments are missing', () => {
   const sidecar = { initContainers: [{ name: 'logs', image: 'logs:1', restartPolicy: 'Always' }] };

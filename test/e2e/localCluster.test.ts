@@ -186,7 +186,7 @@ realNodesSuite('a local cluster', () => {
   );
 
   test(
-    "a claim waits for the first Pod that uses it, and is then bound on that Pod's node",
+    "a PersistentVolumeClaim waits for the first Pod that uses it, and is then bound on that Pod's node",
     async () => {
       await apply(claim('data'));
       expect(await phaseOf('data')).toBe('Pending');

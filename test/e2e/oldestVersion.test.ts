@@ -19,7 +19,7 @@ realNodesSuite('on the oldest Kubernetes that the chart allows', () => {
   }, 10 * MINUTE);
   afterAll(() => cluster?.stop(), 2 * MINUTE);
 
-  test('API server and kubelet have the version in Chart.yaml', async () => {
+  test('the API server and kubelet run the oldest Kubernetes version that Chart.yaml allows', async () => {
     const chart = load(await readFile(join(CHART, 'Chart.yaml'), 'utf8'));
     const oldest = minorVersion((chart as { kubeVersion: string }).kubeVersion);
     const server = JSON.parse(await cluster.kubectl(['get', '--raw', '/version'])) as object;

@@ -51,7 +51,7 @@ test('the README of the package has no dead link', () => {
 });
 
 test(
-  'mezzo up makes a cluster with jobs running, status shows them, down removes it',
+  '"mezzo up" creates a cluster with running jobs, "mezzo status" shows them, and "mezzo down" removes the cluster',
   async () => {
     const up = await mezzo('up', '--detach', '--nodes', 'fake:2', '--name', NAME);
     expect(up).toMatchObject({ code: 0 });

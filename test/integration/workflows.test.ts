@@ -12,7 +12,7 @@ async function lint(input: string): Promise<ExecResult> {
   return await tryExec(actionlint, ['-oneline', '-'], { input });
 }
 
-test('the workflow calls .ci/run, and actionlint accepts it', async () => {
+test('the CI workflow calls .ci/run and passes actionlint', async () => {
   const workflow = await readFile(WORKFLOW, 'utf8');
   expect(workflow).toMatch(/run: .*\.ci\/run$/m);
   expect(await lint(workflow)).toEqual({ code: 0, stdout: '', stderr: '' });

@@ -92,7 +92,7 @@ test('only one Pod mounts a ReadWriteOncePod claim, and the job reports which Po
   await shop.untilRolledOut('good:2');
 });
 
-test("a CronJob's run also waits for its claim", async () => {
+test('a run of a CronJob waits for its PersistentVolumeClaim, as other jobs do', async () => {
   const shop = new Shop({ instances: 0 });
   const template = { image: 'good:1', resources: { cpus: '1' }, volumes };
   const jobTemplate = { spec: { role: 'eng', template } };

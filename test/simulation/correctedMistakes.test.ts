@@ -43,7 +43,7 @@ const MISTAKES: readonly Mistake[] = [
       [ROLES, 'db', { path: 'db' }],
       [QUOTAS, 'db', { role: 'db', guarantees: { cpus: '4' } }],
     ],
-    told: 'kept for the guarantee of role db',
+    told: 'that is guaranteed to role db',
     corrected: [QUOTAS, 'db', { guarantees: { cpus: '1' } }],
   },
   {

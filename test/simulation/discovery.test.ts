@@ -19,7 +19,7 @@ const open = (shop: Shop, discovery: object): void => {
   shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { template: { ports }, discovery } });
 };
 
-test('a job gets one Service for its name and another for addressing its instances', async () => {
+test('a job gets two Services: one named after the job, and one for addressing individual instances', async () => {
   const shop = new Shop();
   open(shop, { enabled: true });
   await shop.until('Services', () => servicesOf(shop).length === 2);
@@ -75,7 +75,7 @@ test("an unrelated Service that has the job's name is left unchanged, and the jo
   expect(servicesOf(shop)[0]?.spec.selector).toEqual({ app: 'web' });
 });
 
-test('enabling discovery exposes running instances without a restart, and they leave the Service before they stop', async () => {
+test('enabling discovery adds running instances to the Service without a restart, and each is removed from it before it stops', async () => {
   const resources = { cpus: '1', mem: '64Mi' };
   const shop = new Shop({ template: { image: 'good:1', ports, resources } });
   await shop.untilRolledOut('good:1');

@@ -39,7 +39,7 @@ async function busyShop(spec: object = {}): Promise<BusyShop> {
   return Object.assign(shop, { agent, most: () => most });
 }
 
-test('a job at minAvailable moves off the agent one instance at a time, each after its replacement is ready', async () => {
+test('a job at minAvailable is drained one instance at a time, and each instance stops only after its replacement is ready', async () => {
   const shop = await busyShop();
   drain(shop);
   await shop.until('the agent is empty', isEmpty(shop));
@@ -73,7 +73,7 @@ test('a drain completes even if the operator is killed at every step', async () 
 const isDrained = ({ metadata }: Pod): boolean =>
   metadata.annotations?.['mezzo.dev/intent'] === 'drain';
 
-test('a window that ends early leaves no extra instance behind', async () => {
+test('a maintenance window that ends early leaves no extra instance behind', async () => {
   const shop = await busyShop();
   drain(shop);
   await shop.until('the extra one is there', () => shop.live.length === 5);
@@ -97,7 +97,7 @@ test('a drain waits and reports why when a surge instance does not fit, and cont
   expect([shop.fewestReady, shop.most()]).toEqual([16, 17]);
 });
 
-test('with maxSurge 0 the window names the blocking settings, and moves all instances at its deadline', async () => {
+test('with maxSurge 0, the maintenance window reports which settings block the drain, and moves all instances at its deadline', async () => {
   const shop = await busyShop({ update: { maxSurge: 0 } });
   drain(shop, { deadlineSeconds: 300 });
   await shop.until('the window says so', () => windowText(shop).includes('spec.update.maxSurge'));
@@ -106,7 +106,7 @@ test('with maxSurge 0 the window names the blocking settings, and moves all inst
   await shop.until('the agent is empty', isEmpty(shop), 300_000);
 });
 
-test('instances started before discovery was enabled leave the Service before they are drained', async () => {
+test('instances that started before discovery was enabled are removed from the Service before they are drained', async () => {
   const ports = [{ name: 'http', containerPort: 8080 }];
   const template = { image: 'good:1', ports, resources: { cpus: '1', mem: '64Mi' } };
   const shop = await busyShop({ template });

@@ -136,7 +136,7 @@ test('a rollback to an earlier template reports that the config is not rolled ba
   expect(shop.ready()).toHaveLength(4);
 });
 
-test('a job that may not read its config keeps running, and reports the commands that grant the permission', async () => {
+test('a job whose config the operator may not read keeps running, and reports the commands that grant the permission', async () => {
   const shop = shopWithConfig();
   shop.refusal = (what) =>
     what.startsWith('get secrets')

@@ -38,7 +38,7 @@ describe('the simulation harness with a small reference controller', () => {
   });
 });
 
-describe('a seed', () => {
+describe('a simulation run with a given seed', () => {
   test('always produces the same history, regardless of earlier runs', async () => {
     const run = async (seed: number): Promise<string> =>
       (await runOne({ seed, plant: undefined, keepsHistory: false, checkDeterminism: false })).hash;

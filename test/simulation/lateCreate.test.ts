@@ -64,7 +64,7 @@ class LateCreate extends OneJobWorld {
   }
 }
 
-describe('a delayed create that arrives after its Pod was recreated, died and was deleted', () => {
+describe('a delayed Pod create request that arrives after a retry created the Pod, and that Pod ended and was deleted', () => {
   test('creates no duplicate instance if the current leader sent it', async () => {
     const world = new LateCreate();
     world.operator('a', world.clientThatLosesOne());
@@ -85,7 +85,7 @@ describe('a delayed create that arrives after its Pod was recreated, died and wa
     expect(world.live).toHaveLength(1);
   });
 
-  test('is the only case for which the deletion of a dead Pod is delayed', async () => {
+  test('is the only reason to delay deleting a dead Pod: without such a request, the deletion is not delayed', async () => {
     const world = new LateCreate();
     world.operator('a');
     await world.until('its Pod runs', () => world.pods[0]?.status?.phase === 'Running');

@@ -88,7 +88,7 @@ test('a host port is never assigned twice on a node, even during an update', asy
   expect(doubles).toEqual([]);
 });
 
-test('an update of a job with a host port starts its surge instance on the free agent', async () => {
+test('when a job with a host port is updated, its surge instance starts on the agent where the port is free', async () => {
   for (const name of ['node-1', 'node-2']) addNode(name);
   makeJob(2, webServer('shop:1'));
   await clock.advance(30_000);

@@ -23,7 +23,7 @@ async function catcherOf(plant: string, caughtBy: readonly Oracle[]): Promise<Or
   return undefined;
 }
 
-describe('planted bugs', () => {
+describe('deliberately injected bugs', () => {
   test.each(Object.entries(PLANTS) as [string, Plant][])(
     '%s is caught',
     async (name, { caughtBy }) => {
@@ -31,7 +31,7 @@ describe('planted bugs', () => {
     },
   );
 
-  test('together trigger every safety oracle', () => {
+  test('together make every safety check fail at least once', () => {
     const shown = new Set<Oracle>(Object.values(PLANTS).flatMap(({ caughtBy }: Plant) => caughtBy));
     const expected: readonly Oracle[] = [
       'instance',

@@ -25,7 +25,7 @@ test("a Deployment's template runs unchanged, and an update starts new instances
   expect(shop.fewestReady).toBe(4);
 });
 
-test('a Pod with ports keeps running for five seconds when stopped, so that Services can remove it first', async () => {
+test('a Pod with ports keeps running for five seconds after a stop request, so that Services can remove it first', async () => {
   const shop = new Shop({ podTemplate: templateOfDeployment('good:1') });
   await shop.untilRolledOut('good:1');
   const preStop = { sleep: { seconds: 5 } };

@@ -58,7 +58,7 @@ async function startWith(change: (spec: Pod['spec']) => Pod['spec'], kube: KubeA
 const pods = (): readonly Pod[] => [...api.all(PODS)] as Pod[];
 const runs = (): boolean => pods().some(({ status }) => status?.phase === 'Running');
 
-test('if a webhook without dry-run support enlarges a Pod, kube-scheduler binds the Pod and sees its full size', async () => {
+test('if a webhook that does not support dry runs adds a sidecar, kube-scheduler binds the Pod and so counts the sidecar too', async () => {
   const plain = directClient(api, 'operator');
   const create: KubeApi['create'] = async (ref, object, options) => {
     if (ref === PODS && options?.dryRun === true)

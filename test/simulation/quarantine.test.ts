@@ -51,7 +51,7 @@ test('no task is killed for five minutes after a backup is restored, even if the
   expect(await world.clock.runUntil(() => world.live.length === 0, 600_000)).toBe(true);
 });
 
-test('a restore detected by a standby also quarantines the next leader', async () => {
+test('if a standby detects a restored backup, the next leader also observes the quarantine and kills no task', async () => {
   const world = new OneJobWorld();
   const server = new RestorableServer(world);
   const former = world.operator('a', server.client);
@@ -70,7 +70,7 @@ test('a restore detected by a standby also quarantines the next leader', async (
   expect(await world.clock.runUntil(() => world.live.length === 0, 600_000)).toBe(true);
 });
 
-test('an administrator can start the quarantine by annotating the lease, even while an operator leads', async () => {
+test('an administrator can start the restore quarantine by annotating the lease, even while an operator is the leader', async () => {
   const world = new OneJobWorld();
   world.operator('a');
   await world.until('its Pod runs', () => world.pods[0]?.status?.phase === 'Running');

@@ -123,7 +123,7 @@ const MISTAKES: readonly Mistake[] = [
 ];
 
 test.each(MISTAKES)(
-  'a job replaces lost instances during an update with $what',
+  'a job still replaces lost instances while its update is blocked by $what',
   async ({ first, setUp, change, report, corrected }) => {
     const shop = new Shop(first);
     await shop.untilRolledOut('good:1');
@@ -171,7 +171,7 @@ test('a job replaces lost instances from the running revision, not from an older
   expect(shop.images).toEqual(OLD);
 });
 
-test('a rejection that a dry run cannot detect affects only one batch of instances, however many instances are lost', async () => {
+test('a Pod rejection that a dry run cannot detect affects only one batch of instances, even if many instances are lost', async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   refuse('quotaExceeded', 'exceeded quota: memory')(shop);
@@ -186,7 +186,7 @@ test('a rejection that a dry run cannot detect affects only one batch of instanc
   await shop.untilRolledOut('good:2');
 });
 
-test('a job starts no instances of any revision when its role does not allow its namespace', async () => {
+test("a job starts no instances of any revision if its role may not be used from the job's namespace", async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   shop.all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { namespaces: ['other'] } });

@@ -61,14 +61,14 @@ function shownBy(
   return index < 0 ? undefined : index;
 }
 
-describe('long random histories', () => {
+describe('long random allocator histories', () => {
   test.each<Partial<MasterOptions>>([
     {},
     { sorter: 'random' },
     { offers: 'fairShare' },
     { agentOrder: 'bestFit' },
   ])(
-    'stay within totals and limits, meet guarantees, and leak or duplicate nothing: %j',
+    'never exceed capacity or limits, meet guarantees, and neither leak nor duplicate resources: %j',
     (options) => {
       fc.assert(
         fc.property(histories, (moves) => {
@@ -89,7 +89,7 @@ describe('long random histories', () => {
     );
   });
 
-  test('the same history and seeds give the same plans', () => {
+  test('give the same allocation plans when replayed with the same seeds', () => {
     fc.assert(
       fc.property(histories, (moves) => {
         expect(replayed(moves, { sorter: 'random' }).plans).toEqual(
@@ -102,7 +102,7 @@ describe('long random histories', () => {
 });
 
 describe('the properties detect injected bugs', () => {
-  test('the total check catches a master that overstates agent capacity', () => {
+  test('the check of resource totals catches a master that overstates agent capacity', () => {
     const plant = (master: PlayedMaster) =>
       withAlteredEvents(master, (event) =>
         event.kind === 'addAgent' && event.total !== undefined

@@ -70,7 +70,7 @@ const closedFor = (name: string): string | undefined => {
   return ready?.status === 'True' ? undefined : ready?.reason;
 };
 
-test('a node whose agent stops reporting keeps its tasks, but gets no new tasks until the agent reports again', async () => {
+test('a node whose node agent stops reporting keeps its tasks, but gets no new tasks until reports resume', async () => {
   const before = running('node-3');
   expect(before).toHaveLength(1);
   reporting.delete('node-3');
@@ -88,7 +88,7 @@ test('a node whose agent stops reporting keeps its tasks, but gets no new tasks 
   expect(closedFor('node-3')).toBeUndefined();
 });
 
-test('a node that is still Ready after two minutes gets tasks again, even if its agent is not reporting', async () => {
+test('a node that is still Ready two minutes after its node agent stopped reporting gets new tasks again', async () => {
   reporting.delete('node-3');
   await clock.advance(25_000);
   scale(MAX_INSTANCES);

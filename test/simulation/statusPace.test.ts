@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';
 
-test('an update makes few status writes, and its counts are never more than a second stale', async () => {
+test('a rolling update makes few status writes, and the counts in status are never more than one second out of date', async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   let writes = 0;

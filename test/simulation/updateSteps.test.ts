@@ -78,7 +78,7 @@ describe('an update in steps', () => {
     await shop.untilRolledOut('good:2');
   });
 
-  test('restarts at the first step when superseded, and rolls back to the last good revision', async () => {
+  test('starts again from the first step when a newer update supersedes it, and rolls back to the last good revision on failure', async () => {
     const steps = [{ instances: 1, approval: true }];
     const shop = new Shop({ ...six, update: { steps } });
     await shop.untilRolledOut('good:1');
@@ -212,7 +212,7 @@ describe('an update that is aborted', () => {
   });
 });
 
-test('an update that requires pulses pauses when they stop, and resumes on the next pulse', async () => {
+test('an update that requires pulses (heartbeats) pauses when they stop, and resumes on the next pulse', async () => {
   const shop = new Shop({ update: { pulseSeconds: 5, pulse: 'a' } });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'good:2' });
@@ -228,7 +228,7 @@ test('an update that requires pulses pauses when they stop, and resumes on the n
   }
 });
 
-describe('a webhook that decides after a step', () => {
+describe('a webhook that approves or denies an update step', () => {
   const steps = [{ instances: 1, webhook: 'https://gate.test/shop' }];
   const asks = async (more: object = {}): Promise<Shop> => {
     const shop = new Shop({ update: { steps, ...more } });
@@ -264,7 +264,7 @@ describe('a webhook that decides after a step', () => {
     ['fails', () => Promise.resolve({ status: 500, body: '' }), 'HTTP status 500'],
     ['has not decided', says(undefined), 'not decided yet'],
   ])(
-    'if it %s, the update stays paused and the webhook is called again every minute',
+    'is called again every minute if it %s, and the update stays paused',
     async (_what, gate, why) => {
       const shop = await asks();
       shop.gate = gate;

@@ -15,7 +15,7 @@ const template = (image: string): object => ({
 });
 
 test.each(['missing:1', 'hangs:1'])(
-  'a corrected template does not wait for instances of %s to stop, however slow the kubelet is',
+  'the rollout of a corrected template does not wait for broken instances (%s) to stop, however slow the kubelet is',
   async (image) => {
     const container = { name: 'web', resources: { requests: { cpu: '1' } } };
     const podTemplate = (of: string) => ({ spec: { containers: [{ ...container, image: of }] } });
@@ -66,7 +66,7 @@ describe('an update in progress', () => {
   });
 
   test.each(['hangs:2', 'crashes:2'])(
-    'stays open when the job is scaled to 0, and %s is evaluated after scaling up again',
+    'stays in progress while the job is scaled to 0, and rolls back the broken image %s after the job is scaled up again',
     async (image) => {
       const shop = new Shop({ update: { progressDeadlineSeconds: 60, maxFailedInstances: 1 } });
       await shop.untilRolledOut('good:1');
@@ -88,7 +88,7 @@ describe('an update in progress', () => {
   });
 });
 
-test('a working version replaces the broken instances first and keeps the working instances available', async () => {
+test('an update to a working version replaces broken instances first, and keeps the healthy instances available', async () => {
   const shop = new Shop({ update: { rollbackOnFailure: false, batchSize: 2 } });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'missing:2', update: { progressDeadlineSeconds: 60 } });
@@ -138,7 +138,7 @@ test('status.replicas counts all Pods that the selector matches, including surge
   expect(shop.job.spec.instances).toBe(4);
 });
 
-describe('the limit of a role', () => {
+describe("a role's quota limit", () => {
   const limit = (shop: Shop, cpus: number): void => {
     shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus } });
   };
@@ -153,7 +153,7 @@ describe('the limit of a role', () => {
     await shop.until('done', shop.state('ROLLED_FORWARD'));
   });
 
-  test('keeps capacity for the rollback during an update to a smaller template', async () => {
+  test('counts the capacity needed for a rollback as consumed during an update to a template with smaller requests', async () => {
     const shop = new Shop();
     limit(shop, 4);
     await shop.untilRolledOut('good:1');
@@ -196,7 +196,7 @@ test('a ResourceQuota that blocks a surge instance is reported, and the update c
   expect(shop.fewestReady).toBe(3);
 });
 
-test('a node that rejects new Pods does not count as a failure of the new version', async () => {
+test("a node's rejection of new Pods does not count as a failure of the new version", async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   shop.refusing.add('node-2');
@@ -209,7 +209,7 @@ test('a node that rejects new Pods does not count as a failure of the new versio
   expect(refused.length).toBeLessThanOrEqual(4);
 });
 
-test('failure counts survive a pause and a change of operator', async () => {
+test("an update's failure counts survive a pause and a leader change", async () => {
   const shop = new Shop({ instances: 6, update: { maxFailedInstances: 2, batchSize: 3 } });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'crashes:2' });
@@ -285,7 +285,7 @@ describe('an update that never gets capacity', () => {
   });
 });
 
-test('an update on a full cluster does not count as stalled while it progresses, or while only previously pending instances wait', async () => {
+test('an update on a full cluster does not time out while it makes progress, or if the only pending instances were pending before', async () => {
   const update = { batchSize: 8, watchSeconds: 90, maxWaitSeconds: 60 };
   const shop = new Shop({ instances: 18, sla: { minAvailable: 12 }, update });
   await shop.until('the cluster is full', () => shop.ready().length === 16);
@@ -312,7 +312,7 @@ test('a recreated job does not inherit the revisions of the deleted job', async 
   expect(shop.job.status?.revisions?.map((entry) => entry.revision)).toEqual([2, 1]);
 });
 
-test("the progress deadline starts with the update's first instance, however long the job has run", async () => {
+test("the progress deadline is measured from the start of the update's first instance, not from the start of the job", async () => {
   const shop = new Shop({ update: { progressDeadlineSeconds: 60 } });
   await shop.untilRolledOut('good:1');
   await shop.clock.advance(3_600_000);

@@ -50,7 +50,7 @@ describe('a new version that does not work', () => {
     await shop.until('done', shop.state('ROLLED_FORWARD'));
     expect(shop.ready().map(imageOf)).toEqual(['good:2', 'good:2', 'good:2']);
     expect(shop.job.status?.update?.message).toBe(
-      'spec.update.maxFailedInstances tolerates instances that failed: 0',
+      'spec.update.maxFailedInstances tolerates the failure of these instances: 0',
     );
     const good = (): string | undefined =>
       shop.job.status?.revisions?.find((revision) => revision.good)?.image;
@@ -91,7 +91,7 @@ describe('a new version that does not work', () => {
     expect(shop.report).toBe('AllInstancesRunning: 4 of 4 instances run');
   });
 
-  test('takes down only one instance, even if several broken versions follow each other', async () => {
+  test('takes down only one instance, even if several broken versions are applied in a row', async () => {
     const shop = new Shop({ instances: 6 });
     await shop.untilRolledOut('good:1');
     for (const image of ['hangs:2', 'hangs:3', 'hangs:4']) {
@@ -124,7 +124,7 @@ describe('a new version that does not work', () => {
     expect(shop.report).toMatch(/^UpdateFailed: .*revision 2 failed .*exited with 3/);
   });
 
-  test('reaches no further instance after the update failed, even if other instances are lost', async () => {
+  test('is not started on any more instances after the update has failed, even if other instances are lost', async () => {
     const shop = new Shop({ instances: 5, update: { rollbackOnFailure: false, batchSize: 2 } });
     await shop.untilRolledOut('good:1');
     shop.breaks = (pod) =>
@@ -187,7 +187,7 @@ describe('a new version that does not work', () => {
   });
 });
 
-test('an update has the same result no matter after which write the operator is killed', async () => {
+test('an update has the same result if the operator is killed after any one of its writes', async () => {
   for (let last = 1, wasKilled = true; wasKilled; last++) {
     const shop = new Shop({ instances: 2, update: { maxSurge: 1 } });
     await shop.untilRolledOut('good:1');
@@ -271,7 +271,7 @@ describe('an update', () => {
     await shop.clock.advance(30_000);
     expect(shop.images).toEqual(four('good:1'));
     expect(shop.report).toBe(
-      'RevisionNotFound: 4 of 4 instances run; spec.update.revision 7 is not kept; choose one of 3, 2, 1, or remove the field',
+      'RevisionNotFound: 4 of 4 instances run; spec.update.revision 7 is not a stored revision; choose one of 3, 2, 1, or remove the field',
     );
     shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { update: { revision: null } } });
     await shop.untilRolledOut('good:2');
@@ -307,7 +307,7 @@ describe('an update with a surge instance', () => {
     expect(shop.fewestReady).toBe(4);
   });
 
-  test('is used automatically when spec.sla.minAvailable allows no instance to stop', async () => {
+  test('is chosen automatically if spec.sla.minAvailable does not allow any instance to stop', async () => {
     const shop = new Shop({ sla: { minAvailable: 4 } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -322,7 +322,7 @@ describe('an update with a surge instance', () => {
     await shop.until('done', shop.state('ROLLED_FORWARD'), 600_000);
   });
 
-  test('reports that it is blocked when there is no capacity and spec.sla.minAvailable allows no stop', async () => {
+  test('reports that it is blocked if there is no spare capacity and spec.sla.minAvailable does not allow any instance to stop', async () => {
     const shop = new Shop({ instances: 16, sla: { minAvailable: 16 } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -348,7 +348,7 @@ test('a job keeps its ten newest revisions and the last good revision', async ()
   expect([...shop.all.api.all(CONTROLLER_REVISIONS)]).toHaveLength(11);
 });
 
-test('the revision in spec.update.revision is kept, even if it is not known to be good', async () => {
+test('the revision named in spec.update.revision stays in the history, even if it is not known to be good', async () => {
   const shop = new Shop({ instances: 1, update: { watchSeconds: 3_600 } });
   await shop.until('it runs', () => shop.ready().length === 1);
   shop.change({ update: { revision: 1 } });

@@ -74,7 +74,7 @@ test('tasks that share a ReadWriteMany volume are spread over the agents once th
   expect(agentsOf(shop)).toHaveLength(2);
 });
 
-test('a task that is not bound in time is replaced by a task on another agent', async () => {
+test('a task whose Pod is not bound to its node in time is replaced by a task on another agent', async () => {
   const barren = new Set<string>();
   const shop = shopWithClaim({ barren });
   makeClaim(shop);
@@ -134,7 +134,7 @@ test.each<[string, string, (shop: Shop) => void]>([
 );
 
 test.each(['created', 'nominated'])(
-  'the next leader passes a Pod to kube-scheduler if the Pod was only %s before the leader changed',
+  'a new leader finishes handing a Pod over to kube-scheduler if the previous leader had only %s the Pod',
   async (step) => {
     const shop = shopWithClaim();
     makeClaim(shop);

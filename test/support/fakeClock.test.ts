@@ -3,7 +3,7 @@ import { sleep } from '../../common/ports/clock.ts';
 import { FakeClock } from './fakeClock.ts';
 
 describe('FakeClock', () => {
-  test('fires timers by time, then in the order they were set', async () => {
+  test('fires timers in order of due time, and timers with the same due time in the order they were set', async () => {
     const clock = new FakeClock();
     const seen: string[] = [];
     clock.setTimer(20, () => seen.push('b'));
@@ -15,7 +15,7 @@ describe('FakeClock', () => {
     expect(clock.monotonicMs()).toBe(20);
   });
 
-  test('fires many timers in order of time and then creation, and skips cancelled timers', async () => {
+  test('fires many timers in order of due time and then creation, and skips cancelled timers', async () => {
     const clock = new FakeClock();
     const seen: { at: number; seq: number }[] = [];
     const expected: { at: number; seq: number }[] = [];
@@ -31,7 +31,7 @@ describe('FakeClock', () => {
     expect(seen).toEqual(expected.toSorted((a, b) => a.at - b.at || a.seq - b.seq));
   });
 
-  test('settles every continuation of one timer before the next fires', async () => {
+  test('runs all promise callbacks triggered by one timer before it fires the next timer', async () => {
     const clock = new FakeClock();
     const seen: string[] = [];
     clock.setTimer(10, () => {
@@ -107,7 +107,7 @@ describe('FakeClock', () => {
 });
 
 describe('ProcessClock', () => {
-  test('a fast clock fires its timers early in world time', async () => {
+  test('a clock that runs fast fires its timers early, as measured by the shared FakeClock', async () => {
     const world = new FakeClock({ startMs: 0 });
     const fast = world.forProcess({ rate: 1.25, offsetMs: 7 });
     let firedAt = 0;

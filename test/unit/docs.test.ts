@@ -22,7 +22,7 @@ test('docs/README.md lists every page of docs', () => {
   expect(pagesIn(docs).filter((page) => !listed.has(page))).toEqual(['README.md']);
 });
 
-test('every room has a README of at most ten lines, and ARCHITECTURE.md links to that README', () => {
+test('every room (code directory) has a README of at most ten lines, and ARCHITECTURE.md links to that README', () => {
   const linked = linksIn(join(REPOSITORY, 'ARCHITECTURE.md'));
   const rooms = globSync(['common/*/', 'operator/src/*/'], { cwd: REPOSITORY });
   expect(rooms).toContain('operator/src/jobs');

@@ -122,7 +122,7 @@ function runPod(): ChildProcess {
 const sent = (task: string): string[] => who.sink.updates(task).map(({ state }) => state);
 
 test(
-  'a task in an executor survives the loss of the leader and the agent, and its end is still reported',
+  'a task in an executor survives the loss of the leader and the agent, and its final state is still reported',
   async () => {
     const offer = world.scheduling.offer(frameworkId(who.id), {
       resources: { cpus: 4000, mem: 2 ** 30 },

@@ -45,7 +45,7 @@ function run(cwd: string, program: string, ...args: readonly string[]): Ran {
   return { code: status, output: `${stdout}${stderr}` };
 }
 
-describe('the layer rule', () => {
+describe('the import rules between layers', () => {
   /** For each rule, a source file and a file that it must not import. */
   const BREACHES: readonly { rule: string; from: string; to: string }[] = [
     {
@@ -166,7 +166,7 @@ describe('the layer rule', () => {
     expect(line).toBeDefined();
     if (rule !== 'no-cycles') expect(line).toContain(to);
   });
-  test('a tree without violations passes, and its modules were actually checked', () => {
+  test('a source tree without violations passes, and its modules were actually checked', () => {
     const root = plant('clean', {
       ...broken,
       ...Object.fromEntries(BREACHES.map(({ from }) => [from, 'export const y = 1;\n'])),
@@ -194,7 +194,7 @@ describe('the layer rule', () => {
   });
 });
 
-test.each(['scheduler', 'placement'])('no file in %s/ names a kind of job', (room) => {
+test.each(['scheduler', 'placement'])('no file in %s/ mentions ServiceJob or AdhocJob', (room) => {
   const files = globSync(join(REPOSITORY, 'operator/src', room, '**/*.ts'));
   expect(files.length).toBeGreaterThan(10);
   const naming = files.filter((file) => /(service|adhoc)_?job/i.test(readFileSync(file, 'utf8')));
@@ -271,7 +271,7 @@ describe('the purity rule', () => {
     expect(output).not.toMatch(/error/i);
     expect(code).toBe(0);
   });
-  test('forbids server imports in JSX pages, which the layer rules do not parse', () => {
+  test('forbids JSX pages to import server code, because the layer rules do not parse JSX files', () => {
     const page = (path: string): string => `import { a } from '${path}';\nexport const b = a;\n`;
     const { output, code } = lint('pages', {
       'console/web/app/bad.tsx': page('../../server/x.ts'),

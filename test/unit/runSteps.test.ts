@@ -50,7 +50,7 @@ function stage(steps: readonly Step[]): {
 }
 
 describe('the steps of npm test', () => {
-  test('lanes run in parallel, and the steps of the timed lane run sequentially', async () => {
+  test('run in parallel lanes, and the steps in the "timed" lane run one after another', async () => {
     const { seen, done, end } = stage([step('a', 'timed'), step('b', 'timed'), step('c', 'build')]);
     await end('a');
     await end('c');
@@ -74,7 +74,7 @@ describe('the steps of npm test', () => {
     expect(seen.slice(3)).toEqual(['-binary', '+needs it', '-needs it']);
   });
 
-  test('each step runs exactly once, even with more steps than slots', async () => {
+  test('each step runs exactly once, even if there are more steps than can run concurrently', async () => {
     const steps = Array.from({ length: 200 }, (_, index) => step(String(index), 'compute'));
     let atOnce = 0;
     let most = 0;

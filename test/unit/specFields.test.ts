@@ -62,7 +62,7 @@ const reads = readsOf(
     .map((path) => readFileSync(join(ROOT, path), 'utf8')),
 );
 
-test('counts a field as read only where code uses its value, not in comments, strings or object literals', () => {
+test('a spec field counts as read only if code uses its value, not if it appears in a comment, string or object literal', () => {
   const program = `
     // sees comments
     const { first, second: renamed } = spec.third;

@@ -132,7 +132,7 @@ describe('structuralFaults', () => {
 });
 
 describe('structuralSchemaOf', () => {
-  test('keeps the metadata of both an optional field and the schema that the field refines', () => {
+  test('keeps the metadata of an optional field and of the underlying schema that the field refines', () => {
     const base = z
       .string()
       .max(5)

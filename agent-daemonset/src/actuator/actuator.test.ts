@@ -124,7 +124,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
     expect(await node.useOf(R1, 4000)).toBeGreaterThan(1500);
   });
 
-  test('a new process takes over the limits of a killed process, even without the operator', async () => {
+  test('a restarted actuator takes over the CPU limits that a killed actuator left, even without the operator', async () => {
     const node = new Node(options);
     node.owner.demandMillis = 4000;
     await node.pass(5000);
@@ -137,7 +137,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
     expect(await node.useOf(R1, 4000)).toBeGreaterThan(1500);
   });
 
-  test("lifts only the actuator's own limits on exit", async () => {
+  test('on exit, lifts only the limits that the actuator itself set', async () => {
     const node = new Node(options);
     const limited = { uid: FOREIGN, qos: 'besteffort', requestMillis: 0 } as const;
     node.files.add({ ...limited, demandMillis: 10, limitMillis: 500 });
@@ -193,7 +193,7 @@ test.each<FakeCgroupfsOptions>([{ version: 2 }, { version: 2, psi: false }])(
   },
 );
 
-test('does not rewrite an unchanged limit, because each write refills the quota', async () => {
+test("does not rewrite an unchanged CPU limit, because each write refills the cgroup's CPU quota", async () => {
   const node = new Node({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
@@ -237,7 +237,7 @@ test.each([1, 2] as const)(
   },
 );
 
-test('limits borrowers for a waiting owner whose CPU limit covers the whole machine', async () => {
+test("limits borrowers when an owner waits for CPU and the owner's own CPU limit covers the whole machine", async () => {
   const node = new Node({ version: 2 }, { limitMillis: 4000 });
   node.owner.demandMillis = 4000;
   await node.pass(2000);
@@ -329,7 +329,7 @@ test('still limits the other Pods when one cgroup disappears during a write', as
   expect(node.log.lines).toEqual([]);
 });
 
-test('detects a second actuator on the node; both throttle borrowers and eventually lift their limits', async () => {
+test('detects a second actuator on the node, and both actuators throttle borrowers and eventually lift their limits', async () => {
   const node = new Node({ version: 2 });
   node.agents.push(node.start());
   node.owner.demandMillis = 4000;

@@ -62,7 +62,7 @@ function follow(
 
 const BORROWS: Borrowers = new Map([['borrower', { terminating: false }]]);
 
-test('asks for an eviction when throttling does not give an owner what it requested', () => {
+test('requests an eviction when an owner gets less CPU than it requested although borrowers are throttled', () => {
   const evictions = follow([owner, borrower], BORROWS, { seconds: 40 }).map(
     (step) => step.eviction,
   );
@@ -147,7 +147,7 @@ test('caps the total CPU of terminating Pods when there are many of them', () =>
   expect(together).toBeLessThanOrEqual(480);
 });
 
-test('reaches the minimum limit on a large machine within six readings', () => {
+test('lowers the CPU limit of borrowers to the minimum within six readings on a large machine', () => {
   const many = { ...borrower, usesMillis: 90_000 };
   const last = follow([owner, many], BORROWS, { seconds: 6, cpus: 96 }).at(-1);
   expect(last?.limits.get('borrower')).toBe(100);

@@ -44,7 +44,7 @@ const FLAGS = {
   'evict-after-seconds': {
     type: integer(1, 86_400),
     default: DEFAULT_ACTUATOR_CONFIG.longestMs / 1000,
-    help: 'A revocable Pod is evicted when it has been limited to little CPU for this long.',
+    help: 'Evict a revocable Pod after its CPU has been heavily throttled for this long.',
   },
   'lift-limits': {
     type: BOOLEAN,
@@ -64,7 +64,7 @@ export const ACTUATOR_COMMAND: Command<typeof FLAGS> = {
 export const parseFlags = parserOf(ACTUATOR_COMMAND, (flags): Result<ActuatorFlags, string> => {
   const { reportUrl: url, tokenFile, reportCaFile: caFile } = flags;
   if (url === undefined && !flags.liftLimits)
-    return refuse('--report-url is missing: only the operator knows which Pods borrow');
+    return refuse('--report-url is missing: only the operator knows which Pods are revocable');
   const longestMs = flags.evictAfterSeconds * 1000;
   return ok({
     node: flags.node,

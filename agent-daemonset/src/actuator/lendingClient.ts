@@ -84,7 +84,7 @@ export class LendingClient {
     const { reason, retryAfterMs } =
       outcome.kind === 'failed'
         ? outcome
-        : { reason: 'its answer cannot be read', retryAfterMs: undefined };
+        : { reason: 'the response of the operator is invalid', retryAfterMs: undefined };
     const retryInMs = backoff.failed(retryAfterMs);
     log.warn('failed to get the list of revocable Pods from the operator', { reason, retryInMs });
   }

@@ -104,7 +104,7 @@ function letOwnerWait(): () => void {
   return () => clearInterval(timer);
 }
 
-test('limits the borrower while an owner waits, and a new process lifts the limits that a killed process left', async () => {
+test('the actuator limits a borrower while an owner waits for CPU, and lifts leftover limits after it is killed and restarted', async () => {
   const first = start();
   const stopWaiting = letOwnerWait();
   const isLimited = (): true | undefined => /^[0-9]+ 99991/.test(read(LIMIT)) || undefined;

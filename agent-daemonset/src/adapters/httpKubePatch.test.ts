@@ -62,7 +62,7 @@ async function configure(user: object, cluster: object = {}): Promise<void> {
 const apply = (): Promise<object> =>
   api.patch(AGENTS, { name: 'n' }, 'apply', {}, { subresource: 'status', fieldManager: 'f' });
 
-test('applies a status and returns the object without its managed fields', async () => {
+test('writes a status with server-side apply and returns the object without managedFields', async () => {
   await configure({ token: 'abc' });
   expect(await apply()).toMatchObject({ kind: 'Agent', metadata: { name: 'n' }, status: {} });
   expect(asked[0]).toMatchObject({
@@ -110,7 +110,7 @@ test('gets the token from an exec credential plugin', async () => {
   expect((await readAccess(kubeconfig)).headers).toEqual({ authorization: 'Bearer of me' });
 });
 
-test('connects directly and as its own user, ignoring proxy-url and impersonation', async () => {
+test('ignores proxy-url and impersonation settings in the kubeconfig', async () => {
   await configure({ token: 'abc', as: 'other' }, { 'proxy-url': 'http://proxy.invalid' });
   await apply();
   expect(asked[0]?.headers).toMatchObject({ authorization: 'Bearer abc' });
@@ -130,7 +130,7 @@ test('prefers inline certificates over files', async () => {
   expect(Object.values(tls).join()).toBe('certificate-authority,client-certificate,client-key');
 });
 
-test('rejects a kubeconfig without a cluster with a clear error', async () => {
+test('reports a clear error for a kubeconfig that has no cluster', async () => {
   await writeFile(kubeconfig, 'current-context: gone\n');
   await expect(readAccess(kubeconfig)).rejects.toThrow(/context "gone" names no cluster/);
 });

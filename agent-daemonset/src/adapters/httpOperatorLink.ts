@@ -80,7 +80,7 @@ export class HttpOperatorLink implements OperatorLink {
       const request = { body: JSON.stringify(hello), signal, silenceMs: this.#silenceMs };
       const reply = await this.#client.open(EXECUTOR_LINK_PATH, request);
       await readLines(reply, (line) => onCommand(RelayCommand.parse(JSON.parse(line))));
-      return 'the operator ended it';
+      return 'the operator closed the stream';
     } catch (error) {
       return errorMessage(error);
     }
@@ -100,7 +100,7 @@ async function readLines(
   for await (const part of body) {
     const lines = (rest + decoder.decode(part, { stream: true })).split('\n');
     rest = lines.pop() ?? '';
-    if (rest.length > MAX_LINE_BYTES) throw new Error('a line of the operator is too long');
+    if (rest.length > MAX_LINE_BYTES) throw new Error('the operator sent a line that is too long');
     for (const line of lines) if (line !== '') onLine(line);
   }
 }

@@ -134,11 +134,11 @@ describe('the amount of lendable memory', () => {
   test.each<[string, Partial<MemoryConfig>, number]>([
     ['a margin above the highest use', { marginPercent: 50 }, 5],
     ['room for new heights', { roomPercent: 25 }, 2],
-  ])('owners keep %s', (_what, config, gib) => {
+  ])('memory reserved for owners includes %s', (_what, config, gib) => {
     expect(new Run(config).lends()).toBe(gib);
   });
 
-  test('leaves a reserve available even if all lent memory is in use', () => {
+  test('leaves a reserve of free memory even if all lent memory is in use', () => {
     expect(new Run({ reservePercent: 25 }).lends({ available: 8 })).toBe(3);
   });
 });
@@ -183,13 +183,13 @@ describe('when owners exceed their known peak memory', () => {
   });
 });
 
-describe('lent memory drops to zero immediately', () => {
+describe('lent memory', () => {
   test.each<[string, Partial<MemoryInput>, string]>([
     ['without a reply from the operator', { shares: undefined }, 'noOperator'],
     ['while the node cannot be read', { reading: undefined }, 'noData'],
     ['when the actuator forbids lending', { refusal: 'actuator' }, 'actuator'],
     ['under memory pressure', { refusal: 'pressure' }, 'pressure'],
-  ])('%s, and then grows again from zero', (_when, more, limitedBy) => {
+  ])('drops to zero immediately %s, and then grows again from zero', (_when, more, limitedBy) => {
     const run = new Run({ growPercent: 25 });
     expect(run.lends()).toBe(4);
     expect(run.lends()).toBe(6);
@@ -197,7 +197,7 @@ describe('lent memory drops to zero immediately', () => {
     expect(run.lends()).toBe(4);
   });
 
-  test('when owners need the lent memory, and the overestimate is reported once', () => {
+  test('drops to zero immediately when owners need it, and the overestimate is reported once', () => {
     const run = new Run();
     run.sees();
     const pods = [

@@ -93,12 +93,12 @@ describe('the amount of lendable CPU', () => {
     });
   });
 
-  test('leaves owners a minimum headroom that is a percentage of the machine', () => {
+  test('excludes a minimum headroom for owners, set as a percentage of the machine', () => {
     const run = new Run({ roomPercent: 5 });
     expect(run.sees({ pods: [pod('a')] }, 3).revocableMillis).toBe(700);
   });
 
-  test('leaves owners headroom for the observed usage spikes, plus a margin', () => {
+  test("excludes headroom for the owners' observed usage spikes, plus a margin", () => {
     const calm = { pods: [pod('a')] };
     const lent = [0, 100].map((marginPercent) => {
       const run = new Run({ marginPercent });
@@ -195,26 +195,26 @@ describe('warm-up', () => {
   });
 });
 
-describe('the estimate shrinks immediately', () => {
-  test('when a Pod starts to use its requested CPU', () => {
+describe('the estimate', () => {
+  test('shrinks immediately when a Pod starts to use its requested CPU', () => {
     const run = new Run();
     run.sees({ pods: [pod('a')] }, 40);
     expect(run.sees({ pods: [pod('a', { cpuMillis: 950 })] }).revocableMillis).toBeLessThan(51);
   });
 
-  test('when a lending Pod is removed', () => {
+  test('shrinks immediately when a lending Pod is removed', () => {
     const run = new Run();
     run.sees({ pods: [pod('a'), pod('b')] }, 5);
     expect(run.sees({ pods: [pod('a')] }).revocableMillis).toBe(900);
   });
 
-  test('to zero when all Pods are removed', () => {
+  test('drops to zero immediately when all Pods are removed', () => {
     const run = new Run();
     run.sees({ pods: [pod('a')] }, 5);
     expect(run.sees({ pods: [] }).revocableMillis).toBe(0);
   });
 
-  test("when a Pod's usage becomes unreadable", () => {
+  test("shrinks immediately when a Pod's usage becomes unreadable", () => {
     const run = new Run();
     run.sees({ pods: [pod('a'), pod('b')] }, 5);
     const blind = [pod('a'), pod('b', { cpuMillis: undefined })];
@@ -222,16 +222,16 @@ describe('the estimate shrinks immediately', () => {
   });
 });
 
-describe('the estimate grows slowly', () => {
+describe('growth of the estimate', () => {
   const SLOW = { growPercent: 5, calmSamples: 3, warmupSamples: 1 };
 
-  test('by growPercent of the machine after every calmSamples samples', () => {
+  test('adds growPercent of the machine after every calmSamples samples', () => {
     const run = new Run(SLOW);
     const seen = Array.from({ length: 10 }, () => run.sees({ pods: [pod('a')] }).revocableMillis);
     expect(seen).toEqual([0, 0, 200, 200, 200, 400, 400, 400, 600, 600]);
   });
 
-  test('and stops at the target', () => {
+  test('stops at the target', () => {
     const run = new Run(SLOW);
     expect(run.sees({ pods: [pod('a')] }, 30)).toMatchObject({
       revocableMillis: 900,
@@ -239,7 +239,7 @@ describe('the estimate grows slowly', () => {
     });
   });
 
-  test('and restarts the sample count after shrinking', () => {
+  test('restarts its count of calm samples after the estimate shrinks', () => {
     const run = new Run(SLOW);
     run.sees({ pods: [pod('a')] }, 5);
     run.sees({ pods: [pod('a', { cpuMillis: 990 })] });
@@ -249,14 +249,14 @@ describe('the estimate grows slowly', () => {
     expect(run2.state.calmSamples).toBe(2);
   });
 
-  test('but not while an owner waits for CPU', () => {
+  test('pauses while an owner waits for CPU', () => {
     const run = new Run(SLOW);
     run.sees({ pods: [pod('a')] }, 3);
     const waiting = { pods: [pod('a', { cpuPressurePermille: 600 })] };
     expect(run.sees(waiting, 9)).toMatchObject({ revocableMillis: 200, limitedBy: 'pressure' });
   });
 
-  test('even while a borrower waits for CPU', () => {
+  test('continues while a borrower waits for CPU', () => {
     const run = new Run(SLOW);
     const hungry = pod('b', { qos: 'besteffort', requestMillis: 0, cpuPressurePermille: 999 });
     expect(run.sees({ pods: [pod('a'), hungry] }, 6).revocableMillis).toBe(400);

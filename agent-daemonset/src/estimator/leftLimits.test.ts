@@ -9,7 +9,7 @@ import {
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { LeftLimits } from './leftLimits.ts';
 
-test('lends nothing while Pods still have CPU limits left by a removed actuator', async () => {
+test('lends nothing while Pods still have CPU limits from an actuator that was removed', async () => {
   const clock = new FakeClock();
   const files = hostOf(v2Files(somePods(), 'systemd'));
   const status = new LeftLimits(files, clock, { proc: '/proc', sys: '/sys' }, '/');

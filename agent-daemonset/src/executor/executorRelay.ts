@@ -137,7 +137,7 @@ export class ExecutorRelay {
     // may still report that its tasks have ended.
     if (session === undefined) return await this.#pass(made);
     if (session.peer !== made.peer || session.token !== made.token)
-      return reply(401, 'This is not the caller who subscribed as this executor');
+      return reply(401, 'A different caller is subscribed as this executor');
     switch (made.call.kind) {
       case 'UPDATE':
         return this.#queueOf(key, session.pod).push(this.#relayed(made))

@@ -66,7 +66,10 @@ export class UpdateQueue {
         onEvents(answer.events);
       } else if (answer !== undefined && this.#isFinal(answer)) {
         this.#waiting.shift();
-        log.warn('update of an executor refused', { pod: this.pod, reason: answer.message });
+        log.warn('the operator refused a status update from an executor', {
+          pod: this.pod,
+          reason: answer.message,
+        });
       } else {
         failures += 1;
         await sleep(clock, backOffMs(RETRY, failures), this.#stopped.signal).catch(() => undefined);

@@ -69,7 +69,7 @@ export function downloadFile(
   if (contents.sizeBytes > contents.bytes.length)
     return plain(
       413,
-      `The file has ${contents.sizeBytes} bytes, more than the ${MAX_DOWNLOAD_BYTES} of one download; read it in pieces by /files/read`,
+      `The file has ${contents.sizeBytes} bytes, more than the download limit of ${MAX_DOWNLOAD_BYTES}; read it in pieces with /files/read`,
     );
   const name = encodeURIComponent(place.parts.at(-1) ?? 'file');
   return {

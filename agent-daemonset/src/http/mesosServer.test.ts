@@ -203,7 +203,7 @@ describe('the endpoints of a Mesos agent', () => {
 });
 
 describe('files', () => {
-  test('browse shows the sandbox with stdout and stderr', async () => {
+  test('/files/browse lists the sandbox, including stdout and stderr', async () => {
     const entries = (await (await files('browse', DIRECTORY)).json()) as {
       path: string;
       size: number;
@@ -236,11 +236,11 @@ describe('files', () => {
     // The cut-off character is returned with the next chunk.
     ['/result.txt', '&offset=0&length=2', { offset: 0, data: 'f' }],
     ['/data/x', '&offset=0', { offset: 0, data: 'y' }],
-  ])('read %s%s', async (path, more, expected) => {
+  ])('/files/read returns the expected chunk for %s%s', async (path, more, expected) => {
     expect(await (await files('read', DIRECTORY + path, more)).json()).toEqual(expected);
   });
 
-  test('download returns the whole file', async () => {
+  test('/files/download returns the whole file', async () => {
     const response = await files('download', `${DIRECTORY}/result.txt`);
     expect(await response.text()).toBe('fünf');
     expect(response.headers.get('content-disposition')).toContain("filename*=UTF-8''result.txt");
@@ -261,7 +261,7 @@ describe('files', () => {
   });
 
   test.each(['&offset=x', '&offset=-2', '&offset=0&length=1.5'])(
-    'read with %s returns 400',
+    '/files/read with %s returns 400',
     async (more) => {
       expect((await files('read', `${DIRECTORY}/stdout`, more)).status).toBe(400);
     },
@@ -297,7 +297,7 @@ describe('files', () => {
     expect((await files('read', `${DIRECTORY}/result.txt`, '&offset=0')).status).toBe(404);
   });
 
-  test('debug shows real paths on the node only to authorized callers', async () => {
+  test('/files/debug shows real paths on the node only to authorized callers', async () => {
     expect((await get('/files/debug')).status).toBe(403);
     replies = () => ({ ...VIEW, mayDebug: true });
     const paths = (await (await get('/files/debug')).json()) as { [path: string]: string };

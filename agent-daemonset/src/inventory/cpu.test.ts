@@ -30,7 +30,7 @@ const mask = (...cpus: readonly number[]): string =>
   `${cpus.reduce((bits, cpu) => bits + 2 ** cpu, 0).toString(16)}\n`;
 
 describe('counts cores and sockets', () => {
-  test('by their CPU sets when core IDs restart in each cluster', () => {
+  test('by their CPU sets when different groups of cores reuse the same core IDs', () => {
     const cpus = [0, 1, 2, 3].map((cpu) => ({
       'topology/core_id': `${cpu % 2}\n`,
       'topology/physical_package_id': '0\n',
@@ -61,7 +61,7 @@ describe('counts cores and sockets', () => {
   });
 });
 
-describe('an ARM board that reports its clusters as sockets', () => {
+describe('an ARM board that reports each group of cores as a socket', () => {
   const cpus = [0, 1, 2].map((cpu) => ({
     'topology/core_cpus': mask(cpu),
     'topology/package_cpus': cpu < 2 ? mask(0, 1) : mask(2),
@@ -72,11 +72,11 @@ describe('an ARM board that reports its clusters as sockets', () => {
   const large = 'CPU implementer\t: 0x41\nCPU part\t: 0xd4e\nFeatures\t: fp asimd';
   const cpu = inspect(blocks(small, small, large), cpus);
 
-  test('counts as one socket, because the clusters share a cache', () => {
+  test('counts as one socket, because the groups of cores share a cache', () => {
     expect(cpu).toMatchObject({ sockets: 1, cores: 3 });
   });
 
-  test('reports the frequency of its fastest core, both models, and the flags common to all cores', () => {
+  test('reports the frequency of its fastest core, both CPU models, and the flags common to all cores', () => {
     expect(cpu).toMatchObject({
       vendor: 'ARM',
       model: 'Cortex-A510 + Cortex-X3',

@@ -200,13 +200,13 @@ describe('machines with incomplete or unusual hardware data', () => {
     });
   });
 
-  test('a CPU that is offline is not counted', () => {
+  test('does not count a CPU that is offline', () => {
     const files = bareMetalNode();
     files.write({ '/host/sys/devices/system/cpu/online': '0-7\n' });
     expect(inspect(files).cpu).toMatchObject({ sockets: 2, cores: 8, threads: 8 });
   });
 
-  test('merges NUMA nodes that have the same CPUs, but never merges nodes that have no CPUs', () => {
+  test('merges NUMA nodes that have the same CPUs, but never merges NUMA nodes without CPUs', () => {
     const node = (id: number, cpus: string, gib: number) => {
       const path = `/host/sys/devices/system/node/node${id}`;
       return {

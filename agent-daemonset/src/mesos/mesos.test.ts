@@ -121,7 +121,7 @@ describe('sandbox paths requested by clients', () => {
     expect(placeOf(path, 'node-1', TASKS)).toBeUndefined();
   });
 
-  test('any requested path resolves to plain file names only', () => {
+  test('no requested path resolves to anything but plain file names', () => {
     const Piece = fc.oneof(
       fc.constantFrom('..', '.', '/', '//', 'uid-1', 'latest', '\u0000', 'stdout', '%2e%2e'),
       fc.string({ maxLength: 5 }),

@@ -19,7 +19,7 @@ test('jitter reduces the delay by at most half', () => {
   expect([backoff.failed(undefined), backoff.failed(undefined)]).toEqual([2500, 5000]);
 });
 
-test('is ready once the delay has passed, regardless of wall-clock jumps', async () => {
+test('allows a retry once the delay has passed, regardless of wall-clock jumps', async () => {
   const clock = new FakeClock();
   const backoff = new Backoff(clock, fullJitter);
   expect(backoff.ready).toBe(true);

@@ -38,10 +38,15 @@ const rows: readonly Row[] = [
   { name: 'a large change too soon', from: 1000, to: 5000, ageMs: 4999, expected: undefined },
 ];
 
-test.each(rows)('$name: $expected', ({ from, to, ageMs, expected }) => {
-  const written = { cpuMillis: from, memoryBytes: 0, monotonicMs: 77 };
-  expect(decideStatusWrite(written, { cpuMillis: to, memoryBytes: 0 }, 77 + ageMs)).toBe(expected);
-});
+test.each(rows)(
+  'decides whether to write the status when revocable CPU changes ($name): $expected',
+  ({ from, to, ageMs, expected }) => {
+    const written = { cpuMillis: from, memoryBytes: 0, monotonicMs: 77 };
+    expect(decideStatusWrite(written, { cpuMillis: to, memoryBytes: 0 }, 77 + ageMs)).toBe(
+      expected,
+    );
+  },
+);
 
 test('the first values are always written, even if they are zero', () => {
   expect(decideStatusWrite(undefined, { cpuMillis: 0, memoryBytes: 0 }, 0)).toBe('first');
@@ -52,7 +57,10 @@ test.each([
   { name: '5 % less', from: 1000, to: 950, expected: undefined },
   { name: 'a little over 5 % less', from: 1000, to: 949, expected: 'changed' },
   { name: 'a drop to zero', from: 1000, to: 0, expected: 'withdrawn' },
-])('revocable memory, $name: $expected', ({ from, to, expected }) => {
-  const written = { cpuMillis: 0, memoryBytes: from, monotonicMs: 0 };
-  expect(decideStatusWrite(written, { cpuMillis: 0, memoryBytes: to }, 5000)).toBe(expected);
-});
+])(
+  'decides whether to write the status when revocable memory changes ($name): $expected',
+  ({ from, to, expected }) => {
+    const written = { cpuMillis: 0, memoryBytes: from, monotonicMs: 0 };
+    expect(decideStatusWrite(written, { cpuMillis: 0, memoryBytes: to }, 5000)).toBe(expected);
+  },
+);

@@ -73,7 +73,7 @@ describe('buildReport', () => {
       of: sample({ node: { ...sample().node, memoryBytes: undefined } }),
     },
     { name: 'the list of Pods', of: sample({ pods: { kind: 'absent', reason: 'no kubelet' } }) },
-  ])('nothing to report while $name is unknown', ({ of }) => {
+  ])('builds no report while $name is unknown', ({ of }) => {
     expect(buildReport('node-1', of)).toBeUndefined();
   });
 });

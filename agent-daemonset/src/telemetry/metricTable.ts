@@ -27,11 +27,11 @@ export const AGENT_METRICS = {
     'Predicted peak CPU usage of the Pods that lend, including the margin.',
   ),
   mezzo_agent_estimator_limit: gauge(
-    '1 for the bound that limits revocable CPU now, by reason.',
+    'Why revocable CPU is not higher: 1 for the reason that currently applies.',
     'reason',
   ),
   mezzo_agent_memory_estimator_limit: gauge(
-    '1 for the bound that limits revocable memory now, by reason.',
+    'Why revocable memory is not higher: 1 for the reason that currently applies.',
     'reason',
   ),
   mezzo_agent_estimate_violations_total: counter(
@@ -42,7 +42,7 @@ export const AGENT_METRICS = {
     'CPU limits set by the actuator and then removed by another program, such as systemd.',
   ),
   mezzo_agent_actuator_gap_seconds: gauge(
-    'Longest recent time between two readings of the actuator, which reads four times a second.',
+    'Longest recent gap between two usage readings by the actuator; normally a quarter of a second.',
   ),
   mezzo_agent_last_sample_timestamp_seconds: gauge('When the newest sample was taken, Unix time.'),
   mezzo_agent_sample_duration_seconds: {

@@ -22,7 +22,7 @@ test.each([
   ['version 1', v1Files(pods, 'cgroupfs')],
   ['version 2', v2Files(pods, 'systemd')],
 ])(
-  "cgroups of %s: a Pod's memory excludes the page cache, and its peak includes it",
+  "a Pod's memory usage excludes the page cache, and its peak includes it (cgroups of %s)",
   (_which, tree) => {
     const reading = readMemory(hostOf(tree, procFiles(4, 1000)), PATHS, '/');
     expect(reading).toMatchObject({ totalBytes: 8 * 2 ** 30, availableBytes: 6 * 2 ** 30 });

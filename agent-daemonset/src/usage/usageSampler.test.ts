@@ -101,11 +101,14 @@ describe.each(LAYOUTS)('layout $name', ({ cgroupRoot, tree, exact }) => {
 test.each([
   { now: 'systemd', before: '/kubepods/burstable' },
   { now: 'cgroupfs', before: '/kubepods.slice/kubepods-burstable.slice' },
-] as const)('ignores cgroups left over after the kubelet switched to the $now driver', (row) => {
-  const left = { [`/sys/fs/cgroup${row.before}/cpu.stat`]: 'usage_usec 1\n' };
-  const { sampler } = start({ ...v2Files(somePods(), row.now), ...left });
-  expect(podsOf(sampler.sample()).size).toBe(4);
-});
+] as const)(
+  'ignores leftover cgroups after the kubelet switches its cgroup driver to $now',
+  (row) => {
+    const left = { [`/sys/fs/cgroup${row.before}/cpu.stat`]: 'usage_usec 1\n' };
+    const { sampler } = start({ ...v2Files(somePods(), row.now), ...left });
+    expect(podsOf(sampler.sample()).size).toBe(4);
+  },
+);
 
 describe('CPU usage rates', () => {
   const tree: Tree = (pods) => v2Files(pods, 'systemd');
@@ -204,7 +207,7 @@ describe('CPU pressure', () => {
   });
 });
 
-describe('CPUs that the kubelet pinned', () => {
+describe('pinned CPUs', () => {
   const [guaranteed] = somePods();
   if (guaranteed === undefined) throw new Error('no fixture');
   const at = (root: string): string =>
@@ -214,7 +217,7 @@ describe('CPUs that the kubelet pinned', () => {
     ['v1', v1Files(somePods(), 'systemd'), at('/cpuset')],
     ['v2', v2Files(somePods(), 'systemd'), at('')],
   ])(
-    "count as pinned only if the cpuset does not exceed the Pod's request: %s",
+    "a Pod's CPUs count as pinned only if its cpuset does not exceed its request: %s",
     (_version, tree, container) => {
       const pinnedBy = (cpus: string): number | undefined => {
         const { sampler } = start({ ...tree, [`${container}/cpuset.cpus`]: cpus });
@@ -233,7 +236,7 @@ describe('CPUs that the kubelet pinned', () => {
 });
 
 describe('node usage', () => {
-  test('CPU excludes idle, iowait and steal time, and memory is total minus available', async () => {
+  test('excludes idle, iowait and steal time from CPU, and computes memory as total minus available', async () => {
     const { clock, files, sampler } = start(v2Files([], 'cgroupfs'));
     expect(sampler.sample().node.cpuMillis).toBeUndefined();
     await clock.advance(10_000);
@@ -294,7 +297,7 @@ describe("without the kubelet's cgroups", () => {
     { name: 'no cgroup at all', tree: {}, cgroupRoot: '/' },
     { name: 'no kubepods', tree: v2Files([], 'cgroupfs'), cgroupRoot: '/' },
     { name: 'another root', tree: v1Files(somePods(), 'cgroupfs'), cgroupRoot: '/elsewhere' },
-  ])('$name: names the missing path', ({ tree, cgroupRoot }) => {
+  ])('the error names the missing path: $name', ({ tree, cgroupRoot }) => {
     const { pods } = start(tree, cgroupRoot).sampler.sample();
     expect(pods).toEqual({
       kind: 'absent',

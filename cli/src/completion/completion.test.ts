@@ -7,7 +7,7 @@ import { SCRIPTS } from './scripts.ts';
 const levels = levelsOf(COMMANDS, GROUPS);
 const scriptFor = (shell: string): string => SCRIPTS[shell]?.(levels) ?? '';
 
-test('every word of every command is offered as a completion', () => {
+test('every command and subcommand is offered as a completion', () => {
   const choicesAt = (path: string): readonly string[] =>
     levels.find((level) => level.path === path)?.choices.map(({ word }) => word) ?? [];
   for (const { usage } of COMMANDS) {

@@ -149,12 +149,13 @@ function cronJobs(
       `cron cannot express ${job.text('schedule')}, because cron repeats the same times every day: choose a period that divides an hour or a day`,
     );
   const isAhead = start !== undefined && Date.parse(start.iso) > now.getTime();
-  if (isAhead) findings.note(`it starts at ${start.iso}: set spec.suspend to false then`);
+  if (isAhead)
+    findings.note(`its schedule starts at ${start.iso}: set spec.suspend to false at that time`);
   else findings.note('the first run waits for the schedule; Chronos started a run immediately');
   if (repeating.times === 0) findings.note('it has no runs left, so it is suspended');
   else if (repeating.times !== undefined) findings.note(`delete it after ${repeating.times} runs`);
   if ((start?.day ?? 0) > 28 && repeating.months > 0 && start?.day !== 31)
-    findings.note(`months without a day ${start?.day} are left out`);
+    findings.note(`the job does not run in months that have no day ${start?.day}`);
   const suspend = job.isTrue('disabled') || isAhead || repeating.times === 0;
   const collisionPolicy = job.isTrue('concurrent') ? 'Allow' : 'CancelNew';
   const startingDeadlineSeconds = secondsOf(job.text('epsilon'));

@@ -25,10 +25,12 @@ test.each([
     ),
   ],
 ])(
-  '%s: advises using a pull secret for a registry login, and putting other fetched files into the image',
+  '%s: recommends a pull secret for registry credentials, and building other fetched files into the image',
   (_, [converted]) => {
     expect(converted?.notes).toEqual([
-      expect.stringMatching(/^docker.tar.gz held the login .* template.imagePullSecrets$/),
+      expect.stringMatching(
+        /^docker.tar.gz contained registry credentials: .* template.imagePullSecrets$/,
+      ),
       expect.stringContaining('put run.sh into the image'),
     ]);
   },

@@ -14,11 +14,11 @@ export function noteFetched(files: readonly unknown[], findings: Findings): void
   const others = names.filter((name) => !LOGIN.test(name));
   if (logins.length > 0)
     findings.note(
-      `${logins.join(', ')} held the login of a registry: make a pull secret and name it in template.imagePullSecrets`,
+      `${logins.join(', ')} contained registry credentials: create a pull secret and name it in template.imagePullSecrets`,
     );
   if (others.length > 0)
     findings.note(
-      `nothing is fetched before the start: put ${others.join(', ')} into the image, or use podTemplate with an init container`,
+      `Mezzo does not download files before a task starts: put ${others.join(', ')} into the image, or use podTemplate with an init container`,
     );
 }
 

@@ -28,7 +28,7 @@ test('reports unread fields at every depth, except empty values', () => {
   expect(pathsOf(app.unread())).not.toContain('container.image');
 });
 
-test('a field stays unread after peek, or after a read with the wrong type', () => {
+test('a field still counts as unread after peek(), or after a read with the wrong type', () => {
   const job = new Fields({ a: 'x', b: 'yes', c: 'word', d: { e: 1 } });
   expect([job.has('a'), job.peek('a'), job.isTrue('b'), job.list('c'), job.text('d')]).toEqual([
     true,

@@ -44,7 +44,7 @@ const importManifests: CommandEntry['run'] = async ({ cluster, args, options }) 
   const takesOver = options['takeOver'] === true;
   if (takesOver && options['role'] === undefined)
     throw new UsageError(
-      '--take-over needs --role, which a job cannot change later; "*" is the shared role',
+      '--take-over needs --role, because the role of a job cannot be changed later; "*" is the shared role',
     );
   const choices = choicesOf(options);
   const converted = args.flatMap((file) =>

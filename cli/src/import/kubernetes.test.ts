@@ -75,7 +75,7 @@ test.each([
   expect(converted?.problems).toHaveLength(written === undefined ? 1 : 0);
 });
 
-test('clamps an out-of-range deadline to the maximum, with a note', () => {
+test('clamps an out-of-range deadline to the maximum, and adds a note', () => {
   const old = deployment({ progressDeadlineSeconds: 2_147_483_647 });
   expect(importKubernetes([old], { role: '*' })[0]).toMatchObject({
     object: { spec: { update: { progressDeadlineSeconds: 86_400 } } },
@@ -120,7 +120,7 @@ describe('a file with several objects', () => {
   test('fails if two workloads would get the same name', () => {
     const { objects, said, failed } = report(importKubernetes([deployment(), deployment()], {}));
     expect(objects).toHaveLength(1);
-    expect(said).toContain('it would have the name of Deployment web');
+    expect(said).toContain('the job would have the same name as Deployment web');
     expect(failed).toBe(true);
   });
 });
@@ -145,7 +145,9 @@ describe('privileges that the cluster denies by default', () => {
     [{ priorityClassName: 'system-node-critical' }, 'system-priority'],
   ])('a note lists the privileges that the namespace needs: %j', (pod, privileges) => {
     expect(notesOf(pod)).toEqual([
-      expect.stringMatching(new RegExp(`rbac.taskPrivileges gives their namespace ${privileges}$`)),
+      expect.stringMatching(
+        new RegExp(`rbac.taskPrivileges grants their namespace these privileges: ${privileges}$`),
+      ),
     ]);
   });
 

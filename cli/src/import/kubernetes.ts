@@ -19,9 +19,9 @@ const CONVERT = {
 
 const KNOWN: UnsupportedFields = {
   advice: {
-    ownerReferences: 'its owner may create it again: change it there',
+    ownerReferences: 'the owning object may recreate this one: change the owner as well',
     podFailurePolicy: 'every failure counts, up to spec.maxRetries',
-    successPolicy: 'a job succeeds once all its instances have',
+    successPolicy: 'a job succeeds only when all its instances have succeeded',
   },
   quiet: `
     apiVersion status uid resourceVersion generation creationTimestamp managedFields selfLink
@@ -45,7 +45,7 @@ export function importKubernetes(
   const isJob = (object: Fields): boolean => isConverted(object.text('kind') ?? '');
   if (!objects.some(isJob))
     throw new Error(
-      'there is no Deployment, Job or CronJob in it; other kinds stay with Kubernetes',
+      'there is no Deployment, Job or CronJob in the input; other kinds are not imported',
     );
   return objects.map((object) =>
     isJob(object)
@@ -76,7 +76,7 @@ function convert(object: Fields, choices: Choices): Converted {
   const namespace = metadata.text('namespace');
   if (namespace?.startsWith('kube-') === true)
     findings.problem(
-      `Mezzo runs nothing in kube-* namespaces: leave it with Kubernetes, or name another namespace than ${namespace} in the file`,
+      `Mezzo runs nothing in kube-* namespaces: do not import this object, or change its namespace from ${namespace} in the file`,
     );
   const annotations = Object.keys(metadata.at('annotations').all());
   const others = annotations.filter((annotation) => !SYSTEM_ANNOTATION.test(annotation));

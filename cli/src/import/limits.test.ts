@@ -42,7 +42,7 @@ test('clamps an out-of-range number to the nearest valid value, and reports it',
   ]);
 });
 
-test('only a ServiceJob may have no instances', () => {
+test('only a ServiceJob may have zero instances', () => {
   const fitted = (kind: string) => withinLimits(kind, { instances: 0 }, () => undefined);
   expect(fitted('ServiceJob')).toEqual({ instances: 0 });
   expect(fitted('AdhocJob')).toEqual({ instances: 1 });

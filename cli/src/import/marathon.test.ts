@@ -117,7 +117,7 @@ describe('health checks', () => {
   const check = (fields: object) =>
     templateOf({ ports: [9000], healthChecks: [{ protocol: 'HTTP', ...fields }] });
 
-  test('tolerate one failure fewer than maxConsecutiveFailures, because Marathon kills the task on reaching that count', () => {
+  test('tolerate maxConsecutiveFailures minus one failures, because Marathon kills the task at exactly that count', () => {
     expect(check({ maxConsecutiveFailures: 3, path: '/up' })).toMatchObject({
       health: {
         http: { path: '/up', port: 'port-9000' },
@@ -129,7 +129,7 @@ describe('health checks', () => {
     });
   });
 
-  test('tolerate the maximum number of failures if Marathon never killed the task', () => {
+  test('tolerate the maximum number of failures if the check would never make Marathon kill the task', () => {
     expect(check({ maxConsecutiveFailures: 0 })).toMatchObject({
       health: { maxConsecutiveFailures: 100 },
     });

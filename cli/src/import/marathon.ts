@@ -24,11 +24,11 @@ const KNOWN: UnsupportedFields = {
     readinessChecks: 'the health check also decides when an instance is ready',
     check: 'the health check is the only check',
     args: 'ignored, because the app also has a cmd',
-    ipAddress: 'each task has an address of its own',
+    ipAddress: 'each task has its own IP address',
     acceptedResourceRoles: 'the role of the job decides what it may use',
-    tty: 'there is no terminal',
+    tty: 'tasks run without a terminal',
     residency:
-      'a PersistentVolumeClaim keeps instances near their data; as all instances of a job share it, make a job for each',
+      'a PersistentVolumeClaim keeps instances near their data; all instances of a job share one claim, so create one job per instance',
     killSelection: 'Mezzo chooses which instances to stop when scaling down',
     unreachableStrategy: LOST_AGENT,
     pullConfig: 'make a pull secret and name it in template.imagePullSecrets',
@@ -180,9 +180,7 @@ function readPorts(
   const wanted = mappings.length > 0 ? mappings : app.objects('portDefinitions');
   for (const definition of wanted) {
     if (definition.has('hostPort'))
-      findings.note(
-        `host port ${definition.text('hostPort')}: each task has an address of its own`,
-      );
+      findings.note(`host port ${definition.text('hostPort')}: each task has its own IP address`);
     if (definition.has('servicePort'))
       findings.note(
         `service port ${definition.text('servicePort')}: with spec.discovery callers use the name of the job and the port of the container`,
@@ -206,7 +204,7 @@ function variablesOf(
   for (const [name, value] of Object.entries(env.all())) {
     if (isObject(value))
       findings.note(
-        `variable ${name} is a secret: create one and set it with valueFrom.secretKeyRef`,
+        `variable ${name} refers to a secret: create a Kubernetes Secret and reference it with valueFrom.secretKeyRef`,
       );
     else given[name] = textOf(value);
   }

@@ -29,7 +29,7 @@ export function marathonConstraint(
   const rule = ruleOf(operator.toUpperCase(), value, instances);
   if (typeof rule === 'string') return lost(rule);
   if (BUILT_IN_ATTRIBUTES[field] === undefined)
-    findings.note(`nodes need a label ${field}, or agents an attribute of this name`);
+    findings.note(`nodes need a label ${field}, or their agents need an attribute with that name`);
   return [{ attribute, ...rule }];
 }
 
@@ -40,7 +40,9 @@ function ruleOf(operator: string, value: string, instances: number): object | st
     case 'UNIQUE':
       return maxPerValue(1);
     case 'MAX_PER':
-      return Number(value) >= 1 ? maxPerValue(Number(value)) : 'it has no number';
+      return Number(value) >= 1
+        ? maxPerValue(Number(value))
+        : 'MAX_PER needs a limit of at least 1';
     case 'GROUP_BY':
       return Number(value) >= 1
         ? maxPerValue(Math.max(1, Math.ceil(instances / Number(value))))
@@ -57,6 +59,6 @@ function ruleOf(operator: string, value: string, instances: number): object | st
         ? { operator: operator === 'LIKE' ? 'In' : 'NotIn', values }
         : 'patterns are not supported; list the values';
     default:
-      return 'the operator is unknown';
+      return 'unknown constraint operator';
   }
 }

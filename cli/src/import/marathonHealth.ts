@@ -25,7 +25,7 @@ export function marathonHealth(
   findings: Findings,
 ): Health | undefined {
   if (check === undefined) return undefined;
-  if (others.length > 0) findings.note('only the first health check is taken');
+  if (others.length > 0) findings.note('only the first health check is imported');
   for (const other of others) other.skip();
   const probe = probeOf(check, ports, findings);
   if (probe === undefined) {
@@ -50,7 +50,7 @@ function toleratedFailures(check: Fields, findings: Findings): number {
   if (failures > 0) return failures - 1;
   if (check.text('protocol')?.startsWith('MESOS_') === true) return 0;
   findings.note(
-    `a health check that never kills: the task is now killed after ${MAX_FORGIVEN} failures`,
+    `the original health check never killed the task; Mezzo kills it after ${MAX_FORGIVEN} failures`,
   );
   return MAX_FORGIVEN;
 }

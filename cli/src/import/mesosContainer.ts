@@ -1,7 +1,7 @@
 import type { Fields } from './fields.ts';
 import type { Findings } from './types.ts';
 
-export const HOST_NETWORK = 'host network: each task has an address of its own';
+export const HOST_NETWORK = 'host network: each task has its own IP address';
 
 /**
  * Reads a container's `docker run` parameters. Returns the environment variables, and adds notes

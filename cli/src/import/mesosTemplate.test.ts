@@ -38,7 +38,7 @@ const SAID: readonly (readonly [Program, string])[] = [
   ],
   [
     { env: { DB_PASSWORD: 'x', apiKey: 'y', DB: 'pg://me:x@db' } },
-    'can read DB_PASSWORD, apiKey, DB:',
+    'can see DB_PASSWORD, apiKey, DB:',
   ],
   [{ env: { A: '$IN:1', B: '${IN}' } }, 'nothing fills in $IN in A, B:'],
   [{ env: { PATH: '/opt:$PATH' } }, 'nothing fills in $PATH in PATH:'],
@@ -52,7 +52,7 @@ const NOT_SAID: readonly Program[] = [
 ];
 
 test.each(Object.keys(SYSTEMS))(
-  'a job from %s gets one note for each problem with its variables',
+  'a job imported from %s gets one note for each problem with its variables',
   (system) => {
     for (const [program, said] of SAID)
       expect(SYSTEMS[system]?.({ command: 'run', ...program })).toEqual([

@@ -49,7 +49,7 @@ function noteLostVariables(
   const lost = namesIn(program).filter((name) => MESOS_VARIABLE.test(name) && !isSet(name));
   if (lost.length > 0)
     findings.note(
-      `its command reads ${dollars(lost)}, which nothing sets now: write what it needs into template.env, or use $MEZZO_JOB and $MEZZO_INSTANCE`,
+      `its command reads ${dollars(lost)}, which Mezzo does not set: define the values in template.env, or use $MEZZO_JOB and $MEZZO_INSTANCE`,
     );
 }
 
@@ -57,7 +57,7 @@ function noteSecrets({ env = [] }: Template, findings: Findings): void {
   const names = env.filter(isSecret).map(({ name }) => name);
   if (names.length > 0)
     findings.note(
-      `whoever may read the job can read ${names.join(', ')}: use a Secret and valueFrom.secretKeyRef`,
+      `anyone with read access to the job can see ${names.join(', ')}: use a Secret and valueFrom.secretKeyRef`,
     );
 }
 

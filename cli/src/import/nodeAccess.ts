@@ -30,7 +30,7 @@ export function noteNodeAccess(pod: Fields, findings: Findings): void {
   const asked = privilegesOf(pod);
   if (asked.length > 0)
     findings.note(
-      `its Pods need node privileges, and are rejected until the chart value rbac.taskPrivileges gives their namespace ${asked.join(', ')}`,
+      `its Pods need node privileges, and are rejected until the chart value rbac.taskPrivileges grants their namespace these privileges: ${asked.join(', ')}`,
     );
 }
 

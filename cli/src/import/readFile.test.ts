@@ -27,7 +27,7 @@ test("reports a trailing comma at the comma's own position", () => {
   );
 });
 
-test('other mistakes are reported with line and column', () => {
+test('reports other syntax errors with line and column', () => {
   expect(() => parseJson('{\n  "a" 1}', 'app.json')).toThrow(/^app\.json:2:7: invalid JSON/);
   expect(() => parseYaml('a: 1\n\tb: 2', 'a.yaml')).toThrow(/^a\.yaml:2:1: /);
 });

@@ -24,7 +24,9 @@ export function report(converted: readonly Converted[]): Report {
       object && `${object.kind}/${object.metadata.namespace ?? ''}/${object.metadata.name}`;
     const twin = key === undefined ? undefined : seen.get(key);
     const wrong =
-      twin === undefined ? problems : [`it would have the name of ${twin}; rename one of them`];
+      twin === undefined
+        ? problems
+        : [`the job would have the same name as ${twin}; rename one of them`];
     if (wrong.length > 0) {
       failed = true;
       lines.push(`${source}: NOT WRITTEN`, ...wrong.map((text) => `  - ${text}`));

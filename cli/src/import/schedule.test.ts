@@ -32,7 +32,7 @@ test.each([
   ['Etc/UTC', 0],
   ['Mars/Base', 1],
   ['+02:00', 1],
-])('time zone %s has %d problems', (zone, problems) => {
+])('validates the time zone %s (expected errors: %d)', (zone, problems) => {
   const findings = new Findings();
   expect(timeZoneOf(zone, findings)).toBe(zone);
   expect(findings.problems).toHaveLength(problems);

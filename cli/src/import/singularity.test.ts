@@ -13,7 +13,7 @@ const deploy = {
 };
 const request = { id: 'Nightly', schedule: '0 30 2 ? * 2-6', numRetriesOnFailure: 3 };
 
-test('a request and its deploy make one job, in any order', () => {
+test('combines a Singularity request and its deploy into one job, whichever comes first', () => {
   for (const files of [
     [request, deploy],
     [deploy, request],
@@ -30,12 +30,15 @@ test('a request and its deploy make one job, in any order', () => {
     ]);
 });
 
-test.each(['deploy', 'activeDeploy'])('one file may have a request and its %s', (name) => {
-  const both = { request, [name]: deploy.deploy, state: 'ACTIVE' };
-  expect(importSingularity([both], { role: '*' })).toMatchObject([
-    { problems: [], object: { kind: 'CronJob', metadata: { name: 'nightly' } } },
-  ]);
-});
+test.each(['deploy', 'activeDeploy'])(
+  'accepts one file that contains both a request and its %s field',
+  (name) => {
+    const both = { request, [name]: deploy.deploy, state: 'ACTIVE' };
+    expect(importSingularity([both], { role: '*' })).toMatchObject([
+      { problems: [], object: { kind: 'CronJob', metadata: { name: 'nightly' } } },
+    ]);
+  },
+);
 
 test('rejects a request without a deploy', () => {
   expect(importSingularity([request], { role: '*' })).toMatchObject([
@@ -56,7 +59,7 @@ test.each([
   { schedule: '0 0 12 ? * 6#3' },
   { schedule: 'DTSTART=20260101T000000Z RRULE:FREQ=DAILY;INTERVAL=3' },
   { schedule: 'RRULE:X', scheduleType: 'RFC5545' },
-])('a schedule that cron cannot express is a problem: %j', (timed) => {
+])('reports an error for a schedule that cron cannot express: %j', (timed) => {
   const findings = new Findings();
   scheduleOf(new Fields(timed), findings);
   expect(findings.problems).toHaveLength(1);
@@ -114,7 +117,7 @@ test('keeps labels and Docker environment variables', () => {
   });
 });
 
-test('drops an HTTPS health check, which no task would pass', () => {
+test('drops an HTTPS health check, because no task would pass it', () => {
   const healthcheck = { uri: '/', protocol: 'HTTPS', intervalSeconds: 3 };
   expect(templateOf({ healthcheck })).not.toHaveProperty('health');
   expect(notesOf({ resources: { numPorts: 1 }, healthcheck })).toContainEqual(

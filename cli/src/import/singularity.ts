@@ -106,9 +106,7 @@ export function importSingularity(
     const requested = isRequest ? request.text('id') : undefined;
     if (requested !== undefined) requests.set(requested, request);
     if (deployed === undefined && requested === undefined)
-      throw new Error(
-        'this is neither a request of Singularity, with an id, nor a deploy, with a requestId',
-      );
+      throw new Error('not a Singularity request or deploy: it has no id and no requestId');
   }
   const ids = [...new Set([...requests.keys(), ...deploys.keys()])];
   return ids.map((id) =>
@@ -227,7 +225,7 @@ function constraintsOf(request: Fields): readonly object[] {
 export function scheduleOf(request: Fields, findings: Findings): string {
   const text = (request.text('quartzSchedule') ?? request.text('schedule') ?? '').trim();
   if (request.text('scheduleType') === 'RFC5545' || /FREQ=/i.test(text)) {
-    findings.problem('its schedule is an RFC 5545 rule: write it as a line of cron');
+    findings.problem('its schedule is an RFC 5545 rule: rewrite it as a cron expression');
     return text;
   }
   const fields = text.split(/\s+/);
@@ -302,7 +300,7 @@ function commandOf(deploy: Fields, executor: Fields, findings: Findings): object
 function readPorts(docker: Fields, count: number, findings: Findings): readonly Port[] {
   const mappings = docker.objects('portMappings');
   if (mappings.some((mapping) => mapping.peek('hostPort') !== undefined))
-    findings.note('host ports: each task has an address of its own');
+    findings.note('host ports: each task has its own IP address');
   return portsOf(
     mappings.length > 0
       ? mappings.map((mapping) => ({
@@ -337,7 +335,7 @@ function healthOf(check: Fields, ports: readonly Port[], findings: Findings): ob
   const startup = check.number('startupTimeoutSeconds');
   if (startup !== undefined)
     findings.note(
-      `it had ${startup} seconds to start, and is now checked after ${delay ?? FIRST_CHECK_SECONDS}: set template.health.initialDelaySeconds to the time it needs`,
+      `it had ${startup} seconds to start, and is now checked after ${delay ?? FIRST_CHECK_SECONDS} seconds: set template.health.initialDelaySeconds to its startup time`,
     );
   return compact({
     http: { path: rooted(uri), port: port.name },

@@ -158,7 +158,7 @@ export function noteUser(user: string | undefined, findings: Findings): void {
   findings.note(
     user === 'root' || user === '0'
       ? 'it ran as root: check whether it works as non-root, or use podTemplate'
-      : `it ran as user ${user}: set template.runAsUser to the number of that user`,
+      : `it ran as user ${user}: set template.runAsUser to the numeric ID of that user`,
   );
 }
 

@@ -25,7 +25,7 @@ function patchOf(
   return decide(job, { args, options: { ...options }, now }).patch.spec;
 }
 
-describe('patches the same field that the guides document for kubectl patch', () => {
+describe('job commands patch the same fields as the kubectl patch examples in the guides', () => {
   test('scale sets spec.instances and accepts only non-negative integers', () => {
     expect(patchOf(scale, web(), { args: ['5'] })).toEqual({ instances: 5 });
     expect(patchOf(scale, web(), { args: ['0'] })).toEqual({ instances: 0 });

@@ -101,7 +101,7 @@ esac
   });
 
   test.each([
-    [['backup', 'saved.db'], 2, 'end the name of saved.db with .jsonl.gz'],
+    [['backup', 'saved.db'], 2, 'saved.db: the name must end with .jsonl.gz'],
     [['restore', 'missing.jsonl.gz'], 2, 'there is no file missing.jsonl.gz'],
     [['copy', '-n', 'web', 'a', 'b'], 2, 'mezzo journal copy takes no --namespace'],
   ])('%j exits with code %i and explains the error', async (args, code, said) => {

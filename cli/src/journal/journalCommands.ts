@@ -14,9 +14,9 @@ async function backup(call: Call): Promise<Answer> {
   const [file = ''] = call.args;
   if (!file.endsWith(ENDING))
     throw new UsageError(
-      `a backup is compressed lines of JSON: end the name of ${file} with ${ENDING}`,
+      `${file}: the name must end with ${ENDING}, because a backup is a compressed JSON Lines file`,
     );
-  if (existsSync(file)) throw new UsageError(`${file} is there already; name a new file`);
+  if (existsSync(file)) throw new UsageError(`${file} already exists; name a new file`);
   const partial = `${file}.partial`;
   try {
     await copyThere(call, [OWN, LINES], ({ stdout }) =>
@@ -74,7 +74,7 @@ export const JOURNAL_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'journal copy [arguments...]',
-    does: 'copies a journal between files and databases that this machine reaches; without arguments it shows its options',
+    does: 'copies a journal between files and databases reachable from this machine; run it without arguments to see its options',
     readsOwnOptions: true,
     run: continueAs({
       command: 'journal copy',

@@ -38,7 +38,7 @@ export async function findOperator(cluster: Cluster): Promise<OperatorPlace> {
   const holder = lease?.spec?.holderIdentity ?? '';
   if (holder === '')
     throw new Error(
-      `no operator leads in namespace ${await cluster.namespace()}; use --operator-namespace to select another namespace`,
+      `no operator leader found in namespace ${await cluster.namespace()}; use --operator-namespace to select another namespace`,
     );
   const address = lease?.metadata.annotations?.[ADDRESS] ?? '';
   if (ON_THIS_MACHINE.test(address)) return { kind: 'here', url: `http://${address}` };

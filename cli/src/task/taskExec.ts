@@ -52,7 +52,7 @@ async function exec({ cluster, args, options }: Call): Promise<Answer> {
 
 export const EXEC_COMMAND: CommandEntry = {
   usage: 'task exec <job> [command...]',
-  does: 'runs the command after -- in one of its tasks, with this terminal; default sh',
+  does: 'runs a command (given after --; default: sh) in a task of the job, attached to this terminal',
   options: [
     ['--instance <number>', 'instance to run in; defaults to the lowest running instance'],
     ['-c, --container <name>', 'container to run in'],

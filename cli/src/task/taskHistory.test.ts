@@ -44,7 +44,7 @@ test('reads ended tasks page by page until it has enough', async () => {
   ]);
 });
 
-test("lists a cron job's runs from the journal, and also manual runs that still exist in the cluster", async () => {
+test("lists a cron job's runs from the journal, plus manual runs that still exist in the cluster", async () => {
   const started = (run: string, timestamp: string): JournalEntry => ({
     ...entry('RunStarted'),
     timestamp,

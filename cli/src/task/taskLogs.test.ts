@@ -33,7 +33,7 @@ ${kubectl}`;
   return mezzoWith(script, { args: ['task', 'logs', 'load', ...options] });
 }
 
-test('follows a container again after it restarts', async () => {
+test("resumes following a container's log after the container restarts", async () => {
   const pod = (restartCount: number, phase: string): string => {
     const containerStatuses = [{ name: 'task', restartCount }];
     const status = { phase, containerStatuses };
@@ -52,7 +52,7 @@ esac`,
   expect(stdout).toBe(`load/0 ${call} --tail=3\nload/0 ${call}\n`);
 });
 
-test('does not follow a container that has not started', () => {
+test('does not follow the log of a container that has not started', () => {
   const waiting = { waiting: {} };
   const containerStatuses = [
     { name: 'waits', restartCount: 0, state: waiting },

@@ -108,7 +108,7 @@ async function follow(
     const tasks = new Set([...open, ...fresh].map(({ pod }) => pod)).size;
     if (tasks > MAX_FOLLOWED)
       throw new Error(
-        `${tasks} tasks are more than the ${MAX_FOLLOWED} that can be followed; choose one with --instance`,
+        `cannot follow ${tasks} tasks: the limit is ${MAX_FOLLOWED}; choose one with --instance`,
       );
     for (const life of fresh) {
       seen.add(life.id);

@@ -136,7 +136,7 @@ async function top(call: Call): Promise<Answer> {
     throw new UsageError(`--sort ${String(order)} is unknown; use cpu, mem or unused`);
   if (!isView(view))
     throw new UsageError(
-      `mezzo top shows jobs, tasks, roles or agents; the tasks of a job: mezzo top tasks ${view}`,
+      `mezzo top shows jobs, tasks, roles or agents; to see the tasks of a job: mezzo top tasks ${view}`,
     );
   if (name !== undefined && view !== 'tasks')
     throw new UsageError(`mezzo top ${view} takes no name; only mezzo top tasks takes a job name`);
@@ -147,10 +147,7 @@ export const TOP_COMMAND: CommandEntry = {
   usage: 'top [jobs|tasks|roles|agents] [job]',
   does: 'current usage compared with requests (default: jobs); without -n, covers all namespaces that the service account may list',
   options: [
-    [
-      '--sort <by>',
-      'cpu, mem, or unused, which is CPU that is requested but not used; default cpu',
-    ],
+    ['--sort <by>', 'cpu (default), mem, or unused (CPU that is requested but not used)'],
     ...OPERATOR_OPTIONS,
   ],
   run: top,

@@ -38,7 +38,7 @@ const adhocRules: readonly CelRule[] = [
       '!has(self.podTemplate) || !has(self.podTemplate.spec.restartPolicy) || ' +
       "self.podTemplate.spec.restartPolicy != 'Always'",
     message:
-      'must not be Always, as the instances of this job end; leave it out, or use a ServiceJob, which keeps them running',
+      'must not be Always, as an AdhocJob runs its instances to completion; leave it out, or use a ServiceJob, which keeps them running',
     fieldPath: '.podTemplate.spec.restartPolicy',
   },
 ];
@@ -51,7 +51,7 @@ export const AdhocJobSpec = z
       .min(1)
       .max(100_000)
       .optional()
-      .meta(kube({ description: 'Instances that must finish.', default: 1 })),
+      .meta(kube({ description: 'Number of instances that must finish.', default: 1 })),
     parallelism: z
       .int()
       .min(1)
@@ -69,7 +69,7 @@ export const AdhocJobSpec = z
       .min(0)
       .max(1000)
       .optional()
-      .meta(kube({ description: 'Times a failed instance is retried.', default: 0 })),
+      .meta(kube({ description: 'Maximum number of retries of a failed instance.', default: 0 })),
     parameters: z
       .array(Parameter)
       .max(64)
@@ -83,7 +83,7 @@ export const AdhocJobSpec = z
     maxRunSeconds: seconds(
       1,
       31_536_000,
-      'Time limit after which the job fails. It counts from the start of the program or, until the program starts, from ' +
+      'Time limit after which the job fails. It is measured from the start of the program. If the program has not started yet, it is measured from ' +
         'placement on an agent. If omitted, there is no limit.',
     ).optional(),
     ttlSecondsAfterFinished: seconds(

@@ -11,7 +11,7 @@ const Overcommit = z.object({
     .optional()
     .meta(
       kube({
-        description: 'If true, CPU that tasks reserve but do not use is lent.',
+        description: 'If true, CPU that is allocated to tasks but idle is lent to revocable tasks.',
         default: true,
       }),
     ),
@@ -95,7 +95,7 @@ export const AgentStatus = StatusBase.extend({
     .optional()
     .describe('Allocated but unused capacity, as the node agent estimates it.'),
   revocablePublished: ResourceAmounts.optional().describe(
-    'Revocable capacity that the node publishes: the estimate, or the amount that tasks have borrowed if that is larger.',
+    'Revocable capacity published on the node: the larger of the estimate and the amount that tasks have already borrowed.',
   ),
   cpuRises: z
     .string()

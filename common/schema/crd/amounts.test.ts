@@ -21,7 +21,7 @@ function mapsIn(schema: StructuralSchema, at: string): readonly string[] {
   ];
 }
 
-test('the fractions policy covers every field in which a user writes resource amounts', () => {
+test('the admission policy for fractional amounts covers every spec field that holds resource amounts', () => {
   const kinds: readonly KindEntry[] = KIND_TABLE;
   const wanted = kinds.flatMap((kind) => {
     const maps = mapsIn(rootSchemaOf(kind).properties?.['spec'] ?? {}, '/spec');

@@ -95,7 +95,7 @@ const nameRules: readonly CelRule[] = [
   {
     rule: "!self.exists(k, k.startsWith('mezzo.dev/'))",
     message:
-      'resources of mezzo.dev cannot be requested by name; set tier: revocable on the job instead',
+      'mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job instead',
   },
 ];
 

@@ -75,7 +75,7 @@ export const HealthCheck = z
     http: z
       .object({
         path: patterned(
-          { maxLength: 1024, pattern: /^\/\S*$/, must: 'must start with / and hold no space' },
+          { maxLength: 1024, pattern: /^\/\S*$/, must: 'must start with / and contain no spaces' },
           'HTTP path to request.',
         ),
         port: portName,
@@ -103,7 +103,11 @@ export const HealthCheck = z
     intervalSeconds: seconds(1, 3600, 'Time between two checks.')
       .optional()
       .meta(kube({ default: 10 })),
-    timeoutSeconds: seconds(1, 600, 'A check that takes longer fails.')
+    timeoutSeconds: seconds(
+      1,
+      600,
+      'Timeout of one check. A check that times out counts as failed.',
+    )
       .optional()
       .meta(kube({ default: 1 })),
     maxConsecutiveFailures: z
@@ -162,7 +166,7 @@ export const TaskTemplate = z
       .max(64)
       .optional()
       .meta(kube({ description: 'Ports the program listens on.', list: { keys: ['name'] } })),
-    resources: agentAmounts('Resources of one task, as request and as limit.'),
+    resources: agentAmounts('Resources of one task, used as both its requests and its limits.'),
     borrowsMemory: z
       .boolean()
       .optional()
@@ -207,7 +211,7 @@ export const TaskTemplate = z
         healthPortRule('tcp'),
         {
           rule: "!has(self.labels) || !self.labels.exists(k, k.startsWith('mezzo.dev/'))",
-          message: 'labels of mezzo.dev are set by Mezzo; choose another prefix',
+          message: 'mezzo.dev labels are set by Mezzo; choose another prefix',
           fieldPath: '.labels',
         },
       ],
@@ -275,7 +279,7 @@ export const PreemptionRecord = z.object({
   phase: z
     .enum(['Intended', 'Evicting', 'Held', 'Completed', 'Abandoned'])
     .describe(
-      'Progress: Intended is written before any Pod is touched, Held keeps the freed capacity for the instance.',
+      'Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed capacity is kept for the preempting instance.',
     ),
   preemptor: text(512, 'Job the capacity is freed for: kind/namespace/name.'),
   instance: count('Instance of the job that will run on the freed capacity.'),
@@ -294,8 +298,8 @@ export const PreemptionRecord = z.object({
     .meta(kube({ description: 'Pods that are evicted.', list: 'atomic' })),
   resources: ResourceAmounts.describe('Capacity that is freed and held.'),
   graceDeadline: time('When the grace period of the last victim ends.'),
-  startedAt: time('When it was decided.'),
-  finishedAt: time('When it was completed or abandoned.').optional(),
+  startedAt: time('When the preemption was decided.'),
+  finishedAt: time('When the preemption was completed or abandoned.').optional(),
   shareBefore: text(32, "Dominant share of the preemptor's role before the preemption.").optional(),
   shareAfter: text(32, "Dominant share of the preemptor's role after the preemption.").optional(),
   message: text(1024, 'Human-readable details.').optional(),
@@ -318,12 +322,22 @@ export const Preemptions = z
   .array(PreemptionRecord)
   .max(10)
   .optional()
-  .meta(kube({ description: 'The newest preemptions for this job.', list: 'atomic' }));
+  .meta(
+    kube({
+      description: 'The most recent preemptions that make room for this job.',
+      list: 'atomic',
+    }),
+  );
 export const Preempted = z
   .array(PreemptedRecord)
   .max(10)
   .optional()
-  .meta(kube({ description: 'The newest preemptions of tasks of this job.', list: 'atomic' }));
+  .meta(
+    kube({
+      description: 'The most recent preemptions that evicted tasks of this job.',
+      list: 'atomic',
+    }),
+  );
 
 /** Details of failed tasks, which remain after their Pods are deleted. */
 export const RecentFailures = z
@@ -353,7 +367,7 @@ export const PendingExplanation = z
       .array(
         z.object({
           check: text(64, 'Check that failed.'),
-          agents: count('Agents on which it failed.'),
+          agents: count('Number of agents that failed this check.'),
           nearestAgent: text(253, 'Agent with the smallest shortfall.').optional(),
           shortfall: ResourceAmounts.optional().describe('Resources that this agent lacks.'),
         }),

@@ -102,13 +102,13 @@ export const CronJobSpec = z
           .min(0)
           .max(100)
           .optional()
-          .meta(kube({ description: 'Succeeded runs that are kept.', default: 3 })),
+          .meta(kube({ description: 'Number of successful runs to keep.', default: 3 })),
         failed: z
           .int()
           .min(0)
           .max(100)
           .optional()
-          .meta(kube({ description: 'Failed runs that are kept.', default: 3 })),
+          .meta(kube({ description: 'Number of failed runs to keep.', default: 3 })),
       })
       .optional()
       .meta(kube({ description: 'How many ended runs are kept.', default: {} })),
@@ -138,12 +138,13 @@ export const CronJobStatus = StatusBase.extend({
     .optional()
     .meta(
       kube({
-        description: 'Scheduled starts that wait behind waitingScheduleTime, the oldest first.',
+        description:
+          'Further scheduled starts that are queued after the one in waitingScheduleTime, oldest first.',
         list: 'atomic',
       }),
     ),
   madeUpUntil: time(
-    'Runs that were missed up to this time are being started late. Later runs wait until these have started.',
+    'End of the period whose missed runs are being caught up. Runs scheduled after it wait until the missed runs have started.',
   ).optional(),
   nextScheduleTime: time('The next scheduled start.').optional(),
   missed: count('Scheduled starts that never happened.').optional(),

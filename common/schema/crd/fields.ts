@@ -102,7 +102,7 @@ export const labels = (maxProperties: number, description: string) =>
         {
           rule: `self.all(k, k.size() <= 317 && k.matches(${celString(LABEL_KEY)}) && self[k].matches(${celString(LABEL_VALUE)}))`,
           message:
-            'must hold labels as Kubernetes knows them: keys such as app or example.com/app, ' +
+            'must contain valid Kubernetes labels: keys such as app or example.com/app, ' +
             'values of letters, digits, - _ and . that begin and end with a letter or digit',
         },
       ],
@@ -115,5 +115,5 @@ export const labels = (maxProperties: number, description: string) =>
  */
 export const jobName = (max: number, suffix: string): CelRule => ({
   rule: `self.metadata.name.size() <= ${max} && !self.metadata.name.contains('.')`,
-  message: `metadata.name must be at most ${max} characters and hold no dot, so that ${suffix}`,
+  message: `metadata.name must be at most ${max} characters and contain no dots, so that ${suffix}`,
 });

@@ -109,7 +109,7 @@ export const FrameworkStatus = StatusBase.extend({
       accepted: count('Offers accepted so far.'),
       declined: count('Offers declined so far.'),
       rescinded: count('Offers rescinded so far.'),
-      outstanding: count('Offers it has not answered.'),
+      outstanding: count('Offers that the framework has not answered.'),
     })
     .optional()
     .describe('Counts of its offers.'),
@@ -124,7 +124,7 @@ export const FrameworkStatus = StatusBase.extend({
     .array(
       z.object({
         id: text(255, 'Id the framework gave the operation.'),
-        operation: text(255, 'Offer of the operation, and its position in the call.'),
+        operation: text(255, 'Identifies the operation by its offer and its position in the call.'),
         agent: text(253, 'Agent that the operation targeted.'),
         message: text(500, 'Why it failed.').optional(),
       }),

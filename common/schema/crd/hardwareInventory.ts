@@ -45,7 +45,7 @@ export const CpuInventory = z
     maxFrequencyMhz: number('maxFrequencyMhz', 'Highest frequency of a core.').optional(),
     caches: listOf(
       z.strictObject({
-        level: number('level', 'Level of the cache: 1 is next to the core.'),
+        level: number('level', 'Level of the cache, such as 1 for L1.'),
         kind: z.enum(['data', 'instruction', 'unified']).describe('Type of the cache.'),
         sizeBytes: bytes('Size of one such cache.'),
         count: number('count', 'Number of such caches.'),
@@ -71,8 +71,11 @@ export const MemoryInventory = z
 
 export const NumaNodeInventory = z.strictObject({
   id: number('id', 'Number of the NUMA node.'),
-  cpus: z.string().max(512).describe('Its logical CPUs as the kernel lists them: 0-15,32-47.'),
-  totalBytes: bytes('Memory of the node.'),
+  cpus: z
+    .string()
+    .max(512)
+    .describe('Logical CPUs of the NUMA node, in kernel list format, such as 0-15,32-47.'),
+  totalBytes: bytes('Memory of the NUMA node.'),
   hugePages,
   distances: listOf(
     z.int().min(0).max(255).describe('Relative distance; 10 is local.'),
@@ -120,7 +123,7 @@ export const KernelInventory = z
     release: text('Release of the kernel.'),
     cgroupVersion: number(
       'cgroupVersion',
-      'Version of control groups that accounts for Pods.',
+      'The cgroup version used for the resource accounting of Pods.',
     ).optional(),
     psi: z.boolean().describe('True when the kernel reports pressure stall information.'),
   })

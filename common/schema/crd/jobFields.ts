@@ -67,7 +67,7 @@ export const templateRules: readonly CelRule[] = [
     rule:
       '!has(self.template) || !has(self.template.borrowsMemory) || !self.template.borrowsMemory || ' +
       "(has(self.tier) && self.tier == 'revocable')",
-    message: 'may be true only when tier is revocable; other tasks own their memory',
+    message: 'may be true only when tier is revocable; other tiers cannot borrow memory',
     fieldPath: '.template.borrowsMemory',
   },
 ];

@@ -53,8 +53,8 @@ export const MaintenanceWindowSpec = z
       .meta(
         kube({
           description:
-            'Honour does not move a ready instance of a ServiceJob that is at its spec.sla.minAvailable, until the deadline; ' +
-            'Ignore moves all tasks.',
+            'Honour: until the deadline, a ready instance is not moved if its ServiceJob would fall below spec.sla.minAvailable. ' +
+            'Ignore: all tasks are moved.',
           default: 'Honour',
         }),
       ),
@@ -63,7 +63,9 @@ export const MaintenanceWindowSpec = z
       .min(1)
       .max(10000)
       .optional()
-      .meta(kube({ description: 'Agents drained at the same time.', default: 1 })),
+      .meta(
+        kube({ description: 'Maximum number of agents drained at the same time.', default: 1 }),
+      ),
     deadlineSeconds: seconds(
       1,
       31_536_000,
@@ -94,7 +96,7 @@ export const MaintenanceWindowStatus = StatusBase.extend({
         state: z
           .enum(['Waiting', 'Frozen', 'Draining', 'Drained', 'Released'])
           .describe('Progress of the agent.'),
-        tasksLeft: count('Tasks still on it.'),
+        tasksLeft: count('Tasks that remain on the agent.'),
         answers: z
           .object({
             accepted: count('Frameworks that agreed to vacate the agent.'),

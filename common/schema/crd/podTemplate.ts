@@ -79,7 +79,7 @@ const Volume = z
 
 const MEZZO_OWNS = (field: string) => ({
   rule: `!has(self.${field}) || !self.${field}.exists(k, k.startsWith('mezzo.dev/') || k.startsWith('executor-task.mezzo.dev/'))`,
-  message: `${field} of mezzo.dev are set by Mezzo; choose another prefix`,
+  message: `mezzo.dev ${field} are set by Mezzo; choose another prefix`,
   fieldPath: `.${field}`,
 });
 
@@ -133,7 +133,7 @@ const Spec = z
     ),
     schedulingGates: list(
       z.looseObject({}).meta(open('A gate.')),
-      'Must be left out: Mezzo creates each Pod with its node.',
+      'Must be left out: Mezzo assigns each Pod to a node at creation.',
     ),
   })
   .meta({
@@ -154,12 +154,13 @@ const Spec = z
         {
           rule: '!has(self.ephemeralContainers) || self.ephemeralContainers.size() == 0',
           message:
-            'can only be added to a Pod that runs, as kubectl debug does; leave them out, or make them containers',
+            'can only be added to a running Pod, as kubectl debug does; leave them out, or make them containers',
           fieldPath: '.ephemeralContainers',
         },
         {
           rule: '!has(self.schedulingGates) || self.schedulingGates.size() == 0',
-          message: 'have no use, as Mezzo creates each Pod with its node; leave them out',
+          message:
+            'have no effect, as Mezzo assigns each Pod to a node at creation; leave them out',
           fieldPath: '.schedulingGates',
         },
       ],

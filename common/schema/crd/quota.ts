@@ -63,7 +63,7 @@ export const QuotaSpec = z
           tier: Tier,
           limits: roleAmounts(
             'Maximum resources that tasks of this tier may hold in the role and all roles below it. Reserved and revocable ' +
-              'amounts count too. Checked when a task is launched; offers are reduced to the amount that tasks of all tiers may still use.',
+              'amounts count too. The limit is checked when a task is launched. Offers are not per tier: they are capped at the amount that all tiers together may still use.',
           ),
         }),
       )
@@ -112,7 +112,7 @@ export const QuotaStatus = StatusBase.extend({
     })
     .optional()
     .describe(
-      'Amounts in effect. If the spec is refused, these amounts differ from it and the Ready condition gives the reason.',
+      'Amounts in effect. A refused change to the spec does not alter them; the Ready condition then gives the reason.',
     ),
   consumed: ResourceAmounts.optional().describe(
     'Resources counted against the quota: allocations of tasks, and reservations whether used or not. Offers are not counted here.',

@@ -38,8 +38,10 @@ const VolumeSpec = z
       .array(
         z
           .object({
-            reservation: objectName('Reservation that part of the disk comes from.'),
-            disk: RequestedQuantity.describe('Disk taken from it.'),
+            reservation: objectName(
+              'Reservation that provides part of the disk space of the volume.',
+            ),
+            disk: RequestedQuantity.describe('Amount of disk taken from that reservation.'),
           })
           .meta(kube({ rules: [quantityRule('disk')] })),
       )
@@ -72,7 +74,7 @@ export const ReservationSpec = z
           ),
           {
             rule: "self != '*'",
-            message: 'may not be *; resources of the default role are those nobody reserved',
+            message: 'may not be *; the default role stands for unreserved resources',
           },
         ],
       }),
@@ -86,7 +88,7 @@ export const ReservationSpec = z
       .max(10000)
       .optional()
       .describe('Number of selected agents to reserve on; 1 when left out.'),
-    labels: labels(16, 'Labels frameworks see on the reserved resources.').optional(),
+    labels: labels(16, 'Labels that frameworks see on the reserved resources.').optional(),
     principal: text(
       253,
       'Principal that may release the reservation, besides administrators.',
@@ -116,7 +118,7 @@ export const ReservationSpec = z
         },
         {
           rule: "!has(self.volume) || (has(self.agent) && self.resources.all(k, k == 'disk'))",
-          message: 'needs agent, and resources with disk only',
+          message: 'requires agent to be set, and resources to contain only disk',
           fieldPath: '.volume',
         },
         {
@@ -153,12 +155,12 @@ export const ReservationStatus = StatusBase.extend({
   resources: ResourceAmounts.optional().describe(
     'Amounts bound on each agent. If a change to the spec does not fit, these amounts differ from the spec and the Ready condition gives the reason.',
   ),
-  wanted: count('Number of agents to bind it on.').optional(),
-  boundCount: count('Number of agents it is bound on.').optional(),
+  wanted: count('Number of agents that the reservation should be bound on.').optional(),
+  boundCount: count('Number of agents that the reservation is bound on.').optional(),
   allocated: ResourceAmounts.optional().describe('Part of the reserved resources that tasks hold.'),
   expiresAt: time('When the reservation expires.').optional(),
 });
 
 export const Reservation = z
   .object({ spec: ReservationSpec, status: bornUnobserved(ReservationStatus) })
-  .describe('Keeps resources on chosen agents for a role, used or not.');
+  .describe('Reserves resources on chosen agents for a role, whether or not the role uses them.');

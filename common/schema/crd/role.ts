@@ -87,8 +87,8 @@ export const RoleSpec = z
       .meta(
         kube({
           description:
-            'Order in which the direct children of the role, and its own frameworks, are offered resources: drf takes the ' +
-            'lowest dominant share first, random draws by weight. Roles further down have their own setting.',
+            'Order in which the direct children of the role, and its own frameworks, are offered resources. drf: ' +
+            'lowest dominant share first. random: a weighted random order. Each sub-role has its own setting.',
           default: 'drf',
         }),
       ),
@@ -131,9 +131,11 @@ export const RoleStatus = StatusBase.extend({
   headroom: ResourceAmounts.optional().describe(
     'Resources remaining until the role reaches its own limit.',
   ),
-  reserved: ResourceAmounts.optional().describe('Reserved to the role and to the roles below.'),
+  reserved: ResourceAmounts.optional().describe(
+    'Resources reserved for the role and its sub-roles.',
+  ),
   allocated: ResourceAmounts.optional().describe(
-    'Allocated to tasks of the role and of the roles below.',
+    'Resources allocated to tasks of the role and its sub-roles.',
   ),
   offered: ResourceAmounts.optional().describe('Resources in outstanding offers.'),
   used: ResourceAmounts.optional().describe(
@@ -148,4 +150,4 @@ export const RoleStatus = StatusBase.extend({
 
 export const Role = z
   .object({ spec: RoleSpec, status: bornUnobserved(RoleStatus) })
-  .describe('A place in the role tree, with its weight and what its jobs may do.');
+  .describe('A role in the role tree, with its weight and the permissions of its jobs.');

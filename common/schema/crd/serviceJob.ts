@@ -40,7 +40,7 @@ export const ServiceJobSpec = z
       .optional()
       .describe(
         'If true, instance numbers (MEZZO_INSTANCE) always range from 0 to instances - 1, for programs that divide work ' +
-          'by number: scaling down then stops the highest numbers. Otherwise it stops instances that do not work ' +
+          'by number: scaling down then stops the highest numbers. If false, scaling down stops instances that are not working ' +
           'first, and numbers may have gaps.',
       ),
     tier: jobTier,
@@ -52,7 +52,7 @@ export const ServiceJobSpec = z
       .optional()
       .describe(
         'Spreads instances where possible: first across agents, then across zones. ' +
-          'False fills one agent after the other, which leaves room for large tasks.',
+          'If false, agents are filled one at a time, which leaves room for large tasks.',
       ),
     update: Update.optional().meta(
       kube({ description: 'How a changed template is rolled out.', default: {} }),
@@ -117,7 +117,7 @@ export const InstanceCounts = z
     running: count('Instances that run.').optional(),
     killing: count('Instances that are being stopped.').optional(),
     throttled: count('Instances that wait because they failed too often.').optional(),
-    updated: count('Instances of the newest template.').optional(),
+    updated: count('Instances that have the newest template.').optional(),
     failed: count('Instances that failed permanently.').optional(),
     finished: count('Instances that succeeded.').optional(),
   })
@@ -143,7 +143,7 @@ const UpdateState = z
 export const UpdateStatus = z
   .object({
     state: UpdateState,
-    revision: z.int().min(1).optional().describe('Revision it rolls out.'),
+    revision: z.int().min(1).optional().describe('Revision that the update rolls out.'),
     cause: text(
       1024,
       'Cause of the change: the kubernetes.io/change-cause annotation of the job at the time, or the config that changed.',
@@ -157,7 +157,7 @@ export const UpdateStatus = z
       'When the update began to wait for capacity or a webhook. Set only if maxWaitSeconds limits the wait.',
     ).optional(),
     held: ResourceAmounts.optional().describe(
-      'Resources that the tasks held when the update began. This amount is kept free within the limits of the role for a rollback.',
+      'Resources that the tasks held when the update began. This much of the quota limit of the role is set aside for a rollback.',
     ),
     pulse: text(253, 'The last spec.update.pulse that was seen.').optional(),
     pulsedAt: time('When that value was first seen.').optional(),
@@ -167,7 +167,7 @@ export const UpdateStatus = z
     ).optional(),
     waiting: text(
       MAX_RANGES_LENGTH,
-      'Instances without a task for other reasons, as ranges; the update does not wait for them.',
+      'Instances that have no task for reasons unrelated to the update, as ranges. The update does not wait for them.',
     ).optional(),
     behind: text(
       MAX_RANGES_LENGTH,
@@ -177,7 +177,7 @@ export const UpdateStatus = z
       MAX_RANGES_LENGTH,
       'Instances that failed on the new template, as ranges.',
     ).optional(),
-    backTo: text(63, 'Hash of the template it rolls back to.').optional(),
+    backTo: text(63, 'Hash of the template that the update rolls back to.').optional(),
     failedAt: time('When it failed.').optional(),
     startedAt: time('When it began.'),
     finishedAt: time('When it ended.').optional(),
@@ -206,7 +206,7 @@ export const ServiceJobStatus = StatusBase.extend({
   /** Serialized label selector: `kubectl scale` and the autoscaler read it. */
   selector: text(1024, 'Label selector of the Pods of the job; autoscalers read it.').optional(),
   replicas: count('Live instances; autoscalers read it.').optional(),
-  templateHash: text(63, 'Hash of the template instances are started from.').optional(),
+  templateHash: text(63, 'Hash of the template from which instances are started.').optional(),
   revisions: z
     .array(
       z.object({
@@ -249,7 +249,7 @@ export const ServiceJobStatus = StatusBase.extend({
       z.object({
         kind: z.enum(['ConfigMap', 'Secret']).describe('Kind of the object.'),
         name: text(253, 'Its name.'),
-        first: text(32, 'Hash of its content when the job began to follow it.'),
+        first: text(32, 'Hash of the content when the job began to watch the object for changes.'),
         hash: text(32, 'Hash of its content.'),
         changedAt: time('When a change to the object was last detected.').optional(),
       }),
@@ -258,12 +258,12 @@ export const ServiceJobStatus = StatusBase.extend({
     .optional()
     .meta(
       kube({
-        description: 'Config maps and secrets that the job follows.',
+        description: 'Config maps and secrets that the job watches for changes.',
         list: { keys: ['kind', 'name'] },
       }),
     ),
   counts: InstanceCounts.optional(),
-  numbers: text(MAX_RANGES_LENGTH, 'Numbers of its instances, as ranges: 0-3,5.').optional(),
+  numbers: text(MAX_RANGES_LENGTH, 'Instance numbers of the job, as ranges: 0-3,5.').optional(),
   restedAt: time(
     'When the job was last scaled to 0; earlier failures no longer delay its instances.',
   ).optional(),

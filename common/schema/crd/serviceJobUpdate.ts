@@ -40,7 +40,7 @@ const UpdateStep = z.object({
   maxWaitSeconds: seconds(
     1,
     WEEK_SECONDS,
-    'The update fails if the webhook has not decided within this time. Left out, it waits without a limit.',
+    'The update fails if the webhook has not decided within this time. If omitted, the update waits indefinitely.',
   ).optional(),
 });
 
@@ -126,8 +126,8 @@ export const Update = z.object({
     .meta(
       kube({
         description:
-          'Stages of an update, such as one instance first. Each ends once its instances have been healthy for watchSeconds; ' +
-          'after the last stage, the remaining instances are updated. A rollback has no steps.',
+          'Splits an update into steps, for example to update a single canary instance before the others. A step ends once its instances have been healthy for watchSeconds; ' +
+          'after the last step, the remaining instances are updated. A rollback has no steps.',
         list: 'atomic',
       }),
     ),
@@ -144,7 +144,7 @@ export const Update = z.object({
     .min(1)
     .optional()
     .describe(
-      'Revision whose update is to be aborted: instances keep the template they have, and extra ones stop.',
+      'Revision whose update is to be aborted: instances keep their current template, and extra instances started for the update are stopped.',
     ),
   pulseSeconds: seconds(
     1,
@@ -157,11 +157,11 @@ export const Update = z.object({
     .min(1)
     .optional()
     .describe(
-      'Runs this earlier revision in place of the template; status.revisions lists them. Left out, the job follows its template.',
+      'Earlier revision to run instead of the template; see status.revisions. If omitted, the job runs its template.',
     ),
   restart: text(
     253,
-    'Any new value replaces all instances, as a changed template does, and retries a template that failed.',
+    'Set a new value to replace all instances, as if the template had changed. This also retries a template that failed.',
   ).optional(),
   followConfig: z
     .boolean()

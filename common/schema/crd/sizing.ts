@@ -12,7 +12,7 @@ export const Sizing = z
     peaks: z
       .array(
         z.object({
-          used: ResourceAmounts.describe('Highest use of one instance.'),
+          used: ResourceAmounts.describe('Peak usage of one instance.'),
           killedAt: text(
             32,
             'Memory limit at which an instance was killed because it ran out of memory.',
@@ -30,7 +30,7 @@ export const Sizing = z
     starts: z
       .array(
         z.object({
-          used: ResourceAmounts.describe('Highest use of one instance in its first minutes.'),
+          used: ResourceAmounts.describe('Peak usage of one instance in its first minutes.'),
         }),
       )
       .max(3)
@@ -48,10 +48,12 @@ export const Sizing = z
       '95th percentile of the usage of an instance, excluding its first minutes.',
     ),
     suggested: ResourceAmounts.optional().describe(
-      'Suggested request for one instance, never below its usage over a whole week. Memory is lowered only once the CPU request fits. Available earlier if an instance ran out of memory.',
+      'Suggested request for one instance, never below its usage over a whole week. Less memory is suggested only once the CPU request is the right size. If an instance ran out of memory, a suggestion appears before a week has been measured.',
     ),
     saves: ResourceAmounts.optional().describe(
       'Resources that the suggested request would free across all instances.',
     ),
   })
-  .describe('Use of the instances, measured by the node agents, compared with what they request.');
+  .describe(
+    'Resource usage of the instances compared with their requests. The node agents measure the usage.',
+  );

@@ -10,7 +10,7 @@ const optional = (what: string) =>
 
 const dataKey = patterned(
   { maxLength: 253, pattern: /^[-._a-zA-Z0-9]+$/, must: 'must be letters, digits, - _ and .' },
-  'Key in its data.',
+  'Key in the data of the secret or config map.',
 );
 
 const oneOf = (what: string, fields: readonly string[]): CelRule => ({
@@ -81,7 +81,7 @@ export const TaskEnvFrom = z
   .array(
     z
       .object({
-        prefix: text(256, 'Prefix of the names.').optional(),
+        prefix: text(256, 'Prefix added to each variable name.').optional(),
         secretRef: allKeysOf('secret').optional().describe('All keys of a secret.'),
         configMapRef: allKeysOf('config map').optional().describe('All keys of a config map.'),
       })
@@ -124,7 +124,12 @@ const pathInside = (description: string) =>
 
 const files = {
   items: z
-    .array(z.object({ key: dataKey, path: pathInside('File that holds its value.') }))
+    .array(
+      z.object({
+        key: dataKey,
+        path: pathInside('Path of the file that holds the value of the key.'),
+      }),
+    )
     .max(32)
     .optional()
     .meta(kube({ description: 'The keys that become files; all when omitted.', list: 'atomic' })),
@@ -133,7 +138,9 @@ const files = {
     .min(0)
     .max(0o777)
     .optional()
-    .describe('Permissions of the files, as a decimal number: 256 is 0400; 0644 when omitted.'),
+    .describe(
+      'Permissions of the files, as a decimal number: write 256 for octal 0400. Defaults to octal 0644.',
+    ),
 };
 
 const SOURCES = ['secret', 'configMap', 'emptyDir', 'persistentVolumeClaim'] as const;
@@ -152,7 +159,7 @@ const TaskVolume = z
       {
         maxLength: 256,
         pattern: /^(\/[^/:]+)+$/,
-        must: 'must be an absolute path such as /etc/app, without : and without / at its end',
+        must: 'must be an absolute path such as /etc/app, with no colon and no trailing slash',
       },
       'Path in the container.',
     ),

@@ -11,7 +11,7 @@ const Moment = z.iso
 const Position = z
   .string()
   .max(2_048)
-  .regex(/^[0-9]{1,15}\/./, 'must be the `next` of the page before')
+  .regex(/^[0-9]{1,15}\/./, 'must be the `next` value from the previous page')
   .transform((text): JournalPosition => {
     const end = text.indexOf('/');
     return { timestampMs: Number(text.slice(0, end)), id: text.slice(end + 1) };

@@ -38,7 +38,7 @@ export function splitQuery(given: URLSearchParams): ActivityQuery {
   if (only === '') return { isWanted: ALL, query, enough };
   const isWanted = Object.hasOwn(ONLY, only) ? ONLY[only] : undefined;
   if (isWanted === undefined)
-    throw new Refused(400, `only must be one of ${Object.keys(ONLY).join(', ')}`);
+    throw new Refused(400, `the parameter "only" must be one of ${Object.keys(ONLY).join(', ')}`);
   query.set('limit', PAGE);
   return { isWanted, query, enough };
 }

@@ -25,7 +25,7 @@ export function asPerson(context: ApiContext): (handler: Handler) => RequestHand
     // Behind a proxy all users share one address, so the limit applies only to unknown tokens.
     const address = request.socket.remoteAddress ?? '';
     if (!failures.hasRoom(address))
-      throw new Refused(429, 'too many wrong tokens from your address; wait some seconds');
+      throw new Refused(429, 'too many wrong tokens from your address; try again in a few seconds');
     return await sessions.ofToken(token).catch((error: unknown) => {
       if (error instanceof SessionEnded) failures.take(address);
       throw error;

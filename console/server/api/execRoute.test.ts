@@ -75,7 +75,7 @@ const finish = (socket: EventEmitter | undefined): void => {
   socket?.emit('message', Buffer.from(result));
 };
 
-test('a user without create pods/exec gets a 403 that names the missing permission', async () => {
+test('a user who lacks the permission to create pods/exec gets a 403 that names that permission', async () => {
   serve(true);
   may.delete('create pods/exec');
   const response = await post(LS);

@@ -39,7 +39,10 @@ export function execHandler({ cluster, clock, allowsActions }: ApiContext): Hand
     if (!(await may(cluster, session.identity, { ...attributes, verb: 'create' })))
       throw new Refused(403, `you may not: create pods/exec "${name}" in namespace "${namespace}"`);
     if (busy.has(session))
-      throw new Refused(409, 'your last command still runs; stop it, or wait until it has ended');
+      throw new Refused(
+        409,
+        'your previous command is still running; stop it, or wait until it has ended',
+      );
     busy.add(session);
     const closing = new AbortController();
     const late = clock.setTimer(MAX_MS, () => closing.abort(new Error('it ran for too long')));

@@ -35,7 +35,10 @@ function refuseUnseen(
   const [kind = ''] = of.split(':', 1);
   const table = OF_TABLES.get(kind);
   if (table === undefined && of !== 'cluster')
-    throw new Refused(400, 'of must be cluster, or role:, job: or agent: with a name');
+    throw new Refused(
+      400,
+      'the parameter "of" must be cluster, role:<name>, job:<name> or agent:<name>',
+    );
   if (table === undefined) {
     const right = visibility.missing.agents;
     if (right !== undefined) throw new Refused(403, `the history of the cluster needs ${right}`);

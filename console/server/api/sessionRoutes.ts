@@ -42,7 +42,7 @@ export function sessionRoutes(context: ApiContext): Router {
     '/session',
     answering(log, async (request, response) => {
       if (!limit.take(request.socket.remoteAddress ?? ''))
-        throw new Refused(429, 'too many logins from your address; wait some seconds');
+        throw new Refused(429, 'too many logins from your address; try again in a few seconds');
       const body = taken(await readBody(request, MAX_BODY_BYTES));
       const login = Login.safeParse(taken(parseJson(body)));
       if (!login.success) throw new Refused(400, 'a login is {"token": …} or {"code": …}');

@@ -16,7 +16,7 @@ export function whyNoWrite(headers: IncomingHttpHeaders): string | undefined {
   if (site === undefined && isUnsafe(headers.origin))
     return `your browser reached ${headers.origin} without TLS and would not keep the login; open the console with https, or through kubectl port-forward`;
   const said = site === undefined ? 'has no Sec-Fetch-Site header' : `comes from ${site}`;
-  return `the console accepts writes from its own pages only, and this one ${said}; in scripts use kubectl`;
+  return `the console accepts writes from its own pages only, and this request ${said}; in scripts use kubectl`;
 }
 
 /**

@@ -155,7 +155,7 @@ test('reports the exit code of a failed command, or the reason it could not star
   expect((await run('secret/a')).end).toEqual({ code: null, text: 'pods "a" is forbidden' });
 });
 
-test('closing the page closes the connection', async () => {
+test('closes the exec connection when the user closes the page', async () => {
   const closing = new AbortController();
   const closed = new Promise((resolve) => {
     answer = (socket) => {

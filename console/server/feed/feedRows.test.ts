@@ -30,7 +30,7 @@ const start = (...all: (readonly unknown[])[]) => {
   return feed.take({ position: 'a-1-x' });
 };
 
-test('applies rows only when the following position record arrives', () => {
+test('applies received rows only once the next position record arrives', () => {
   feed.take({ columns: FEED_COLUMNS });
   expect(feed.take(rows('agents', agent('node-1')))).toBeUndefined();
   expect([...feed.tables.agents.keys()]).toEqual([]);
@@ -64,7 +64,7 @@ test('discards an interrupted snapshot and keeps the previous rows', () => {
   expect(shown(feed.take({ position: 'a-1-x' }))).toEqual([]);
 });
 
-test('matches columns by name when the operator has another version', () => {
+test('matches columns by name when the operator and the console have different versions', () => {
   const columns = { ...FEED_COLUMNS, agents: ['tasks', 'colour', 'agent'], racks: ['rack'] };
   feed.take({ columns: columns as unknown as typeof FEED_COLUMNS });
   feed.take(rows('agents', [7, 'red', 'node-1']));

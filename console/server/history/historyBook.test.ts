@@ -39,14 +39,14 @@ test('longer ranges return averages over longer steps', () => {
   expect(book.read('role:eng', '7d', START)?.stepMs).toBe(HOUR);
 });
 
-test('overwrites measurements older than the range', () => {
+test('overwrites measurements that are older than the retained time range', () => {
   for (let minute = 0; minute <= 120; minute += 1)
     book.add('job:ServiceJob/shop/web', START + minute * 60 * SECOND, figures(minute));
   const { series } = book.read('job:ServiceJob/shop/web', '1h', START + 2 * HOUR) ?? {};
   expect(series?.['used.cpus']).toEqual(Array.from({ length: 60 }, (_, index) => 61 + index));
 });
 
-test('returns only one hour for an agent, whatever range is requested', () => {
+test('returns only one hour of history for an agent, regardless of the requested range', () => {
   book.add('agent:node-1', START, figures(1));
   const week = book.read('agent:node-1', '7d', START);
   expect(week?.stepMs).toBe(60 * SECOND);

@@ -33,7 +33,7 @@ const away = () => {
   throw new Error('Prometheus does not answer');
 };
 
-test('does not query Prometheus for a range the console has measured itself', async () => {
+test("does not query Prometheus for a time range that the console's own history covers", async () => {
   const read = historyReader({ clock, history, prometheus: prometheus(full) });
   expect((await read('role:eng', '1h'))?.series['used.cpus']).toContain(1);
   expect(asked).toBe(0);

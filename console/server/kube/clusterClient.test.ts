@@ -83,7 +83,7 @@ test.each<[string, object]>([
     { 'client-certificate-data': base64(certificate), 'client-key-data': base64(key) },
   ],
 ])(
-  'with a kubeconfig that has %s, authenticates the owner by those credentials and other users by their own tokens',
+  "with a kubeconfig that has %s, uses those credentials for the kubeconfig user, and each other user's own token",
   async (_what, user) => {
     const cluster = clusterOf(user);
     expect(await whoIs(cluster, { kind: 'own' })).toMatchObject({ user: 'owner' });

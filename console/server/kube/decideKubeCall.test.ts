@@ -35,7 +35,7 @@ test.each([
   ['GET', 'apis/mezzo.dev/v1alpha1/namespaces/a%2f..%2fb/servicejobs', /use kubectl/],
   ['CONNECT', JOB, /use kubectl/],
   ['DELETE', 'api/v1/namespaces/shop/pods/web', /needs preconditions\.uid/],
-])('%s %s is refused', (method, path, said) => {
+])('rejects the request %s %s', (method, path, said) => {
   expect(decide(method, path)).toEqual({ ok: false, refusal: expect.stringMatching(said) });
 });
 

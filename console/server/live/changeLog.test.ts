@@ -21,7 +21,7 @@ test('keeps changes for two minutes; a client that is further behind needs a new
   expect(log.since(4)).toBeUndefined();
 });
 
-test('keeps the previous value of a row that was added and then changed, since a client may have read it', () => {
+test('keeps the first value of a row that was added and then changed, because a client may have read that value', () => {
   const log = new ChangeLog();
   log.add(new Map([['agents', new Map([['a', undefined]])]]), 0);
   log.add(changes('a'), 0);

@@ -41,7 +41,7 @@ export function decideHealthProblems(
             mark: 'failed' as const,
             title: 'Ledger was corrected',
             about: 'mezzo',
-            text: `it differed from the Pods in ${countText(count, 'place')}; limits may have been wrong until then. This is a bug: report it with the log of the operator`,
+            text: `the ledger differed from the Pods in ${countText(count, 'place')}; limits may have been wrong until then. This is a bug: report it with the log of the operator`,
             since: lastAtMs,
             link: ABOUT,
           },

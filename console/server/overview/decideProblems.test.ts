@@ -82,7 +82,7 @@ test('reports an operator that does not respond', () => {
 test.each([
   ['FAILED', 'Update failed'],
   ['ERROR', 'Update failed'],
-])('reports an update that ended as %s', (update, title) => {
+])('reports an update that ended in the state %s', (update, title) => {
   const jobs = [job('web', { update, counts: { updated: 3, desired: 40 } })];
   expect(shown({ jobs })).toEqual([
     [title, 'shop/web', expect.stringMatching(/^3 of 40 instances/), 'jobs/ServiceJob/shop/web'],
@@ -92,7 +92,12 @@ test.each([
 test('does not claim that instances have the new template after a rollback', () => {
   const jobs = [job('web', { update: 'ROLLED_BACK', counts: { updated: 6, desired: 6 } })];
   expect(shown({ jobs })).toEqual([
-    ['Update rolled back', 'shop/web', 'the former template runs again', expect.any(String)],
+    [
+      'Update rolled back',
+      'shop/web',
+      'instances run the previous template again',
+      expect.any(String),
+    ],
   ]);
 });
 

@@ -60,9 +60,9 @@ const operatorSilent: Rule = ({ state: { operator, since, cause = 'it does not a
       ];
 
 const UPDATE_FAULTS: { readonly [state: string]: readonly [title: string, text: string] } = {
-  FAILED: ['Update failed', 'stopped with instances of both templates'],
+  FAILED: ['Update failed', 'stopped with some instances on the old template and some on the new'],
   ERROR: ['Update failed', 'cannot continue'],
-  ROLLED_BACK: ['Update rolled back', 'the former template runs again'],
+  ROLLED_BACK: ['Update rolled back', 'instances run the previous template again'],
 };
 
 const failedUpdates: Rule = ({ jobs }) =>

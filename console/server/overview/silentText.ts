@@ -8,7 +8,7 @@ import { durationText } from '../../words/times.ts';
 export function silentText(silent: readonly FeedRows['agents'][], nowMs: number): string {
   const busy = silent.filter((agent) => agent.tasks > 0);
   const tasks = busy.reduce((all, agent) => all + agent.tasks, 0);
-  if (tasks === 0) return 'no task was there';
+  if (tasks === 0) return 'no tasks were affected';
   const there = `${countText(tasks, 'task')} there`;
   const first = Math.min(...busy.map(({ lostAt = Number.POSITIVE_INFINITY }) => lostAt));
   if (!Number.isFinite(first)) return `${there} may be lost`;

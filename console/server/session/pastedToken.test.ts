@@ -14,7 +14,7 @@ test.each([
   `id-token: '${TOKEN}'`,
   JSON.stringify(CREDENTIAL),
   JSON.stringify(CREDENTIAL, null, 4),
-])('the token is found in %j', (pasted) => {
+])('extracts the token from the pasted text %j', (pasted) => {
   expect(pastedToken(pasted)).toBe(TOKEN);
 });
 

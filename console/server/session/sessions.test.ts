@@ -66,7 +66,7 @@ test('sessions of old proxy tokens expire instead of accumulating', async () => 
   expect(sessions.size).toBeLessThan(8);
 });
 
-test('caches a rejected token for a minute', async () => {
+test('caches the rejection of a token for a minute', async () => {
   expect(sessions.isNew('bad')).toBe(true);
   await expect(sessions.ofToken('bad')).rejects.toThrow(/does not accept this token/);
   expect(sessions.isNew('bad')).toBe(false);

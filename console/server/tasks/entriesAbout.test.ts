@@ -47,6 +47,6 @@ test('returns each entry only once', async () => {
   expect(await idsOf('web-0-0', ...all)).toEqual(['web-0-0/LOST', 'web-0-1/RUNNING']);
 });
 
-test('searches the whole namespace for a task of a framework', async () => {
+test("searches the journal of the whole namespace for entries about a framework's task", async () => {
   expect(await idsOf('t-77', entry('my task', 'FAILED', ''))).toEqual(['my task/FAILED']);
 });

@@ -100,17 +100,20 @@ const EARLIER_POD = [
 test.each([
   ['exists', row('web-0-0')],
   ['was deleted', undefined],
-])('leaves out an earlier Pod of the same name when the latest one %s', (_when, live) => {
-  const entries = [entry('web-0-0', 10, 'RUNNING'), ...EARLIER_POD];
-  const facts = { task: 'shop/web-0-0', row: live, siblings: [], entries };
-  expect(decideTaskDetails(facts)).toMatchObject({
-    steps: [{ state: 'RUNNING', time: 10 * MINUTE }],
-    attempts: [{ state: 'RUNNING' }],
-    lastWords: null,
-  });
-});
+])(
+  'omits journal entries of an earlier Pod with the same name when the latest Pod %s',
+  (_when, live) => {
+    const entries = [entry('web-0-0', 10, 'RUNNING'), ...EARLIER_POD];
+    const facts = { task: 'shop/web-0-0', row: live, siblings: [], entries };
+    expect(decideTaskDetails(facts)).toMatchObject({
+      steps: [{ state: 'RUNNING', time: 10 * MINUTE }],
+      attempts: [{ state: 'RUNNING' }],
+      lastWords: null,
+    });
+  },
+);
 
-test('leaves out an earlier Pod of the same name before the journal has the new one', () => {
+test('omits journal entries of an earlier Pod with the same name, even if the new Pod has no entries yet', () => {
   const facts = { task: 'shop/web-0-0', row: row('web-0-0'), siblings: [], entries: EARLIER_POD };
   expect(decideTaskDetails(facts)).toMatchObject({ steps: [], lastWords: null });
 });

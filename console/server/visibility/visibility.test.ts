@@ -80,7 +80,7 @@ test('users get the same visibility key only if they have the same permissions',
   expect(first.key).not.toBe(other.key);
 });
 
-test('reports a namespace as new only the first time', () => {
+test('reports a namespace as new only the first time it appears in a change', () => {
   const known = new Set<string>();
   const changes = new Map([['tasks', new Map([['task in shop', undefined]])]] as const);
   expect(newNamespaces(tables(), changes, known)).toBe(true);

@@ -74,7 +74,7 @@ test('shows journal entries to users who may list their objects, even after the 
   expect(await sees('gap', '')).toBe(true);
 });
 
-test('reviews permissions once for many entries of the same namespace', async () => {
+test('checks permissions only once for many journal entries in the same namespace', async () => {
   rights = ['pods in shop'];
   const all = await Promise.all(Array.from({ length: 100 }, () => sees('task', 'shop')));
   expect(all).toEqual(Array.from({ length: 100 }, () => true));

@@ -18,7 +18,7 @@ function suspend(job: CronJobObject, target: Target): Action {
       changes: [{ what: 'schedule', before: textOf(isSuspended), after: textOf(!isSuspended) }],
       warnings: isSuspended ? [] : ['running runs continue'],
       ...patched(target, { spec: { suspend: !isSuspended } }, message),
-      done: `${target.name} ${isSuspended ? 'starts runs again' : 'starts no more runs'}`,
+      done: `${target.name} ${isSuspended ? 'is resumed' : 'starts no more runs'}`,
       undo: { kind: 'patch', patch: { spec: { suspend: isSuspended } } },
     }),
   };

@@ -40,7 +40,7 @@ test('scaling patches the scale subresource and shows the equivalent kubectl com
   expect(undo).toEqual({ kind: 'patch', patch: { spec: { instances: 24 } } });
 });
 
-test('scaling with a reason patches the job itself, because the scale subresource cannot store one', () => {
+test('scaling with a change reason patches the job itself, because the scale subresource cannot store the reason', () => {
   const { write } = plan('scale', { count: '30', message: 'sale begins' });
   expect(write).toMatchObject({
     path: 'apis/mezzo.dev/v1alpha1/namespaces/shop/servicejobs/checkout',
@@ -55,9 +55,12 @@ test.each([
   ['14', undefined],
   ['13', '13'],
   ['0', '0'],
-])('scaling from 24 to %s requires the typed confirmation %s', (count, typed) => {
-  expect(plan('scale', { count }).typed).toBe(typed);
-});
+])(
+  'when scaling from 24 to %s instances, the confirmation text that the user must type is %s',
+  (count, typed) => {
+    expect(plan('scale', { count }).typed).toBe(typed);
+  },
+);
 
 test.each(['', '-1', '1.5', '24', '1000000'])(
   'scaling to "%s" is refused with a reason',

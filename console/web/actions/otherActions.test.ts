@@ -14,7 +14,7 @@ function planOf(action: Action | undefined, values: Values = {}): Plan {
   return decided;
 }
 
-test('a drain creates a time-limited window and warns which tasks will move', () => {
+test('draining an agent creates a time-limited maintenance window and warns which tasks will move', () => {
   const actions = agentActions({ agent: 'node-7', tasks: 41, jobs: ['shop/web'], nowMs: 5_000 });
   const { write, warnings, undo } = planOf(
     actions.find(({ name }) => name === 'drain'),

@@ -26,7 +26,7 @@ const AT = 'mezzo.dev/change-cause-at';
 test.each([
   ['fix #4411', '1970-01-01T00:00:05.000Z'],
   [null, null],
-])('the change cause %j is given the timestamp %j', (cause, at) => {
+])('a patch with the change cause %j gets the timestamp %j', (cause, at) => {
   const patch = { spec: { weight: 2 }, metadata: { annotations: { [CAUSE]: cause } } };
   expect(dated(patch, 5_000)).toEqual({
     spec: { weight: 2 },

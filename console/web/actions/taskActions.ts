@@ -18,7 +18,7 @@ export function replaceAction(
     decide: () => {
       if (uid === undefined) return 'its Pod was deleted, or you may not read it';
       return {
-        changes: [{ what: name, before: 'runs', after: 'stops; its job starts another' }],
+        changes: [{ what: name, before: 'runs', after: 'stops; its job starts a replacement' }],
         warnings,
         write: { method: 'DELETE', path, body: { preconditions: { uid } } },
         object: path,

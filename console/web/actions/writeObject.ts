@@ -20,7 +20,7 @@ interface EditTarget {
 }
 
 const START_AGAIN =
-  'somebody else has changed this object: copy your text, close this and start again';
+  'somebody else has changed this object: copy your text, close the editor and edit the object again';
 
 /**
  * Replaces an object with the user's edited version. Hidden fields, such as owner references, are

@@ -35,6 +35,6 @@ export function liveText({ nowMs, operator, lostSince, failure }: LiveInput): Li
     };
   if (failure !== undefined) return { isLive: false, short: 'not live', text: failure };
   return operator === undefined
-    ? { isLive: true, short: 'connecting', text: 'Loading the first rows.' }
+    ? { isLive: true, short: 'connecting', text: 'Loading data.' }
     : { isLive: true, short: 'live', text: 'The page is updated once a second.' };
 }

@@ -41,6 +41,6 @@ test.each([
   ['checkout', ['tasks']],
   ['role:eng checkout', ['tasks', 'jobs', 'roles', 'frameworks']],
   ['zone:eu1-a gpus:8', ['tasks', 'agents']],
-])('offers the search "%s" as a filter on the pages %j', (text, pages) => {
+])('suggests the search text "%s" as a filter for the pages %j', (text, pages) => {
   expect(searchPages(text).map(({ page }) => page)).toEqual(pages);
 });

@@ -19,14 +19,14 @@ test('a fully loaded list recomputes its totals after each change', () => {
   expect([list.total, list.byState]).toEqual([2, { RUNNING: 1, FAILED: 1 }]);
 });
 
-test('a partial list keeps the totals of the server', () => {
+test('a partly loaded list keeps the totals that the server reported', () => {
   const first = page([['a', 'RUNNING']], { total: 9, byState: { RUNNING: 9 }, next: 'x' });
   const list = new TaskList('', first);
   list.apply({ rows: [['z', 'RUNNING']], gone: [] });
   expect([list.total, list.byState]).toEqual([9, { RUNNING: 9 }]);
 });
 
-test('a late page neither restores a deleted task nor overwrites a newer change', () => {
+test('a page of results that arrives late neither restores a deleted task nor overwrites a newer change', () => {
   const list = new TaskList('', page([['a', 'RUNNING']], { total: 3, next: 'x' }));
   list.apply({ rows: [['b', 'FAILED']], gone: ['c'] });
   list.addPage(

@@ -46,7 +46,7 @@ export const KEY_HELP: readonly (readonly [string, string])[] = [
   ['g a', 'agents'],
   ['j k', 'next row, previous row'],
   ['Enter', 'open the row'],
-  ['Esc', 'close, or leave a field'],
+  ['Esc', 'close a dialog, or leave an input field'],
   ['l', 'log of the task'],
   ['e', 'edit'],
   ['.', 'actions'],

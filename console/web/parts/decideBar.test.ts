@@ -27,7 +27,7 @@ test.each([
   expect(decideBar(amounts)).toEqual(expected);
 });
 
-test('the text form of a bar states when usage is not measured', () => {
+test('the text description of a usage bar mentions when usage is not measured', () => {
   expect(barText('mem', { total: 4 * 2 ** 30, allocated: 2 ** 30, limit: 2 ** 31 })).toBe(
     'Memory: 1 GiB of 4 GiB allocated, use not measured, limit 2 GiB',
   );

@@ -20,7 +20,7 @@ export function Tabs(props: {
   const chosen = chosenPart(props.of, inQuery('tab'));
   return (
     <section class="block">
-      <nav class="tabs" aria-label="Parts of this page">
+      <nav class="tabs" aria-label="Sections of this page">
         {props.of.map((part) => (
           <a
             key={part.name}

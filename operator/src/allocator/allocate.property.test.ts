@@ -279,7 +279,7 @@ describe('allocate', () => {
     );
   });
 
-  test('the order of the lists in the snapshot does not matter', () => {
+  test('gives the same result for any order of the lists in the snapshot', () => {
     fc.assert(
       fc.property(snapshots, seeds, modes, (snapshot, seed, mode) => {
         const turned = {
@@ -298,7 +298,7 @@ describe('allocate', () => {
     );
   });
 
-  test('counts every agent as either offered or withheld for exactly one reason', () => {
+  test('counts each agent once per framework and role: as offered, or as withheld for one reason', () => {
     fc.assert(
       fc.property(snapshots, seeds, modes, (snapshot, seed, mode) => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode });

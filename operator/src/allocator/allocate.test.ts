@@ -106,7 +106,7 @@ describe('holds', () => {
     expect(second).toMatchObject({ resources: { cpus: 1000 }, fromHold: {} });
   });
 
-  test('a hold is capped to what is physically free while its victims still run', () => {
+  test('a hold covers only the capacity that is already free while its victims are still running', () => {
     expect(
       offersOf({ agents: [agent('A1', 4000)], frameworks: [A, B], allocations: held }),
     ).toEqual(['A A1 2000']);
@@ -185,8 +185,8 @@ describe('guarantees', () => {
   });
 });
 
-describe('reasons', () => {
-  test('counts each withheld agent under the first check it failed, and reports the agent that came closest to passing', () => {
+describe('(describe) reasons for withholding offers', () => {
+  test('counts each withheld agent under the first check it failed, and names the agent that came closest to being offered', () => {
     const { reasons } = plan(
       {
         agents: [

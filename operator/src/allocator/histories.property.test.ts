@@ -331,7 +331,7 @@ describe('the allocator over random histories', () => {
     );
   });
 
-  test('never overcommits an agent in a run, and in mezzo mode never exceeds a role limit at any level', () => {
+  test('never overcommits an agent in an allocation cycle, and in mezzo mode never exceeds the limit of a role or its ancestors', () => {
     fc.assert(
       fc.property(histories, variants, (history, variant) => {
         const replay = new Replay({ ...OPTIONS, ...variant });
@@ -349,7 +349,7 @@ describe('the allocator over random histories', () => {
     );
   });
 
-  test('never lets a launch exceed a tier limit at any level', () => {
+  test('never lets a launch exceed a tier limit of a role or its ancestors', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const replay = new Replay(OPTIONS);

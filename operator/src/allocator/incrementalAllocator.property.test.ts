@@ -334,7 +334,7 @@ describe('the incremental allocator', () => {
     },
   );
 
-  test('reports where the ledger differs from the given facts', () => {
+  test('reports differences between its ledger and the agent and framework data it was given', () => {
     const allocator = new IncrementalAllocator(OPTIONS);
     const id = agentId('A1');
     const agent = { id, total: { cpus: 9 }, revocable: {}, reservations: [], attributes: {} };

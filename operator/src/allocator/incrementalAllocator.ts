@@ -323,7 +323,10 @@ export class IncrementalAllocator {
   }
 
   #assertNotRunning(): void {
-    invariant(this.#running === undefined, 'nothing changes while a run is in progress');
+    invariant(
+      this.#running === undefined,
+      'the allocator must not be changed while a run is in progress',
+    );
   }
 }
 

@@ -247,7 +247,7 @@ function compareRanks(left: readonly number[], right: readonly number[]): number
 const MAX_STEPS = 400;
 
 describe('fair shares and preemption in a role tree', () => {
-  test('converge: every step raises the ranks of the running tasks, so no state repeats', () => {
+  test('converge, because every step raises the ranks of the running tasks and so no state repeats', () => {
     let preemptions = 0;
     fc.assert(
       fc.property(settings, (setting) => {
@@ -287,7 +287,7 @@ describe('guarantees', () => {
     })
     .map((tree) => ({ ...tree, quotas: consistentQuotas(tree.guarantees, tree.slack) }));
 
-  test("are all met in one run if the cluster capacity and the ancestors' limits allow it", () => {
+  test('are all met in one allocation run if cluster capacity and the limits of ancestor roles allow it', () => {
     let met = 0;
     fc.assert(
       fc.property(trees, ({ agents, quotas, seed }) => {

@@ -63,7 +63,7 @@ describe('offer book', () => {
     expect(step).toMatchObject({ ended: [], refused: [{ id: ids[1], why }] });
   });
 
-  test('a decline ends the valid offers and reports the invalid ids', () => {
+  test('a decline removes the valid offers and reports the invalid offer ids', () => {
     const ids = [id(1), id(2), id(9), id(1)];
     const step = stepOfferBook(issued(offer(), offer(F2)), { kind: 'decline', framework: F1, ids });
     expect(step.ended.map((item) => item.offer.id)).toEqual(['7-1']);

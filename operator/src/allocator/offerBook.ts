@@ -232,7 +232,7 @@ function endAll(
 ): OfferStep {
   const ended = ids.map((id) => {
     const offer = book.offers.get(id);
-    invariant(offer !== undefined, `offer ${id} is outstanding when it ends`);
+    invariant(offer !== undefined, `offer ${id} must be outstanding to be ended`);
     book.offers.delete(id);
     leave(book.byFramework, offer.framework, id);
     leave(book.byAgent, offer.agent, id);

@@ -131,7 +131,7 @@ describe('offer constraints in an allocation cycle', () => {
     expect(plan.offers).toHaveLength(2);
   });
 
-  test("the role's minimum offer size overrides the framework's", () => {
+  test("the role's minimum offer size overrides the framework's minimum", () => {
     expect(cycle({ minAllocatableByRole: { eng: [{ cpus: 501 }] } }).offers).toEqual([]);
     expect(
       cycle({ minAllocatable: [{ cpus: 501 }], minAllocatableByRole: { eng: [{ cpus: 1 }] } })

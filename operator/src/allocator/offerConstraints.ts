@@ -68,7 +68,7 @@ export function meetsConstraints(agent: AgentAttributes, constraints: RoleConstr
 
 /** Returns a validation error with its location, or undefined if the constraints are valid. */
 export function constraintsFault({ groups }: RoleConstraints): string | undefined {
-  if (groups.length === 0) return 'it has no groups; leave the role out to have no constraints';
+  if (groups.length === 0) return 'it has no groups; omit the role if it needs no constraints';
   for (const [index, group] of groups.entries()) {
     if (group.length === 0) return `groups[${index}] is empty`;
     for (const [place, { predicate }] of group.entries()) {

@@ -99,7 +99,7 @@ describe('a shared volume', () => {
     expect(shown(offersOf(parts))).toEqual([['F', 84, { r: 24 }]]);
   });
 
-  test('counts towards no total, and is offered again while tasks use it', () => {
+  test('is not added to any resource total, and is offered again while tasks use it', () => {
     const held = task({ resources: { cpus: 1000 }, volumes: ['v'] });
     const offers = offersOf(parts, [held, held], [{ id: 'F', shared: true }]);
     expect(shown(offers)).toEqual([['F', 84, { r: 24, v: 16 }]]);

@@ -73,7 +73,7 @@ describe('POST /api/v1/scheduler, request validation', () => {
     ['Application/JSON', 415],
     ['text/plain', 415],
     ['application/x-protobuf; charset=utf-8', 415],
-  ])('content type %s: %d', async (type, status) => {
+  ])('the content type %s returns %d', async (type, status) => {
     expect((await api.post(SUBSCRIBE, { 'content-type': type })).status).toBe(status);
   });
 
@@ -125,7 +125,7 @@ describe('POST /api/v1/scheduler, request validation', () => {
     ['application/json;q=0', 406],
     ['application/x-protobuf, application/json', 200],
     ['*/*', 200],
-  ])('SUBSCRIBE with Accept %s: %d', async (accept, status) => {
+  ])('SUBSCRIBE with the Accept header %s returns %d', async (accept, status) => {
     const response = await api.post(SUBSCRIBE, { accept });
     expect(response.status).toBe(status);
     await response.body?.cancel();
@@ -204,7 +204,7 @@ describe('POST /api/v1/scheduler, request validation', () => {
     await subscribed.body?.cancel();
   });
 
-  test('HTTP Basic works for old clients', async () => {
+  test('accepts HTTP Basic authentication from old clients', async () => {
     const response = await api.post(SUBSCRIBE, {
       authorization: `Basic ${btoa('old-client:secret')}`,
     });
@@ -306,7 +306,7 @@ describe('limits', () => {
     await other.body?.cancel();
   });
 
-  test('counts open streams by type of reader', async () => {
+  test('counts open streams separately for frameworks and operator API clients', async () => {
     await api.stop();
     const open = new Map<string, number>();
     api = await ApiHarness.start({
@@ -347,7 +347,7 @@ describe('limits', () => {
 });
 
 describe('callers without credentials', () => {
-  test('become the anonymous principal if one is configured, but callers with wrong credentials are still rejected', async () => {
+  test('become the anonymous principal if that is configured, while wrong credentials are still rejected', async () => {
     await api.stop();
     api = await ApiHarness.start({ anonymous: 'local' });
     const send = async (headers: object): Promise<Response> =>
@@ -363,7 +363,7 @@ describe('callers without credentials', () => {
     expect((await send({ authorization: 'Bearer bad' })).status).toBe(401);
   });
 
-  test('stay anonymous when they send credentials with an unsupported scheme', async () => {
+  test('include callers that use an unsupported authorization scheme, which stay anonymous', async () => {
     await api.stop();
     api = await ApiHarness.start({ anonymous: 'local', basic: false });
     const authorization = `Basic ${btoa('some:one')}`;
@@ -401,7 +401,7 @@ describe('read endpoints', () => {
     '/api/tasks',
     '/api/agents',
     '/api/jobs',
-  ])('%s: 401 without credentials, 200 with, 405 for POST', async (path) => {
+  ])('%s returns 401 without credentials, 200 with credentials, and 405 for POST', async (path) => {
     expect((await api.get(path)).status).toBe(401);
     const response = await api.get(path, { authorization: 'Bearer alice' });
     expect(response.status).toBe(200);
@@ -437,13 +437,13 @@ describe('read endpoints', () => {
   test.each([
     ['roles', { role: 'eng', allocated: { cpus: '1500m', mem: '1Gi' }, limit: { cpus: '2' } }],
     ['tasks', { name: 'shop-0-0', allocated: { cpus: '1500m' }, used: { cpus: '20m' } }],
-  ])('/api/%s writes amounts as quantities', async (view, row) => {
+  ])('/api/%s formats amounts as Kubernetes quantities', async (view, row) => {
     const response = await api.get(`/api/${view}`, { authorization: 'Bearer alice' });
     const { [view]: rows = [] } = (await response.json()) as Record<string, object[]>;
     expect(rows[0]).toMatchObject(row);
   });
 
-  test('serves the liveness probe, readiness probe and metrics', async () => {
+  test('include the liveness probe, the readiness probe and metrics', async () => {
     expect((await api.get('/livez')).status).toBe(200);
     api.live = false;
     expect((await api.get('/livez')).status).toBe(503);
@@ -453,7 +453,7 @@ describe('read endpoints', () => {
     expect(await metrics.text()).toBe('up 1\n');
   });
 
-  test('returns a JSON 404 without server details for an unknown path', async () => {
+  test('return a JSON 404 without server details for an unknown path', async () => {
     for (const path of ['/', '/nope', '/api/v1/scheduler//', '/API/V1/SCHEDULER', '/%ff']) {
       const response = await api.get(path);
       expect([path, response.status === 404 || response.status === 400]).toEqual([path, true]);
@@ -484,7 +484,7 @@ describe('POST /agent/v1/report', () => {
     authorization: `Bearer ${AGENT_ACCOUNT}@${node}`,
   });
 
-  test('an agent reports its own node', async () => {
+  test("accepts a node agent's report about its own node", async () => {
     expect((await api.post(report(), agentOf('node-1'), PATH)).status).toBe(202);
     expect(api.reports).toHaveLength(1);
   });
@@ -515,7 +515,7 @@ describe('POST /agent/v1/report', () => {
     expect(api.lending).toHaveLength(1);
   });
 
-  test('a node agent that lends memory gets the lists of tasks that own and borrow that memory', async () => {
+  test('a node agent that lends memory is told which tasks own the memory and which borrow it', async () => {
     const memory = { freeBytes: 1, owners: [], borrowers: [] };
     await api.stop();
     api = await ApiHarness.start({

@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 
 describe('encodeJsonRecord', () => {
-  test('the length prefix equals both the byte and the character count, and the record has one line feed', () => {
+  test('the length prefix is correct in both bytes and characters, and the record has one line feed', () => {
     fc.assert(
       fc.property(fc.jsonValue({ stringUnit: anyCodePoint }), (value) => {
         const record = encodeJsonRecord(value);
@@ -66,7 +66,7 @@ test.each([
   ['application/*;q=0.1', true],
   ['*/*;q=0.1, application/json;q=0', false],
   ['application/xml', false],
-])('Accept header %j allows JSON: %j', (header, expected) => {
+])('checks whether the Accept header %j allows JSON (expected: %j)', (header, expected) => {
   expect(accepts(header, 'application/json')).toBe(expected);
 });
 
@@ -206,7 +206,7 @@ describe('basic authentication', () => {
   });
 });
 
-test('the authorization scheme selects the check, case-insensitively', async () => {
+test('the scheme in the Authorization header selects the authentication method, ignoring case', async () => {
   const seen: string[] = [];
   const spy = (name: string) => ({
     check: (credential: string) => {

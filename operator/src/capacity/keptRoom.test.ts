@@ -5,7 +5,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import { keptForUpdates } from './keptRoom.ts';
 
-test('an update sets capacity aside for rollback only if its role or an ancestor has a quota', () => {
+test("an update sets capacity aside for a rollback only if the job's role or an ancestor role has a quota", () => {
   const all = new OperatorWorld(new FakeClock());
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
   const job = all.make(SERVICE_JOBS, 'shop', { role: 'eng/web', instances: 2, template });

@@ -51,16 +51,16 @@ describe('the ledger', () => {
     ['a Pod that failed, though its object is kept', taskPod({ status: ended(1) }), false],
     ['a Pod that finished', taskPod({ status: ended(0) }), false],
     ['a Pod without a node', { ...taskPod(), spec: { containers: [] } }, false],
-  ])('%s takes capacity: %s', (_what, pod, counts) => {
+  ])('checks whether %s uses capacity (expected: %s)', (_what, pod, counts) => {
     expect(ledgerOf([pod], []).tasks.length).toBe(counts ? 1 : 0);
     expect(ledgerOf([pod], []).podCount.size).toBe(counts ? 1 : 0);
   });
-  test('a foreign Pod that has ended uses no capacity', () => {
+  test('ignores an ended Pod that is not a Mezzo task', () => {
     expect(
       ledgerOf([foreign('job', '1', { status: { phase: 'Succeeded' } })], []).foreign.size,
     ).toBe(0);
   });
-  test('counts a Pod that is being created until the cache has that Pod, whatever its state', () => {
+  test('counts a Pod that is being created until that Pod appears in the cache in any state', () => {
     const made = taskPod({ agent: 'node-2' });
     expect(ledgerOf([], [made]).tasks).toHaveLength(1);
     expect(ledgerOf([taskPod()], [made]).tasks.map((task) => task.agent)).toEqual(['node-1']);
@@ -96,7 +96,7 @@ const seen = (more: Partial<AgentInput> = {}) =>
   });
 
 describe('a node as the allocator sees it', () => {
-  test('has its allocatable resources minus the requests of foreign Pods', () => {
+  test('has its allocatable resources minus the requests of Pods that are not Mezzo tasks', () => {
     expect(seen({ ledger: ledgerOf([foreign('dns', '500m')], []) })).toMatchObject({
       id: 'node-1',
       total: { cpus: 3500, mem: 8 * 2 ** 30 },
@@ -153,7 +153,7 @@ describe('a node as the allocator sees it', () => {
     // If taints are the agent's only problem, it is still offered to frameworks that tolerate them.
     expect(agent.taints !== undefined).toBe(reason === 'NodeTainted' || reason === 'NodeCordoned');
   });
-  test('attributes of its Agent object override labels', () => {
+  test('takes attributes from its Agent object in preference to node labels', () => {
     const labelled = node({ metadata: { name: 'node-1', labels: { zone: 'a', disk: 'hdd' } } });
     const agent = agentWith({ attributes: { disk: 'ssd' } });
     expect(seen({ node: labelled, agent }).attributes).toEqual({
@@ -194,7 +194,7 @@ describe('revocable capacity', () => {
   ])('%s', (_sentence, agent, expected) => {
     expect(revocableTarget(node(), agent, NOW_MS)).toEqual(expected);
   });
-  test('parses quantities with suffixes such as 1k, as the API server writes them', () => {
+  test('is parsed from quantities with suffixes such as 1k, as the API server writes them', () => {
     const written = { cpu: '4', pods: '1k', [REVOCABLE_CPU]: '1k', [REVOCABLE_MEMORY]: '512M' };
     const agent = agentWith({ overcommit: { revocableMemory: true } }, fresh);
     expect(seen({ node: nodeOf('node-1', written), agent }).revocable).toEqual({

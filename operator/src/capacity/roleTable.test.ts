@@ -35,7 +35,7 @@ describe('roles and quotas by path', () => {
     const { specs } = roleTableOf([role('web', 'web', { weight })], []);
     expect(specs.find((spec) => spec.path === 'web')?.weightMilli).toBe(weightMilli);
   });
-  test('a quota is joined to the role with the same path, and a path with only a quota is listed too', () => {
+  test('a Quota applies to the Role with the same path, and a path that has only a Quota is also listed', () => {
     const table = roleTableOf(
       [role('web', 'eng/web', { weight: 3 })],
       [quota('q', 'eng/web', { cpus: '2', mem: '0' }), quota('r', 'research', { cpus: 4 })],

@@ -67,7 +67,7 @@ function weigh({ api }: OperatorWorld, weight: number): void {
   api.update(ROLES, changed);
 }
 
-test('records a change cause only with the change that it describes, not with the next change', () => {
+test('a change cause is recorded with the change it describes, and is not reused for the next change', () => {
   const { all, entries, source } = setUp();
   const stop = source.follow(all.world);
   all.make(ROLES, 'web', { path: 'web' });

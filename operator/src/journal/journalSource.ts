@@ -101,7 +101,9 @@ export class JournalSource {
     const stop = cache.subscribeToChanges((event) => record(event, this.#here()));
     const held = inBatches(cache.list(), (object) => record({ kind: 'added', object }, atStart));
     inSlices(held, { clock, sliceMs: 0, restMs: REST_MS }).catch((error: unknown) =>
-      log.error('some objects that existed at the start are missing in the journal', { error }),
+      log.error('some objects that existed at start-up could not be recorded in the journal', {
+        error,
+      }),
     );
     return () => {
       stop();

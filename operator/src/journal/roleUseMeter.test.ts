@@ -30,7 +30,7 @@ test("records each role's allocation and usage every hour, and the partial hour 
   ]);
 });
 
-test('leaves the time during which the process was paused for the next leader to record', async () => {
+test('does not record the time during which the process was paused, so that the next leader can record it', async () => {
   const world = new FakeClock();
   const clock = world.forProcess();
   const hours: number[] = [];

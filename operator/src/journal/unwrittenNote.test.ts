@@ -40,7 +40,7 @@ test('the next leader records a gap for the journal entries that its predecessor
       kind: 'gap',
       subject: 'one',
       scheduler: 'two',
-      message: 'entries were lost: up to 12 not written when their operator ended',
+      message: 'entries were lost: up to 12 were still unwritten when the previous operator exited',
       details: { sinceMs: gap.sinceMs, untilMs: gap.untilMs, lost: 12 },
     },
   ]);

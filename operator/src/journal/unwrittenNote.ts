@@ -43,7 +43,7 @@ export class UnwrittenNote {
     this.#noted = lease.noted(ANNOTATION) ?? '';
     this.#left = gapIn(this.#noted);
     if (this.#left !== undefined) {
-      const why = `up to ${this.#left.lost} not written when their operator ended`;
+      const why = `up to ${this.#left.lost} were still unwritten when the previous operator exited`;
       record(gapEntry(this.#left, why, scheduler));
     }
     this.#cancel = repeat(clock, CHECK_MS, () => this.update());

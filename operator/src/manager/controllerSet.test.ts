@@ -75,13 +75,13 @@ describe('the objects that a new leader finds', () => {
   });
 });
 
-describe('a change enqueues', () => {
-  test("the Pod's job and an allocation cycle", () => {
+describe('work enqueued by a change', () => {
+  test("a Pod change enqueues the Pod's job and an allocation cycle", () => {
     const pod = all.pod(taskPod({ job: 'shop' }));
     expect(after(() => all.report(pod.metadata.name, RUNNING))).toEqual(['serviceJob apps/shop']);
     expect(triggers).toBe(1);
   });
-  test("no job when a deleted job's Pod is only waiting for its kubelet", () => {
+  test('a Pod of a deleted job enqueues no job while the Pod is only waiting for its kubelet', () => {
     const free = all.pod(taskPod({ job: 'gone', status: RUNNING, metadata: { finalizers: [] } }));
     const held = all.pod(taskPod({ job: 'gone', instance: 1, status: RUNNING }));
     const remove = ({ metadata: { name } }: KubeObject, gracePeriodSeconds?: number): void =>
@@ -103,12 +103,12 @@ describe('a change enqueues', () => {
     expect(keys).toEqual([['serviceJob apps/gone'], [], [], []]);
     expect(triggers).toBe(1);
   });
-  test('the task-end recorder when a Pod is deleted after its task ended', () => {
+  test('deleting a Pod after its task ended enqueues the task-end recorder', () => {
     const pod = all.pod(taskPod({ status: ended(0) }));
     const remove = () => all.api.delete(PODS, { name: pod.metadata.name, namespace: 'apps' });
     expect(after(remove)).toEqual(['serviceJob apps/shop', 'taskEnd apps/shop-0-0']);
   });
-  test('only an allocation cycle when the Pod does not belong to Mezzo', () => {
+  test('a change to a Pod that does not belong to Mezzo enqueues only an allocation cycle', () => {
     const change = () =>
       all.pod({
         metadata: { name: 'dns', namespace: 'kube-system' },
@@ -117,14 +117,14 @@ describe('a change enqueues', () => {
     expect(after(change)).toEqual([]);
     expect(triggers).toBe(1);
   });
-  test('the agent when its node changes', () => {
+  test("a node change enqueues the node's agent", () => {
     const node = all.node('node-1', { cpu: '4' });
     expect(
       after(() => all.api.update(NODES, { ...node, spec: { unschedulable: true } } as KubeObject)),
     ).toEqual(['agent node-1']);
     expect(triggers).toBe(1);
   });
-  test('the CronJob when one of its runs changes', () => {
+  test("a change to a CronJob's run enqueues the CronJob", () => {
     const run = all.api.create(ADHOC_JOBS, {
       metadata: { name: 'tick-1', namespace: 'apps', labels: { 'mezzo.dev/cron-job': 'tick' } },
       spec: JOB,
@@ -134,7 +134,7 @@ describe('a change enqueues', () => {
       'cronJob apps/tick',
     ]);
   });
-  test('the preemption controller while the job has an open preemption', () => {
+  test('the preemption controller is enqueued while the job has an open preemption', () => {
     const job = all.make(SERVICE_JOBS, 'vip', JOB);
     const record = {
       id: 'r',
@@ -153,7 +153,7 @@ describe('a change enqueues', () => {
       'serviceJob apps/vip',
     ]);
   });
-  test('every job when a role or a quota is changed', () => {
+  test('a change to a role or a quota enqueues every job', () => {
     all.make(SERVICE_JOBS, 'shop', JOB);
     all.make(ADHOC_JOBS, 'crunch', JOB);
     const role = all.make(ROLES, 'web', { path: 'web' });
@@ -166,7 +166,7 @@ describe('a change enqueues', () => {
       'serviceJob apps/shop',
     ]);
   });
-  test("every job when a quota's effective amounts change", () => {
+  test("a change to a quota's effective amounts enqueues every job", () => {
     all.make(SERVICE_JOBS, 'shop', JOB);
     const quota = all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     const status = (cpus: string, consumed: string) => ({
@@ -183,7 +183,7 @@ describe('a change enqueues', () => {
     stop();
     expect(after(() => statusOf(QUOTAS, taken, status('2', '1')))).toEqual([]);
   });
-  test('the service jobs on an agent when a maintenance window starts or stops draining it', () => {
+  test('the service jobs on an agent are enqueued when a maintenance window starts or stops draining the agent', () => {
     all.pod(taskPod({ job: 'shop', agent: 'node-1' }));
     all.pod(taskPod({ job: 'batch', kind: 'AdhocJob', agent: 'node-1' }));
     all.pod(taskPod({ job: 'blog', agent: 'node-2' }));
@@ -207,7 +207,7 @@ describe('a change enqueues', () => {
     expect(turn('Draining', 1)).toEqual(['maintenance w']);
     expect(turn('Drained', 0)).toEqual(['maintenance w', 'serviceJob apps/shop']);
   });
-  test("the object's own controller for all other kinds", () => {
+  test("a change to an object of any other kind enqueues that kind's controller", () => {
     const spec = { role: 'ops', agent: 'a', resources: { cpus: '1' } };
     expect(after(() => all.make(RESERVATIONS, 'kept', spec))).toEqual(['reservation kept']);
     stop();

@@ -37,7 +37,7 @@ test('a launch cannot use the disk of a volume that it does not name', () => {
   expect(accepted.resources).toEqual({ disk: 30 });
 });
 
-test('an exclusive volume is taken whole and only once, while a shared volume is not counted and can be reused', () => {
+test('an exclusive volume can be used once and only in full; a shared volume can be reused and is not counted', () => {
   const accepted = pool();
   const wanted = { resources: { disk: 35 }, revocable: {}, volumes: ['own', 'common'] };
   expect(accepted.missingVolume(wanted)).toBeUndefined();

@@ -268,7 +268,7 @@ describe('offers', () => {
     expect(f.offers.length).toBeGreaterThan(before);
   });
 
-  test('resume immediately on revive, but not when a framework repeatedly answers late', async () => {
+  test('resume immediately on revive, but not because a framework keeps answering late', async () => {
     const f = join('f');
     await clock.advance(120_100);
     const offersAfter = async (call: () => void): Promise<number> => {
@@ -369,7 +369,7 @@ describe('offers', () => {
     expect(f.offers[1]?.resources['cpus']).toBe(1000);
   });
 
-  test('are rescinded and not repeated when they block a new guarantee', async () => {
+  test('are rescinded, and not made again, when a new guarantee needs their resources', async () => {
     const f = join('f');
     await clock.advance(10);
     expect(f.offers).toHaveLength(1);
@@ -683,7 +683,7 @@ describe('accept', () => {
     expect(launcher.open).toEqual([]);
   });
 
-  test('after a rejected call, offers the resources of its valid offers again immediately, without a filter', async () => {
+  test('after a call is rejected, the resources of its valid offers are offered again immediately, without a filter', async () => {
     const f = join('f');
     await clock.advance(10);
     accept(F, [...idsOf(f), offerId('3-99')], [], 600_000);
@@ -721,7 +721,7 @@ describe('accept', () => {
 });
 
 describe('the snapshot', () => {
-  test('a hold is offered only to its role, and ends when its instance runs', async () => {
+  test("held resources are offered only to the hold's role, and the hold ends when its instance runs", async () => {
     const vip = 'ServiceJob/apps/vip';
     holds = [
       { agent: 'node-1' as never, role: WEB, jobKey: vip, instance: 0, resources: { cpus: 3000 } },
@@ -752,7 +752,7 @@ describe('the snapshot', () => {
   });
 });
 
-test('the audit finds an agent whose change was missed, and reloads it', async () => {
+test('the audit detects a missed change to an agent, and reloads the agent', async () => {
   const f = join('f');
   await clock.advance(10);
   expect(await loop.audit()).toEqual([]);

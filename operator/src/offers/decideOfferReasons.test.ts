@@ -37,7 +37,7 @@ test.each<[string, Partial<OfferReasonsInput>, string]>([
   [
     'is excluded for several reasons, most frequent reason first',
     { heldBack: [held('NothingFree', 1), held('LimitReached', 40)] },
-    'at its limit, which prevents offers of 40 agents; nothing is free on 1 agent',
+    'at its limit, which prevents offers from 40 agents; nothing is free on 1 agent',
   ],
   [
     'comes after others by fair share',
@@ -55,12 +55,12 @@ test.each<[string, Partial<OfferReasonsInput>, string]>([
   [
     'let offers expire',
     { heldBack: [held('FrameworkInactive', 3)] },
-    'it gets no offers for 42 s more',
+    'it gets no offers for another 42 s',
   ],
   [
     'declined all free resources',
     { heldBack: [held('RefusedByFilter', 3)] },
-    'free on 3 agents: its last filter expires in 5 min,',
+    'free resources on 3 agents: its last filter expires in 5 min,',
   ],
   [
     'declined with a long filter',

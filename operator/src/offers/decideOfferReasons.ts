@@ -45,17 +45,17 @@ const OFFERED_TO_OTHERS = 'other frameworks come first by fair share and hold of
  */
 const CHECK_MESSAGES = {
   FrameworkInactive:
-    'it gets no offers for # more, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
+    'it gets no offers for another #, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
   RoleSuppressed: 'it suppressed the role: call REVIVE to resume offers',
   AgentUnschedulable: 'its tasks cannot start on %: not ready, frozen, in maintenance, or tainted',
-  GpuAgentHidden: 'it needs the GPU_RESOURCES capability to be offered % with GPUs',
+  GpuAgentHidden: 'it needs the GPU_RESOURCES capability to get offers from % with GPUs',
   ConstraintNotMet: 'its offer constraints exclude %',
   NothingFree: 'nothing is free on %',
   BelowMinAllocatable: 'free resources are below the minimum offer size on %',
-  LimitReached: 'the role or an ancestor role is at its limit, which prevents offers of %',
+  LimitReached: 'the role or an ancestor role is at its limit, which prevents offers from %',
   HeldForGuarantees: 'the free resources of % are held for guarantees of other roles',
   RefusedByFilter:
-    'it declined what is free on %: its last filter expires in #, unless it calls REVIVE before',
+    'it declined the free resources on %: its last filter expires in #, or earlier if it calls REVIVE',
   NotInLastRun: 'the free resources of % can be offered in the next allocation cycle',
 } as const satisfies Record<HoldBackCheck, string>;
 

@@ -216,7 +216,7 @@ describe('a revocable estimate', () => {
       '1-2 AgentOverdrawn',
     ]);
   });
-  test('rescinds every revocable offer of the agent on any change in mesos mode', () => {
+  test('in mesos mode, rescinds every revocable offer of the agent whenever the estimate changes', () => {
     const changed = { before: { revocable: 1000 }, revocable: 1500, offers };
     expect(rescinded(changed, 'mesos')).toEqual(['1-1 RevocableChanged', '1-2 RevocableChanged']);
     expect(rescinded({ ...changed, revocable: 1000 }, 'mesos')).toEqual([]);
@@ -299,7 +299,7 @@ describe('a quota', () => {
       }),
     ).toEqual(['1-2 LimitExceeded']);
   });
-  test("counts an offer that is rescinded for a child role's limit as freed for the parent role's limit too", () => {
+  test("an offer rescinded to meet a child role's limit also counts towards meeting the parent role's limit", () => {
     expect(
       rescinded({
         limits: { eng: { cpus: 1000 }, 'eng/web': { cpus: 1000 } },
@@ -323,7 +323,7 @@ describe('a quota', () => {
     offer('1-1', 'a', { cpus: 2000 }, { at: 1 }),
     offer('1-2', 'a', { cpus: 1000 }, { at: 2 }),
   ];
-  test('rescinds as many offers of other roles as needed when it guarantees more than is free', () => {
+  test('rescinds as many offers of other roles as needed when its guarantee exceeds the free resources', () => {
     expect(rescinded({ before: {}, guarantees: { ops: { cpus: 1500 } }, offers: others })).toEqual([
       '1-2 GuaranteeRaised',
     ]);
@@ -366,10 +366,10 @@ describe('weights', () => {
   test('rescind no offer when no framework is waiting in a role whose share has grown', () => {
     expect(rescinded({ before, weights: { eng: 3 }, waiting: ['ops'], offers })).toEqual([]);
   });
-  test('do not affect offers at higher levels when they change on a sub-role', () => {
+  test("a change to a sub-role's weight does not rescind offers of higher-level roles", () => {
     expect(rescinded({ before, weights: { 'eng/web': 3 }, waiting, offers })).toEqual([]);
   });
-  test('rescind all offers in mesos mode when they change on a role with a waiting framework', () => {
+  test('in mesos mode, all offers are rescinded when the weight of a role with a waiting framework changes', () => {
     expect(rescinded({ before, weights: { eng: 3 }, waiting, offers }, 'mesos')).toEqual([
       '1-1 WeightsChanged',
       '1-2 WeightsChanged',

@@ -10,7 +10,7 @@ import { LedgerUpdater } from './ledgerUpdater.ts';
 const ID = frameworkId('f');
 const WEB = rolePath('web');
 
-test('detects a ledger that differs from the offers sent, and replaces it before the next run', () => {
+test('detects a ledger that does not match the offers that were sent, and replaces the ledger before the next run', () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   for (const name of ['a', 'b']) all.node(name, { cpu: '4', pods: '10' });

@@ -104,7 +104,7 @@ describe('the rules of a Pod template', () => {
   };
   const port = asking({ containers: [{ ports: [{ containerPort: 80, hostPort: 80 }] }] });
 
-  test('counts instances that were just placed, so that a host port is assigned only once per agent', () => {
+  test('a host port is assigned only once per agent, including to instances that were just placed', () => {
     const foreign = {
       on: 'b',
       spec: { hostNetwork: true, containers: [{ ports: [{ containerPort: 80 }] }] },
@@ -179,7 +179,7 @@ describe('the rules of a Pod template', () => {
     { isFresh: true, alone: [] },
     { isFresh: false, alone: ['web-0 on on-a'] },
   ])(
-    'skips an agent that recently refused a task of the job, and ranks it last after an older refusal (recent: $isFresh)',
+    'skips an agent that recently refused a task of the job, and ranks the agent last if the refusal is older (recent: $isFresh)',
     ({ isFresh, alone }) => {
       const refusedBy = (jobUid: string) =>
         new Map(jobUid === 'uid-web' ? [[agentId('a'), { reason: 'OutOfcpu', isFresh }]] : []);
@@ -349,7 +349,7 @@ describe('capacity held by a preemption', () => {
     resources: { cpus: 1500 },
   };
   const offers = [offer('o1', 'a1', 2000)];
-  test('is given to the instance it was made for', () => {
+  test('is given to the instance that the preemption was for', () => {
     const vip = pending('vip', 1500, { instance: 1 });
     expect(match({ offers, pending: [vip], holds: [hold] })).toEqual(['vip-1 on o1']);
   });

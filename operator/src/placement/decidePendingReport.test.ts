@@ -137,7 +137,7 @@ describe('reporting of placement rules from the template and other Pods', () => 
 });
 
 describe('the pending summary', () => {
-  test('begins with the tasks that are being stopped to make room', () => {
+  test('first mentions the tasks that are being stopped to make room', () => {
     const roomBeingMade = '2 tasks are being stopped on node-1 to make room';
     const { summary } = report([agent('node-1')], { free: { 'node-1': {} }, roomBeingMade });
     expect(summary).toMatch(/^2 tasks are being stopped on node-1 to make room; the only agent/);
@@ -158,7 +158,7 @@ describe('the pending summary', () => {
       },
     ]);
   });
-  test('names every resource the nearest agent lacks', () => {
+  test('names every resource that is lacking on the agent closest to fitting', () => {
     const { summary } = report([agent('node-1')], { free: { 'node-1': { cpus: 500 } } });
     expect(summary).toBe(
       'the only agent does not fit; 1 agent has too little cpus free (nearest: node-1, which lacks 1 cpus, 1Gi mem)',
@@ -204,12 +204,12 @@ describe('the pending summary', () => {
       '1 of 2 agents has room; waiting for an offer; 1 agent is cordoned',
     );
   });
-  test('names the role whose guarantee holds the free capacity', () => {
+  test('names the role for whose guarantee the free capacity is set aside', () => {
     const agents = [agent('n1'), agent('n2')];
     const free = { n1: { cpus: 2000, mem: GIB }, n2: { cpus: 100, mem: GIB } };
     const { summary, heldBack } = report(agents, { free, guarantee: { cpus: 700 } });
     expect(summary).toContain(
-      'none of 2 agents fits; 1 agent has room that is kept for the guarantee of role db; 1 agent has too little cpus free',
+      'none of 2 agents fits; 1 agent has free capacity that is guaranteed to role db; 1 agent has too little cpus free',
     );
     expect(heldBack[0]).toEqual({ check: 'HeldForGuarantee:db', agents: 1 });
     expect(report(agents, { free, guarantee: { cpus: 500 } }).summary).toContain(
@@ -222,7 +222,7 @@ describe('the pending summary', () => {
       'the only agent does not fit; 1 agent lends too little revocable cpus (nearest: n1, which lacks 500m cpus)',
     );
   });
-  test('an empty cluster is reported as such', () => {
+  test('reports that the cluster has no agents', () => {
     expect(report([]).summary).toBe('there are no agents: no node has joined the cluster');
   });
   test('reports a tier at its limit, with the amounts and the remedy', () => {

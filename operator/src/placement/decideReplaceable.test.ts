@@ -136,7 +136,7 @@ const CASES: readonly Case[] = [
     next: 500,
     guarantee: 600,
     replaced: [],
-    held: 'none of 2 agents fits; 1 agent has room that is kept for the guarantee of role db; 1 agent has too little cpus free (nearest: b, which lacks 500m cpus)',
+    held: 'none of 2 agents fits; 1 agent has free capacity that is guaranteed to role db; 1 agent has too little cpus free (nearest: b, which lacks 500m cpus)',
   },
   {
     name: 'a guarantee that still fits next to the successor does not block it',

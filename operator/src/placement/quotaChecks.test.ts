@@ -31,7 +31,7 @@ test('headroom set aside for a job is available to that job but not to others', 
   expect(vetoOnOffer(initialUse(), 'a', 4)).toBeUndefined();
 });
 
-test('a placed task uses up free quota, or the headroom set aside for its own job', () => {
+test('a placed task consumes free quota, or the headroom set aside for its own job', () => {
   const afterB = withTask(initialUse(), task('b', 1), 1);
   expect(vetoOnOffer(afterB, 'b', 1)).toBe('KeptForRollback');
   const afterBoth = withTask(afterB, task('a', 2), 1);

@@ -76,8 +76,8 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
 ];
 
 const HELD: Sentence = [
-  'has room that is kept for the guarantee of role %',
-  'have room that is kept for the guarantee of role %',
+  'has free capacity that is guaranteed to role %',
+  'have free capacity that is guaranteed to role %',
 ];
 
 /** The checks that remain for a task that is placed on an offer. */

@@ -23,7 +23,7 @@ test('an agent that refused a task is skipped for 45 seconds, but an agent whose
   expect(after(45_000)).toEqual([['node-1', { reason: 'OutOfcpu', isFresh: false }]]);
 });
 
-test('an agent to which a task could not be bound is skipped, starting when the task was abandoned', () => {
+test('an agent is skipped after a task could not be bound to it, counting from when the task was abandoned', () => {
   const killedAt = '2026-01-01T00:11:00Z';
   const pod = taskPod({
     metadata: { ownerReferences: [SHOP_OWNER], deletionTimestamp: killedAt },
@@ -46,7 +46,7 @@ test.each<[string, string, number, boolean]>([
   ['because of its template, below the refusal limit', 'SysctlForbidden', 2, true],
   ['for lack of resources', 'OutOfcpu', 3, true],
 ])(
-  'decides whether to restart a task that was refused %s (%s, %i times): %s',
+  'a task that was refused %s (reason %s, %i times) is restarted: %s',
   (_why, reason, flaps, starts) => {
     const slots = [slot(flaps)];
     expect(withoutHopeless(slots, [dead('node-1', reason, 2)])).toEqual(starts ? slots : []);

@@ -140,7 +140,7 @@ test('a task is placed on an agent if and only if the pending report finds that 
   );
 });
 
-test('placement leaves a task pending only if the pending report then also finds no agent for the task', () => {
+test('a task stays pending after placement only if the pending report also finds no agent for it', () => {
   const property = fc.property(anyCase, (given) => {
     const group = groupOf(given);
     const placed = match(inputOf(given), tasksOf(group, 20));
@@ -150,7 +150,7 @@ test('placement leaves a task pending only if the pending report then also finds
   fc.assert(property, OPTIONS);
 });
 
-test('after each place and undo, a simulation equals a cluster that is built from scratch', () => {
+test('after every placement and every undo, the simulated cluster equals a cluster built from scratch', () => {
   const property = fc.property(anyCase, (given) => {
     const group = groupOf(given);
     const simulation = new Simulation(inputOf(given));

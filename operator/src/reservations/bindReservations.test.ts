@@ -69,7 +69,7 @@ describe('a reservation is bound', () => {
       'b',
     ]);
   });
-  test("oldest first, and the total never exceeds an agent's capacity", () => {
+  test("in order of age, oldest first, and all reservations together never exceed an agent's capacity", () => {
     const young = reservation('young', { agent: 'a' }, { made: '2026-01-01T06:00:00Z' });
     const old = reservation('old', { agent: 'a' });
     const bound = bind([young, old], [agent('a', 3000)]);
@@ -122,9 +122,9 @@ describe('the reason why a reservation is not bound', () => {
   });
 });
 
-describe('a missing agent', () => {
+describe('a reservation whose agent is missing', () => {
   const spec = { selector: {}, count: 1 };
-  test('keeps the reservation for a while, so no other agent is chosen', () => {
+  test('stays on that agent for a while, so no other agent is chosen', () => {
     const bound = reservation('r', spec, { on: ['b'] });
     expect(bind([bound], [agent('a', 4000)]).get('r')).toMatchObject({
       agents: ['b'],
@@ -133,7 +133,7 @@ describe('a missing agent', () => {
       message: 'agent b is gone; if it does not return within 10 minutes, another agent is chosen',
     });
   });
-  test('loses the reservation ten minutes after it first went missing', () => {
+  test('is removed from that agent ten minutes after the agent first went missing', () => {
     const missing = [{ name: 'b', since: '2026-01-01T12:00:00Z' }];
     const bound = reservation('r', spec, { on: ['b'], status: { missing } });
     const agents = [agent('a', 4000)];
@@ -146,7 +146,7 @@ describe('a missing agent', () => {
   });
 });
 
-describe('changed amounts', () => {
+describe("changes to a reservation's amounts", () => {
   const grown = (on: readonly string[]) =>
     reservation(
       'r',
@@ -171,7 +171,7 @@ describe('changed amounts', () => {
   });
 });
 
-describe('a refinement', () => {
+describe('a refined (child) reservation', () => {
   const base = reservation('base', { agent: 'a', role: 'ops', resources: { cpus: '4' } });
   const finer = (name: string, spec: Partial<ReservationObject['spec']> = {}) =>
     reservation(name, { agent: 'a', role: 'ops/db', parent: 'base', ...spec });
@@ -234,7 +234,7 @@ describe('the reservations passed to the allocator', () => {
       ['b', ['ops r 2000']],
     ]);
   });
-  test('do not count resources for a parent if its refinements have taken them', () => {
+  test('exclude from a parent reservation the resources that its refinements have taken', () => {
     const parts = [
       reservation('base', { selector: {}, resources: { cpus: '4' } }, { on: ['a', 'b'] }),
       reservation('f', { selector: {}, role: 'ops/db', parent: 'base' }, { on: ['a'] }),

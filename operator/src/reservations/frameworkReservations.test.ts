@@ -227,7 +227,7 @@ describe('a reservation that a framework unreserves', () => {
     expect(objects()[0]?.spec.resources).toEqual({ cpus: '2' });
     expect(f.results.at(-1)).toEqual(['op-9', 'finished']);
   });
-  test('is left alone if another writer changed it in the meantime', async () => {
+  test('is not modified if another writer changed it in the meantime', async () => {
     perform([back(1000)]);
     const [object] = objects() as [ReservationObject];
     all.api.update(RESERVATIONS, {

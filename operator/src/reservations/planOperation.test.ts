@@ -122,7 +122,7 @@ describe('UNRESERVE', () => {
     resources,
     stack,
   });
-  test('deletes fully unreserved reservations and shrinks the last', () => {
+  test('deletes the reservations that are fully unreserved, and shrinks the partly unreserved reservation', () => {
     const parts = [part('r1', 2000), part('r2', 2000)];
     const { changes, pool } = planned({ parts }, back({ cpus: 3000 }), known);
     expect(
@@ -143,7 +143,7 @@ describe('UNRESERVE', () => {
     expect(changes).toMatchObject([{ object: { metadata: { name: 'f' } }, left: {} }]);
     expect(pool).toEqual({ unreserved: {}, parts: [part('r1', 2500)] });
   });
-  test('works for a selector that chose one agent', () => {
+  test('unreserves from a reservation whose selector matched exactly one agent', () => {
     const chosen: ReservationObject = {
       metadata: { name: 's' },
       spec: { role: 'ops', selector: {}, resources: { cpus: '2' }, ...FAST },

@@ -118,7 +118,7 @@ describe('CREATE', () => {
     expect(disks(withVolume)).toEqual([4, 16]);
   });
 
-  test('binds the volume to the disk it was created from, regardless of other usage, and reserves nothing extra', () => {
+  test('the volume stays bound to its disk even if its source reservations are gone, and reserves no extra disk', () => {
     const agents = [{ name: 'a', labels: {}, total: { disk: 20 * MI }, taken: {} }];
     const unbound = withVolume.map((object) =>
       object.spec.volume === undefined ? object : { metadata: object.metadata, spec: object.spec },
@@ -209,7 +209,7 @@ describe('DESTROY', () => {
     volumes: [request],
   });
 
-  test('releases its disk immediately', () => {
+  test('a destroyed volume releases its disk immediately', () => {
     const ended = plan(withVolume, destroy());
     expect(disksOf(planned(ended).pool)).toEqual([10, 10]);
     expect(disks(written(withVolume, ended))).toEqual([10, 10]);

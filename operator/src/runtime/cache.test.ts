@@ -77,7 +77,7 @@ describe('watch events', () => {
     expect(events).toEqual(['added a@1', 'deleted a@1 by watch']);
   });
 
-  test('an object recreated under its name is reported as deleted and added', () => {
+  test('an object recreated with the same name is reported as deleted and then added', () => {
     const cache = setUp();
     cache.applyWatch({ kind: 'added', object: thing('a', '1', { uid: 'first' }) });
     cache.applyWatch({ kind: 'added', object: thing('a', '5', { uid: 'second' }) });
@@ -156,7 +156,7 @@ describe('relist', () => {
     expect(held(cache)).toEqual(['a@24', 'c@3', 'new@25']);
   });
 
-  test('keeps a listed object that we deleted before the list began, because a finalizer may be delaying its removal', () => {
+  test('keeps a listed object even if we deleted it before the list began, because a finalizer may be delaying its removal', () => {
     cache.observeDeleted({ namespace: 'ns', name: 'b' }, 'uid-b');
     relist(cache, '20', [thing('a', '1'), thing('b', '12'), thing('c', '3')]);
     expect(held(cache)).toEqual(['a@1', 'b@12', 'c@3']);

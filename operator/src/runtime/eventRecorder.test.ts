@@ -53,7 +53,7 @@ function setUp(wrap: (api: EventsApi) => EventsApi = (api) => api) {
 }
 
 describe('EventRecorder', () => {
-  test('writes an events.k8s.io/v1 event about the object, named by the id source', async () => {
+  test("writes an events.k8s.io/v1 event about the object, with a generated id in the event's name", async () => {
     const { recorder, stored } = setUp();
     recorder.record(preempted('batch-3'));
     expect(await stored()).toMatchObject([
@@ -71,7 +71,7 @@ describe('EventRecorder', () => {
     ]);
   });
 
-  test('an event about a cluster-scoped object goes to the namespace default', async () => {
+  test('an event about a cluster-scoped object is written to the namespace named "default"', async () => {
     const { recorder, stored } = setUp();
     recorder.record({
       ...preempted('x'),
@@ -82,7 +82,7 @@ describe('EventRecorder', () => {
     ]);
   });
 
-  test('repeats increment the count of one event, which is written at most every 30 s', async () => {
+  test('a repeated event increments the count of the existing event, which is written at most every 30 s', async () => {
     const { clock, recorder, stored, server } = setUp();
     const before = server.resourceVersion;
     for (let second = 0; second < 100; second += 1) {
@@ -163,7 +163,7 @@ describe('EventRecorder', () => {
     expect(recorder.stats().dropped).toBe(1);
   });
 
-  test('a series starts again if its stored event has expired', async () => {
+  test('creates a new event for a repeat if the stored event has expired', async () => {
     const { clock, client, recorder, stored } = setUp();
     recorder.record(preempted('batch-3'));
     await clock.settle();
@@ -192,10 +192,13 @@ test.each([
   ['as long as it may be', 'é'.repeat(512), 'é'.repeat(512)],
   ['too long, of two bytes each', 'é'.repeat(513), `${'é'.repeat(510)}…`],
   ['too long, of four bytes each', '💡'.repeat(257), `${'💡'.repeat(255)}…`],
-])('truncates a note by bytes, as the server counts them: %s', (_what, note, expected) => {
-  const event = eventObject(preempted('x', note), { controller: 'c', instance: 'i' }, 'x.1', 0);
-  expect(event['note']).toBe(expected);
-});
+])(
+  "truncates an event's note by its size in bytes, as the API server measures it: %s",
+  (_what, note, expected) => {
+    const event = eventObject(preempted('x', note), { controller: 'c', instance: 'i' }, 'x.1', 0);
+    expect(event['note']).toBe(expected);
+  },
+);
 
 test('eventName respects the name length limit, and ends a truncated name with a letter or digit', () => {
   const name = eventName(`${'a'.repeat(216)}-${'b'.repeat(100)}`, 'x'.repeat(36));

@@ -32,7 +32,10 @@ export function createGuardedApi(options: GuardedApiOptions): KubeApi {
     write: (options: O) => Promise<T>,
   ): Promise<T> => {
     if (!leadership.isLeader())
-      throw new OperatorError('notLeader', `${what}: this process does not lead, nothing was sent`);
+      throw new OperatorError(
+        'notLeader',
+        `${what}: this process is not the leader, so nothing was sent`,
+      );
     const term = leadership.termSignal();
     const signal = given?.signal === undefined ? term : AbortSignal.any([term, given.signal]);
     const stillWanted = (): boolean => leadership.isLeader() && given?.stillWanted?.() !== false;

@@ -80,7 +80,7 @@ function setUp() {
 }
 
 describe('LeaderElection', () => {
-  test('the first process creates the lease and leads with epoch 1, the second stands by and knows its address', async () => {
+  test("the first process creates the lease and leads with epoch 1; the second is a standby that knows the leader's address", async () => {
     const { world, server, lease } = setUp();
     const a = new Contender(world, server, 'a');
     await world.advance(100);
@@ -194,7 +194,7 @@ describe('LeaderElection', () => {
     expect(a.election.isLeader()).toBe(true);
   });
 
-  test('a process that took the lease, but got no reply, leads after its next attempt', async () => {
+  test('a process that acquired the lease but got no reply becomes leader on its next attempt', async () => {
     const { world, server } = setUp();
     const a = new Contender(world, server, 'a');
     a.network = 'replyLost';
@@ -205,7 +205,7 @@ describe('LeaderElection', () => {
     expect(a.election.isLeader()).toBe(true);
   });
 
-  test('a process that took the lease does not lead if the reply comes after the renew deadline', async () => {
+  test('a process that acquired the lease does not become leader if the reply arrives after the renew deadline', async () => {
     const { world, server } = setUp();
     const a = new Contender(world, server, 'a');
     const reply: PromiseWithResolvers<void> = Promise.withResolvers();
@@ -257,7 +257,7 @@ describe('LeaderElection', () => {
     expect(spec?.holderIdentity).toBeUndefined();
   });
 
-  test('a note on the lease can be read while the lease cannot be renewed', async () => {
+  test('a note on the lease can still be read while lease renewals fail', async () => {
     const { world, server } = setUp();
     const a = new Contender(world, server, 'a');
     a.election.note('example.com/left', 'five');
@@ -358,7 +358,7 @@ describe('createGuardedApi', () => {
     await api.delete(PODS, { name: 'a', namespace: 'team' });
   });
 
-  test('a process that does not lead reads, but writes nothing', async () => {
+  test('a process that is not the leader can read but not write', async () => {
     const { api, sent } = await guarded();
     for (const call of [
       api.create(PODS, pod('a')),

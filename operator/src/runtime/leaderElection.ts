@@ -223,12 +223,12 @@ export class LeaderElection implements Leadership {
     const { clock, log, healthy } = this.#options;
     this.#refusedRenewal = healthy?.() === false;
     if (this.#refusedRenewal) {
-      log.warn('lease neither taken nor renewed: the watches are not healthy');
+      log.warn('not acquiring or renewing the lease: the watches are not healthy');
       return;
     }
     const deadline = new AbortController();
     const cancel = clock.setTimer(this.#renewDeadlineMs / 2, () =>
-      deadline.abort(new Error('the attempt to hold the lease took too long')),
+      deadline.abort(new Error('the attempt to acquire or renew the lease took too long')),
     );
     const signal = AbortSignal.any([this.#stopping.signal, deadline.signal]);
     try {

@@ -51,7 +51,7 @@ describe('the substitute for an invalid object', () => {
       spec: { role: 'web', limits: { cpus: '0', mem: '0' } },
     });
   });
-  test('no substitute exists for a Quota without a role, or for other kinds', () => {
+  test('is not created for a Quota without a role, or for unsupported kinds', () => {
     expect(standIn(QUOTAS, object({ limits: {} }))).toBeUndefined();
     expect(standIn(SERVICE_JOBS, object({}))).toBeUndefined();
   });

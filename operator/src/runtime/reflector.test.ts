@@ -279,7 +279,7 @@ describe('watch', () => {
     expect(api.last.options.resourceVersion).toBe('90');
   });
 
-  test('closes a silent watch and lists again; bookmarks keep a watch open', async () => {
+  test('closes a watch that receives no events and lists again, unless the watch receives bookmarks', async () => {
     await start({ silentLimitMs: 60_000 });
     for (let minute = 0; minute < 5; minute += 1) {
       await clock.advance(50_000);
@@ -301,7 +301,7 @@ describe('watch', () => {
     expect(names()).toEqual(['missed']);
   });
 
-  test('a silent watch causes a warning only if it missed a change', async () => {
+  test('logs a warning about an idle watch only if the watch missed a change', async () => {
     const warnings: string[] = [];
     const log = { ...silentLog, warn: (message: string) => void warnings.push(message) };
     api.objects = [pod('old', '5')];
@@ -312,7 +312,7 @@ describe('watch', () => {
     api.version = '30';
     api.objects = [pod('old', '25')];
     await clock.advance(60_000);
-    expect(warnings).toEqual(['silent watch missed changes']);
+    expect(warnings).toEqual(['a watch received no events although objects changed']);
   });
 });
 

@@ -304,7 +304,11 @@ export class Reflector<T extends KubeObject> {
       ({ metadata }) => compareVersions(metadata.resourceVersion ?? seen, seen) > 0,
     ).length;
     const { log, ref } = this.#options;
-    if (missed > 0) log.warn('silent watch missed changes', { plural: ref.plural, missed });
+    if (missed > 0)
+      log.warn('a watch received no events although objects changed', {
+        plural: ref.plural,
+        missed,
+      });
   }
 
   #failed(message: string, error: unknown): { code: KubeErrorCode; retryAfterMs: number } {

@@ -9,7 +9,7 @@ import { Cache } from './cache.ts';
 import { Reflector } from './reflector.ts';
 import { whereAllowed } from './whereAllowed.ts';
 
-test('treats a kind as empty while listing it is forbidden, and lists it once permitted', async () => {
+test('treats a resource kind as having no objects while listing it is forbidden, and lists it once permission is granted', async () => {
   const clock = new FakeClock();
   const { kube, api } = new OperatorWorld(clock);
   api.create(NAMESPACES, { metadata: { name: 'apps' } });
@@ -39,7 +39,7 @@ test('treats a kind as empty while listing it is forbidden, and lists it once pe
   expect((await reading.list(NAMESPACES, {}, signal)).items).toHaveLength(1);
 });
 
-test('does not mistake a permission lost during a change of leader for a restore from a backup', async () => {
+test('losing a permission during a leader change is not mistaken for a restore from a backup', async () => {
   const clock = new FakeClock();
   const { kube, api } = new OperatorWorld(clock);
   api.create(NAMESPACES, { metadata: { name: 'apps' } });

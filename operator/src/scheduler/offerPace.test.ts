@@ -6,7 +6,7 @@ import { OfferPace } from './offerPace.ts';
 const WEB = rolePath('web');
 const BATCH = rolePath('batch');
 
-test('after a thousand offers, delays requests by half a second and merges them into a single revive', async () => {
+test('after a thousand offers, requests for more offers are delayed by half a second and merged into one revive', async () => {
   const clock = new FakeClock();
   const asked: string[] = [];
   const pace = new OfferPace(clock, (roles) =>

@@ -39,7 +39,7 @@ function harness() {
   return { clock, measured, starts, see };
 }
 
-test('measures start times once, from when the task could first start', async () => {
+test("records a task's time to assignment and time to running once each, measured from its earliest allowed start", async () => {
   const { clock, measured, starts, see } = harness();
   starts.want(SHOP, [{ task: TASK, notBeforeMs: clock.nowMs() + 10_000 }]);
   await clock.advance(12_000);

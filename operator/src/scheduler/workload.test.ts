@@ -206,7 +206,7 @@ test('a workload of any kind is placed on an agent', async () => {
   ]);
 });
 
-test('a workload that does not fit gets the reason why it waits', async () => {
+test('a workload that does not fit is given the reason why it is pending', async () => {
   await open('draft', 'preemptible');
   const second = await open('second', 'preemptible');
   second.requestReport();

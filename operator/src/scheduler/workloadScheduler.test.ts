@@ -174,7 +174,7 @@ describe('pending tasks', () => {
     await offer();
     expect(reads).toBe(1);
   });
-  test('revives offers when the demand changes, not when it is repeated', () => {
+  test('revives offers when the demand changes, but not when the same demand is submitted again', () => {
     setPending(SHOP, [demand(0)]);
     setPending(SHOP, [demand(0)]);
     expect(count('revive')).toBe(1);
@@ -195,7 +195,7 @@ describe('pending tasks', () => {
     scheduler.sync(SHOP);
     expect(waiting()).toEqual([]);
   });
-  test('suppresses a role without demand after an offer goes unused', async () => {
+  test('suppresses offers for a role with no pending tasks after an offer goes unused', async () => {
     setPending(SHOP, [demand(0)]);
     setPending('Batch/apps/batch', [demand(0, { job: 'batch', role: 'batch', cpus: 9000 })]);
     setPending(SHOP, []);
@@ -242,7 +242,7 @@ describe('pending tasks', () => {
     await clock.settle();
     expect(replies).toHaveLength(350);
   });
-  test('counts a task for MaxPerValue while its Pod is being created', async () => {
+  test('a task counts towards a MaxPerValue constraint while its Pod is being created', async () => {
     const never = new Promise<never>(() => undefined);
     const slow = new HandScheduling({ ...all.kube, create: () => never }, all.world);
     scheduler = newScheduler({ scheduling: slow });
@@ -282,7 +282,7 @@ describe('pending tasks', () => {
 });
 
 describe('offers', () => {
-  test('does not answer an offer that was rescinded first', async () => {
+  test('does not answer an offer that has already been rescinded', async () => {
     setPending(SHOP, [demand(0)]);
     const { id } = scheduling.offer(JOBS_FRAMEWORK, { resources: SIZE });
     scheduling.rescind(id);
@@ -303,7 +303,7 @@ describe('offers', () => {
     await offer();
     expect(pods()).toEqual([]);
   });
-  test('nudge revives offers only for a registered role', () => {
+  test('nudge() revives offers for a role only if the role is registered', () => {
     setPending(SHOP, [demand(0)]);
     const before = count('revive');
     scheduler.nudge(WEB);
@@ -386,7 +386,7 @@ describe('a Pod that the API server refuses', () => {
     expect(scheduler.rejectionOf(SHOP)).toBeUndefined();
     expect(waiting()).toEqual(next.map((entry) => entry.task.podName));
   });
-  test('is left to kube-scheduler if it was refused for setting nodeName; for a while, so are later Pods in its namespace', async () => {
+  test('is placed by kube-scheduler if nodeName caused the refusal, and for a while later Pods in its namespace are too', async () => {
     const gates = (): readonly number[] =>
       ([...all.api.all(PODS)] as Pod[]).map(({ spec }) => spec.schedulingGates?.length ?? 0);
     setPending(SHOP, [demand(0)]);

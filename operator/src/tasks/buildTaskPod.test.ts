@@ -243,7 +243,7 @@ test('a revocable task is BestEffort: it requests only revocable CPU, and record
   expect(pod.metadata.annotations?.[ANNOTATION.resources]).toBe('{"mem":"512Mi"}');
 });
 
-test('a revocable task that also borrows memory owns no resources', () => {
+test('a revocable task that also borrows memory uses only revocable resources', () => {
   const template = { resources: { cpus: '250m', mem: '512Mi' }, borrowsMemory: true };
   const group = { tier: 'revocable' as const, ...needsOf(template, 'revocable') };
   const pod = build(template, {}, group);

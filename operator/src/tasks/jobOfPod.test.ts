@@ -41,7 +41,7 @@ test.each([
   }
 });
 
-test('a Pod is not an instance if another client created it with the job as its owner', () => {
+test('a Pod created by another client is not an instance of a job, even if it names the job as its owner', () => {
   const pod = made({ app: 'helper' }, 'shop-helper');
   expect([isCreatedByMezzo(pod), jobOfPod(pod)]).toEqual([false, undefined]);
 });

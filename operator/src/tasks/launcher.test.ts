@@ -85,7 +85,7 @@ describe('a launch', () => {
     expect(pods()[0]?.metadata.annotations?.[ANNOTATION.epoch]).toBe('7');
   });
 
-  test('counts resources that webhooks will add to its Pod, but does not request them', async () => {
+  test("counts the resources that webhooks will add to its Pod, but leaves them out of the Pod's requests", async () => {
     const pod = taskPod();
     const { resources } = taskViewOf(pod);
     launcher.launch({ task: taskId('t'), pod, added: { cpus: 300 } }, () => undefined);
@@ -151,7 +151,7 @@ describe('a launch', () => {
     expect(launched.result).toMatchObject({ kind: 'failed', failure: { reason: 'Forbidden' } });
   });
 
-  test('is retried until its outcome is known, and counts as assumed in the meantime', async () => {
+  test('is retried until its outcome is known, and its Pod is assumed to exist in the meantime', async () => {
     faults = Array.from({ length: 20 }, () => 'unknownOutcome' as const);
     const launched = launch();
     await clock.advance(60_000);
@@ -211,7 +211,7 @@ describe('a launch', () => {
       failure: {
         reason: 'AlreadyExists',
         message:
-          "a Pod named shop-0-0 exists in namespace apps and is not this task's; delete or rename it",
+          'a Pod named shop-0-0 exists in namespace apps and does not belong to this task; delete or rename it',
       },
     });
     expect(observed).toEqual([]);
@@ -297,7 +297,7 @@ describe('a launch', () => {
     expect(creates).toBe(1);
   });
 
-  test('stops when the process loses leadership, and its Pod stays assumed', async () => {
+  test('stops when the process loses leadership, and its Pod is still assumed to exist', async () => {
     faults = ['notLeader'];
     const launched = launch();
     await clock.settle();

@@ -322,7 +322,7 @@ async function adopt(options: LauncherOptions, launch: Launch): Promise<Attempt>
       const message = `the Pod ${name} of an earlier launch is still there`;
       return { kind: 'again', inDoubt: false, message };
     }
-    const message = `a Pod named ${name} exists in namespace ${namespace} and is not this task's; delete or rename it`;
+    const message = `a Pod named ${name} exists in namespace ${namespace} and does not belong to this task; delete or rename it`;
     return { kind: 'failed', failure: { reason: 'AlreadyExists', message } };
   } catch (error) {
     if (isKubeError(error, 'notFound'))

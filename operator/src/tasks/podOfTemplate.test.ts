@@ -37,7 +37,7 @@ const build = (podTemplate: object, more: Partial<JobTaskInput> = {}): Pod =>
     ...more,
   });
 
-describe('the Pod of a podTemplate', () => {
+describe('a Pod built from a podTemplate', () => {
   test("has every field of the template's spec, including fields unknown to Mezzo", () => {
     const spec = {
       containers: [{ ...WEB, securityContext: { privileged: true } }],
@@ -50,7 +50,7 @@ describe('the Pod of a podTemplate', () => {
     expect(pod.spec).not.toHaveProperty('automountServiceAccountToken');
   });
 
-  test('takes labels, annotations and finalizers from the template, but name, owner and identifying metadata from Mezzo', () => {
+  test('takes labels, annotations and finalizers from the template, but Mezzo sets its name, owner and identifying metadata', () => {
     const { metadata } = build({
       metadata: {
         name: 'other',

@@ -29,7 +29,7 @@ test.each<[Tier, string, string]>([
   [
     'production',
     'Pod "web-1a2b" is invalid: spec.containers[0].volumeMounts[0].name: Not found: "data"',
-    'containers mount volume data, which spec.podTemplate.spec.volumes lacks; add it there, or remove its volumeMounts',
+    'containers mount volume data, which is missing from spec.podTemplate.spec.volumes; add it there, or remove its volumeMounts',
   ],
 ])('explains the rejection of a %s task: %s', (tier, message, text) => {
   expect(podRefusal(message, tier)).toBe(text);

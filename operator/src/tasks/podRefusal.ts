@@ -22,7 +22,7 @@ const NO_VOLUME = /volumeMounts\[\d+\]\.name: Not found: "(?<volume>[^"]+)"/;
 export function podRefusal(message: string, tier?: Tier): string {
   const volume = NO_VOLUME.exec(message)?.groups?.['volume'];
   if (volume !== undefined)
-    return `containers mount volume ${volume}, which spec.podTemplate.spec.volumes lacks; add it there, or remove its volumeMounts`;
+    return `containers mount volume ${volume}, which is missing from spec.podTemplate.spec.volumes; add it there, or remove its volumeMounts`;
   const why = LIMITS.exec(message)?.groups?.['why'];
   if (why === undefined) return missingRight(message);
   return tier === 'revocable'

@@ -87,7 +87,7 @@ describe("a Pod's effective request is", () => {
   });
 });
 
-test('summed over its containers for resources that cannot be requested at Pod level', () => {
+test("the sum of its containers' requests, for resources that cannot be requested at Pod level", () => {
   const disk = (amount: string) => ({ requests: { 'ephemeral-storage': amount } });
   const containers = [container('1', { resources: disk('1Ki') })];
   const spec = { containers, resources: { requests: { cpu: '4', memory: '1Gi' } } };

@@ -48,7 +48,7 @@ test('removes the finalizers of orphans one by one, and deletes the Pods in batc
   expect(count('delete pods')).toBe(1);
 });
 
-test('stops thousands of orphans with the same write concurrency as launches, and never exceeds that concurrency', async () => {
+test('stops thousands of orphaned Pods with as many concurrent writes as launches use, and never more', async () => {
   const clock = all.api.clock as FakeClock;
   const writeMs = 10;
   const pods = some(1_200);
@@ -86,7 +86,7 @@ test('stops thousands of orphans with the same write concurrency as launches, an
 const instancesIn = (selector: string): number =>
   /in \((.*)\)/.exec(selector)?.[1]?.split(',').length ?? 0;
 
-test('deletes Pods individually without the deletecollection permission', async () => {
+test('deletes Pods individually if the operator lacks the deletecollection permission', async () => {
   refused = /^deletecollection/;
   await stop(some(3));
   expect(left()).toEqual([]);
@@ -121,7 +121,7 @@ test('only removes the finalizer from a Pod that another client has already dele
   expect([count('patch pods'), count('delete'), count('delete pods shop-0-0')]).toEqual([2, 1, 1]);
 });
 
-test('an overloaded API server gets no further requests', async () => {
+test('stops sending requests when the API server is overloaded', async () => {
   const busy = new Proxy(kube, {
     get: (target, name: keyof KubeApi) =>
       name === 'deleteAll'
@@ -133,7 +133,7 @@ test('an overloaded API server gets no further requests', async () => {
 });
 
 test.each([1, 3])(
-  'does not stop %i deleted Pods again before the watch reports the deletion',
+  'does not repeat the requests for %i deleted Pods while the watch has not yet reported their deletion',
   async (many) => {
     const free: Pod[] = [];
     const patch = async <T extends KubeObject>(

@@ -100,7 +100,7 @@ describe('how a task with a health check ended', () => {
     expect([last?.state, last?.healthy]).toEqual([state, healthy]);
   });
 
-  test('with a failure threshold of 1, a task that was ready until it ended does not count as killed', () => {
+  test('a task that was ready until it ended does not count as killed, even with a failure threshold of 1', () => {
     const task = { health_check: { ...HEALTH.health_check, consecutive_failures: 1 } };
     const end = { exitCode: 143, at: 31 };
     expect(lastOf({ task, ready: false, changedAt: 31, end })?.state).toBe('TASK_FAILED');

@@ -36,7 +36,7 @@ describe('a task', () => {
       readySinceMs: Date.UTC(2026, 0, 1, 0, 0, 2),
     });
   });
-  test('gets its borrowed CPU from an extended resource and its memory from an annotation if it is revocable', () => {
+  test('that is revocable has its borrowed CPU read from an extended resource, and its memory from an annotation', () => {
     const requests = { [REVOCABLE_CPU]: '500', [REVOCABLE_MEMORY]: '1048576' };
     const pod = taskPod({
       tier: 'revocable',
@@ -109,8 +109,8 @@ describe('a task', () => {
   });
 });
 
-describe('a run', () => {
-  test('begins with its first container', () => {
+describe("a task's run", () => {
+  test('starts when its first container starts', () => {
     expect(view(taskPod({ status: ended(0) })).startedAtMs).toBe(Date.UTC(2026, 0, 1, 0, 0, 1));
   });
   test('has no start time if the kubelet rejected the Pod, even though status.startTime is set', () => {
@@ -142,7 +142,7 @@ describe('a run', () => {
     const status = { ...before, phase: 'Failed' as const, conditions: [gone] };
     expect(view(taskPod({ status })).state.state).toBe(state);
   });
-  test("that was evicted starts at the Pod's start time and ends when the Pod became unready", () => {
+  test("lasts from the Pod's start time until the Pod became unready, if the Pod was evicted", () => {
     const terminated = { exitCode: 137, reason: 'ContainerStatusUnknown' };
     const status = {
       phase: 'Failed' as const,

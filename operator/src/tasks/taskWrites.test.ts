@@ -90,7 +90,7 @@ describe('a task that is stopped', () => {
   });
 
   test.each(['kill', 'preempt'] as const)(
-    'counts as exiting on its own if it ends after the kill reason is written but before the deletion (%s)',
+    'does not count as killed if it exits after the kill reason is written but before its Pod is deleted (%s)',
     async (intent) => {
       const pod = runs();
       const kube: Parameters<typeof killTask>[0] = {
@@ -124,7 +124,7 @@ describe('a task that is stopped', () => {
     },
   );
 
-  test('is not mistaken for a replaced Pod when its name contains "uid"', async () => {
+  test('still fails with a conflict on a stale kill if its Pod\'s name contains "uid" (not mistaken for a UID mismatch)', async () => {
     const pod = runs('guid');
     all.report(pod.metadata.name, { ...RUNNING, message: 'all is well' });
     await expect(killTask(all.kube, taskViewOf(pod), ORDER)).rejects.toMatchObject({
@@ -367,7 +367,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
     expect(stored(pod).metadata.labels?.[LABEL.jobUid]).toBe('uid-shop');
   });
 
-  test('is cleared of a stop intent that an earlier process wrote', async () => {
+  test('loses the intent annotation left by an earlier operator process when its eviction is blocked', async () => {
     const pod = runs();
     all.api.patch(PODS, { name: pod.metadata.name, namespace: 'apps' }, 'merge', {
       metadata: { annotations: { [ANNOTATION.intent]: 'drain' } },

@@ -6,7 +6,7 @@ export function whyUnbound(pod: Pod): string {
   const { metadata, spec, status } = pod;
   const gate = foreignGateOf(pod);
   if (gate !== undefined)
-    return `waits until its scheduling gate ${gate} is removed, which a webhook of the cluster has added`;
+    return `waits until its scheduling gate ${gate} is removed; an admission webhook added that gate`;
   const scheduled = status?.conditions?.find((condition) => condition.type === 'PodScheduled');
   const message = scheduled?.reason === 'Unschedulable' ? scheduled.message : undefined;
   const why = message === undefined ? '' : `: ${message.replace(/[.\s]+$/, '')}`;

@@ -51,7 +51,7 @@ test('sums pending instances by role and tier, with the longest wait', () => {
   ]);
 });
 
-test('counts pending non-revocable instances as owed to their role, for both template forms', () => {
+test("counts pending non-revocable instances in their role's owedTasks, whether the job has a template or a podTemplate", () => {
   const wait = (name: string, spec: object): void =>
     make(SERVICE_JOBS, name, { role: 'web', ...spec }, { counts: { pending: 2 } });
   const resources = { requests: { cpu: '500m' } };
@@ -63,7 +63,7 @@ test('counts pending non-revocable instances as owed to their role, for both tem
   expect([...health([web]).owedTasks]).toEqual([['web', 4]]);
 });
 
-test('counts a deleted task as held if its Pod still exists ten minutes after it should have been removed', async () => {
+test('counts a deleted task in heldTasks if its Pod still exists ten minutes after it should have been removed', async () => {
   const { name } = all.pod(taskPod({ status: RUNNING })).metadata;
   await clock.advance(60 * MINUTE_MS);
   expect(health().heldTasks).toBe(0);

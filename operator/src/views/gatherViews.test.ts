@@ -75,7 +75,7 @@ describe('roles', () => {
       tasks: 3,
     });
   });
-  test('without a Role object are shown while they have tasks, with unknown usage', () => {
+  test('are shown even without a Role object while they have tasks, with unknown usage', () => {
     expect(roleViews(input).find((view) => view.role === 'loose')).toMatchObject({
       weight: 1,
       tasks: 1,
@@ -89,7 +89,7 @@ describe('roles', () => {
     const web = roleViews(operator.set.viewInput()).find((view) => view.role === 'web');
     expect(web).toMatchObject({ offered: offer.resources, consumed: { cpus: 2000 } });
   });
-  test('that only have an offer are shown, with a share of zero', async () => {
+  test('are shown with a share of zero if they have only an offer', async () => {
     const offer = await operator.hoard(clock, 'idle');
     const idle = roleViews(operator.set.viewInput()).find((view) => view.role === 'idle');
     expect(idle).toMatchObject({ offered: offer.resources, dominantSharePpm: 0 });
@@ -113,7 +113,7 @@ test("lists jobs by kind and name, and groups a framework's tasks under its name
   ]);
 });
 
-test('lists agents with allocatable, foreign, allocated and used resources', () => {
+test('lists agents with their resources: allocatable, requested by non-Mezzo Pods, allocated and used', () => {
   expect(agentViews(input)).toMatchObject([
     {
       agent: 'node-1',

@@ -129,7 +129,7 @@ describe('metric names', () => {
     countEverything();
     expect(servedMetrics(await metrics.render(views()))).toEqual(listedMetrics(OPERATOR_METRICS));
   });
-  test('end in a base unit or in the name of the counted thing', () => {
+  test('end in a base unit or in a noun for the items counted', () => {
     for (const name of Object.keys(OPERATOR_METRICS))
       expect(name).toMatch(
         /^mezzo_.*(total|seconds|bytes|cores|ratio|tasks|leader|objects|frameworks|streams|agents)$/,

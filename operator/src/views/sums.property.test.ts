@@ -98,7 +98,7 @@ async function runCluster(tasks: readonly Task[], offeredRole: string) {
   return { all, operator, feedRow };
 }
 
-test('views, statuses and the feed agree with a recount of tasks and offers', async () => {
+test('the totals in views, statuses and the feed match totals recomputed from tasks and offers', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(taskShape, { maxLength: 7 }),

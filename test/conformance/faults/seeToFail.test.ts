@@ -13,11 +13,11 @@ afterAll(() => right?.stop());
 const unproven = (rules: readonly Rule[]): ReturnType<typeof seeToFail> =>
   seeToFail(rules, { ...right.suite, rules: [] }, right.hosts);
 
-test('every rule fails on a server with a fault that targets that rule', async () => {
+test('every conformance rule fails when the fault written for it is injected into the server', async () => {
   expect(await unproven(ALL_RULES)).toEqual([]);
 }, 400_000);
 
-test('reports a rule that has no fault, and a rule that passes despite its fault', async () => {
+test('reports a rule for which no fault is defined, and a rule that still passes when its fault is injected', async () => {
   const blind = { title: 'it checks nothing', run: () => Promise.resolve() };
   const found = await unproven([
     { ...blind, id: '9.9/new' },
@@ -29,6 +29,6 @@ test('reports a rule that has no fault, and a rule that passes despite its fault
   ]);
 });
 
-test('every fault refers to an existing rule', () => {
+test('every injectable fault refers to an existing conformance rule', () => {
   expect(idlePatterns(ALL_RULES)).toEqual([]);
 });

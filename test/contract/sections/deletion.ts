@@ -28,7 +28,7 @@ export function deletionContract(env: () => ContractEnv): void {
       );
 
   describe('delete', () => {
-    test('removes an object without finalizers; a second delete is notFound', async () => {
+    test('removes an object that has no finalizers; a second delete fails with notFound', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('gone')));
       await kube.delete(CONFIG_MAPS, made.metadata);
@@ -64,7 +64,7 @@ export function deletionContract(env: () => ContractEnv): void {
       });
     });
 
-    test('an object stays until its finalizer is removed, and the delete request raises its generation', async () => {
+    test('keeps an object until its finalizer is removed, and increments its generation', async () => {
       const { kube, namespace } = env();
       const asked = serviceJob(namespace, freshName('held'));
       const made = await kube.create(jobRef, {
@@ -169,7 +169,7 @@ export function deletionContract(env: () => ContractEnv): void {
     });
   });
 
-  describe('delete of a Pod', () => {
+  describe('deleting a Pod', () => {
     test('is immediate if the Pod is not bound to a node', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(PODS, podOf(namespace, freshName('unbound')));
@@ -216,19 +216,19 @@ export function deletionContract(env: () => ContractEnv): void {
       return endMs - gracePeriodSeconds * 1000 - requestedMs;
     };
 
-    test('a shorter grace period is counted from the first delete request', async () => {
+    test('again with a shorter grace period counts that period from the first delete request', async () => {
       expect(await secondDeletion(5)).toBe(0);
     }, 20_000);
 
     testFrom(33)(
-      "the kubelet's final delete, with no grace period, resets the deletion timestamp",
+      'again with no grace period, as the kubelet finally does, resets the deletion timestamp',
       async () => {
         expect(await secondDeletion(0)).toBeGreaterThanOrEqual(2000);
       },
       20_000,
     );
 
-    test("a grace period in the request overrides the Pod's grace period", async () => {
+    test("with a grace period in the request overrides the Pod's own grace period", async () => {
       const { kube, namespace } = env();
       const made = await kube.create(
         PODS,

@@ -14,7 +14,7 @@ import {
 
 export function patchContract(env: () => ContractEnv): void {
   describe('merge patch', () => {
-    test('merges maps, removes nulls, keeps the rest', async () => {
+    test('merges maps, removes fields set to null, and keeps all other fields', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(
         CONFIG_MAPS,

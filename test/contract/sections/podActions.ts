@@ -58,7 +58,7 @@ export function podActionContract(env: () => ContractEnv): void {
   const now = (pod: Pod): Promise<Pod> => env().kube.get<Pod>(PODS, pod.metadata);
 
   describe('evict', () => {
-    test('without a disruption budget, deletes the Pod with the grace period and marks it as disrupted', async () => {
+    test('deletes a Pod that has no disruption budget, using the grace period, and marks it as disrupted', async () => {
       const pod = await runningPod(freshName('app'));
       await env().kube.evict(pod.metadata, { gracePeriodSeconds: 7 });
       const after = await now(pod);

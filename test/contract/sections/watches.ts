@@ -143,7 +143,7 @@ export function watchContract(env: () => ContractEnv): void {
   });
 
   describe('after compaction', () => {
-    test('an old watch and an old continue token fail as gone; a new list and watch work', async () => {
+    test('an old watch and an old continue token fail with the error "gone"; a new list and a new watch succeed', async () => {
       const { kube, namespace, compact } = env();
       const stem = freshName('compact');
       const make = async (suffix: string): Promise<ConfigMap> => {

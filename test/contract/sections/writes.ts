@@ -53,7 +53,7 @@ export function writeContract(env: () => ContractEnv): void {
       await expect(kube.create(PODS, badLabel)).rejects.toMatchObject({ code: 'invalid' });
     });
 
-    test('a resourceVersion on a new object is refused', async () => {
+    test('rejects a new object that has a resourceVersion', async () => {
       const { kube, namespace } = env();
       const object = configMap(namespace, freshName('versioned'));
       const versioned = { ...object, metadata: { ...object.metadata, resourceVersion: '5' } };
@@ -65,7 +65,7 @@ export function writeContract(env: () => ContractEnv): void {
       });
     });
 
-    test('a custom resource starts at generation 1, with defaults instead of the status it was sent with', async () => {
+    test('a custom resource starts at generation 1, gets its defaults, and loses any status in the request', async () => {
       const { kube, namespace } = env();
       const asked = { ...serviceJob(namespace, freshName('fresh')), status: { replicas: 7 } };
       const made = await kube.create(jobRef, asked);
@@ -74,7 +74,7 @@ export function writeContract(env: () => ContractEnv): void {
       expect(made.spec).toMatchObject({ tier: 'preemptible', template: { killGraceSeconds: 30 } });
     });
 
-    test('a Pod starts Pending whatever status it was sent with', async () => {
+    test('a Pod starts as Pending, regardless of the status in the request', async () => {
       const { kube, namespace } = env();
       const asked: Pod = { ...podOf(namespace, freshName('pod')), status: { phase: 'Running' } };
       const made = await kube.create(PODS, asked);
@@ -88,7 +88,7 @@ export function writeContract(env: () => ContractEnv): void {
       expect(made.metadata.generation).toBe(1);
     });
 
-    test('a Node keeps the status it was sent with', async () => {
+    test('a Node keeps the status given in the request', async () => {
       const { kube } = env();
       const made = await kube.create<Node>(NODES, nodeOf(freshName('node')));
       expect(made.status?.allocatable?.['cpu']).toBe('4');
@@ -173,7 +173,7 @@ export function writeContract(env: () => ContractEnv): void {
 
     // Older Kubernetes versions return a conflict, because they compare the given uid with the
     // missing object's empty uid.
-    testFrom(34)('a missing object is notFound', async () => {
+    testFrom(34)('fails with notFound for a missing object', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('missing')));
       await kube.delete(CONFIG_MAPS, made.metadata);
@@ -202,7 +202,7 @@ export function writeContract(env: () => ContractEnv): void {
       expect(third.metadata.labels).toEqual({ a: 'b' });
     });
 
-    test('a write to status touches nothing else', async () => {
+    test('a write to the status subresource changes only the status', async () => {
       const { kube, namespace } = env();
       const first = await kube.create(jobRef, serviceJob(namespace, freshName('status')));
       const asked: ServiceJobObject = {
@@ -249,7 +249,7 @@ export function writeContract(env: () => ContractEnv): void {
       expect(lost?.reason).toMatchObject({ code: 'conflict' });
     });
 
-    test('an aborted call rejects as unavailable, whether or not the request was sent', async () => {
+    test('an aborted call fails with the error "unavailable", whether or not the request was sent', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('abort')));
       const signal = AbortSignal.abort(new Error('too late'));

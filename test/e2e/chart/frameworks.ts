@@ -233,7 +233,7 @@ async function directoryOf(id: string): Promise<string> {
 }
 
 export function chartFrameworksSuite(shared: () => ChartCluster): void {
-  describe('frameworks and operators of a cluster with the chart', () => suite(shared));
+  describe('frameworks and operators in a cluster installed with the chart', () => suite(shared));
 }
 
 function suite(shared: () => ChartCluster): void {

@@ -25,7 +25,7 @@ let notes: string;
 export function installedSuite(shared: () => ChartCluster): void {
   const jobs = new LastingJobs(shared);
 
-  describe('installed with its defaults', () => {
+  describe('the chart installed with its default values', () => {
     beforeAll(async () => {
       cluster = shared();
       notes = await installChart(cluster);
@@ -68,7 +68,7 @@ export function installedSuite(shared: () => ChartCluster): void {
       expect(printed.join('')).toMatch(/Phase: +Succeeded/);
     }, 240_000);
 
-    test("the chart's notes warn that no journal is kept if volumes must be created manually", () => {
+    test("the chart's notes warn that no journal is stored if the cluster's volumes must be created manually", () => {
       expect(notes).toContain('No journal is kept');
     });
 

@@ -65,7 +65,7 @@ export function journalSuite(cluster: () => ChartCluster): void {
       await cluster().apply(listOf(roleOf('fails'), FAILING));
     }, 400_000);
 
-    test('both operators report how a task ended, even after they and the journal Pod are replaced', async () => {
+    test('both operator replicas report how a task ended, even after their Pods and the journal Pod are replaced', async () => {
       await eventually('both operators to know', 120_000, isKnown);
       const all = 'app.kubernetes.io/component in (operator, journal)';
       await cluster().kubectl(['delete', 'pods', '-n', NAMESPACE, '-l', all]);

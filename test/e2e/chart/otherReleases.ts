@@ -30,7 +30,7 @@ export function otherReleasesSuite(cluster: () => ChartCluster): void {
     await cluster().helm('helm', ...args, ...cluster().values, ...values);
   };
 
-  describe('beside another release', () => {
+  describe('with another Helm release already installed', () => {
     beforeAll(async () => {
       await needChart(cluster());
       await jobs.start();

@@ -56,7 +56,7 @@ export function uninstallSuite(shared: () => ChartCluster): void {
     }, STEP_MS);
 
     test(
-      'uninstalling a release without CRDs keeps jobs and tasks, and leaves no object waiting for the operator',
+      'uninstalling a release but not its CRDs keeps jobs and tasks, and leaves no object waiting for the operator',
       async () => {
         const before = await jobs.runs();
         await cluster.helm('helm', 'uninstall', RELEASE, ...WAITING);
@@ -75,7 +75,7 @@ export function uninstallSuite(shared: () => ChartCluster): void {
     );
 
     test(
-      'helm 3 installs a new release over the kept objects, and the operator adopts the running tasks',
+      'helm 3 installs a new release over the remaining objects, and the operator adopts the running tasks',
       async () => {
         const before = await jobs.runs();
         const install = ['install', AGAIN, CHART, '--take-ownership', ...WAITING];

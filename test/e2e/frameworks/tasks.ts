@@ -188,7 +188,7 @@ function suite(): void {
   );
 
   test(
-    "a task's port is reachable on the host, its files and secret arrive, and failed health checks kill it",
+    "a task's port is reachable on the host, the task receives its files and secret, and failed health checks kill it",
     async () => {
       framework.launch(web);
       await until(
@@ -282,7 +282,7 @@ function suite(): void {
   );
 
   test(
-    'a task that writes more to its sandbox than the disk it requested fails',
+    'a task fails if its sandbox grows beyond the disk space that it requested',
     async () => {
       await until('it to end', () => hasEnded('flood'), 3 * MINUTE);
       expect(framework.lastOf('flood')).toMatchObject({

@@ -67,7 +67,7 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
 
   describe('the example jobs', () => {
     test(
-      "notes: data written by one instance's sidecar is available to its replacement",
+      'the "notes" job: data written by an instance\'s sidecar is still there after the instance is replaced',
       async () => {
         await apply('notes.yaml');
         await ready('notes');
@@ -90,7 +90,7 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
     );
 
     test(
-      'checkout preempts nightly in a full cluster, and nightly later gets the capacity back',
+      'the "checkout" job preempts the "nightly" job in a full cluster, and "nightly" later gets the capacity back',
       async () => {
         await apply('nightly.yaml');
         const fills = async (): Promise<boolean> => (await running('nightly')).length === 16;

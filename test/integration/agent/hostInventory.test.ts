@@ -29,14 +29,14 @@ describeOnLinux(`this machine${why}`, () => {
     expect(readErrors).toEqual([]);
   });
 
-  test('has the CPU count and memory that Node reports', () => {
+  test('has the CPU count and memory that Node.js reports', () => {
     expect(inventory.cpu?.threads).toBe(os.cpus().length);
     expect(inventory.cpu?.cores).toBeLessThanOrEqual(os.cpus().length);
     const totalBytes = inventory.memory?.totalBytes ?? 0;
     expect(Math.abs(totalBytes - os.totalmem())).toBeLessThan(os.totalmem() / 100);
   });
 
-  test('has the kernel release that Node reports', () => {
+  test('has the kernel release that Node.js reports', () => {
     expect(inventory.kernel?.release).toBe(os.release());
     expect([1, 2]).toContain(inventory.kernel?.cgroupVersion);
   });

@@ -152,7 +152,7 @@ describe('authorization of subscriptions', () => {
       expect(await attempt(clientWith(authorization))).toContain('SUBSCRIBE: 401');
   });
 
-  test('reports each missing permission in turn, and once all are granted creates Pods as the principal', async () => {
+  test('reports missing permissions one at a time; once all are granted, Pods are created as the principal', async () => {
     const bearer = `Bearer ${await tokenOf('runner', 'team-a', '--audience', 'mezzo')}`;
     expect(await attempt(clientWith(bearer))).toContain(
       'lacks the permission to offer roles.mezzo.dev "eng/web"',

@@ -289,7 +289,7 @@ describe('RBAC', () => {
     expect(await mayGet('secrets/db', 'web')).toBe('no');
   });
 
-  test("the edit role can manage a namespace's jobs, the view role can read them, and neither can change quotas", async () => {
+  test('the "edit" role can manage a namespace\'s jobs, the "view" role can read them, and neither can change quotas', async () => {
     for (const role of ['view', 'edit'])
       await cluster.kubectl([
         'create',
@@ -577,7 +577,7 @@ describe("the admission policy for the operator's account", () => {
     await cluster.kubectl(['delete', 'pod', 'many-2', '-n', 'web', '--wait=false']);
   });
 
-  test('allows evicting tasks only', async () => {
+  test('allows evicting only Pods that are tasks', async () => {
     const evict = (name: string) => {
       const path = `/api/v1/namespaces/web/pods/${name}/eviction`;
       const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } };
@@ -733,7 +733,7 @@ describe("the admission policy for the operator's volumes", () => {
 });
 
 describe('the admission policy for agents', () => {
-  test('an agent writes the status of its own node and of no other', async () => {
+  test('an agent can write only the status of its own node', async () => {
     for (const name of ['node-a', 'node-b'])
       await cluster.apply(
         toYaml([

@@ -58,7 +58,7 @@ describe('chart', () => {
     expect(await staleCrds()).toEqual([]);
   });
 
-  test('detects a stale, a missing and a foreign copy of a CRD', async () => {
+  test('detects a CRD copy that is stale, is missing, or has no source in crds/', async () => {
     const source = await mkdtemp(join(scratch, 'source-'));
     const chart = await mkdtemp(join(scratch, 'chart-'));
     const crd = 'metadata:\n  name: x\n  labels:\n    app.kubernetes.io/part-of: mezzo\nspec:\n';

@@ -90,7 +90,7 @@ describe('image', () => {
     await rm(second.path);
   }, 240_000);
 
-  test('holds Node, its libraries, certificates and the programs', async () => {
+  test("contains Node.js, its libraries, certificates and Mezzo's programs", async () => {
     const layer = join(scratch, 'layer.tar');
     const name = await layerOf(join(scratch, 'first.tar'));
     await exec('sh', ['-c', 'tar -xOf "$0" "$1" > "$2"', join(scratch, 'first.tar'), name, layer]);

@@ -156,14 +156,14 @@ describe.each([SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS])('$kind:', (ref) => {
     await create(ref, 'reader', template, { ...BOB, dryRun: true });
   });
 
-  test('a template that reads nothing needs no permission to create Pods', async () => {
+  test('a template that references no Secret, ConfigMap or claim needs no permission to create Pods', async () => {
     for (const template of [PLAIN, MOUNTS({ emptyDir: {} })])
       await create(ref, 'plain', template, { ...ANN, dryRun: true });
   });
 });
 
 describe('changes to existing jobs', () => {
-  test('a user without Pod permission cannot patch or update a job to read a Secret', async () => {
+  test('a user who may not create Pods cannot patch or update a job so that it reads a Secret', async () => {
     const plain = await create(SERVICE_JOBS, 'later', PLAIN, ANN);
     const spec = { role: '*', template: READS_A_SECRET };
     await expect(patch(SERVICE_JOBS, 'later', spec, ANN)).rejects.toThrow(REFUSED);
@@ -218,14 +218,14 @@ const anyPod = (): object => ({
 
 describe('a podTemplate', () => {
   test.each([SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS])(
-    'in a $kind, requires permission to create Pods even if it reads nothing',
+    'in a $kind requires permission to create Pods, even if it references no Secret, ConfigMap or claim',
     async (ref) => {
       await expect(create(ref, 'any', anyPod(), ANN)).rejects.toThrow(REFUSED);
       await create(ref, 'any', anyPod(), { ...BOB, dryRun: true });
     },
   );
 
-  test('cannot replace a plain template without permission to create Pods', async () => {
+  test('cannot replace a plain template unless the user may create Pods', async () => {
     const spec = { template: null, podTemplate: anyPod() };
     await create(SERVICE_JOBS, 'turned', PLAIN, ANN);
     await expect(patch(SERVICE_JOBS, 'turned', spec, ANN)).rejects.toThrow(REFUSED);
@@ -259,7 +259,7 @@ describe('a podTemplate', () => {
     await create(ADHOC_JOBS, 'pods-1', anyPod(), OPERATOR);
   });
 
-  test("in a Framework, also requires permission to create Pods, because the framework's tasks run its image", async () => {
+  test("in a Framework also requires permission to create Pods, because the framework's tasks run the template's image", async () => {
     const framework = {
       apiVersion: API_VERSION,
       kind: 'Framework',

@@ -64,7 +64,7 @@ test.each(['helm', 'helm3'] as const)(
   120_000,
 );
 
-test('the kubectl commands in the release notes work', async () => {
+test('the kubectl commands in the notes that helm install prints all work', async () => {
   const { stdout } = await install('helm', 'noted', '--take-ownership');
   const commands = [...stdout.matchAll(/^ +kubectl (get .+?)(?: +#.*)?$/gm)];
   expect(commands.length).toBeGreaterThan(1);

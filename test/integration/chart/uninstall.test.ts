@@ -250,7 +250,7 @@ describe('uninstall', () => {
     await clear();
   }, 120_000);
 
-  test("works with the hook's arguments after the Deployment is deleted, and waits for the operator's Pods", async () => {
+  test("runs with the Helm hook's arguments after the Deployment is deleted, and waits for the operator's Pods to end", async () => {
     await installSomething();
     await cluster.apply(toYaml([hook]));
     await holdOperatorPods();

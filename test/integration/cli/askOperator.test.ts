@@ -103,7 +103,7 @@ test('update waits until all instances have the new template, and diff lists the
   await all.remove(SERVICE_JOBS, 'web');
 }, 180_000);
 
-test('task history survives deletion of the Pod and the job, and an operator restart', async () => {
+test('task history survives an operator restart and the deletion of the Pod and the job', async () => {
   await all.make(SERVICE_JOBS, 'gone', { role: 'web', template: template('100m') });
   const [pod] = await all.running('gone', 1);
   const { name = '' } = pod?.metadata ?? {};

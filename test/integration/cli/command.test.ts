@@ -90,7 +90,7 @@ describe('jobs', () => {
     expect(await mezzo('job', 'status', 'sj/web', '-o', 'yaml')).toMatch(/^kind: ServiceJob$/m);
   });
 
-  test('`job why` prints the same reason as kubectl describe', async () => {
+  test('have the same reason in `job why` as in kubectl describe', async () => {
     const said = (await mezzo('job', 'why', 'web')).trimEnd();
     expect(said).toBe(WHY);
     const { stdout } = await cluster.kubectl(['describe', 'sj', 'web']);
@@ -136,7 +136,7 @@ describe('jobs', () => {
     for (const name of ['one', 'two']) await mezzo('job', 'kill', name);
   });
 
-  test('return to their own template after `rollback --undo`', async () => {
+  test('return to the template in their spec after `rollback --undo`', async () => {
     await mezzo('job', 'rollback', 'web', '--undo');
     expect(await specOf(`${JOBS}/servicejobs/web`)).not.toHaveProperty('update.revision');
   });
@@ -228,7 +228,7 @@ async function letMove(user: string): Promise<void> {
   await cluster.kubectl(['create', 'rolebinding', user, `--role=${user}`, `--user=${user}`]);
 }
 
-test('a running Deployment is taken over once its job is ready', async () => {
+test('a job takes over from a running Deployment once the job is ready', async () => {
   const { api } = cluster;
   const core = '/api/v1/namespaces/default/services';
   const apps = '/apis/apps/v1/namespaces/default/deployments';

@@ -60,7 +60,7 @@ async function store(kind: string, name: string, status?: object): Promise<strin
   return path;
 }
 
-describe('definitions', () => {
+describe('custom resource definitions', () => {
   test.each(KINDS)(
     '$ref.plural is served, and its CEL rules fit the cost budget',
     async ({ ref }) => {
@@ -184,7 +184,7 @@ describe('an invalid image name stored before the validation rule existed', () =
     spec: { role: 'eng', template: { image, resources: { cpus: 1 } } },
   });
 
-  test('is kept, and its job can still be updated', async () => {
+  test('stays in the job, and the job can still be updated', async () => {
     const { body: today } = await cluster.api.call('GET', CRD);
     const before = JSON.parse(JSON.stringify(today), (field, value) =>
       field === 'image' ? { ...value, 'x-kubernetes-validations': [] } : value,
@@ -346,7 +346,7 @@ describe('kubectl', () => {
     await cluster.api.call('DELETE', path);
   });
 
-  test('scale changes spec.instances and autoscalers find the selector', async () => {
+  test('scale changes spec.instances, and the scale subresource exposes the selector for autoscalers', async () => {
     const path = await store('ServiceJob', 'scaled', {
       observedGeneration: 1,
       replicas: 1,
@@ -361,7 +361,7 @@ describe('kubectl', () => {
     await cluster.api.call('DELETE', path);
   });
 
-  test("applying a manifest keeps an autoscaler's instance count, unless the manifest sets instances", async () => {
+  test('apply keeps the instance count set by an autoscaler, unless the manifest sets instances', async () => {
     const file = join(await mkdtemp(join(tmpdir(), 'grown-')), 'job.json');
     const apply = async (named: object): Promise<void> => {
       const template = { image: `web:${Object.keys(named).length}`, resources: { cpus: 1 } };

@@ -69,7 +69,7 @@ async function newNamespace(name: string): Promise<void> {
   await kube.create<KubeObject>(NAMESPACES, { metadata: { name } });
 }
 
-test('classifies Pod creation errors for a missing service account, an uncomputed quota and a full quota', async () => {
+test('classifies Pod creation errors: a missing service account, and a ResourceQuota that has no status yet or is used up', async () => {
   await newNamespace('team');
   expect(await answerIn('team', 'undecided')).toContain('error looking up service account');
   await cluster.kubectl(['create', 'serviceaccount', 'default', '-n', 'team']);

@@ -104,7 +104,7 @@ const waitMs = (ms: number): Promise<void> => new Promise((resolve) => setTimeou
 const isSorted = (values: readonly string[]): boolean =>
   values.every((value, index) => index === 0 || Number(values[index - 1]) <= Number(value));
 
-describe('two contenders on the real API server', () => {
+describe('two leader election candidates on the real API server', () => {
   test('while the leader renews, the other stays passive', async () => {
     const [, standby] = await leaderAndStandby();
     await waitMs(8_000);

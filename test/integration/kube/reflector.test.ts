@@ -54,7 +54,7 @@ const put = async (name: string, value = ''): Promise<void> => {
 const drop = (name: string): Promise<void> => direct.delete(CONFIG_MAPS, { namespace, name });
 
 describe('the reflector on a real API server', () => {
-  test('1,200 objects arrive in pages, then every change arrives by watch', async () => {
+  test('lists 1,200 objects in pages, then receives every change through a watch', async () => {
     const all = Array.from({ length: 1_200 }, (_, index) => `o-${index}`);
     await Promise.all(all.map((name) => put(name)));
     const { cache, reflector, same } = reflect({ pageSize: 100 });
@@ -177,7 +177,7 @@ describe('the reflector on a real API server', () => {
     expect(seen).toEqual(['added mine', 'modified mine', 'added other']);
   }, 60_000);
 
-  test('stop leaves no watch open at the server', async () => {
+  test('leaves no watch open on the server after it is stopped', async () => {
     const watchCount = async (): Promise<number> => {
       const metrics = await cluster.kubectl(['get', '--raw', '/metrics']);
       const line = metrics

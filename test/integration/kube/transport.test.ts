@@ -154,7 +154,7 @@ describe('connections', () => {
 });
 
 describe('limits of the server', () => {
-  test('a 429 is a typed error for writes, is retried for reads, and does not stop a reflector', async () => {
+  test('a 429 response fails a write with a typed error, is retried for a read, and does not stop a reflector', async () => {
     const codes = new Map<string, number>();
     const worker = client({
       token,
@@ -387,7 +387,7 @@ test("a lease renewal does not wait behind a burst of the client's own writes", 
   expect(clock.monotonicMs() - startMs).toBeGreaterThan(1_500);
 }, 60_000);
 
-test('a watch delivers an already known version as a bookmark, and later versions as Pods without managedFields', async () => {
+test('a watch delivers a Pod version that the caller already has as a bookmark, and later versions without managedFields', async () => {
   // Use the default namespace, whose service account already exists.
   const key = { name: 'watched', namespace: 'default' };
   const { resourceVersion } = await api.list(PODS, { namespace: key.namespace });

@@ -97,7 +97,7 @@ test('a revocable job starts no Pods if they would not be BestEffort, and report
   await all.remove(SERVICE_JOBS, 'peer');
 }, 60_000);
 
-test('a template that the namespace rejects stops no instance, and rolls out once the namespace allows it', async () => {
+test('a template whose Pods are rejected in the namespace stops no instance, and rolls out once such Pods are allowed', async () => {
   await all.make(SERVICE_JOBS, 'proper', { role: 'web', podTemplate: podTemplate() });
   const [before] = await all.running('proper', 1);
   await level('=baseline');

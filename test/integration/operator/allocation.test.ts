@@ -49,8 +49,8 @@ afterEach(async () => {
     );
 }, 60_000);
 
-describe('amounts in status', () => {
-  test('Role, Quota and Agent status agree about the same tasks', async () => {
+describe('resource amounts in status', () => {
+  test('the statuses of Role, Quota and Agent report consistent amounts for the same tasks', async () => {
     await job('sum', { instances: 3, template: template('250m') });
     await all.running('sum', 3);
     await eventually('the figures to arrive', async () => {
@@ -97,7 +97,7 @@ describe('amounts in status', () => {
 });
 
 describe('preemption', () => {
-  test('a production task preempts the least damaging preemptible task, and events record it', async () => {
+  test('a production task preempts the preemptible task whose loss costs least, and events record the preemption', async () => {
     // Make `cheap` older by at least a second, to show that it is chosen for its low priority and
     // not for its age.
     await job('cheap', { tier: 'preemptible', template: template('1') });
@@ -231,7 +231,7 @@ describe('maintenance', () => {
 });
 
 describe('a Reservation', () => {
-  test('is bound, excludes other roles, and serves its own role', async () => {
+  test('is bound to an agent, and only its own role can use the reserved resources', async () => {
     await all.make(ROLES, 'ops', { path: 'ops' });
     await all.make(RESERVATIONS, 'kept', {
       role: 'ops',

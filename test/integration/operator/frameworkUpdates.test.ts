@@ -179,7 +179,7 @@ describe('an operator killed with -9', () => {
     );
   }, 120_000);
 
-  test('removes all Pods of a framework that was torn down before the crash, even with unacknowledged updates', async () => {
+  test('removes all Pods of a framework torn down before the crash, even Pods with unacknowledged updates', async () => {
     framework.launch(task('left-1'), task('left-2'));
     await update('left-1', 'TASK_STARTING');
     const pod = await eventually('its Pod', () => podOf('left-2'));

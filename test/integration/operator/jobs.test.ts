@@ -71,7 +71,7 @@ describe('a ServiceJob', () => {
     );
   }, 120_000);
 
-  test("runs a Deployment's Pod template, and does not restart when the template gains Kubernetes defaults", async () => {
+  test("runs a Deployment's Pod template, and restarts no task when Kubernetes default values are added to the template", async () => {
     const podTemplate = templateOfDeployment('registry.example/app:1');
     await all.make(SERVICE_JOBS, 'pasted', { role: 'web', podTemplate });
     const [pod] = await all.running('pasted', 1);
@@ -117,7 +117,7 @@ describe('a ServiceJob', () => {
     await all.remove(SERVICE_JOBS, 'pasted');
   }, 120_000);
 
-  test('reports the Pod fields that the cluster drops, and charges quota only for the remaining fields', async () => {
+  test('reports the Pod fields that the API server drops, and counts only the remaining fields against the quota', async () => {
     await all.make(ROLES, 'lossy', { path: 'lossy' });
     await all.make(QUOTAS, 'lossy', { role: 'lossy', limits: { cpus: '200m' } });
     await all.condition(QUOTAS, 'lossy', { type: 'Ready', reason: 'InEffect' });
@@ -168,7 +168,7 @@ describe('a ServiceJob', () => {
     await all.remove(SERVICE_JOBS, 'trainer');
   }, 120_000);
 
-  test('rolls a changed template over its instances one at a time', async () => {
+  test('rolls out a changed template to one instance at a time', async () => {
     await all.make(SERVICE_JOBS, 'roll', {
       role: 'web',
       instances: 3,
@@ -274,7 +274,7 @@ describe('a job that cannot run reports the reason', () => {
       /cpus must be at most 100000/,
     ],
   ])(
-    'for %s, unless the API server rejects the job',
+    'when it requests %s, unless the API server has already rejected the job',
     async (_what, resources, expected) => {
       const spec = { role: 'web', template: template('1', { resources }) };
       const name = 'absurd';

@@ -77,7 +77,7 @@ async function join(role: string): Promise<MesosHttpClient> {
 const cpusOf = (amounts: { readonly [name: string]: string } | undefined): number =>
   (parseQuantity('cpus', amounts?.['cpus'] ?? '0') ?? 0) / 1000;
 
-describe('amounts in status', () => {
+describe('resource amounts in status', () => {
   test("add up to the nodes' capacity across the top-level roles", async () => {
     await all.make(RESERVATIONS, 'kept', {
       role: 'dev',
@@ -110,7 +110,7 @@ describe('amounts in status', () => {
 });
 
 describe('a Quota', () => {
-  test('is rejected with both amounts if its limit is below consumption, and takes effect once consumption is within the limit', async () => {
+  test('with a limit below current consumption is rejected, naming both amounts, and takes effect once consumption fits the limit', async () => {
     await all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '3' } });
     await all.make(SERVICE_JOBS, 'web', { role: 'eng', instances: 3, template: template('600m') });
     await all.running('web', 3);
@@ -142,7 +142,7 @@ describe('a Quota', () => {
       reason: 'GuaranteesAboveCapacity',
     });
     expect(condition.message).toMatch(
-      /add up to 5 with this one, all agents have 4; lower guarantees by 1/,
+      /add up to 5 including this quota, but the cluster has only 4; lower guarantees by 1/,
     );
     const ops = await join('ops');
     await eventually('offers of both agents', () =>
@@ -186,7 +186,7 @@ describe('a Reservation', () => {
     expect(after.status?.agents).toEqual(before.status?.agents);
   }, 180_000);
 
-  test('can be refined for a sub-role, which then has exclusive use of the refined part', async () => {
+  test('can be partly reserved again for a sub-role, which then has exclusive use of that part', async () => {
     const where = { agent: 'mezzo-fake-1' };
     await all.make(RESERVATIONS, 'base', { role: 'dev', resources: { cpus: '1' }, ...where });
     await all.condition(RESERVATIONS, 'base', { type: 'Ready', reason: 'Bound' });
@@ -260,7 +260,7 @@ test('planned maintenance appears in offers, and frameworks with resources on th
   );
 }, 90_000);
 
-test('a framework that never answers its offers gets no new offers for a while, and an event explains why', async () => {
+test('a framework that never accepts or declines its offers gets no new offers for a while, and an event explains why', async () => {
   await all.kill(operator);
   await lead('impatient', ['--offer-timeout-seconds', '2']);
   const ops = await join('ops');

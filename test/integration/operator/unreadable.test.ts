@@ -41,7 +41,7 @@ const metric = async (line: RegExp): Promise<number> => {
   return Number(line.exec(await response.text())?.[1] ?? 0);
 };
 
-describe('objects stored under a looser schema', () => {
+describe('objects that the operator cannot read because they were stored under a looser schema', () => {
   let before: readonly Pod[];
 
   beforeAll(async () => {
@@ -70,7 +70,7 @@ describe('objects stored under a looser schema', () => {
     );
   }, 240_000);
 
-  test('are reported by an event that names the field, and counted', async () => {
+  test('are counted, and are reported by an event that names the invalid field', async () => {
     const notes = await eventually('the events', async () => {
       const found = [...(await all.notesOn('old')), ...(await all.notesOn('eng'))].filter((note) =>
         note.startsWith('Warning Unreadable: '),
@@ -92,7 +92,7 @@ describe('objects stored under a looser schema', () => {
     expect(after).toHaveLength(5);
   }, 90_000);
 
-  test('an unreadable Quota blocks new tasks for its role, and an unreadable Agent blocks new tasks on its node', async () => {
+  test('block new tasks: a Quota for its role, and an Agent on its node', async () => {
     await all.make(SERVICE_JOBS, 'limited', { role: 'eng', template: template('100m') });
     const condition = await all.condition(SERVICE_JOBS, 'limited', {
       type: 'Ready',

@@ -62,7 +62,7 @@ async function waitingPod(name: string): Promise<void> {
   });
 }
 
-test('a deleted claim is recreated and bound, with or without a Pod waiting for it', async () => {
+test('a deleted PersistentVolumeClaim is recreated and bound, whether or not a Pod is waiting for it', async () => {
   const first = await bound();
   await kube.delete(PERSISTENT_VOLUME_CLAIMS, key);
   const second = await bound();

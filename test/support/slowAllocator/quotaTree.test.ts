@@ -25,7 +25,7 @@ function tree(consumed: Readonly<Record<string, number>> = {}, mode: 'mezzo' | '
 }
 
 describe('QuotaTree', () => {
-  test("a role claims its own and its ancestors' guarantees, minus its siblings' unmet guarantees", () => {
+  test("a role is entitled to its own guarantee and its ancestors' guarantees, minus its siblings' unmet guarantees", () => {
     expect(tree().claim('eng/db')).toEqual({ cpus: 5 });
     expect(tree().claim('eng/web')).toEqual({ cpus: 2 });
     expect(tree({ 'eng/db': 3 }).claim('eng/web')).toEqual({ cpus: 2 });
@@ -41,20 +41,20 @@ describe('QuotaTree', () => {
     expect(tree().hardRoom('eng/web')).toEqual({ cpus: 8 });
   });
 
-  test("headroom is withheld from a role for other roles' guarantees, but never for its own guarantee", () => {
+  test("capacity is withheld from a role to cover other roles' guarantees, but never to cover its own guarantee", () => {
     expect(tree().heldFrom('eng/db', {})).toEqual({ cpus: 2 });
     expect(tree().heldFrom('eng/web', {})).toEqual({ cpus: 5 });
     expect(tree().heldFrom('ops', {})).toEqual({ cpus: 5 });
     expect(tree().heldFrom('lab', {})).toEqual({ cpus: 7 });
   });
 
-  test("no headroom is withheld for the part of a guarantee that exceeds an ancestor's limit", () => {
+  test("no capacity is withheld for the part of a guarantee that exceeds an ancestor's limit", () => {
     const tight = new QuotaTree([role('a', {}, { cpus: 2 }), role('a/b', { cpus: 9 })], 'mezzo');
     expect(tight.heldFrom('other', {})).toEqual({ cpus: 2 });
     expect(tight.hardRoom('a/b')).toEqual({ cpus: 2 });
   });
 
-  test('in mesos mode only top-level quotas count, and all their unmet guarantees are withheld', () => {
+  test('in mesos mode only top-level quotas count, and capacity is withheld for all their unmet guarantees', () => {
     expect(tree({}, 'mesos').claim('eng/db')).toEqual({});
     expect(tree({}, 'mesos').roomBesideGuarantees('eng/web')).toEqual({});
     expect(tree({}, 'mesos').heldFrom('eng', { cpus: 1 })).toEqual({ cpus: 6 });

@@ -214,7 +214,7 @@ const failing = (replies: readonly Reply[], isWrong: (reply: Reply) => boolean) 
         `${request}: ${status} ${secrets.join()} ${text.slice(0, 200)}`,
     );
 
-test('every route has probes in knownRoutes.ts', () => {
+test('every route has test requests in knownRoutes.ts', () => {
   const scheduler = [...SCHEDULER_PATHS].map((path) => `POST ${path}`);
   const underMaster = Object.keys(mesos()).map((route) => route.replace(' ', ' /master'));
   const operator = Object.keys({ ...operatorRoutes(hidden), ...mesos() });
@@ -232,7 +232,7 @@ test('every route has probes in knownRoutes.ts', () => {
   );
 });
 
-test('an administrator sees the hidden names, and no response is marked as partial', async () => {
+test('an administrator sees the names that are hidden from other users, and no response is marked as partial', async () => {
   const replies = await walk('admin', ({ reveals, partial }) => (reveals ?? partial) === true);
   const isWrong = ({ probe, status, secrets, isMarked }: Reply): boolean =>
     status !== 200 || isMarked || (probe.reveals === true && secrets.length === 0);
@@ -257,7 +257,7 @@ test.each([
   else expect(paths).toEqual(expect.arrayContaining(showingShop));
 });
 
-test('what-if reports only a count for victims that the caller may not list', async () => {
+test('what-if reports only the number of preemption victims, not their names, if the caller may not list them', async () => {
   const [probe = {}] = operatorRoutes(hidden)['POST /api/what-if'] ?? [];
   const { text } = await ask(SHOPPER, all.operator.url, 'POST /api/what-if', probe);
   expect(JSON.parse(text)).toMatchObject({
@@ -266,7 +266,7 @@ test('what-if reports only a count for victims that the caller may not list', as
   });
 });
 
-test('protected metrics require credentials, and probes do not', async () => {
+test('protected metrics require credentials, and health probes do not', async () => {
   expect((await fetch(`${all.operator.url}/metrics`)).status).toBe(401);
   expect((await fetch(`${all.operator.url}/readyz`)).status).toBe(200);
 });

@@ -46,22 +46,22 @@ spec:
           jsonPath: .status.consumed.mem
         - name: Guarantee CPU
           type: string
-          description: CPUs kept for the role.
+          description: CPUs guaranteed to the role.
           jsonPath: .spec.guarantees.cpus
           priority: 1
         - name: Guarantee Mem
           type: string
-          description: Memory kept for the role.
+          description: Memory guaranteed to the role.
           jsonPath: .spec.guarantees.mem
           priority: 1
         - name: Headroom CPU
           type: string
-          description: CPUs left below the limit.
+          description: CPUs remaining until the limit is reached.
           jsonPath: .status.headroom.cpus
           priority: 1
         - name: Headroom Mem
           type: string
-          description: Memory left below the limit.
+          description: Memory remaining until the limit is reached.
           jsonPath: .status.headroom.mem
           priority: 1
         - name: Ready
@@ -154,7 +154,7 @@ spec:
                       message: an extended resource must be at most 1G (one billion); check the unit
                     - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                       message: >-
-                        resources of mezzo.dev cannot be requested by name; set tier: revocable on the job
+                        mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                         instead
                     - rule: >-
                         !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
@@ -217,7 +217,7 @@ spec:
                       message: an extended resource must be at most 1G (one billion); check the unit
                     - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                       message: >-
-                        resources of mezzo.dev cannot be requested by name; set tier: revocable on the job
+                        mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                         instead
                     - rule: >-
                         !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
@@ -268,8 +268,9 @@ spec:
                       limits:
                         description: >-
                           Maximum resources that tasks of this tier may hold in the role and all roles below
-                          it. Reserved and revocable amounts count too. Checked when a task is launched;
-                          offers are reduced to the amount that tasks of all tiers may still use.
+                          it. Reserved and revocable amounts count too. The limit is checked when a task is
+                          launched. Offers are not per tier: they are capped at the amount that all tiers
+                          together may still use.
                         type: object
                         minProperties: 1
                         maxProperties: 16
@@ -303,8 +304,8 @@ spec:
                             message: an extended resource must be at most 1G (one billion); check the unit
                           - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                             message: >-
-                              resources of mezzo.dev cannot be requested by name; set tier: revocable on the
-                              job instead
+                              mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
+                              instead
                           - rule: >-
                               !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
                               !quantity(string(self['cpus'])).isGreaterThan(quantity('100000000'))
@@ -441,8 +442,8 @@ spec:
                     - type
                 inEffect:
                   description: >-
-                    Amounts in effect. If the spec is refused, these amounts differ from it and the Ready
-                    condition gives the reason.
+                    Amounts in effect. A refused change to the spec does not alter them; the Ready condition
+                    then gives the reason.
                   type: object
                   required:
                     - generation

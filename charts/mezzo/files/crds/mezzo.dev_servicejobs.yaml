@@ -46,7 +46,7 @@ spec:
           jsonPath: .status.counts.pending
         - name: Updated
           type: integer
-          description: Instances of the newest template.
+          description: Instances that have the newest template.
           jsonPath: .status.counts.updated
         - name: Ready
           type: string
@@ -97,8 +97,8 @@ spec:
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 40 && !self.metadata.name.contains('.')
               message: >-
-                metadata.name must be at most 40 characters and hold no dot, so that the names of its tasks
-                and of its Service stay within 63 characters
+                metadata.name must be at most 40 characters and contain no dots, so that the names of its
+                tasks and of its Service stay within 63 characters
           required:
             - spec
           properties:
@@ -140,8 +140,8 @@ spec:
                 strictNumbers:
                   description: >-
                     If true, instance numbers (MEZZO_INSTANCE) always range from 0 to instances - 1, for
-                    programs that divide work by number: scaling down then stops the highest numbers.
-                    Otherwise it stops instances that do not work first, and numbers may have gaps.
+                    programs that divide work by number: scaling down then stops the highest numbers. If
+                    false, scaling down stops instances that are not working first, and numbers may have gaps.
                   type: boolean
                 tier:
                   description: >-
@@ -239,7 +239,7 @@ spec:
                                           must be the name of a Kubernetes object: lower-case letters, digits,
                                           dashes and dots
                                   key:
-                                    description: Key in its data.
+                                    description: Key in the data of the secret or config map.
                                     type: string
                                     minLength: 1
                                     maxLength: 253
@@ -267,7 +267,7 @@ spec:
                                           must be the name of a Kubernetes object: lower-case letters, digits,
                                           dashes and dots
                                   key:
-                                    description: Key in its data.
+                                    description: Key in the data of the secret or config map.
                                     type: string
                                     minLength: 1
                                     maxLength: 253
@@ -301,7 +301,7 @@ spec:
                         type: object
                         properties:
                           prefix:
-                            description: Prefix of the names.
+                            description: Prefix added to each variable name.
                             type: string
                             maxLength: 256
                           secretRef:
@@ -375,7 +375,7 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                     resources:
-                      description: Resources of one task, as request and as limit.
+                      description: Resources of one task, used as both its requests and its limits.
                       type: object
                       minProperties: 1
                       maxProperties: 16
@@ -419,7 +419,7 @@ spec:
                           message: an extended resource must be at most 1G (one billion); check the unit
                         - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                           message: >-
-                            resources of mezzo.dev cannot be requested by name; set tier: revocable on the job
+                            mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                             instead
                         - rule: >-
                             !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
@@ -467,8 +467,8 @@ spec:
                             k.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                             && self[k].matches('^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$'))
                           message: >-
-                            must hold labels as Kubernetes knows them: keys such as app or example.com/app,
-                            values of letters, digits, - _ and . that begin and end with a letter or digit
+                            must contain valid Kubernetes labels: keys such as app or example.com/app, values
+                            of letters, digits, - _ and . that begin and end with a letter or digit
                     health:
                       description: Health check of a running task.
                       type: object
@@ -487,7 +487,7 @@ spec:
                               maxLength: 1024
                               x-kubernetes-validations:
                                 - rule: self.matches('^\\/\\S*$')
-                                  message: must start with / and hold no space
+                                  message: must start with / and contain no spaces
                             port:
                               description: Name of one of the ports of the template.
                               type: string
@@ -527,7 +527,7 @@ spec:
                           minimum: 1
                           maximum: 3600
                         timeoutSeconds:
-                          description: A check that takes longer fails.
+                          description: Timeout of one check. A check that times out counts as failed.
                           type: integer
                           default: 1
                           minimum: 1
@@ -567,8 +567,8 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches('^(\\/[^/:]+)+$')
                                 message: >-
-                                  must be an absolute path such as /etc/app, without : and without / at its
-                                  end
+                                  must be an absolute path such as /etc/app, with no colon and no trailing
+                                  slash
                           subPath:
                             description: File or folder of the volume to mount; all of it when omitted.
                             type: string
@@ -607,7 +607,7 @@ spec:
                                     - path
                                   properties:
                                     key:
-                                      description: Key in its data.
+                                      description: Key in the data of the secret or config map.
                                       type: string
                                       minLength: 1
                                       maxLength: 253
@@ -615,7 +615,7 @@ spec:
                                         - rule: self.matches('^[-._a-zA-Z0-9]+$')
                                           message: must be letters, digits, - _ and .
                                     path:
-                                      description: File that holds its value.
+                                      description: Path of the file that holds the value of the key.
                                       type: string
                                       minLength: 1
                                       maxLength: 256
@@ -625,8 +625,8 @@ spec:
                                 x-kubernetes-list-type: atomic
                               defaultMode:
                                 description: >-
-                                  Permissions of the files, as a decimal number: 256 is 0400; 0644 when
-                                  omitted.
+                                  Permissions of the files, as a decimal number: write 256 for octal 0400.
+                                  Defaults to octal 0644.
                                 type: integer
                                 minimum: 0
                                 maximum: 511
@@ -660,7 +660,7 @@ spec:
                                     - path
                                   properties:
                                     key:
-                                      description: Key in its data.
+                                      description: Key in the data of the secret or config map.
                                       type: string
                                       minLength: 1
                                       maxLength: 253
@@ -668,7 +668,7 @@ spec:
                                         - rule: self.matches('^[-._a-zA-Z0-9]+$')
                                           message: must be letters, digits, - _ and .
                                     path:
-                                      description: File that holds its value.
+                                      description: Path of the file that holds the value of the key.
                                       type: string
                                       minLength: 1
                                       maxLength: 256
@@ -678,8 +678,8 @@ spec:
                                 x-kubernetes-list-type: atomic
                               defaultMode:
                                 description: >-
-                                  Permissions of the files, as a decimal number: 256 is 0400; 0644 when
-                                  omitted.
+                                  Permissions of the files, as a decimal number: write 256 for octal 0400.
+                                  Defaults to octal 0644.
                                 type: integer
                                 minimum: 0
                                 maximum: 511
@@ -814,7 +814,7 @@ spec:
                       message: must be the name of one of the ports of the template
                       fieldPath: .health.tcp.port
                     - rule: '!has(self.labels) || !self.labels.exists(k, k.startsWith(''mezzo.dev/''))'
-                      message: labels of mezzo.dev are set by Mezzo; choose another prefix
+                      message: mezzo.dev labels are set by Mezzo; choose another prefix
                       fieldPath: .labels
                 podTemplate:
                   description: >-
@@ -862,12 +862,12 @@ spec:
                         - rule: >-
                             !has(self.labels) || !self.labels.exists(k, k.startsWith('mezzo.dev/') ||
                             k.startsWith('executor-task.mezzo.dev/'))
-                          message: labels of mezzo.dev are set by Mezzo; choose another prefix
+                          message: mezzo.dev labels are set by Mezzo; choose another prefix
                           fieldPath: .labels
                         - rule: >-
                             !has(self.annotations) || !self.annotations.exists(k, k.startsWith('mezzo.dev/')
                             || k.startsWith('executor-task.mezzo.dev/'))
-                          message: annotations of mezzo.dev are set by Mezzo; choose another prefix
+                          message: mezzo.dev annotations are set by Mezzo; choose another prefix
                           fieldPath: .annotations
                     spec:
                       description: Any field of a PodSpec, as in a Deployment.
@@ -1162,7 +1162,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
                         schedulingGates:
-                          description: 'Must be left out: Mezzo creates each Pod with its node.'
+                          description: 'Must be left out: Mezzo assigns each Pod to a node at creation.'
                           type: array
                           nullable: true
                           maxItems: 1024
@@ -1184,11 +1184,11 @@ spec:
                           fieldPath: .schedulerName
                         - rule: '!has(self.ephemeralContainers) || self.ephemeralContainers.size() == 0'
                           message: >-
-                            can only be added to a Pod that runs, as kubectl debug does; leave them out, or
-                            make them containers
+                            can only be added to a running Pod, as kubectl debug does; leave them out, or make
+                            them containers
                           fieldPath: .ephemeralContainers
                         - rule: '!has(self.schedulingGates) || self.schedulingGates.size() == 0'
-                          message: have no use, as Mezzo creates each Pod with its node; leave them out
+                          message: have no effect, as Mezzo assigns each Pod to a node at creation; leave them out
                           fieldPath: .schedulingGates
                   x-kubernetes-preserve-unknown-fields: true
                 constraints:
@@ -1246,8 +1246,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 spread:
                   description: >-
-                    Spreads instances where possible: first across agents, then across zones. False fills one
-                    agent after the other, which leaves room for large tasks.
+                    Spreads instances where possible: first across agents, then across zones. If false, agents
+                    are filled one at a time, which leaves room for large tasks.
                   type: boolean
                 update:
                   description: How a changed template is rolled out.
@@ -1309,9 +1309,9 @@ spec:
                       default: false
                     steps:
                       description: >-
-                        Stages of an update, such as one instance first. Each ends once its instances have
-                        been healthy for watchSeconds; after the last stage, the remaining instances are
-                        updated. A rollback has no steps.
+                        Splits an update into steps, for example to update a single canary instance before the
+                        others. A step ends once its instances have been healthy for watchSeconds; after the
+                        last step, the remaining instances are updated. A rollback has no steps.
                       type: array
                       maxItems: 20
                       items:
@@ -1345,8 +1345,8 @@ spec:
                                   password
                           maxWaitSeconds:
                             description: >-
-                              The update fails if the webhook has not decided within this time. Left out, it
-                              waits without a limit.
+                              The update fails if the webhook has not decided within this time. If omitted,
+                              the update waits indefinitely.
                             type: integer
                             minimum: 1
                             maximum: 604800
@@ -1369,8 +1369,8 @@ spec:
                           message: 'must name a revision and one of its steps, such as 3/1, or all of them: 3/all'
                     abort:
                       description: >-
-                        Revision whose update is to be aborted: instances keep the template they have, and
-                        extra ones stop.
+                        Revision whose update is to be aborted: instances keep their current template, and
+                        extra instances started for the update are stopped.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
@@ -1385,15 +1385,15 @@ spec:
                       maxLength: 253
                     revision:
                       description: >-
-                        Runs this earlier revision in place of the template; status.revisions lists them. Left
-                        out, the job follows its template.
+                        Earlier revision to run instead of the template; see status.revisions. If omitted, the
+                        job runs its template.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
                     restart:
                       description: >-
-                        Any new value replaces all instances, as a changed template does, and retries a
-                        template that failed.
+                        Set a new value to replace all instances, as if the template had changed. This also
+                        retries a template that failed.
                       type: string
                       maxLength: 253
                     followConfig:
@@ -1460,7 +1460,7 @@ spec:
                 - rule: >-
                     !has(self.template) || !has(self.template.borrowsMemory) || !self.template.borrowsMemory
                     || (has(self.tier) && self.tier == 'revocable')
-                  message: may be true only when tier is revocable; other tasks own their memory
+                  message: may be true only when tier is revocable; other tiers cannot borrow memory
                   fieldPath: .template.borrowsMemory
                 - rule: >-
                     !has(self.discovery) || !has(self.discovery.port) || (has(self.template) &&
@@ -1537,7 +1537,7 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                 templateHash:
-                  description: Hash of the template instances are started from.
+                  description: Hash of the template from which instances are started.
                   type: string
                   maxLength: 63
                 revisions:
@@ -1590,7 +1590,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - revision
                 config:
-                  description: Config maps and secrets that the job follows.
+                  description: Config maps and secrets that the job watches for changes.
                   type: array
                   maxItems: 64
                   items:
@@ -1612,7 +1612,7 @@ spec:
                         type: string
                         maxLength: 253
                       first:
-                        description: Hash of its content when the job began to follow it.
+                        description: Hash of the content when the job began to watch the object for changes.
                         type: string
                         maxLength: 32
                       hash:
@@ -1667,7 +1667,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     updated:
-                      description: Instances of the newest template.
+                      description: Instances that have the newest template.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -1682,7 +1682,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                 numbers:
-                  description: 'Numbers of its instances, as ranges: 0-3,5.'
+                  description: 'Instance numbers of the job, as ranges: 0-3,5.'
                   type: string
                   maxLength: 400000
                 restedAt:
@@ -1712,7 +1712,7 @@ spec:
                         - FAILED
                         - ERROR
                     revision:
-                      description: Revision it rolls out.
+                      description: Revision that the update rolls out.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
@@ -1752,8 +1752,8 @@ spec:
                       maxLength: 64
                     held:
                       description: >-
-                        Resources that the tasks held when the update began. This amount is kept free within
-                        the limits of the role for a rollback.
+                        Resources that the tasks held when the update began. This much of the quota limit of
+                        the role is set aside for a rollback.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -1774,8 +1774,8 @@ spec:
                       maxLength: 400000
                     waiting:
                       description: >-
-                        Instances without a task for other reasons, as ranges; the update does not wait for
-                        them.
+                        Instances that have no task for reasons unrelated to the update, as ranges. The update
+                        does not wait for them.
                       type: string
                       maxLength: 400000
                     behind:
@@ -1789,7 +1789,7 @@ spec:
                       type: string
                       maxLength: 400000
                     backTo:
-                      description: Hash of the template it rolls back to.
+                      description: Hash of the template that the update rolls back to.
                       type: string
                       maxLength: 63
                     failedAt:
@@ -1846,7 +1846,7 @@ spec:
                             maxLength: 512
                       x-kubernetes-list-type: atomic
                 preemptions:
-                  description: The newest preemptions for this job.
+                  description: The most recent preemptions that make room for this job.
                   type: array
                   maxItems: 10
                   items:
@@ -1869,8 +1869,8 @@ spec:
                         maxLength: 253
                       phase:
                         description: >-
-                          Progress: Intended is written before any Pod is touched, Held keeps the freed
-                          capacity for the instance.
+                          Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed
+                          capacity is kept for the preempting instance.
                         type: string
                         enum:
                           - Intended
@@ -1937,11 +1937,11 @@ spec:
                         type: string
                         maxLength: 64
                       startedAt:
-                        description: When it was decided.
+                        description: When the preemption was decided.
                         type: string
                         maxLength: 64
                       finishedAt:
-                        description: When it was completed or abandoned.
+                        description: When the preemption was completed or abandoned.
                         type: string
                         maxLength: 64
                       shareBefore:
@@ -1958,7 +1958,7 @@ spec:
                         maxLength: 1024
                   x-kubernetes-list-type: atomic
                 preempted:
-                  description: The newest preemptions of tasks of this job.
+                  description: The most recent preemptions that evicted tasks of this job.
                   type: array
                   maxItems: 10
                   items:
@@ -2070,7 +2070,7 @@ spec:
                             type: string
                             maxLength: 64
                           agents:
-                            description: Agents on which it failed.
+                            description: Number of agents that failed this check.
                             type: integer
                             minimum: 0
                             maximum: 2147483647
@@ -2088,7 +2088,9 @@ spec:
                               maxLength: 32
                       x-kubernetes-list-type: atomic
                 sizing:
-                  description: Use of the instances, measured by the node agents, compared with what they request.
+                  description: >-
+                    Resource usage of the instances compared with their requests. The node agents measure the
+                    usage.
                   type: object
                   required:
                     - measuredSeconds
@@ -2112,7 +2114,7 @@ spec:
                           - used
                         properties:
                           used:
-                            description: Highest use of one instance.
+                            description: Peak usage of one instance.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -2134,7 +2136,7 @@ spec:
                           - used
                         properties:
                           used:
-                            description: Highest use of one instance in its first minutes.
+                            description: Peak usage of one instance in its first minutes.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -2160,9 +2162,9 @@ spec:
                         maxLength: 32
                     suggested:
                       description: >-
-                        Suggested request for one instance, never below its usage over a whole week. Memory is
-                        lowered only once the CPU request fits. Available earlier if an instance ran out of
-                        memory.
+                        Suggested request for one instance, never below its usage over a whole week. Less
+                        memory is suggested only once the CPU request is the right size. If an instance ran
+                        out of memory, a suggestion appears before a week has been measured.
                       type: object
                       maxProperties: 32
                       additionalProperties:

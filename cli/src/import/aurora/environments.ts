@@ -14,7 +14,7 @@ export function separateByEnvironment(jobs: readonly Converted[]): readonly Conv
     const { name, labels } = object.metadata;
     const namespace = labels?.['environment'];
     if (namespace === undefined) return job;
-    const note = `another job has this name, so it goes to namespace ${namespace}, which must exist`;
+    const note = `another job has this name, so this job is put in namespace ${namespace}, which must exist`;
     return {
       ...job,
       object: { ...object, metadata: { name, namespace, labels } },

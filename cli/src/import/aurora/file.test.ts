@@ -253,7 +253,7 @@ test.each([
   ['CountSlaPolicy(count = 3)', true],
   ['PercentageSlaPolicy(percentage = 95)', true],
 ])(
-  '%s with 3 instances keeps 2 available (with a note that the minimum was lowered: %s)',
+  'converts %s for 3 instances to minAvailable 2 (adds a note about lowering it: %s)',
   (policy, isLowered) => {
     const [converted] = read(
       `${HELLO}jobs = [Service(name = 'web', task = task, instances = 3, sla_policy = ${policy})]`,

@@ -25,7 +25,7 @@ function read(file: string, names: Names, depth: number): void {
     if (!/^(\.\/)?[\w-][\w.-]*$/.test(other))
       throw new Error(`${file} includes ${other}: only files in the same folder are read`);
     if (depth >= MAX_INCLUDED)
-      throw new Error(`${file} includes ${other}: too many files include others`);
+      throw new Error(`${file} includes ${other}: too many files in a chain of includes`);
     read(join(dirname(file), other), names, depth + 1);
   };
   try {

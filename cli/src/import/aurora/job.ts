@@ -175,7 +175,9 @@ function updateOf(config: Fields, instances: number, findings: Findings): object
       ? stepsOf(sizes.length > 0 ? sizes : [batchSize], instances, isPaused)
       : [];
   if (steps.length > MAX_STEPS)
-    findings.note(`update_strategy: only the first ${MAX_STEPS} batches are steps of the update`);
+    findings.note(
+      `update_strategy: only the first ${MAX_STEPS} batches are converted to update steps`,
+    );
   return compact({
     batchSize: Math.max(batchSize, ...sizes),
     waitForBatch: config.isTrue('wait_for_batch_completion') || /Batch/.test(kind) || undefined,

@@ -29,7 +29,7 @@ export function templateOf(
   const { cpus, memMb, ...others } = amounts;
   const isLent = tier === 'revocable';
   if (isLent && Object.values(others).some((amount) => amount !== undefined && amount > 0))
-    findings.note('disk and gpus are left out: tier revocable lends cpus and mem only');
+    findings.note('disk and gpus are left out: the revocable tier supports only cpus and mem');
   return mesosTemplate(
     {
       image: imageOf(image, choices.image, findings),

@@ -37,7 +37,7 @@ test.each<[object]>([
   [{ rollingUpdate: { maxSurge: 0 } }],
   [{ rollingUpdate: { maxSurge: '0%' } }],
 ])('does not move a Deployment whose strategy allows no extra Pods: %j', (strategy) => {
-  expect(obstacle({ strategy })).toContain('lets no other Pod run beside its own');
+  expect(obstacle({ strategy })).toContain('does not allow extra Pods');
 });
 
 test('does not move a Deployment whose rollout is paused, because the job would complete that rollout', () => {
@@ -71,7 +71,7 @@ test.each([
     false,
   ],
 ])(
-  'checks whether an existing job with the same name came from the same Deployment, when the job %s',
+  'checks whether an existing job of the same name was imported from this Deployment: the job %s',
   (_which, found, isSame) => {
     expect(isOfSameOrigin(found, withOrigin(job, 'deployment/web'))).toBe(isSame);
   },

@@ -13,7 +13,7 @@ export function obstacleOf(
 ): string | undefined {
   const { type, rollingUpdate = {} } = spec.strategy ?? {};
   if (type === 'Recreate' || Number.parseInt(String(rollingUpdate.maxSurge), 10) === 0)
-    return 'its strategy, Recreate or maxSurge 0, lets no other Pod run beside its own: change the strategy if extra Pods are safe, or delete the Deployment and apply the job';
+    return 'its strategy (Recreate, or maxSurge 0) does not allow extra Pods: change the strategy if extra Pods are safe, or delete the Deployment and apply the job';
   const { replicas = 0, updatedReplicas = 0 } = status;
   if (updatedReplicas < replicas)
     return 'some of its Pods run an older template: let its rollout end, or undo it';

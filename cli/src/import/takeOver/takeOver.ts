@@ -78,7 +78,9 @@ async function move(cluster: Cluster, old: string, written: JobManifest): Promis
     say(`${kind} ${changed} now points to the job`);
   }
   for (const service of shared)
-    say(`Service ${service} selects other Pods too: calls to the last Pods may fail`);
+    say(
+      `Service ${service} selects other Pods too: requests to the remaining Pods of the Deployment may fail while they stop`,
+    );
   await sleep(LAST_CALLS_MS);
   // An instance that was ready may fail once it receives the full traffic.
   await untilReady(cluster, started, changes.length > 0 || hasCallers(name, now.neighbours));
@@ -101,7 +103,7 @@ async function untilReady(
     const { state, text } = await follow(cluster, job, Date.now() + READY_MS);
     if (state === 'done') continue;
     const next = isCalled
-      ? 'callers use the job already, so keep it: once it is ready, run the same command again'
+      ? 'traffic already goes to the job, so do not delete it: once it is ready, run the same command again'
       : `to give up, run mezzo job kill ${job.metadata.name}`;
     throw new Error(`the Deployment is kept, because its job is not ready: ${text}; ${next}`);
   }

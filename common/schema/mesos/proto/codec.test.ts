@@ -30,7 +30,7 @@ const CASES = [
   })),
 ];
 
-describe('golden messages, byte by byte', () => {
+describe('byte-exact golden messages', () => {
   test.each(CASES)('$name', ({ json, hex, codec }) => {
     expect(codec.toProto(json).toString('hex')).toBe(hex);
     expect(codec.fromProto(Buffer.from(hex, 'hex'))).toEqual({ ok: true, value: json });
@@ -236,13 +236,13 @@ describe('protobuf', () => {
     );
   });
 
-  test('throws when encoding a value that does not match its table', () => {
+  test('throws when encoding a value that does not match its schema table', () => {
     expect(() => M.toProto({})).toThrow(/M.text is set/);
     expect(() => M.toProto({ text: '', kind: 'TWO' })).toThrow(/TWO/);
   });
 });
 
-describe('JSON as Mesos reads it', () => {
+describe('Mesos-compatible JSON parsing', () => {
   const read = (more: object): unknown => {
     const result = M.fromJson({ text: 'x', ...more });
     return result.ok ? result.value : result.refusal;

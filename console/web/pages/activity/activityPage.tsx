@@ -162,7 +162,7 @@ const Filters = ({ isFixed, fromMs, toMs }: ReturnType<typeof useView>) => (
 
 /** Links to the other pages of the list. */
 const Pages = ({ view, next }: { readonly view: ActivityView; readonly next?: string }) => (
-  <nav class="chips" aria-label="Pages of the list">
+  <nav class="chips" aria-label="Pagination">
     {view.after === '' ? null : (
       <a class="link" href={hrefOf('activity', fixedQuery({ ...view, after: '' }))}>
         Newest

@@ -36,7 +36,7 @@ test('reports "no entries" only if the journal was read to its end', () => {
   expect(nothingText('1/task')).toMatch(/name a job/);
 });
 
-test('marks buckets covered by other pages as unknown rather than empty', () => {
+test('marks time buckets as unknown rather than empty if their entries are on other result pages', () => {
   const entries = [70, 60, 45].map((atMs) => ({ atMs, isBad: false }));
   const counts = (after: string, hasNext: boolean) =>
     countOverTime(entries, { fromMs: 0, toMs: 100, after }, hasNext, 5).map(({ count }) => count);

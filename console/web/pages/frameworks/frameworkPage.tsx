@@ -187,7 +187,7 @@ function NoOffers({ framework }: { readonly framework: string }) {
   const answer = useLoaded<OfferReasons>(path, { everyMs: 15_000 });
   return (
     // A 404 means that the framework is gone, or the operator is too old.
-    <Answer of={answer} what="Loading why it gets no offers" missing={null}>
+    <Answer of={answer} what="Checking why the framework gets no offers" missing={null}>
       {({ roles }) =>
         roles.length === 0 ? null : (
           <Block title="Why it gets no more offers">

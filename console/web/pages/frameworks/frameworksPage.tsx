@@ -27,7 +27,7 @@ const Row = ({ row }: { readonly row: FrameworkRow }) => (
   <tr>
     <td>
       {row.namespace === undefined || row.object === undefined ? (
-        <span class="strong" title="Mezzo's own scheduler of jobs">
+        <span class="strong" title="Mezzo's built-in job scheduler">
           {row.name}
         </span>
       ) : (

@@ -17,7 +17,7 @@ const kinds = (instances: number, tasks: readonly TaskRow[], ranges = {}): reado
     ({ instance, kind }) => `${instance} ${kind}`,
   );
 
-test('gives each instance one block, based on its newest task', () => {
+test("shows one block per instance, based on the instance's newest task", () => {
   const tasks = [
     task(0, 'RUNNING', 1, NEW),
     task(0, 'KILLED'),
@@ -41,7 +41,7 @@ test('an instance that failed on the new template stays marked as failed after i
   expect(kinds(1, [task(0, 'RUNNING', 2)], { failed: '0' })).toEqual(['0 failed']);
 });
 
-test('blocks are counted by kind', () => {
+test('counts instance blocks by state, such as old, new or waiting', () => {
   const blocks = decideBlocks(2, [task(0, 'RUNNING')], { template: NEW });
   expect(countBlocks(blocks)).toMatchObject({ old: 1, waiting: 1, new: 0 });
 });

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { TaskRow } from '../../data/taskList.ts';
 import { decideStrip } from './decideStrip.ts';
 
-test('takes finished and failed instances from the job status, and the rest from their newest task', () => {
+test('takes the state of finished and failed instances from the job status, and of other instances from their newest task', () => {
   const tasks = [
     { task: 'a', instance: 0, generation: 0, state: 'FINISHED' },
     { task: 'b', instance: 2, generation: 1, state: 'RUNNING' },

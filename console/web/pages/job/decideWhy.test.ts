@@ -26,7 +26,7 @@ test('adds no thousands separators to times, names or fractions', () => {
   expect(why.text).toBe('Next try at 2026-12-26T06:39:35Z');
 });
 
-test('omits sentences that the agent table already shows', () => {
+test('omits sentences that repeat information from the agent table', () => {
   const why = decideWhy(
     {
       instances: 1,
@@ -69,11 +69,11 @@ test.each([
   ['512Mi', '512 MiB'],
   ['2', '2'],
   ['odd', 'odd'],
-])('%s is shown as %s', (quantity, text) => {
+])('formats the quantity %s as %s', (quantity, text) => {
   expect(shortAmount(quantity)).toBe(text);
 });
 
-test('an unknown check is shown as it is', () => {
+test('shows the name of an unknown placement check unchanged', () => {
   expect(checkText('NodeTainted:gpu=yes:NoSchedule')).toBe('Taint gpu=yes:NoSchedule');
   expect(checkText('SomethingNew')).toBe('SomethingNew');
 });

@@ -45,6 +45,6 @@ test('only jobs have a job page; Pods and agents do not', () => {
   expect([CHECKOUT, 'Pod/shop/db-0', 'Agent/node-7'].map(isJob)).toEqual([true, false, false]);
 });
 
-test('strips the kind from job names, but keeps it in other names', () => {
+test('displays a job without its kind prefix, and other objects with their kind prefix', () => {
   expect([nameOf(CHECKOUT), nameOf('Agent/node-7')]).toEqual(['shop/checkout', 'Agent/node-7']);
 });

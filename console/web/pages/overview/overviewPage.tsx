@@ -212,7 +212,7 @@ const Events = ({ events, state }: Pick<Overview, 'events' | 'state'>) => (
         </Empty>
       )
     ) : events.length === 0 ? (
-      <Empty title="No recent activity except states of tasks" />
+      <Empty title="No recent activity except task state changes" />
     ) : (
       <ActivityRows entries={events} />
     )}

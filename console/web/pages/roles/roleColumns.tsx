@@ -54,7 +54,7 @@ const TASKS: RoleColumn = {
 export const ROLE_VIEWS: { readonly [view: string]: readonly RoleColumn[] } = {
   bars: [
     {
-      title: 'same scale for siblings',
+      title: 'sibling roles use the same scale',
       class: 'wide',
       cell: ({ role, scale }, resource) => (
         <Bar

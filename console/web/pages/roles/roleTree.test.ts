@@ -50,7 +50,7 @@ test('an idle role has no fair share and does not reduce the shares of others', 
   expect(due.get('idle')).toBeUndefined();
 });
 
-test('a very high limit on one role does not shrink the bars of its siblings', () => {
+test('a very high limit on one role does not shrink the chart bars of sibling roles', () => {
   const roles = [
     role('a', 1, 100, { limit: { cpus: 150 } }),
     role('b', 1, 10, { limit: { cpus: 9_999 } }),
@@ -58,7 +58,7 @@ test('a very high limit on one role does not shrink the bars of its siblings', (
   expect(roleTree({ ...INPUT, roles })[0]?.scale).toBeCloseTo(153);
 });
 
-test('shows a role even if its parent has no object or tasks', () => {
+test('shows a role even if its parent has neither a Role object nor tasks', () => {
   const roles = [role('ops', 1, 1), role('lab/gpu', 1, 0), role('lab/gpu/a', 1, 0)];
   expect(roleTree({ ...INPUT, roles, open: new Set(['lab/gpu']) }).map(({ name }) => name)).toEqual(
     ['ops', 'lab/gpu', 'a'],

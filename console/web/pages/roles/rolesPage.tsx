@@ -146,7 +146,7 @@ export function RolesPage() {
               : countText(all, 'role')
         }
       >
-        <ResourceChips label="Resource of the bars" of={orderedResources(total)} />
+        <ResourceChips label="Resource shown in the bars" of={orderedResources(total)} />
       </Head>
       <FilterBar example="role:eng web" faults={faults}>
         <nav class="chips" aria-label="View">

@@ -8,7 +8,7 @@ const job = (running: number, minAvailable?: number): ServiceJobObject => ({
   status: { counts: { running } },
 });
 
-test('warns if replacing a task brings its job below the minimum', () => {
+test('warns if replacing a task would bring its job below the minimum number of available instances', () => {
   expect(missingWithout(job(2, 2))).toEqual([
     'its job has 2 running and needs 2 at any time (sla.minAvailable)',
   ]);

@@ -21,7 +21,7 @@ test('sorts a terminal state last regardless of its timestamp', () => {
   ]);
 });
 
-test('without a journal the states come from the row', () => {
+test("without a journal, takes the task's states from its table row", () => {
   const row = { state: 'RUNNING', created: 0, started: 5_000, ended: undefined };
   expect(taskPath(row, []).map(({ label }) => label)).toEqual(['Assigned', 'Running']);
   expect(taskPath(undefined, [])).toEqual([]);

@@ -5,6 +5,6 @@ test.each([
   ['', 'FAILED', 'state:failed'],
   ['role:eng state:running web', 'FAILED', 'state:failed role:eng web'],
   ['state:failed web', 'FAILED', 'web'],
-])('toggling the filter "%s" with state %s gives "%s"', (filter, state, expected) => {
+])('in the filter "%s", toggling the state %s gives "%s"', (filter, state, expected) => {
   expect(withState(filter, state)).toBe(expected);
 });

@@ -30,7 +30,7 @@ export function OfferedUnused({ resource }: { readonly resource: string }) {
   const amount = (value: number) => (value === 0 ? '–' : amountText(resource, value));
   return (
     <Block
-      title={`${amountText(resource, all)} ${resource === 'cpus' ? 'CPU' : 'memory'} in offers that wait for an answer`}
+      title={`${amountText(resource, all)} ${resource === 'cpus' ? 'CPU' : 'memory'} in unanswered offers`}
     >
       <table class="why">
         <thead>

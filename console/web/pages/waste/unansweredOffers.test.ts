@@ -27,7 +27,7 @@ test("sums each framework's offers by age, and lists the framework with the olde
   ]);
 });
 
-test('ignores offers without the resource, and clamps ages to zero when the browser clock is behind', () => {
+test('ignores offers that lack the selected resource, and clamps offer ages to zero when the browser clock is behind', () => {
   expect(unansweredOffers([offer('spark', 2, 0)], 'cpus', NOW)).toEqual([]);
   expect(unansweredOffers([offer('spark', -3, 1)], 'cpus', NOW)).toMatchObject([{ oldestMs: 0 }]);
 });

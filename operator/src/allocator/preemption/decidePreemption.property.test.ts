@@ -220,7 +220,7 @@ describe('decidePreemption', () => {
     expect(compared).toBeGreaterThan(30);
   });
 
-  test('a plan frees enough resources, and needs every victim and rescinded offer', () => {
+  test('plans to free enough resources, with no unnecessary victim or rescinded offer', () => {
     fc.assert(
       fc.property(inputs, (input) => {
         const plan = decidePreemption(input);
@@ -253,7 +253,7 @@ describe('decidePreemption', () => {
     );
   });
 
-  test('every victim ranks strictly below the candidate, so preemptions cannot loop', () => {
+  test('picks only victims that rank strictly below the preempting task, so preemptions cannot loop', () => {
     fc.assert(
       fc.property(inputs, (input) => {
         const plan = decidePreemption(input);
@@ -267,7 +267,7 @@ describe('decidePreemption', () => {
     );
   });
 
-  test('the order of agents and tasks does not matter', () => {
+  test('gives the same result for any order of agents and tasks', () => {
     fc.assert(
       fc.property(inputs, (input) => {
         const turned = {

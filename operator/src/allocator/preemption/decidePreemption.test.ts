@@ -286,7 +286,7 @@ describe('limits', () => {
     expect(decide({ tasks: [task('p', 4000)], quota: limited(6000) })).toEqual(victims('p'));
   });
 
-  test('nothing is preempted for a tier at its limit, unless the victims belong to that tier', () => {
+  test('nothing is preempted for a task whose tier is at its limit, unless the victims are in that same tier', () => {
     const quota: RoleConsumption = {
       roles: [
         {

@@ -30,14 +30,14 @@ const visibilityOf = (
 const listsPodsIn = (namespace: string) => (question: AccessQuestion) =>
   'resource' in question && question.resource === 'pods' && question.namespace === namespace;
 
-test('a caller with `get` on the feed path sees all rows, including rows added later', async () => {
+test("a caller with `get` permission on the feed's URL path sees all rows, including rows added later", async () => {
   const mayPath = (question: AccessQuestion) =>
     'path' in question && question.path === FEED_PATH && question.verb === 'get';
   const { sees } = await visibilityOf('console', [], mayPath);
   expect(ALL.filter(sees)).toEqual(ALL);
 });
 
-test('other callers see the objects they may list, and their own frameworks', async () => {
+test("a caller without permission on the feed's URL path sees only its own frameworks and the objects it may list", async () => {
   const alice = await visibilityOf('alice', ALL, listsPodsIn('apps'));
   expect(ALL.filter(alice.sees)).toEqual([IN_APPS, OF_ALICE]);
   const bob = await visibilityOf('bob', ALL);

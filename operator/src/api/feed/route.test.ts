@@ -112,7 +112,7 @@ async function open(name: string, since = ''): Promise<Stream> {
   return stream;
 }
 
-test('a caller with `get` on the feed path receives all rows and every change', async () => {
+test("a caller with `get` permission on the feed's URL path receives all rows and every change", async () => {
   const stream = await open('console');
   const expected = ['roles eng', 'agents node-1', 'tasks apps/shop-0-0'];
   await advanceUntil('all rows', () => expected.every((key) => stream.keys.has(key)));
@@ -121,7 +121,7 @@ test('a caller with `get` on the feed path receives all rows and every change', 
   expect(stream.resets).toBe(1);
 });
 
-test('other callers receive only the objects they may list', async () => {
+test("a caller without permission on the feed's URL path receives only the objects it may list", async () => {
   may = (question) =>
     'resource' in question && question.resource === PODS.plural && question.namespace === 'apps';
   const stream = await open('alice');
@@ -141,7 +141,7 @@ test('a reader receives the first row of a new namespace within seconds', async 
   await advanceUntil('the first task', () => after.keys.has('tasks fresh/first-0-0'));
 });
 
-test('a reader that reconnects soon receives only the changes', async () => {
+test('a reader that reconnects after a short break receives only the changes it missed', async () => {
   const before = await open('console');
   await advanceUntil('the task', () => before.keys.has('tasks apps/shop-0-0'));
   before.close();

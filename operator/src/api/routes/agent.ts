@@ -120,7 +120,7 @@ function rejectIfClockSkewed(
   sendError(
     response,
     400,
-    'report.atMs: differs by more than 5 minutes from the operator; check the clock of the node',
+    'report.atMs: differs by more than 5 minutes from the clock of the operator; check the clock of the node',
   );
   return true;
 }

@@ -27,7 +27,7 @@ test('the leader reports its version, when it was elected and how stale its cach
   ]);
 });
 
-test('rejects invalid credentials and other methods, and a standby redirects to the leader', async () => {
+test('rejects invalid credentials and unsupported HTTP methods, and a standby redirects to the leader', async () => {
   expect((await ask('bad')).status).toBe(401);
   expect((await api.post({}, {}, HEALTH_PATH)).status).toBe(405);
   api.leadership = { kind: 'other', address: '10.0.0.7:5050' };

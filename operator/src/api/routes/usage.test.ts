@@ -30,7 +30,7 @@ test('returns the usage of several tasks in one request and omits unmeasured tas
   expect((await ask(`?${'task=a/b&'.repeat(201)}`))[0]).toBe(400);
 });
 
-test('rejects invalid credentials, other methods and a request without a Pod', async () => {
+test('rejects invalid credentials, unsupported HTTP methods and a request that names no Pod', async () => {
   expect((await ask('?pod=u-1', 'bad'))[0]).toBe(401);
   expect((await ask(''))[0]).toBe(400);
   expect((await api.post({}, {}, PATH)).status).toBe(405);

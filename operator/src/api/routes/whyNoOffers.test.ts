@@ -24,7 +24,7 @@ describe(`GET ${PATH}`, () => {
     expect(await (await ask('?framework=gone')).json()).toEqual({ connected: false, roles: [] });
   });
 
-  test('rejects invalid credentials, other methods and a request that does not name exactly one framework', async () => {
+  test('rejects invalid credentials, unsupported HTTP methods and a request that does not name exactly one framework', async () => {
     expect((await ask('?framework=waiting', 'bad')).status).toBe(401);
     expect((await api.post({}, {}, PATH)).status).toBe(405);
     for (const query of ['', '?framework=', '?framework=a&framework=b'])

@@ -156,7 +156,7 @@ test('immediately disconnects a client with too many queued records', async () =
   expect(reasons.join()).toContain('20001 records are queued');
 });
 
-test('is flushed before a graceful end of the stream', async () => {
+test('queued events are sent before the stream ends gracefully', async () => {
   let bytes = 0;
   let text = '';
   socket.on('data', (data: Buffer) => {

@@ -16,7 +16,7 @@ import { entry } from '../../../../test/contract/journal.contract.ts';
 import { createSqlJournal } from '../../journal/store/sqlJournal.ts';
 import { type JournalTools, journalCommand } from './command.ts';
 
-describe('operator journal', () => {
+describe('(describe) the `operator journal` command', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'journal-'));
@@ -78,7 +78,7 @@ describe('operator journal', () => {
     expect(await count('second.db')).toBe(1_500);
   });
 
-  test("a copy into the operators' journal does not grow that journal beyond the size of its volume", async () => {
+  test("keeps the operators' shared journal within the size of its volume when copying into it", async () => {
     const ids = Array.from({ length: 10_000 }, (_, index) => `entry-${index}`);
     await write('first.db', ids);
     const environment = { MEZZO_JOURNAL: at('second.db'), MEZZO_JOURNAL_VOLUME: '3Mi' };
@@ -120,7 +120,7 @@ describe('operator journal', () => {
     [['copy', 'missing.jsonl.gz', 'new.db'], 'there is no file missing.jsonl.gz'],
     [['copy', 'MEZZO_JOURNAL', '-'], 'MEZZO_JOURNAL is not set'],
     [['backup', 'package.json', 'package.json'], 'package.json already exists'],
-    [['backup', 'package.json', 'postgres://a:hidden@db/b'], 'a backup is a file'],
+    [['backup', 'package.json', 'postgres://a:hidden@db/b'], 'can only write to a file'],
     [['copy', 'mysql://a:hidden@db/b', 'new.db'], 'a journal is a file'],
   ])('refuses %j', async (args, why) => {
     const { code, said } = await run(...args);

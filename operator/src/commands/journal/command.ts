@@ -38,7 +38,7 @@ restores. The operator can keep running meanwhile. FROM and TO are each one of:
 - a SQLite file, such as journal.db
 - a PostgreSQL database, such as postgres://mezzo@db.example.com/mezzo
 - a file of JSON lines whose name ends with ${LINES}, or - for standard input or output
-- the word ${OWN}, for the journal that this variable names`,
+- the word ${OWN}, for the journal set in the environment variable of that name`,
   flags: FLAGS,
   takesOperands: true,
 };
@@ -146,7 +146,7 @@ const parse = parserOf(JOURNAL_COMMAND, (flags, environment, operands): Result<C
   if (to.kind === 'postgres')
     return verb === 'copy'
       ? ok({ from, to })
-      : refuse('a backup is a file; use copy for a database');
+      : refuse('"backup" can only write to a file; use "copy" to write to a database');
   // A JSON-lines file must be written in one go. Only a database supports adding entries later.
   if (to.path === undefined || (verb === 'copy' && to.kind === 'file')) return ok({ from, to });
   return newFile(from, to, to.path);

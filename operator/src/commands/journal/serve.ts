@@ -40,7 +40,7 @@ const FLAGS = {
   client: {
     type: NAME,
     required: true,
-    help: 'Account of the operators, as system:serviceaccount:NAMESPACE:NAME. No other may call.',
+    help: 'Account of the operators, as system:serviceaccount:NAMESPACE:NAME. All other callers are rejected.',
   },
   audience: {
     type: NAME,

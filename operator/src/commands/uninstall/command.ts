@@ -34,7 +34,7 @@ const FLAGS = {
   tasks: {
     type: oneOf('ACTION', ['stop', 'keep']),
     default: 'keep',
-    help: 'With stop, delete jobs and frameworks and wait for their tasks. With keep, tasks keep running.',
+    help: '"stop" deletes jobs and frameworks and waits for their tasks to end. "keep" leaves tasks running.',
   },
   'stop-timeout-seconds': { type: SECONDS, default: 120, help: 'How long tasks may take to stop.' },
   'task-namespaces': {
@@ -45,7 +45,7 @@ const FLAGS = {
   job: {
     type: NAME,
     variable: 'MEZZO_UNINSTALL_JOB',
-    help: 'Job that runs this command. Its short deadline is extended once the command runs.',
+    help: 'Kubernetes Job that runs this command. The command extends the deadline of this Job when it starts.',
   },
   'job-seconds': {
     type: SECONDS,
@@ -58,7 +58,7 @@ const FLAGS = {
 export const UNINSTALL_COMMAND: Command<typeof FLAGS> = {
   name: 'operator uninstall',
   synopsis: ['--namespace NAME --deployment NAME [flags]'],
-  description: 'Stops the operator and releases all objects that wait for it.',
+  description: 'Stops the operator and removes its finalizers from all objects.',
   flags: FLAGS,
 };
 

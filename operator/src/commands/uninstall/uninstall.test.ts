@@ -17,7 +17,7 @@ const OPTIONS = {
   stopTimeoutMs: 0,
 } as const;
 
-test('works with the permissions of an older chart, which do not allow listing leases', async () => {
+test("uninstall works with an older chart's permissions, which do not allow listing Leases", async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   all.pod(taskPod({}));
@@ -26,7 +26,7 @@ test('works with the permissions of an older chart, which do not allow listing l
   expect(report.finalizersRemoved).toBe(1);
 });
 
-test('reads options from environment variables when older images have no flags for those options', () => {
+test('reads options from environment variables, which are used because older images lack those flags', () => {
   const args = ['--namespace', 'ns', '--deployment', 'd'];
   const environment = {
     MEZZO_OPERATOR_PODS: 'a=b',
@@ -49,7 +49,7 @@ test.each([
   ['1000000000', 1_000_000_000],
   ['1.5', undefined],
   ['-1', undefined],
-])('reads %s seconds as %s', (given, seconds) => {
+])('parses the seconds value %s as %s', (given, seconds) => {
   const args = ['--namespace=ns', '--deployment=d', '--job=j', `--job-seconds=${given}`];
   const parsed = parseUninstallFlags([...args, `--stop-timeout-seconds=${given}`]);
   expect(parsed.ok ? parsed.value.job?.seconds : undefined).toBe(seconds);

@@ -72,7 +72,9 @@ export async function uninstall(
   const lease = { namespace: options.namespace, name: options.lease };
   const other = await findOther(tools, options);
   if (other !== undefined) {
-    tools.log.info('another Mezzo runs; its tasks are not stopped', { lease: other.metadata });
+    tools.log.info('another Mezzo installation is running; its tasks are not stopped', {
+      lease: other.metadata,
+    });
     if (other.metadata.namespace !== lease.namespace)
       await ignoreMissing(tools.api.delete(LEASES, lease));
     return { jobsDeleted: 0, tasksLeftAfterStop: 0, finalizersRemoved: 0, nodesCleaned: 0 };
@@ -157,7 +159,7 @@ async function deleteTasks({ api, log }: UninstallTools, namespaces: Namespaces)
       ),
     ),
   );
-  if (tasks.length > 0) log.info('deleted tasks that were left', { count: alive.length });
+  if (tasks.length > 0) log.info('deleted the remaining tasks', { count: alive.length });
   return tasks.length;
 }
 

@@ -244,7 +244,7 @@ describe('completion', () => {
 });
 
 describe('the reason that instances are pending', () => {
-  test('is reported for each cause, and names placement as the cause only for instances that are allowed to start now', () => {
+  test('is reported for each cause, and is a placement problem only for instances that are allowed to start', () => {
     const pendingReport = {
       fits: false,
       summary: 'no agent fits',
@@ -282,7 +282,7 @@ describe('the reason that instances are pending', () => {
 });
 
 describe('retries', () => {
-  test('a failed instance is retried later under the next Pod name, and carries its failure count', () => {
+  test('a failed instance is retried after a delay with the next Pod name, and keeps its failure count', () => {
     const plan = decideAdhocJob(facts([done(0), failed(1)], { change: { maxRetries: 1 } }));
     expect(plan.demand).toMatchObject([
       { task: { podName: 'shop-abcde-1-1' }, failures: 1, notBeforeMs: NOW_MS + 25_000 },

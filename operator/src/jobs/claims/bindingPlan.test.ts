@@ -62,7 +62,7 @@ test.each<[string, readonly string[]]>([
   ['now', ['the claim is gone']],
   ['next', []],
 ])(
-  "kills an unbound task because of a broken claim only if the task's own template names that claim: %s",
+  "kills an unscheduled task for a broken claim only if the task's own template uses that claim: %s",
   (templateHash, whys) => {
     makeNode();
     const claims = { fault: 'the claim is gone', oneByOne: false, constraints: [] };

@@ -74,7 +74,7 @@ test('a WaitForFirstConsumer claim is bound with the first Pod, and other tasks 
   const later = { boundLater: true, exclusive: 'data', constraints: [] };
   expect(judge(waiting)).toEqual({ ...later, oneByOne: true });
   expect(judge({ ...waiting, reachedFrom: ['node-1'] }).constraints).toEqual([on('node-1')]);
-  expect(judge({ ...waiting, users: [user] }).busy).toMatch(/together with Pod shop-0$/);
+  expect(judge({ ...waiting, users: [user] }).busy).toMatch(/being bound for Pod shop-0$/);
 });
 
 test('does not kill waiting tasks while their claim is being bound', () => {
@@ -96,7 +96,7 @@ test('no task starts while a volume is being provisioned for an agent, even if n
   );
 });
 
-test('an ephemeral volume needs a WaitForFirstConsumer class only if constraints tie its Pod to an agent', () => {
+test('an ephemeral volume needs a WaitForFirstConsumer StorageClass only if constraints tie its Pod to an agent', () => {
   const verdict = (mode: 'Immediate' | 'WaitForFirstConsumer', isTied: boolean) =>
     decideClaims([], 'podTemplate', [{ name: 'scratch', storageClass: classOf(mode), isTied }]);
   const later = { boundLater: true, oneByOne: false, constraints: [] };
@@ -120,7 +120,7 @@ test('restricts tasks to agents that can reach the volume, and to the agent that
   });
 });
 
-test('starts one task at a time while a single-agent volume is not mounted yet', () => {
+test('starts one task at a time until a volume that only one agent can mount is mounted', () => {
   expect(judge({})).toEqual({ oneByOne: true, exclusive: 'data', constraints: [] });
 });
 

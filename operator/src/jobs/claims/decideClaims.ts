@@ -98,7 +98,7 @@ function busyWith(use: ClaimUse): string | undefined {
   if (!isBoundLater(use)) return undefined;
   return user === undefined
     ? whyNotMade(use)
-    : `PersistentVolumeClaim ${name} gets its volume together with Pod ${user.pod}`;
+    : `PersistentVolumeClaim ${name} is waiting for the volume that is being bound for Pod ${user.pod}`;
 }
 
 /**

@@ -146,7 +146,7 @@ test('starts no new task when no device is free, but allows a task to replace an
   });
 });
 
-test('reports a template fault if no agent has the devices, without killing waiting tasks', () => {
+test('reports a template error if no agent has the requested devices, and does not kill waiting tasks', () => {
   expect(judge(template(exactly('nic', 2)))).toMatchObject({
     fault: expect.stringMatching(/^no agent has the devices that ResourceClaimTemplate asked/),
     exceptWaiting: true,
@@ -164,10 +164,10 @@ describe('a ResourceClaim shared by Pods', () => {
 
   test('is allocated with the first Pod, and the other Pods wait until it is allocated', () => {
     expect(judge(shared())).toMatchObject({ oneByOne: true });
-    expect(judge({ ...shared(), waiting: 'web-0' }).busy).toMatch(/together with Pod web-0$/);
+    expect(judge({ ...shared(), waiting: 'web-0' }).busy).toMatch(/being allocated for Pod web-0$/);
   });
 
-  test("lets further Pods start on the agent that has the claim's devices, without a limit from free devices", () => {
+  test("lets more Pods start on the agent that has the claim's devices, regardless of how many devices are free", () => {
     const verdict = judge(shared({ allocation }), { claims: [taken('b', 'gpu-0')] });
     expect(verdict).toMatchObject({ free: ['host-b'], oneByOne: false });
     expect(verdict).not.toHaveProperty('most');

@@ -94,7 +94,10 @@ function isReached(asked: RequestedDevices, node: DeviceNode): boolean {
 function busyWith({ name, shared, waiting }: RequestedDevices): string | undefined {
   if (shared === undefined) return undefined;
   if (shared.status?.allocation === undefined)
-    return waiting && `ResourceClaim ${name} gets its devices together with Pod ${waiting}`;
+    return (
+      waiting &&
+      `ResourceClaim ${name} is waiting for the devices that are being allocated for Pod ${waiting}`
+    );
   const { reservedFor = [] } = shared.status;
   return reservedFor.length < MAX_PODS_PER_CLAIM
     ? undefined

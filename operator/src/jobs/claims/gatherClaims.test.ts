@@ -37,7 +37,7 @@ test('reports an ephemeral volume whose claim template is empty', async () => {
   expect(verdict?.fault).toMatch(/volumes\[scratch\].ephemeral needs a storage class/);
 });
 
-test('an extended resource backed by a DeviceClass is reported as needing a claim, not as missing on agents', async () => {
+test('an extended resource backed by a DeviceClass is reported as needing a ResourceClaim, not as missing from the agents', async () => {
   const world = new OperatorWorld(new FakeClock());
   const { api } = world;
   const judge = async (name: string) => {

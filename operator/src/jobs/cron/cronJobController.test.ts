@@ -111,7 +111,7 @@ describe('a schedule', () => {
     });
     expect(cron().status).not.toHaveProperty('lastScheduleTime');
   });
-  test('reports a missing permission to create a run, and starts the run once the permission is restored', async () => {
+  test('reports that the operator may not create a run, and starts the run once the permission is restored', async () => {
     make();
     await reconcile();
     await clock.advance(300_000);
@@ -204,7 +204,7 @@ describe('a run', () => {
     expect(names()).toEqual(['tick-29453765']);
     expect(cron().status?.missed).toBe(0);
   });
-  test('is started for the latest scheduled time that an outage missed, and earlier times count as missed', async () => {
+  test('is started only for the latest time scheduled during an outage, and the earlier times count as missed', async () => {
     make();
     await clock.advance(17 * 60_000);
     await reconcile();
@@ -236,7 +236,7 @@ async function collide(collisionPolicy: Spec['collisionPolicy']): Promise<void> 
 }
 
 describe('a run that is due while another is active', () => {
-  test('CancelNew: is skipped and reported in an event', async () => {
+  test('is skipped and reported in an event under the CancelNew policy', async () => {
     await collide('CancelNew');
     expect(names()).toEqual(['tick-29453765']);
     expect(events.lines.at(-1)).toBe(
@@ -244,11 +244,11 @@ describe('a run that is due while another is active', () => {
     );
     expect(cron().status).toMatchObject({ missed: 0, skipped: 1 });
   });
-  test('Allow: runs concurrently with the active run', async () => {
+  test('runs concurrently with the active run under the Allow policy', async () => {
     await collide('Allow');
     expect(names()).toEqual(['tick-29453765', 'tick-29453770']);
   });
-  test('KillExisting: waits until the last Pod of the stopped run has ended', async () => {
+  test('waits until the last Pod of the stopped run has ended under the KillExisting policy', async () => {
     await collide('KillExisting');
     expect(names()).toEqual(['tick-29453765']);
     expect(runOf('tick-29453765').status).toMatchObject({
@@ -323,7 +323,7 @@ describe('a run that cannot start', () => {
     expect(runOf('tick-29453770').spec.template?.image).toBe('app:2');
     expect(cron().status).toMatchObject({ active: ['tick-29453770'], missed: 0 });
   });
-  test('is still reported while the next run has not started either', async () => {
+  test('stays reported in the Ready condition until the next run has started', async () => {
     await clock.advance(300_000);
     await reconcile();
     all.report('tick-29453765-0-0', { phase: 'Failed' });
@@ -402,7 +402,7 @@ test('a finished run does not block the next run even if its end is not recorded
   expect(cron().status?.active).toEqual(['tick-29453770']);
 });
 
-test('catchUp All starts every missed run in sequence', async () => {
+test('with catchUp set to All, every missed run is started in sequence', async () => {
   make({ catchUp: 'All' });
   await clock.advance(12 * 60_000);
   await reconcile();

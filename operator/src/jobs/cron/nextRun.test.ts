@@ -223,7 +223,7 @@ describe('an invalid schedule is rejected with a message that names the field', 
     [
       '0 3 * * *',
       'Mars/Olympus',
-      'spec.timeZone `Mars/Olympus` is not a name of the time zone database, such as Europe/Zurich',
+      'spec.timeZone `Mars/Olympus` is not a known time zone; use an IANA name such as Europe/Zurich',
     ],
   ])('%s in %s', (schedule, timeZone, refusal) => {
     expect(parseSchedule(schedule, timeZone)).toEqual({ ok: false, refusal });

@@ -34,7 +34,7 @@ function readSchedule(schedule: string, timeZone: string): Result<NextRun, strin
   const clock = zoneClockOf(timeZone);
   if (clock === undefined)
     return refuse(
-      `spec.timeZone \`${timeZone}\` is not a name of the time zone database, such as Europe/Zurich`,
+      `spec.timeZone \`${timeZone}\` is not a known time zone; use an IANA name such as Europe/Zurich`,
     );
   return ok(
     withCache((afterMs) => {

@@ -75,7 +75,7 @@ function changeAfter(wall: (atMin: number) => number, fromMin: number): number {
 /** Testing all zones over ten years takes minutes, so the seed picks a sample. */
 const SEED = 'zones/1';
 
-test('around clock changes, schedules fire at the same times as a minute-by-minute reference', () => {
+test('around time zone offset changes, schedules fire at the same times as in a reference that checks every minute', () => {
   const rng = createSeededRng(SEED);
   const all = Intl.supportedValuesOf('timeZone');
   const zones = Array.from({ length: 25 }, () => all[rng.int(all.length)] ?? 'UTC');

@@ -29,6 +29,6 @@ test.each<[string, FollowedConfig, Partial<ConfigSnapshot>, FollowedConfig]>([
     [{ ...web, first: 'none', hash: 'none' }],
   ],
   ['an unreadable optional object is not recorded', [], { isOptional: true, forbidden: 'no' }, []],
-])('followed config: %s', (_what, known, read, after) => {
+])('config that a job watches for changes: %s', (_what, known, read, after) => {
   expect(decideFollowed(known, [{ ...web, isOptional: false, ...read }], 'now')).toEqual(after);
 });

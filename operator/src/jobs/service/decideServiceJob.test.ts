@@ -171,7 +171,7 @@ const CONDITIONS: readonly Row[] = [
   },
 ];
 
-describe('the condition Ready', () => {
+describe('(describe) the Ready condition', () => {
   test.each(CONDITIONS)('$sentence', ({ facts: given, status, reason, message }) => {
     const { condition, status: written } = decideServiceJob(given);
     expect(condition).toEqual({ type: 'Ready', status, reason, message });
@@ -269,12 +269,12 @@ describe('instances', () => {
     const gone = decideServiceJob(facts([], { change, status: first.status }));
     expect(gone.demand.map(({ task }) => task.instance)).toEqual([1]);
   });
-  test('scaling down keeps the lowest numbers if spec.strictNumbers is set', () => {
+  test('scaling down keeps the lowest-numbered instances if spec.strictNumbers is set', () => {
     const change = { instances: 1, strictNumbers: true };
     const plan = decideServiceJob(facts([{ instance: 0 }, running(1)], { change }));
     expect(plan.kills.map(({ task }) => task.instance)).toEqual([1]);
   });
-  test('repeats a kill after five seconds if an earlier operator process began it but did not finish', () => {
+  test('retries a kill after five seconds if a previous operator process left the kill unfinished', () => {
     const begun = (seconds: number): TaskShape =>
       running(1, {
         annotations: {
@@ -298,7 +298,7 @@ describe('back-off', () => {
   const startsAt = (more: Parameters<typeof facts>[1]): number | undefined =>
     decideServiceJob(facts([crashed], { change, ...more })).demand[0]?.notBeforeMs;
 
-  test('applies to a program that cannot start, just like to a program that exits immediately', () => {
+  test('applies both to a program that cannot start and to a program that exits immediately', () => {
     const terminated = {
       exitCode: 128,
       reason: 'StartError',
@@ -325,10 +325,10 @@ describe('back-off', () => {
   });
 });
 
-describe('a changed template', () => {
+describe('(describe) the rollout of a changed template', () => {
   const old = (instance: number): TaskShape => running(instance, { hash: 'hash-0' });
 
-  test('is rolled out one instance at a time, starting with the lowest instance number', () => {
+  test('replaces one instance at a time, starting with the lowest instance number', () => {
     const plan = decideServiceJob(facts([old(0), old(1)]));
     expect(plan.kills.map(({ task, intent, why }) => [task.instance, intent, why])).toEqual([
       [0, 'restart', 'its template changed'],
@@ -344,7 +344,7 @@ describe('a changed template', () => {
       events: [{ at: isoTime(NOW_MS), state: 'ROLLING_FORWARD' }],
     });
   });
-  test('is rolled out to the next batch only when the whole previous batch is ready, if spec.update.waitForBatch is set', () => {
+  test('starts the next batch only when the whole previous batch is ready, if spec.update.waitForBatch is set', () => {
     const stopped = (waitForBatch: boolean) =>
       decideServiceJob(
         facts([running(0), { instance: 1 }, old(2), old(3)], {
@@ -361,7 +361,7 @@ describe('a changed template', () => {
     const third = decideServiceJob(facts([running(0), old(1)], { status: second.status }));
     expect(third.kills.map(({ task }) => task.instance)).toEqual([1]);
   });
-  test('is rolled out to running instances while another instance waits for capacity', () => {
+  test('replaces running instances while another instance waits for capacity', () => {
     const plan = decideServiceJob(facts([old(0)]));
     expect(plan.kills.map(({ task }) => task.instance)).toEqual([0]);
     expect(plan.status.update).toMatchObject({ replaced: '0', waiting: '1' });
@@ -412,7 +412,7 @@ describe('a changed template', () => {
       { sla: { minAvailable: 2 }, instances: 3 },
       'the other instances have found no room; lower minAvailable, or make room',
     ],
-  ])('names the setting that prevents stopping any instance: %s', (_what, change, why) => {
+  ])('names the setting that prevents it from stopping any instance: %s', (_what, change, why) => {
     const extra = running(2);
     const tasks = change.sla?.minAvailable === 4 ? [old(0), old(1), extra] : [old(0), old(1)];
     const plan = decideServiceJob(facts(tasks, { change, status: { numbers: '0-2' } }));
@@ -459,7 +459,7 @@ describe('a changed template', () => {
     updatedInstances: 1,
     startedAt: secondsAgo(60),
   };
-  test('counts as rolled out once every instance runs the new template and has passed the watch period', () => {
+  test('is complete once every instance runs the new template and has passed the watch period', () => {
     const plan = decideServiceJob(facts([running(0), running(1)], { status: { update } }));
     expect(plan.status.update).toMatchObject({
       state: 'ROLLED_FORWARD',
@@ -469,7 +469,7 @@ describe('a changed template', () => {
       finishedAt: isoTime(NOW_MS),
     });
   });
-  test('fails the update when the first new instance fails, even if clock skew makes that Pod seem older than the update', () => {
+  test('fails when the first new instance fails, even if clock skew makes that Pod seem older than the update', () => {
     const began = { ...update, startedAt: '2026-01-01T00:00:02Z' };
     const extra: TaskShape = { instance: 2, status: PULL_FAILS };
     const plan = decideServiceJob(
@@ -481,7 +481,7 @@ describe('a changed template', () => {
     );
     expect(plan.status.update).toMatchObject({ state: 'FAILED', failed: '2' });
   });
-  test('aborts the update if the template is reverted before any instance runs the new version', () => {
+  test('is aborted if the template is reverted before any instance runs the new version', () => {
     const status = { update: { ...update, targetHash: 'hash-2' } };
     expect(
       decideServiceJob(facts([running(0), running(1)], { status })).status.update,
@@ -498,7 +498,7 @@ describe('a changed template', () => {
     );
     expect(plan.status.update).toBe(finished);
   });
-  test('is not rolled out while the job is invalid', () => {
+  test('does not proceed while the job is invalid', () => {
     const fault = { reason: 'RoleNotFound', message: '' };
     expect(decideServiceJob(facts([old(0), old(1)], { fault })).kills).toEqual([]);
   });

@@ -97,7 +97,7 @@ export function failedUpdate(
   const why =
     change === undefined
       ? cause
-      : `${change}; fix the config, which a rollback cannot restore: ${cause}`;
+      : `${change}; fix the config, because a rollback cannot restore it: ${cause}`;
   const message = (isBack ? `${own?.message}; the rollback failed too: ${cause}` : why).slice(
     0,
     1024,

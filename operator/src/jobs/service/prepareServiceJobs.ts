@@ -91,6 +91,6 @@ const RECORD_RETRY_MS = 15_000;
  */
 const unrecorded = (why: string, nowMs: number): JobFault => ({
   reason: 'RevisionRefused',
-  message: `the namespace must allow a ControllerRevision for it: ${missingRight(why)}`,
+  message: `the namespace must allow a ControllerRevision that records the template: ${missingRight(why)}`,
   retryAtMs: nowMs + RECORD_RETRY_MS,
 });

@@ -5,7 +5,7 @@ import { taskViewOf } from '../../tasks/taskView.ts';
 import { ReadinessWatch } from './readinessWatch.ts';
 
 test.each([-300, 0, 300])(
-  "readiness counts from when the operator observed it, even if the agent's clock is off by %d s",
+  "an instance's ready time starts when the operator sees it ready, even if the agent's clock is off by %d s",
   async (seconds) => {
     const clock = new FakeClock();
     const watch = new ReadinessWatch(clock);

@@ -87,7 +87,7 @@ export class StepGate {
     const isFull = this.#calls >= MAX_CONCURRENT_CALLS;
     if (!isFull) exchange.tries += 1;
     const { allowed, text } = isFull
-      ? { allowed: undefined, text: 'too many other requests are open' }
+      ? { allowed: undefined, text: 'too many other webhook requests are in progress' }
       : await this.#call(url, question);
     if (this.#exchanges.get(key) !== exchange) return;
     const detail = `asked ${exchange.tries} times since ${isoTime(exchange.sinceMs)}, last answer: ${text}`;

@@ -142,7 +142,7 @@ export function updateProblem(
     const kept = templates.revisions?.map((entry) => entry.revision).join(', ');
     return {
       reason: 'RevisionNotFound',
-      message: `spec.update.revision ${templates.unknown} is not kept; choose one of ${kept}, or remove the field`,
+      message: `spec.update.revision ${templates.unknown} is not a stored revision; choose one of ${kept}, or remove the field`,
     };
   }
   // A requested rollback is not a failure.

@@ -53,7 +53,9 @@ export function finished(
   const message = [
     ...(failed === 0
       ? []
-      : [`spec.update.maxFailedInstances tolerates instances that failed: ${status.failed}`]),
+      : [
+          `spec.update.maxFailedInstances tolerates the failure of these instances: ${status.failed}`,
+        ]),
     ...(isPinned(facts) && paused === true
       ? ['spec.update.paused is true: the next update will wait']
       : []),

@@ -82,7 +82,7 @@ describe('the FieldsDropped condition', () => {
     expect(decide(reported, job, { kind: 'undecided', isSizeUnknown: false })).toBe(reported);
   });
 
-  test('is removed when the cluster keeps the field, or the job has no podTemplate', () => {
+  test('is removed when the API server no longer drops the field, or the job has no podTemplate', () => {
     expect(decide(reported, job, admitted(WHOLE_POD)).conditions).toEqual([]);
     expect(decide(reported, { template: {} }, undefined).conditions).toEqual([]);
   });

@@ -194,7 +194,7 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-describe("faults in a job's spec", () => {
+describe("(describe) errors in a job's spec", () => {
   test.each(ROWS)('$sentence', ({ job: object, roles, quotas, reason, message }) => {
     const fault = faultOf(object, roles, quotas);
     expect(fault?.reason).toBe(reason);
@@ -257,7 +257,7 @@ test('reads the time at which a job became pending from its status, unless that 
   expect([sinceMs(false), sinceMs(true)]).toEqual([5_000, 99_000]);
 });
 
-describe('the cluster is evaluated for a pending report', () => {
+describe('(describe) the search for the reason why a job is pending', () => {
   function gather(object: ServiceJobObject, waitedMs: number, coming: readonly Pod[] = []) {
     let evaluations = 0;
     const options = optionsAfter(waitedMs, coming);
@@ -270,7 +270,7 @@ describe('the cluster is evaluated for a pending report', () => {
   }
   const NOT = { summary: undefined, evaluations: 0 };
 
-  test('during an update, but only after a replaced instance has been pending for a second', () => {
+  test('runs during an update only after a replaced instance has been pending for a second', () => {
     const updated = (finishedAt?: string): ServiceJobObject => {
       const update = { state: 'ROLLING_FORWARD' as const, targetHash: 'b', updatedInstances: 0 };
       const status = { update: { ...update, startedAt: '', ...(finishedAt && { finishedAt }) } };
@@ -281,7 +281,7 @@ describe('the cluster is evaluated for a pending report', () => {
     expect(gather(updated('now'), 100).summary).toContain('there are no agents');
   });
 
-  test('only for instances whose Pods are not being created yet', () => {
+  test('runs only for instances whose Pods are not being created yet', () => {
     const pod = (name: string): Pod => ({
       metadata: { name, namespace: 'apps', labels: { [LABEL.jobUid]: 'uid-shop' } },
       spec: { containers: [] },

@@ -127,7 +127,7 @@ test('instances replaced by an update are recorded as a single event with a coun
   );
 });
 
-test('stopping a deleted job costs one write per task and one bulk deletion, and the kubelets remove the Pods', async () => {
+test('stopping a deleted job takes one API write per task and one bulk deletion, and leaves Pod removal to the kubelets', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   pretendKubelet({ api: all.api, stepsOf: () => [{ afterMs: 0, ready: true }] });
@@ -214,7 +214,7 @@ test.each([
   },
 );
 
-test('a job recreated under the same name starts, and reports the webhook that blocks stopping an old task', async () => {
+test('a job recreated under the same name starts, and reports the webhook that prevents an old task from being stopped', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const kube = directClient(all.api, 'operator', (what) =>

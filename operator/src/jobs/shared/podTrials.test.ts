@@ -70,7 +70,7 @@ test.each<[KubeErrorCode, boolean]>([
   ['alreadyExists', false],
   ['notFound', false],
 ])(
-  'the error %s does not count as a refusal (Pod size unknown: %s)',
+  'the dry-run error %s does not count as a rejection of the template (Pod size unknown: %s)',
   async (code, isSizeUnknown) => {
     expect(await trialsWith(code).of('a')).toMatchObject({ kind: 'undecided', isSizeUnknown });
   },
@@ -80,20 +80,23 @@ test.each([
   ['revocable', 'BestEffort', 'admitted'],
   ['revocable', 'Burstable', 'refused'],
   ['production', 'Burstable', 'admitted'],
-])('for a %s job whose Pods would be %s, the template is %s', async (tier, qosClass, kind) => {
-  const create = async (_ref: object, object: object): Promise<object> => ({
-    ...object,
-    status: { qosClass },
-  });
-  const clock = new FakeClock();
-  const trials = new PodTrials({ kube: { create } as unknown as KubeApi, clock });
-  const labels = { [LABEL.tier]: tier };
-  const pod = { ...POD, metadata: { ...POD.metadata, labels } };
-  const trial = await trials.of('apps', 'a', () => pod);
-  expect(trial.kind).toBe(kind);
-  if (trial.kind === 'refused')
-    expect(trial.fault.message).toContain('adds CPU or memory requests to the Pod');
-});
+])(
+  'for a %s job whose Pods would have the QoS class %s, the template is %s',
+  async (tier, qosClass, kind) => {
+    const create = async (_ref: object, object: object): Promise<object> => ({
+      ...object,
+      status: { qosClass },
+    });
+    const clock = new FakeClock();
+    const trials = new PodTrials({ kube: { create } as unknown as KubeApi, clock });
+    const labels = { [LABEL.tier]: tier };
+    const pod = { ...POD, metadata: { ...POD.metadata, labels } };
+    const trial = await trials.of('apps', 'a', () => pod);
+    expect(trial.kind).toBe(kind);
+    if (trial.kind === 'refused')
+      expect(trial.fault.message).toContain('adds CPU or memory requests to the Pod');
+  },
+);
 
 test('refuses a Pod that sets schedulingGroup, and gives the reason', async () => {
   const create = async (): Promise<object> => ({

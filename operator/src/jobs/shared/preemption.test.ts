@@ -111,7 +111,7 @@ describe('a changed priority or tier of a running job', () => {
   });
 });
 
-describe('the pending summary names the role setting that prevents preemption', () => {
+describe("(describe) the role setting that prevents preemption, in a pending job's summary", () => {
   const summaryOf = async (preemption: object): Promise<string> => {
     const role = all.api.get(ROLES, { name: 'web' });
     all.api.update(ROLES, { ...role, spec: { path: 'web', preemption } } as KubeObject);
@@ -128,7 +128,7 @@ describe('the pending summary names the role setting that prevents preemption', 
     await operator.set.preemption.consider();
     expect(records()).toEqual([]);
   });
-  test('unless all free capacity is held for a guarantee, so that preemption would not help', async () => {
+  test('is omitted when all free capacity is held for a guarantee, because preemption would not help', async () => {
     all.make(ROLES, 'db', { path: 'db' });
     all.make(QUOTAS, 'db', { role: 'db', guarantees: { cpus: '4' } });
     const role = all.api.get(ROLES, { name: 'web' });
@@ -137,15 +137,15 @@ describe('the pending summary names the role setting that prevents preemption', 
     all.make(SERVICE_JOBS, 'vip', spec(1, 'production', '1'));
     await operator.reconcile('serviceJob', 'apps/vip');
     expect(job('vip').status?.pending?.summary).toBe(
-      'the only agent does not fit; 1 agent has room that is kept for the guarantee of role db',
+      'the only agent does not fit; 1 agent has free capacity that is guaranteed to role db',
     );
   });
-  test('unless the preemption delay has already passed', async () => {
+  test('is omitted once the preemption delay has passed', async () => {
     expect(await summaryOf({ delaySeconds: 1 })).not.toContain('preempt');
   });
 });
 
-test('evicts no task from an agent that has just refused a task of the preemptor', async () => {
+test('evicts no task from an agent that has just rejected a task of the preempting job', async () => {
   await fullNode();
   const jobUid = job('vip').metadata.uid ?? '';
   const status = { phase: 'Failed', reason: 'OutOfcpu', message: 'Pod was rejected' } as const;
@@ -157,7 +157,7 @@ test('evicts no task from an agent that has just refused a task of the preemptor
   expect(records()).toHaveLength(1);
 });
 
-test("evicts no task from an agent where another Pod's anti-affinity excludes the preemptor", async () => {
+test("evicts no task from an agent where another Pod's anti-affinity excludes the preempting task", async () => {
   const hostname = 'kubernetes.io/hostname';
   all.api.patch(NODES, { name: 'node-1' }, 'merge', { metadata: { labels: { [hostname]: 'x' } } });
   const vip = { matchLabels: { [LABEL.job]: 'vip' } };
@@ -207,7 +207,7 @@ describe('a preemption', () => {
     expect(phases).toEqual(['Intended']);
   });
 
-  test('records the reason on the victim and its job, then stops it', async () => {
+  test('records the reason on the victim and its job, then stops the victim', async () => {
     await fullNode();
     await operator.set.preemption.consider();
     await operator.reconcile('preemption', VIP);
@@ -269,7 +269,7 @@ describe('a preemption', () => {
     await clock.advance(2_000);
     expect(podsOf('vip')).toEqual([]);
     await operator.reconcile('serviceJob', 'apps/vip');
-    expect(job('vip').status?.pending?.summary).toContain('kept for the guarantee of role db');
+    expect(job('vip').status?.pending?.summary).toContain('that is guaranteed to role db');
     await operator.set.preemption.consider();
     await operator.reconcile('preemption', VIP);
     const victims = podsOf('batch').filter((pod) => pod.metadata.deletionTimestamp !== undefined);
@@ -366,18 +366,21 @@ describe('instances that cannot run', () => {
     ['are too large', spec(50, 'production', '100')],
     ['match no agent', spec(50, 'production', '1', nowhere)],
     ['wait at the limit of their role', spec(50, 'production', '1', { role: 'full' })],
-  ])('and %s cost one decision, and another job preempts in the same pass', async (_why, stuck) => {
-    all.make(ROLES, 'full', { path: 'full' });
-    all.make(QUOTAS, 'full', { role: 'full', limits: { cpus: '1' } });
-    all.node('node-2', { cpu: '1', memory: '8Gi', pods: '20' });
-    all.make(SERVICE_JOBS, 'first', spec(1, 'production', '1', { role: 'full', priority: 9 }));
-    await runAll('first');
-    await backlog([stuck]);
-    expect(operator.set.scheduler.waiting()).toHaveLength(51);
-    // Two groups on two agents.
-    expect(await verdictsOfPass()).toBeLessThanOrEqual(4);
-    expect(records()).toHaveLength(1);
-  });
+  ])(
+    'are evaluated once as a group if they %s, so another job can preempt in the same pass',
+    async (_why, stuck) => {
+      all.make(ROLES, 'full', { path: 'full' });
+      all.make(QUOTAS, 'full', { role: 'full', limits: { cpus: '1' } });
+      all.node('node-2', { cpu: '1', memory: '8Gi', pods: '20' });
+      all.make(SERVICE_JOBS, 'first', spec(1, 'production', '1', { role: 'full', priority: 9 }));
+      await runAll('first');
+      await backlog([stuck]);
+      expect(operator.set.scheduler.waiting()).toHaveLength(51);
+      // Two groups on two agents.
+      expect(await verdictsOfPass()).toBeLessThanOrEqual(4);
+      expect(records()).toHaveLength(1);
+    },
+  );
 
   test('are evaluated over several passes when the number of jobs exceeds the budget of one pass', async () => {
     await backlog(range(120).map((at) => spec(1, 'production', String(100 + at))));
@@ -416,8 +419,8 @@ test('the more urgent of two jobs gets the only capacity that can be freed', asy
   expect([records('urgent').length, records('vip').length]).toEqual([1, 0]);
 });
 
-describe('a preemption that is interrupted', () => {
-  test('by a crash after the intent is recorded is carried out by the next leader', async () => {
+describe('(describe) an interrupted preemption', () => {
+  test('is carried out by the next leader if the operator crashed after recording it', async () => {
     await fullNode();
     await operator.set.preemption.consider();
     operator.kill();
@@ -428,7 +431,7 @@ describe('a preemption that is interrupted', () => {
     ).toHaveLength(1);
     expect(records()[0]?.phase).toBe('Evicting');
   });
-  test('between annotating and deleting the victim still deletes it, and reports it once', async () => {
+  test('still deletes a victim that was annotated but not yet deleted, and reports the preemption once', async () => {
     await fullNode();
     await operator.set.preemption.consider();
     operator.kill();
@@ -448,7 +451,7 @@ describe('a preemption that is interrupted', () => {
     ).toHaveLength(1);
     expect(job('batch').status?.preempted).toHaveLength(1);
   });
-  test('by a PodDisruptionBudget leaves the victim running and reports no preemption', async () => {
+  test('leaves the victim running and is not reported if a PodDisruptionBudget blocks the eviction', async () => {
     await fullNode();
     const budget = { name: 'batch', namespace: 'apps' };
     const allow = (disruptionsAllowed: number): void => {
@@ -470,7 +473,7 @@ describe('a preemption that is interrupted', () => {
     expect(podsOf('batch').flatMap((pod) => pod.metadata.deletionTimestamp ?? [])).toHaveLength(1);
     expect(job('batch').status?.preempted).toHaveLength(1);
   });
-  test('by two PodDisruptionBudgets on the victim (HTTP 500) leaves the victim running', async () => {
+  test('leaves the victim running if the eviction fails with HTTP 500 because two PodDisruptionBudgets cover the victim', async () => {
     await fullNode();
     const both = { selector: { matchLabels: { [LABEL.job]: 'batch' } } };
     for (const name of ['a', 'b'])
@@ -485,7 +488,7 @@ describe('a preemption that is interrupted', () => {
       /vip: Warning PreemptionBlocked: apps\/batch-.*more than one PodDisruptionBudget/,
     );
   });
-  test('by a crash while capacity is held keeps the hold for the same instance', async () => {
+  test('keeps its held capacity for the same instance after an operator crash', async () => {
     await fullNode();
     await operator.set.preemption.consider();
     await operator.reconcile('preemption', VIP);
@@ -535,7 +538,7 @@ describe('a preemption is abandoned', () => {
   });
 });
 
-test('rescinds a blocking offer once instead of evicting a task, and holds the offered capacity', async () => {
+test('rescinds an offer that holds the needed capacity once, instead of evicting a task, and holds that capacity', async () => {
   all.node('node-2', { cpu: '4', memory: '8Gi', pods: '20' });
   const offers: string[] = [];
   const rescinded: string[] = [];

@@ -73,7 +73,7 @@ test('does not list a task that is not bound to a node yet', () => {
   expect(operator.set.revoker.answer({ node: 'node-2' }).borrowers).toEqual([]);
 });
 
-test("evicts one task, and records the beneficiary and the reason on the evicted task's job", async () => {
+test("evicts one task, and records on that task's job why it was evicted and which Pod needed the capacity", async () => {
   await lack(owner().metadata.uid);
   expect(podNamed('batch-1-0').metadata.deletionTimestamp).toBeDefined();
   expect(podNamed('batch-0-0').metadata.deletionTimestamp).toBeUndefined();
@@ -87,7 +87,7 @@ test("evicts one task, and records the beneficiary and the reason on the evicted
   ]);
 });
 
-test('names a static Pod as the owner that needs its CPU back', async () => {
+test('names a static Pod as the cause of an eviction when that Pod needs its lent CPU back', async () => {
   const hash = '0f1e2d3c4b5a69788796a5b4c3d2e1f0';
   const annotations = { 'kubernetes.io/config.hash': hash };
   all.pod({

@@ -20,13 +20,16 @@ test.each<[string, boolean, object]>([
   ['a stopped instance getting its successor', true, { update: { updatedInstances: 2 } }],
   ['newly pending instances', true, { pending: WAITS }],
   ['observedGeneration', false, { observedGeneration: 4 }],
-])('whether a status write for %s may be delayed: %s', (_what, isFigure, change) => {
-  const conditions = [{ type: 'Ready', reason: 'AllInstancesRunning' }];
-  const before = { counts: COUNTS, observedGeneration: 3, update: UPDATE, conditions };
-  expect(isFiguresOnly(before, { ...before, ...change })).toBe(isFigure);
-});
+])(
+  'checks whether a status write for %s may be delayed (expected: %s)',
+  (_what, isFigure, change) => {
+    const conditions = [{ type: 'Ready', reason: 'AllInstancesRunning' }];
+    const before = { counts: COUNTS, observedGeneration: 3, update: UPDATE, conditions };
+    expect(isFiguresOnly(before, { ...before, ...change })).toBe(isFigure);
+  },
+);
 
-test('writes the end of a pending period immediately, so that the next period starts from zero', () => {
+test('writes the status immediately when a job stops being pending, so that its next pending time starts from zero', () => {
   expect(paceOf(1).waitMs('job-0', { pending: WAITS }, {})).toBe(0);
   expect(paceOf(1).waitMs('job-0', { pending: WAITS }, { pending: WAITS, replicas: 1 })).toBe(
     1_000,
@@ -35,7 +38,7 @@ test('writes the end of a pending period immediately, so that the next period st
 
 const QUEUED = { ...WAITS, summary: '3 of 3 agents have room; waiting for an offer' };
 
-test('delays the status write when a wait for an offer ends, and remembers until that write that the wait is over', () => {
+test('delays the status write when a job stops waiting for an offer, and tracks the end of the wait in memory until then', () => {
   const pace = paceOf(1);
   pace.setQueued('job-0', true);
   pace.waitMs('job-0', { pending: QUEUED }, { pending: QUEUED, replicas: 1 }, true);
@@ -71,7 +74,7 @@ test.each([
   ['starting', 'ready', 200, 8_000],
   ['ready', 'starting', 200, 8_000],
 ] as const)(
-  'delays a status change from %s to %s, while %i jobs are changing, by %i ms',
+  'a status change from %s to %s while %i jobs are changing is delayed by %i ms',
   (from, to, jobs, waitMs) => {
     const pace = paceOf(jobs);
     pace.setQueued('job-0', from === 'queued');
@@ -107,7 +110,7 @@ test.each([
   },
 );
 
-test('delays counter updates for a second after a write, and schedules no pass for an unchanged status', () => {
+test('delays counter updates for a second after a write, and schedules no reconcile for an unchanged status', () => {
   const job = 'ServiceJob/apps/shop';
   const pace = new StatusPace(new FakeClock());
   pace.written(job);
@@ -120,7 +123,7 @@ test.each([
   ['an instance has started', '2 of 3 agents have room; waiting for an offer', true, 3, 1_000],
   ['no room is left', 'none of 3 agents fits', false, 2, 1_000],
 ])(
-  'the status write delay of a job that waits for an offer, when %s',
+  'delays the status write of a job that waits for an offer by the expected time when %s',
   (_what, summary, isQueued, running, waitMs) => {
     const job = 'ServiceJob/apps/shop';
     const pace = new StatusPace(new FakeClock());

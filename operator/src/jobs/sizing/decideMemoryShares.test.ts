@@ -63,7 +63,7 @@ test.each<[string, Pod, number | undefined, number]>([
   });
 });
 
-test('a borrower is not counted as an owner, and an ended Pod holds no memory', () => {
+test('a Pod that borrows memory is not counted as an owner of memory, and an ended Pod holds no memory', () => {
   const borrowed = { cpu: '0', memory: '0', [REVOCABLE_CPU]: '500', [REVOCABLE_MEMORY]: `${GIB}` };
   const borrower = withRequests(task(2, { job: 'batch', tier: 'revocable' }), borrowed);
   const dead = taskPod({ job: 'dead', mem: '4Gi', status: ended(0) });

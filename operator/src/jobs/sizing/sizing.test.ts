@@ -123,7 +123,7 @@ function statusNow(instances = 1): {
 }
 
 describe('a job that requests ten times its usage', () => {
-  test('reports a sufficient request and the savings', async () => {
+  test('reports a smaller request that would suffice, and the resources this would save', async () => {
     await uses(service(), { cpus: 100 }, 9 * HOUR);
     const { sizing, oversized, message } = statusNow(20);
     expect(sizing).toMatchObject({ suggested: { cpus: '120m', mem: '1Gi' } });
@@ -162,14 +162,14 @@ describe('a job that requests ten times its usage', () => {
   });
 });
 
-describe('suggests no request below the needs of', () => {
-  test('a job whose heap fills its memory', async () => {
+describe('(describe) the suggested request is never too low', () => {
+  test('for a job whose heap fills its memory', async () => {
     await uses(service({ cpus: '100m' }), { cpus: 80, mib: 980 }, 9 * HOUR);
     const { sizing, oversized } = statusNow();
     expect(oversized).toBeUndefined();
     expect(sizing?.suggested).toEqual({ cpus: '100m', mem: '1200Mi' });
   });
-  test('a job that needs most of its CPU at startup', async () => {
+  test('for a job that needs most of its CPU at startup', async () => {
     const pod = service({ cpus: '2' });
     await uses(pod, { cpus: 1_900 }, MINUTE);
     await uses(pod, { cpus: 50 }, 9 * HOUR);
@@ -179,7 +179,7 @@ describe('suggests no request below the needs of', () => {
     // Startup does not count as typical usage.
     expect(sizing?.usual?.['cpus']).toBe('51m');
   });
-  test('a job that is OOM-killed at a usage that was never measured', async () => {
+  test('for a job that is OOM-killed during a usage spike that was not measured', async () => {
     const pod = service({ cpus: '100m', mem: '2Gi' });
     await uses(pod, { cpus: 90, mib: 100 }, 9 * HOUR);
     expect(statusNow().oversized).toBe('True MemoryUnused');
@@ -209,7 +209,7 @@ describe('suggests no request below the needs of', () => {
     await uses(pod, { cpus: 90, mib: 100 }, HOUR);
     expect(statusNow().sizing?.suggested).toMatchObject({ mem: '2500Mi' });
   });
-  test('a job that is OOM-killed before any measurement, which gets a suggestion immediately', () => {
+  test('for a job that is OOM-killed before any measurement, and the suggestion is made immediately', () => {
     const terminated = { exitCode: 137, reason: 'OOMKilled', finishedAt: isoTime(clock.nowMs()) };
     const dead = service({ cpus: '1', mem: '256Mi' });
     const ends = { phase: 'Failed', containerStatuses: [{ name: 'task', state: { terminated } }] };
@@ -227,7 +227,7 @@ describe('suggests no request below the needs of', () => {
     instance({ cpus: '1', mem: '310Mi', generation: 1 });
     expect(statusNow().sizing).not.toHaveProperty('suggested');
   });
-  test('a job throttled by its own CPU limit', async () => {
+  test('for a job throttled by its own CPU limit', async () => {
     const pod = service({ cpus: '1' });
     const containers = [
       {
@@ -243,7 +243,7 @@ describe('suggests no request below the needs of', () => {
     await uses(held, { cpus: 100 }, 9 * HOUR);
     expect(statusNow().oversized).toBeUndefined();
   });
-  test('a job throttled by a fully loaded agent', async () => {
+  test('for a job throttled by a fully loaded agent', async () => {
     const pod = service();
     const neighbour = { uid: 'other', cpuMillis: 63_000, memoryBytes: 0 };
     await uses(pod, { cpus: 100 }, 9 * HOUR);
@@ -252,7 +252,7 @@ describe('suggests no request below the needs of', () => {
     book.observe('node-1', [own, neighbour]);
     expect(statusNow().oversized).toBe('False Fits');
   });
-  test('a job on an agent that is fully loaded by processes outside Pods', async () => {
+  test('for a job on an agent that is fully loaded by processes outside Pods', async () => {
     const pod = service();
     await uses(pod, { cpus: 100 }, 9 * HOUR);
     expect(statusNow().oversized).toBe('True CpuUnused');
@@ -260,7 +260,7 @@ describe('suggests no request below the needs of', () => {
     book.observe('node-1', [own], 63_000);
     expect(statusNow().oversized).toBe('False Fits');
   });
-  test('a job that runs on revocable capacity', async () => {
+  test('for a job that runs on revocable capacity', async () => {
     await uses(service({}, { tier: 'revocable' }), { cpus: 10 }, 9 * HOUR);
     expect(statusNow().sizing).toBeUndefined();
   });
@@ -357,7 +357,7 @@ describe('sizing of a CronJob', () => {
     },
   );
 
-  test('a run that another process began to measure counts once', async () => {
+  test('counts a run once even if another operator process began measuring it', async () => {
     all.make(CRON_JOBS, 'tick', { schedule: '@hourly', jobTemplate });
     await hourWithRun(0, 100);
     const made = all.make(ADHOC_JOBS, 'tick-1', jobTemplate.spec);
@@ -385,11 +385,14 @@ describe('memory that may be lent', () => {
     [{ revocableMemory: true }, true],
     [{}, false],
     [{ enabled: false, revocableMemory: true }, false],
-  ])('whether a node agent is sent memory shares under the policy %j: %s', (overcommit, hears) => {
-    all.make(AGENTS, 'node-1', { overcommit });
-    const operator = new ControllersByHand(all, clock);
-    expect(operator.set.sizing.memoryOn('node-1') !== undefined).toBe(hears);
-  });
+  ])(
+    'checks whether a node agent is sent memory shares under the overcommit policy %j (expected: %s)',
+    (overcommit, hears) => {
+      all.make(AGENTS, 'node-1', { overcommit });
+      const operator = new ControllersByHand(all, clock);
+      expect(operator.set.sizing.memoryOn('node-1') !== undefined).toBe(hears);
+    },
+  );
 });
 
 test("a job's sizing status is updated at most four times a day", async () => {
@@ -442,7 +445,7 @@ test("the controller writes sizing data to the job's status, and the Role's stat
   expect(role.status?.saves).toEqual({ cpus: '1760m' });
 });
 
-test("requests added by namespace defaults count in a job's sizing", async () => {
+test("a job's sizing includes the requests that LimitRange defaults add to its Pods", async () => {
   const resources = { requests: { cpu: '1', memory: '64Mi' } };
   const create: KubeApi['create'] = async (ref, object, options) => {
     if (ref !== PODS) return await all.kube.create(ref, object, options);
@@ -474,7 +477,7 @@ test("requests added by namespace defaults count in a job's sizing", async () =>
   expect(job.status?.conditions?.map(({ type }) => type)).toContain('Oversized');
 });
 
-test('requests added by namespace defaults count for a CronJob, even between runs', async () => {
+test("a CronJob's sizing includes the requests that LimitRange defaults add to its Pods, even between runs", async () => {
   const operator = new ControllersByHand(all, clock);
   all.make(ROLES, 'web', { path: 'web' });
   const podTemplate = { spec: { containers: [{ name: 'task', image: 'app:1' }] } };

@@ -128,7 +128,7 @@ function conditionOf(
       type: OVERSIZED,
       status: 'False',
       reason: 'Fits',
-      message: `an instance does not ask for much more than it used in ${span}`,
+      message: `the requests of an instance are not much higher than its usage in ${span}`,
     };
   const text = (amounts: Resources): string => formatQuantity(name, amounts[name] ?? 0);
   const isCpu = name === 'cpus';
@@ -138,7 +138,7 @@ function conditionOf(
       : '';
   const next = isCpu
     ? 'memory is checked once the CPU request fits'
-    : 'lower the request in steps, because a heap or cache sized from the limit shrinks with it';
+    : 'lower the request in steps, because a heap or cache whose size depends on the memory limit will shrink too';
   return {
     type: OVERSIZED,
     status: 'True',

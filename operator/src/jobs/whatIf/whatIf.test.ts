@@ -64,7 +64,7 @@ const askFrom = (namespace: string, hidesOtherNamespaces: boolean): Promise<What
   });
 
 describe('a what-if query', () => {
-  test('reports the Pod limit when the predicted instances reach it', async () => {
+  test("reports an agent's Pod limit when the requested instances would exceed it", async () => {
     expect(await ask('10m', { instances: 21 })).toMatchObject({
       starts: [{ agent: 'node-1', instances: 20 }],
       why: 'the only agent does not fit; 1 agent is at its Pod limit',
@@ -176,7 +176,7 @@ describe('a what-if query', () => {
     expect(stopped).toEqual([]);
   });
 
-  test('names updates in other namespaces only if the caller may list jobs there', async () => {
+  test('names updating jobs in other namespaces only if the caller may list jobs there', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     all.make(SERVICE_JOBS, 'updating', specOf('1'));
     const update = { state: 'ROLLING_FORWARD', targetHash: 'new', updatedInstances: 0 };

@@ -57,7 +57,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     ...(mayReadClaims || !hasClaims(job.spec)
       ? {}
       : {
-          unjudged: `where its claims can be mounted: you may not get persistentvolumeclaims in namespace ${namespace}`,
+          unjudged: `which agents can mount the job's volume claims, because you may not get persistentvolumeclaims in namespace ${namespace}`,
         }),
   };
   const roles = roleTableOf(world.roles.list(), world.quotas.list());

@@ -67,7 +67,7 @@ describe('the journal entry for a spec change', () => {
     expect(entryOf(job({}, BY_OPERATOR), undefined, { isGone: true, isOwn: true })).toBe(undefined);
   });
 
-  test('names the operator when it deletes an object that a user wrote', () => {
+  test('names the operator as the author when the operator deletes an object that a user wrote', () => {
     expect(entryOf(job(), undefined, { isGone: true, isOwn: true })?.details).toMatchObject({
       by: 'mezzo',
     });

@@ -82,7 +82,7 @@ test('acknowledging an update adds no entry', () => {
   expect(states(executorPod({ a: RUNS }), executorPod({ a: updated }))).toEqual([]);
 });
 
-test("records a task as failed if its executor died without a final update, whether the task's record or the Pod is removed first", () => {
+test('records a task as failed if its executor died without a final update, whether its record or its Pod is removed first', () => {
   const dead = executorPod({ a: RUNS }, ended(1));
   expect(states(executorPod({}, ended(1)), dead)).toEqual(['a FAILED']);
   expect(states(dead, undefined, true)).toEqual(['a FAILED']);
@@ -110,6 +110,6 @@ test('each task of a group gets its own entries, with exit code and last output 
   ]);
 });
 
-test('a task with its own Pod gets no shared-Pod entries', () => {
+test('a task that runs in its own Pod gets none of the journal entries for tasks that share a Pod', () => {
   expect(entriesOf(taskPod({ status: RUNNING }))).toEqual([]);
 });

@@ -49,7 +49,7 @@ export function decideRemovalEntry(change: TaskChange): JournalEntry | undefined
   return entryOf(change, {
     state: wasStopped ? 'KILLED' : 'LOST',
     reason: wasStopped ? state.reason : 'PodRemoved',
-    message: 'its Pod was removed before its end was seen',
+    message: 'its Pod was removed before the operator saw how the task ended',
   });
 }
 

@@ -21,7 +21,7 @@ describe('a journal in a SQLite file', () => {
     };
   });
 
-  test('when the journal is full, it keeps the newest entries and stops growing', async () => {
+  test('keeps the newest entries and stops growing when it is full', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'journal-'));
     const path = join(folder, 'journal.db');
     const maxBytes = 1_000_000;

@@ -115,7 +115,7 @@ class ThreadJournal implements Journal {
   /** Starts the worker thread. If the thread ends, the next call starts a new thread. */
   #start(): Worker {
     const worker = new Worker(new URL(THREAD, import.meta.url), { workerData: this.#place });
-    let reason = 'the thread of the journal has ended';
+    let reason = 'the worker thread of the journal has exited';
     worker.on('message', ({ id, value, fault }: JournalReply) => {
       const reply = this.#calls.get(id);
       this.#calls.delete(id);

@@ -229,7 +229,7 @@ function splitWindows(
     if (window.bySelector && rest.length > 0)
       return refuseAs(
         'conflict',
-        `MaintenanceWindow '${window.name}' selects further agents by spec.selector; change it with kubectl`,
+        `MaintenanceWindow '${window.name}' also selects other agents through spec.selector; change it with kubectl`,
       );
     split.push({ window, chosen: some, rest });
   }

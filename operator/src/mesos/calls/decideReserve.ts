@@ -61,7 +61,7 @@ export function decideReserve(
   if (Object.keys(missing).length > 0)
     return refuseAs(
       'conflict',
-      `Agent '${agent.id}' lacks unreserved free resources: ${text(missing)} more`,
+      `Agent '${agent.id}' lacks unreserved free resources: it needs ${text(missing)} more`,
     );
   const names = new Set(
     view.agents.flatMap((viewedAgent) => reservationsOf(viewedAgent).map((each) => each.name)),

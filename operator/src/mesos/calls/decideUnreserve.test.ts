@@ -33,7 +33,7 @@ test('a volume that is being destroyed does not block unreserving other resource
   expect(plan).toMatchObject({ ok: true, value: [{ verb: 'delete', name: 'r' }] });
 });
 
-test('the disk of a destroyed volume can be unreserved while its folder is still there', () => {
+test("the disk of a destroyed volume can be unreserved while the volume's folder still exists", () => {
   const disk = { disk: 16 * 2 ** 20 };
   const [agent] = VIEW.agents;
   const view = {

@@ -99,7 +99,7 @@ describe('UPDATE_FRAMEWORK', () => {
       'a constraint for a role that the framework does not have',
       {},
       { offer_constraints: rackIs('eng/web', 'r') },
-      "role 'eng/web' are not valid: the framework does not subscribe to it",
+      "role 'eng/web' are not valid: the framework is not subscribed to this role",
     ],
     [
       'a pattern that backtracks',
@@ -190,7 +190,7 @@ describe('UPDATE_FRAMEWORK', () => {
     expect((await world.updateFramework(who, wanted)).kind).toBe('unavailable');
   });
 
-  test('applies the same caller checks as other calls first', async () => {
+  test('first checks the caller in the same way as other calls do', async () => {
     const who = await world.subscribe(MULTI);
     const forged = { id: who.id, streamId: 'x' };
     expect(await world.updateFramework(forged, MULTI)).toMatchObject({ kind: 'badRequest' });
@@ -276,7 +276,7 @@ describe('offers', () => {
     });
   });
 
-  test('inverse offers are sent, answered and rescinded', async () => {
+  test('inverse offers are sent to the framework, and can be answered or rescinded', async () => {
     const who = await world.subscribe();
     const id = world.scheduling.inverseOffer(idOf(who), {
       startMs: 5_000,

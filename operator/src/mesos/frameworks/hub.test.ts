@@ -49,7 +49,7 @@ const states = (who: Subscription, task?: string): string[] =>
   who.sink.updates(task).map((status) => status.state);
 
 describe('subscription', () => {
-  test('a new framework gets an id, a stream, a heartbeat and an object', async () => {
+  test('a new framework gets an id, an event stream, a heartbeat and a Framework object', async () => {
     const who = await world.subscribe();
     expect(who.id).toBe('mezzo-1-0000');
     expect(who.sink.types()).toEqual(['SUBSCRIBED', 'HEARTBEAT']);
@@ -87,13 +87,13 @@ describe('subscription', () => {
     expect(world.call(first, 'REVIVE').kind).toBe('badRequest');
   });
 
-  test('an unknown id is accepted and returned', async () => {
+  test('a framework that subscribes with an unknown id is accepted and keeps that id', async () => {
     const who = await world.subscribe({ id: { value: 'My_Own.Id' } });
     expect(who.id).toBe('My_Own.Id');
     expect(world.frameworkObjects()[0]?.spec.frameworkId).toBe('My_Own.Id');
   });
 
-  test('a torn-down id is refused', async () => {
+  test('the id of a framework that was torn down is refused', async () => {
     const who = await world.subscribe();
     world.call(who, 'TEARDOWN');
     expect(who.sink.state).toBe('ended');
@@ -171,7 +171,7 @@ describe('subscription', () => {
     });
   });
 
-  test('other principals may not use a framework', async () => {
+  test('a framework cannot be used by a principal other than its own', async () => {
     const who = await world.subscribe();
     const outcome = await world.trySubscribe(
       { id: { value: who.id } },
@@ -182,7 +182,7 @@ describe('subscription', () => {
     expect(world.call(who, 'TEARDOWN', undefined, 'mallory').kind).toBe('badRequest');
   });
 
-  test("a service account's framework runs in the account's namespace, but never in the operator's or kube-system", async () => {
+  test("a service account's framework runs in the account's namespace, but never in kube-system or the operator's namespace", async () => {
     await world.subscribe({}, { name: 'system:serviceaccount:team-a:runner', groups: [] });
     expect(world.frameworkObjects()[0]?.metadata.namespace).toBe('team-a');
     for (const namespace of ['mezzo-system', 'kube-system']) {
@@ -241,7 +241,7 @@ describe('changes to a Role', () => {
     expect(closedTo(who)).toEqual([]);
   });
 
-  test('deleting a Role stops frameworks from using it, and they can still use their other roles', async () => {
+  test('a deleted Role can no longer be used by frameworks, but their other roles still work', async () => {
     for (const path of ['eng', 'ops']) world.addRole(path);
     const capabilities = [{ type: 'MULTI_ROLE' }];
     const who = await world.subscribe({ roles: ['eng', 'ops'], capabilities });
@@ -269,7 +269,7 @@ describe('calls', () => {
     expect(world.call(who, 'REVIVE')).toMatchObject({ kind: 'forbidden' });
   });
 
-  test('UNKNOWN is not implemented; MESSAGE is accepted', async () => {
+  test('a call of type UNKNOWN is answered as not implemented, and a MESSAGE call is accepted', async () => {
     const who = await world.subscribe();
     expect(world.call(who, 'UNKNOWN').kind).toBe('notImplemented');
     const message = { agent_id: { value: 'a' }, executor_id: { value: 'e' }, data: '' };
@@ -335,7 +335,7 @@ describe('offers', () => {
     });
   });
 
-  test('DECLINE passes its filter on, and defaults to five seconds', async () => {
+  test('DECLINE passes its filter to the allocator, with a default duration of five seconds', async () => {
     const who = await world.subscribe();
     world.call(who, 'DECLINE', { offer_ids: [{ value: 'o' }] });
     world.call(who, 'DECLINE', { offer_ids: { value: 'o' }, filters: { refuse_seconds: 0 } });
@@ -422,7 +422,7 @@ describe('tasks', () => {
     expect(world.pods()).toEqual([]);
   });
 
-  test('an acknowledgement that arrives at the next master still counts', async () => {
+  test('an acknowledgement is accepted even if it arrives after the master has changed', async () => {
     const who = await world.subscribe({ failover_timeout: 600 });
     await launch(who, 't1');
     world.run('t1');
@@ -716,7 +716,7 @@ describe('failover timeout', () => {
     });
   });
 
-  test('keeps counting across an operator restart, but lasts at least the grace period', async () => {
+  test('the timeout keeps running across an operator restart, but the framework gets at least the grace period to reconnect', async () => {
     const who = await world.subscribe({ failover_timeout: 100 });
     await launch(who, 't1');
     who.close();

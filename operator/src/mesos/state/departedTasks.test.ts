@@ -22,13 +22,13 @@ test.each<[string, NonNullable<Pod['status']>, string]>([
   expect(statesOf(gone({ ...taskPod(), status }))).toEqual([state]);
 });
 
-test('no task departs when a Pod is added or modified', () => {
+test('no task is reported as departed when a Pod is added or modified', () => {
   const pod = taskPod();
   expect(statesOf({ kind: 'modified', object: pod, previous: pod })).toEqual([]);
   expect(statesOf({ kind: 'added', object: pod })).toEqual([]);
 });
 
-test("an executor's task departs in its last state when its annotation is removed", () => {
+test("an executor's task is reported as departed, with its last state, when its annotation is removed", () => {
   const plain = taskPod();
   const pod = (...states: string[]): Pod => ({
     ...plain,

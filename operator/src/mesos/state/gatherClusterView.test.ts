@@ -394,7 +394,7 @@ test('a parent role is listed with the summed resources of its sub-roles', async
   });
 });
 
-test('a quota shows its latest spec, or the values in effect if that spec was rejected', () => {
+test('a quota shows its latest spec, or the values still in effect if the latest spec was rejected', () => {
   const key = { name: 'web' };
   const shown = () => gather().roles.find((viewedRole) => viewedRole.role === 'web');
   const judged = (observedGeneration: number): void => {
@@ -413,7 +413,7 @@ test('a quota shows its latest spec, or the values in effect if that spec was re
   });
 });
 
-test("a role's share in the sorter includes the role's offers, as in Mesos", async () => {
+test("a role's dominant share includes the resources offered to the role, as in Mesos", async () => {
   await operator.hoard(clock, 'idle');
   expect(gather().roles.find(({ role }) => role === 'idle')?.sorterSharePpm).toBeGreaterThan(0);
 });

@@ -112,7 +112,7 @@ test('creates a new agent object only when the agent itself has changed', () => 
   expect(facts()?.agent).toMatchObject({ schedulable: false });
 });
 
-test('calls a follower for all existing agents, then for each agent that changes', () => {
+test('notifies a listener of every existing agent, then of each agent that changes', () => {
   const { all, cache } = plainCache();
   const heard: string[] = [];
   const stop = cache.follow((agent) => heard.push(agent));

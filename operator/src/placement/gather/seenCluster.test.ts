@@ -39,7 +39,7 @@ test('every Pod counts for placement from launch until it ends, including foreig
   expect(appsOf(cluster.podsThatAvoid())).toEqual(new Set(['coming', 'shy']));
 });
 
-test('a namespace has the labels of its Namespace object, and always has the name label', () => {
+test('a namespace has the labels of its Namespace object, and always a label with its own name', () => {
   const all = new OperatorWorld(new FakeClock());
   all.api.create(NAMESPACES, { metadata: { name: 'apps', labels: { team: 'web' } } });
   const cluster = new CachedCluster(all.world, () => []);

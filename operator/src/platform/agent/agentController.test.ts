@@ -137,7 +137,7 @@ test('tasks on a node that has been silent too long are declared lost, except ta
   ]);
 });
 
-test('a node publishes its revocable capacity, and never less than it has already lent', async () => {
+test("a node's published revocable capacity is never less than the amount already lent", async () => {
   const publishedAt = async (cpuMillis: number, gib: number): Promise<readonly unknown[]> => {
     const agent = all.api.get(AGENTS, { name: 'node-1' }) as AgentObject;
     const revocable = { cpuMillis, memoryBytes: gib * GIB, observedAt: isoTime(clock.nowMs()) };

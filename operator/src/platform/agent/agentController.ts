@@ -224,7 +224,7 @@ function dedicatedCondition(others: readonly Pod[]): ConditionValue {
 
 const FAULT_SENTENCES: { readonly [reason: string]: string } = {
   NodeNotReady:
-    'the node is not ready: its kubelet does not report or reports a fault; see kubectl describe node',
+    'the node is not ready: its kubelet has stopped reporting or reports a problem; see kubectl describe node',
   NodeCordoned: 'the node is cordoned; run kubectl uncordon to allow new tasks',
   NodeTainted:
     'the node has a NoSchedule or NoExecute taint: only jobs and frameworks that tolerate it may use it (tolerations in spec.podTemplate)',
@@ -236,7 +236,7 @@ const FAULT_SENTENCES: { readonly [reason: string]: string } = {
   AgentSuspect:
     'the node agent has stopped reporting, so the node may be down: running tasks are left alone, and no new tasks start until the node agent reports again or the node has stayed ready for 2 minutes',
   NodeAgentSilent:
-    'the node agent has not reported for 2 minutes, so nothing is lent and usage is unknown; free capacity is still offered. See the log of its Pod on this node',
+    'the node agent has not reported for 2 minutes, so usage is unknown and no revocable capacity is lent; free capacity is still offered. See the log of its Pod on this node',
   UsageNotReported:
     'the node agent runs, but its usage reports have not arrived for 2 minutes, so usage is unknown; free capacity is still offered. See the log of its Pod on this node',
   PodLimitReached: 'the node has reached its maximum number of Pods (status.allocatable.pods)',

@@ -45,7 +45,7 @@ test.each<[string, readonly HeardAgent[]]>([
   ['more than half', every5s(20, 25, 1)],
   ['all agents of a one-node cluster', every5s(20)],
 ])(
-  'if %s stop reporting together, it counts as an operator outage and no agent is suspect',
+  'if %s stop reporting together, this counts as an operator outage and no agent is suspected',
   (_who, heard) => {
     const sinceOutageMs = Number.POSITIVE_INFINITY;
     expect(decideSuspects({ heard, sinceOutageMs })).toEqual({ suspects: [], isOutage: true });
@@ -56,7 +56,7 @@ test.each([
   [69_000, []],
   [70_000, ['node-1']],
 ])(
-  '%i ms after an outage, suspects these agents that are still silent: %j',
+  '%i ms after an outage, the silent agents that are suspected are %j',
   (sinceOutageMs, suspects) => {
     const heard = every5s(60, 1, 1);
     expect(decideSuspects({ heard, sinceOutageMs })).toEqual({ suspects, isOutage: false });

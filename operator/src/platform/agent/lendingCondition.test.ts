@@ -81,6 +81,6 @@ test.each<[string, Situation, string, string]>([
   expect(conditionIn(situation)).toEqual({ type: 'Lending', status, reason, message });
 });
 
-test('the Lending condition is NoNodeAgent if no node agent has reported', () => {
+test('the Lending condition has the reason NoNodeAgent if no node agent has reported', () => {
   expect(conditionIn({})).toMatchObject({ status: 'False', reason: 'NoNodeAgent' });
 });

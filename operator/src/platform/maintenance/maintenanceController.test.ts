@@ -120,7 +120,7 @@ describe('a drain', () => {
     expect(status?.agents).toHaveLength(1_000);
     expect(status?.agents?.at(-1)).toEqual({ name: 'node-1', state: 'Draining', tasksLeft: 1 });
   });
-  test('does not count the extra instance of an update as spare', async () => {
+  test('does not count an extra instance started by an update as a spare instance', async () => {
     shop(2);
     all.pod(taskPod({ instance: 2, agent: 'node-2', status: READY }));
     const key = { name: 'shop', namespace: 'apps' };
@@ -138,13 +138,13 @@ describe('a drain', () => {
     await reconcile();
     expect(goingAway()).toEqual(['shop-0-0']);
   });
-  test('evicts as many instances as the job can lose', async () => {
+  test("evicts as many instances as the job's minAvailable allows", async () => {
     shop(1);
     open();
     await reconcile();
     expect(goingAway()).toEqual(['shop-0-0']);
   });
-  test('evicts no more instances than the job can lose when two windows run concurrently', async () => {
+  test("evicts no more instances than the job's minAvailable allows when two windows run concurrently", async () => {
     shop(1);
     open();
     open({ agents: ['node-2'] }, 'v');
@@ -221,7 +221,7 @@ describe('the Ready condition', () => {
         'no task is left on 1 agent(s); 1 other Pod(s) still run there; kubectl drain moves them',
     });
   });
-  test('is False while the result of a Pod creation on the agent is unknown', async () => {
+  test('is False while it is unknown whether a Pod was created on the agent', async () => {
     starting = [taskPod({ agent: 'node-1' })];
     open();
     expect(await ready()).toMatchObject({ status: 'False', reason: 'Draining' });

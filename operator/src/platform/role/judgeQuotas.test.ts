@@ -106,7 +106,7 @@ describe('a guarantee', () => {
       { quotas: { eng: { guarantees: '6' }, ops: { guarantees: '4', holds: 'same' } } },
       {
         eng:
-          'GuaranteesAboveCapacity: guarantees.cpus of all roles add up to 10 with this one, all agents have 8; lower ' +
+          'GuaranteesAboveCapacity: guarantees.cpus of all roles add up to 10 including this quota, but the cluster has only 8; lower ' +
           'guarantees by 2, add agents, or set spec.force',
       },
     ],
@@ -136,7 +136,7 @@ describe('a guarantee', () => {
       },
       {
         'eng/b':
-          'GuaranteesAboveParent: guarantees.cpus of the roles below eng add up to 5 with this one, guarantees.cpus of eng is 4; ' +
+          'GuaranteesAboveParent: guarantees.cpus of the roles below eng add up to 5 including this quota, but guarantees.cpus of eng is 4; ' +
           'lower this guarantee by 1, raise the quota of eng, or set spec.force',
       },
     ],
@@ -145,7 +145,7 @@ describe('a guarantee', () => {
       { quotas: { eng: { limits: '2', holds: 'same' }, 'eng/a/b': { guarantees: '3' } } },
       {
         'eng/a/b': expect.stringContaining(
-          'GuaranteesAboveParent: guarantees.cpus of the roles below eng add up to 3 with this one, limits.cpus of eng is 2;',
+          'GuaranteesAboveParent: guarantees.cpus of the roles below eng add up to 3 including this quota, but limits.cpus of eng is 2;',
         ) as unknown as string,
       },
     ],
@@ -170,7 +170,7 @@ describe('a guarantee', () => {
     expect(Object.keys(faults({ quotas: { a: newer, b: older } }))).toEqual(['a']);
     expect(Object.keys(faults({ quotas: { a: older, b: newer } }))).toEqual(['b']);
   });
-  test('that was refused does not block other guarantees', () => {
+  test('does not block other guarantees if it was refused', () => {
     const refused = { guarantees: '20', holds: {}, made: 1 };
     expect(
       Object.keys(faults({ quotas: { a: refused, b: { guarantees: '8', made: 2 } } })),
@@ -181,7 +181,7 @@ describe('a guarantee', () => {
 test.each([
   ['old', ['old']],
   ['first', ['old', 'first']],
-])('stops after the verdict on quota %s, and does not check later quotas', (name, judged) => {
+])('when asked about the quota named %s, does not check the quotas after it', (name, judged) => {
   const quotas = [quota('old', { holds: 'same' }), quota('first', {}), quota('last', { made: 1 })];
   const quotaOf = new Map(quotas.map((each) => [rolePath(each.spec.role), each]));
   const verdicts = judgeQuotas({ table: { quotaOf }, consumed: new Map(), capacity: {} }, name);

@@ -150,7 +150,7 @@ function guaranteesAboveParent({ path, asked, former, tree }: Candidate): string
       const sum = amountOf(tree.ofChildren(above), name);
       if (bound === undefined || sum <= bound.amount) continue;
       return (
-        `guarantees.${name} of the roles below ${above} add up to ${format(name, sum)} with this one, ` +
+        `guarantees.${name} of the roles below ${above} add up to ${format(name, sum)} including this quota, but ` +
         `${bound.field}.${name} of ${above} is ${format(name, bound.amount)}; ` +
         `lower this guarantee by ${format(name, sum - bound.amount)}, raise the quota of ${above}, or set spec.force`
       );
@@ -185,7 +185,7 @@ function guaranteesAboveCapacity(
     const [sum, has] = [amountOf(all, name), amountOf(capacity, name)];
     if (sum <= has || guarantee <= amountOf(former.guarantees, name)) return undefined;
     return (
-      `guarantees.${name} of all roles add up to ${format(name, sum)} with this one, all agents have ${format(name, has)}; ` +
+      `guarantees.${name} of all roles add up to ${format(name, sum)} including this quota, but the cluster has only ${format(name, has)}; ` +
       `lower guarantees by ${format(name, sum - has)}, add agents, or set spec.force`
     );
   });

@@ -55,7 +55,7 @@ const roleStatus = (name: string) => (all.api.get(ROLES, { name }) as RoleObject
 const quotaStatus = (name: string) => (all.api.get(QUOTAS, { name }) as QuotaObject).status;
 
 describe('a Role', () => {
-  test('reports its own policy, and amounts that include all roles below it', async () => {
+  test('reports its own policy, and resource amounts that include its sub-roles', async () => {
     all.make(ROLES, 'eng', { path: 'eng' });
     views = [
       view('eng', {
@@ -141,7 +141,7 @@ describe('a Quota', () => {
       ],
     });
   });
-  test('reports by how much it is exceeded when consumption grows after it was accepted', async () => {
+  test('reports the excess when consumption grows beyond its limit after the Quota was accepted', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     await reconcile('Quota/web');
     consumed.set('web', { cpus: 2500 });
@@ -161,7 +161,7 @@ describe('a Quota', () => {
       },
     ]);
   });
-  test('is Ready once its role or a role below it exists', async () => {
+  test('is Ready once its role or a sub-role exists', async () => {
     const ready = async () => {
       await reconcile('Quota/eng');
       return quotaStatus('eng')?.conditions?.find((condition) => condition.type === 'Ready')
@@ -230,7 +230,7 @@ describe('a Quota', () => {
           status: 'False',
           reason: 'GuaranteesAboveCapacity',
           message:
-            'guarantees.cpus of all roles add up to 10 with this one, all agents have 8; lower guarantees by 2, add agents, ' +
+            'guarantees.cpus of all roles add up to 10 including this quota, but the cluster has only 8; lower guarantees by 2, add agents, ' +
             'or set spec.force. Until then the quota has no effect.',
         },
       ],
@@ -251,7 +251,7 @@ describe('a Quota', () => {
     ]);
     expect(inForce('web')?.guarantees).toEqual({ cpus: 10_000 });
   });
-  test('reports the usage of each limited tier, including roles below it', async () => {
+  test('reports the usage of each tier that has a limit, including usage by sub-roles', async () => {
     const tierLimits = [
       { tier: 'production', limits: { cpus: '3' } },
       { tier: 'revocable', limits: { cpus: '0' } },
@@ -315,7 +315,7 @@ describe('a Quota', () => {
   });
 });
 
-test('the refreshes of many Quotas with tier limits share one scan of the Pods', async () => {
+test('many Quotas with tier limits are refreshed with a single scan of the Pods', async () => {
   const tierLimits = [{ tier: 'production', limits: { cpus: '3' } }];
   const roles = ['a', 'b', 'c'];
   for (const role of roles) all.make(QUOTAS, role, { role, tierLimits, force: true });

@@ -83,7 +83,7 @@ async function made(): Promise<void> {
 }
 
 describe('a volume', () => {
-  test('gets its folder once, from a Pod that mounts only the volume root', async () => {
+  test("has its folder created once, by a Pod that mounts only the volumes' root folder", async () => {
     await reconcile(2);
     expect(folderPods()).toMatchObject([
       {
@@ -104,7 +104,7 @@ describe('a volume', () => {
     expect(folderPods()).toEqual([]);
   });
 
-  test('gets a new folder Pod if the first fails', async () => {
+  test('gets a new Pod to create its folder if the first Pod fails', async () => {
     await reconcile();
     const first = folderPods()[0]?.metadata.uid;
     endPod('Failed');
@@ -137,7 +137,7 @@ describe('a volume', () => {
   });
 });
 
-describe('its claim', () => {
+describe("a volume's claim", () => {
   const claimKey = { namespace: 'apps', name: 'mezzo-volume-v' };
   /** Binds the claim as Kubernetes does. A bound PersistentVolume accepts no other claim. */
   const bind = (): void => {
@@ -173,7 +173,7 @@ describe('its claim', () => {
     expect(claim()).toBeDefined();
     expect(boundTo()).toEqual([undefined]);
   });
-  test('is replaced after deletion once no container uses it, even if a pending Pod keeps its finalizer in place', async () => {
+  test('is replaced after deletion once no container uses it, even if a pending Pod prevents removal of its finalizer', async () => {
     const finalizers = ['kubernetes.io/pvc-protection'];
     all.api.patch(PERSISTENT_VOLUME_CLAIMS, claimKey, 'merge', { metadata: { finalizers } });
     all.api.delete(PERSISTENT_VOLUME_CLAIMS, claimKey);

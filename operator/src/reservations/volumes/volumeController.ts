@@ -214,7 +214,7 @@ async function workOnFolder(
     case 'Succeeded':
       return 'done';
     case 'Failed':
-      log.warn('the Pod for the folder of a volume failed and is replaced', {
+      log.warn('the Pod that manages the directory of a volume failed; replacing it', {
         volume: name,
         work,
         agent: object.spec.agent,

@@ -51,7 +51,10 @@ test('waits for a terminating task before evicting another, except under memory 
 
 test.each([
   [CPU, 'revoked: shop/web-0 lacks 1500m of the CPU it requested'],
-  [{ ...CPU, wantedMillis: 0 }, 'revoked: shop/web-0 has needed the borrowed CPU for too long'],
+  [
+    { ...CPU, wantedMillis: 0 },
+    'revoked: shop/web-0 has waited too long for the CPU that this task borrowed',
+  ],
   [MEMORY, 'revoked: the node has only 300 MiB of memory left'],
 ])('gives the reason for the eviction: %j', (need, why) => {
   expect(decideRevocation(need, [borrowing('a')])?.why).toBe(why);

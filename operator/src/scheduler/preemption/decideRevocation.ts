@@ -65,5 +65,5 @@ function whyOf(need: RevocationNeed): string {
   const owner = need.owner ?? 'another Pod';
   return need.wantedMillis > 0
     ? `revoked: ${owner} lacks ${need.wantedMillis}m of the CPU it requested`
-    : `revoked: ${owner} has needed the borrowed CPU for too long`;
+    : `revoked: ${owner} has waited too long for the CPU that this task borrowed`;
 }

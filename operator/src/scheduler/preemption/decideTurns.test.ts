@@ -49,16 +49,19 @@ test.each<[string, Contender[]]>([
     'that may evict nothing',
     backlog((job) => contender(job, { tier: 'preemptible', role: rolePath(job) }, false)),
   ],
-])('evaluates a job in every pass despite 500 more urgent jobs %s', (_which, stuck) => {
-  for (const judged of passes([...stuck, vip], 4, 2)) expect(judged).toContain('vip');
-});
+])(
+  'a job is evaluated in every pass, even when there are 500 more urgent jobs %s',
+  (_which, stuck) => {
+    for (const judged of passes([...stuck, vip], 4, 2)) expect(judged).toContain('vip');
+  },
+);
 
-test('every job gets a turn before any job gets a second turn', () => {
+test('every job is evaluated once before any job is evaluated a second time', () => {
   const stuck = backlog((job, at) => contender(job, { resources: { cpus: at } }));
   expect(new Set(passes(stuck, 10, 50).flat()).size).toBe(500);
 });
 
-test('jobs whose last turn was in the same pass are evaluated in order of urgency', () => {
+test('jobs that were last evaluated in the same pass are evaluated in order of urgency', () => {
   const jobs = [contender('low'), contender('high', { role: rolePath('db'), priority: 1 })];
   expect(passes(jobs, 2, 5)).toEqual([
     ['high', 'low'],

@@ -9,7 +9,7 @@ test.each([
   ['OutOfcpu', false],
   ['NodePorts', false],
   [undefined, false],
-])('decides whether the reason %s is caused by the template: %s', (reason, expected) => {
+])('classifies the Pod failure reason %s (caused by the template: %s)', (reason, expected) => {
   expect(isOfTemplate(reason)).toBe(expected);
 });
 
@@ -79,7 +79,7 @@ describe('podFailureOf identifies the cause of a Pod failure', () => {
     'UnknownReason',
     'UnexpectedAdmissionError',
     'UnexpectedPredicateFailureType',
-  ])('an agent that rejected the Pod: %s', (reason) => {
+  ])('when an agent rejected the Pod: %s', (reason) => {
     expect(podFailureOf(reason)).toBe('refused');
   });
 });

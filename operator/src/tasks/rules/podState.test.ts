@@ -152,7 +152,7 @@ describe('the state of a task that was not stopped', () => {
     expect(taskStateOf(taskPod({ status: ended(3) })).message).toBe('exited with 3');
   });
 
-  test('gives the message of the runtime when a program could not be started', () => {
+  test("includes the container runtime's message if the program could not be started", () => {
     const message = 'exec: "slep": executable file not found in $PATH';
     expect(
       taskStateOf(taskPod({ status: failedWith(128, { reason: 'StartError', message }) })),

@@ -174,7 +174,8 @@ const failed: Ending = (pod) =>
     ? {
         state: 'KILLED',
         reason: 'CpuLimited',
-        message: 'its health check failed while its CPU was limited for those who own it',
+        message:
+          'its health check failed while its borrowed CPU was throttled in favour of the Pods that own that CPU',
       }
     : ending('FAILED', pod.status?.reason ?? lastExitOf(pod)?.reason ?? 'Error', pod);
 

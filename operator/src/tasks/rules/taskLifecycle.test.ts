@@ -86,7 +86,7 @@ describe('task lifecycle', () => {
     expect(step(from, to).effects.join(' ')).toBe(effects);
   });
 
-  test('every state that can time out may go to LOST', () => {
+  test('every state that can time out has a transition to LOST', () => {
     for (const state of TASK_STATES)
       if (STATE_TIMEOUT_MS[state] !== null) expect(step(state, 'LOST').kind).toBe('SUCCESS');
   });

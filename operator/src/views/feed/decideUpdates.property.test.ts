@@ -111,7 +111,7 @@ class Reader {
   }
 }
 
-test('a reader that follows changes has the same rows as a full read, and no rows from other namespaces', () => {
+test('a reader that applies incremental changes ends up with the same rows as a full read, and none from other namespaces', () => {
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40 }), (steps) => {
       const feed = new Feed();

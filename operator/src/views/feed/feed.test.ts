@@ -48,7 +48,7 @@ async function follow(): Promise<{ readonly run: FeedRun; readonly heard: number
   return { run, heard };
 }
 
-test('a task has its own row and counts in the sums of its agent, job, role and parent roles', async () => {
+test('a task has its own row and is included in the totals of its agent, job, role and parent roles', async () => {
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
   all.make(SERVICE_JOBS, 'shop', { role: 'eng/web', instances: 1, template });
   all.pod(taskPod({ role: 'eng/web', status: RUNNING, metadata: { finalizers: [] } }));
@@ -81,7 +81,7 @@ test('a task has its own row and counts in the sums of its agent, job, role and 
   expect(rowOf(run, 'jobs', 'ServiceJob/apps/shop')).toBeUndefined();
 });
 
-test('an offer has a row until it is answered', async () => {
+test('an offer has a row until it is accepted or declined', async () => {
   const offer = await operator.hoard(clock, 'eng');
   const { run } = await follow();
   const offered = { cpus: 4000, mem: 4 * 2 ** 30 };

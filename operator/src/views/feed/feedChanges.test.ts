@@ -34,7 +34,7 @@ test.each([
   expect(keysSince(history, 1)).toEqual(['b', 'c', 'd']);
 });
 
-test('after a batch larger than the history, readers that missed it must read the full state', () => {
+test('if a batch of changes is larger than the change history, readers that missed it must read the full state', () => {
   const history = historyOf(3, ['a', 'b', 'c', 'd']);
   expect(history.since(0)).toBeUndefined();
   expect(keysSince(history, 1)).toEqual([]);

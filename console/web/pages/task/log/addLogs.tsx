@@ -72,7 +72,7 @@ function Choice({ row }: { readonly row: TaskRow }) {
 
 /** Button that adds the logs of other tasks to this task's log. */
 export const AddLogs = ({ row }: { readonly row: TaskRow }) => (
-  <PanelButton title="Add tasks" label="Tasks whose logs are added">
+  <PanelButton title="Add tasks" label="Tasks to include in the log">
     {() => <Choice row={row} />}
   </PanelButton>
 );

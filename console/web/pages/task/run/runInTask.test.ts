@@ -37,7 +37,7 @@ test.each<[RunEvents['end'], string]>([
     { code: null, text: 'User "a" cannot get resource "pods/exec" in API group ""' },
     'You may not: get pods/exec',
   ],
-])('%j is shown as %s', (end, text) => {
+])('displays the command result %j as %s', (end, text) => {
   expect(endText(end)).toBe(text);
 });
 

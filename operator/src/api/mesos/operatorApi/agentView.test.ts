@@ -52,7 +52,7 @@ async function ask(body: object, headers: object = asAgent) {
   return { status: response.status, reply: AgentViewReply.safeParse(JSON.parse(text)).data };
 }
 
-test("a node agent receives only the tasks and frameworks on its node that the agent's caller may see", async () => {
+test("a node agent that asks on behalf of a user receives only its node's tasks and frameworks that the user may see", async () => {
   const { status, reply } = await ask({ node: 'node-1', authorization: 'Bearer bob' });
   expect(status).toBe(200);
   expect(reply).toMatchObject({
@@ -83,7 +83,7 @@ test('listing tasks, reading logs and reading files need three different permiss
   expect(reply).toMatchObject({ mayDebug: false });
 });
 
-test("an unauthenticated caller is reported as rejected, and does not get the agent's permissions", async () => {
+test("an unauthenticated user of a node agent is rejected, and does not inherit the node agent's permissions", async () => {
   expect((await ask({ node: 'node-1' })).reply).toMatchObject({ kind: 'rejected' });
   expect((await ask({ node: 'node-1', authorization: 'Bearer bad' })).reply).toMatchObject({
     kind: 'rejected',
@@ -103,7 +103,7 @@ test.each([
   expect((await ask(body, headers)).status).toBe(status);
 });
 
-test("the agent's adapter requests the view, caches it briefly, and reports an unreachable operator", async () => {
+test("the node agent's client fetches its view from the operator, caches it briefly, and reports an unreachable operator", async () => {
   const clock = createSystemClock();
   const options = {
     node: 'node-1',

@@ -105,11 +105,11 @@ describe('fuzzed operator API calls', () => {
     expect((await api.get('/health')).status).toBe(200);
   };
 
-  test('get an allowed status when JSON values are replaced, removed or duplicated', async () => {
+  test('return an expected HTTP status when JSON values are replaced, removed or duplicated', async () => {
     await check('application/json', mutatedJson(CALLS));
   });
 
-  test('get an allowed status when protobuf bytes are changed, removed or inserted', async () => {
+  test('return an expected HTTP status when protobuf bytes are changed, removed or inserted', async () => {
     const bytes = CALLS.map((call) => OPERATOR_CALL_CODEC.toProto(call));
     await check('application/x-protobuf', mutatedBytes(bytes));
   });

@@ -108,7 +108,7 @@ describe('applyWrites', () => {
     const recorder = new Recorder();
     recorder.failAt = { write: 5, code: 'conflict' };
     const refusal = await applyWrites(WRITES, recorder.writer(false));
-    expect(refusal?.message).toContain('2 change(s) of this call were made before it');
+    expect(refusal?.message).toContain('2 change(s) of this call were applied before the error');
   });
 
   test('checks no permissions when there is nothing to write', async () => {

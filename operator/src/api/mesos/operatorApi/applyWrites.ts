@@ -106,7 +106,8 @@ const REFUSALS = {
 
 function refusalOf(error: unknown, write: PlannedWrite, done: number): CallRefusal {
   const name = write.verb === 'create' ? write.object.metadata.name : write.name;
-  const before = done === 0 ? '' : ` (${done} change(s) of this call were made before it)`;
+  const before =
+    done === 0 ? '' : ` (${done} change(s) of this call were applied before the error)`;
   const what = `${write.verb} ${write.ref.kind} ${name}${before}`;
   if (isKubeError(error)) {
     const refusal = { kind: REFUSALS[error.code], message: `${what}: ${error.message}` };

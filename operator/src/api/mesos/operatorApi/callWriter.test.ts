@@ -48,7 +48,7 @@ async function callThrough(conflicts: number) {
   return { refusal: await refusal, reads, written, calls };
 }
 
-test('a call with a stale plan is planned again', async () => {
+test('a call is planned again when its planned writes are out of date', async () => {
   expect(await callThrough(2)).toEqual({
     refusal: undefined,
     reads: 3,
@@ -57,7 +57,7 @@ test('a call with a stale plan is planned again', async () => {
   });
 });
 
-test('a call fails with a conflict when its plan is stale on every attempt', async () => {
+test('a call fails with a conflict when its planned writes are out of date on every attempt', async () => {
   const { refusal, reads, written, calls } = await callThrough(1_000);
   expect(refusal).toMatchObject({ kind: 'conflict' });
   expect([reads, written, calls]).toEqual([5, 0, []]);

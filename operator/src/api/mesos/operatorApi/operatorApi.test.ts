@@ -155,7 +155,7 @@ describe('request validation', () => {
   );
 });
 
-describe('reads', () => {
+describe('(describe) read calls', () => {
   test.each([
     ['GET_HEALTH', { healthy: true }],
     ['GET_VERSION', { version_info: { version: '1.11.0' } }],
@@ -220,7 +220,7 @@ describe('reads', () => {
     });
   });
 
-  test('accept a call and send the reply in protobuf', async () => {
+  test('can be sent and answered in protobuf', async () => {
     make(ROLES, 'web', { path: 'web', weight: 3 });
     const response = await fetch(`${api.url}/api/v1`, {
       method: 'POST',
@@ -272,7 +272,7 @@ describe('reads', () => {
     }
   });
 
-  test('return only objects that the caller may see, and name the missing permission when the caller may not read flags', async () => {
+  test("return only objects that the caller may see, and name the missing permission if the caller may not read the operator's flags", async () => {
     runTask(taskPod({ job: 'shop', agent: 'big' }));
     rights = () => false;
     const { body } = await send({ type: 'GET_STATE' });
@@ -290,7 +290,7 @@ const WEIGHT = {
   update_weights: { weight_infos: [{ role: 'a/b', weight: 4 }] },
 };
 
-describe('writes', () => {
+describe('(describe) write calls', () => {
   test('UPDATE_WEIGHTS creates and updates Role objects', async () => {
     make(ROLES, 'web', { path: 'web', weight: 3, sorter: 'random' });
     const infos = [
@@ -395,7 +395,7 @@ describe('writes', () => {
     expect(messageOf(reply)).toMatch(message);
   });
 
-  test('UPDATE_QUOTA rejects guarantees that exceed cluster capacity when summed over the role tree, unless forced', async () => {
+  test('UPDATE_QUOTA rejects guarantees whose sum over all roles exceeds cluster capacity, unless the call is forced', async () => {
     const configs = [
       { role: 'a', guarantees: { cpus: { value: 3 } } },
       { role: 'a/x', guarantees: { cpus: { value: 5 } } },
@@ -644,7 +644,7 @@ async function subscribe(who = 'alice', accept = 'application/json'): Promise<Ra
 describe('SUBSCRIBE', () => {
   const typesOf = (stream: RawStream): string[] => stream.events().map((event) => event.type);
 
-  test('sends a snapshot and then the changes in order, and watches nothing while there are no subscribers', async () => {
+  test('the event stream sends a snapshot and then changes in order, and watches nothing while it has no subscribers', async () => {
     expect(watching).toBe(0);
     const stream = await subscribe();
     await until('the snapshot', () => typesOf(stream).length === 2);
@@ -688,7 +688,7 @@ describe('SUBSCRIBE', () => {
     await until('nobody watches', () => watching === 0);
   });
 
-  test('reports the end of a task that is acknowledged and removed between two updates', async () => {
+  test('the event stream reports the end of a task that is acknowledged and removed between two updates', async () => {
     const pods = new Cache<Pod>({ log: silentLog });
     const usage = createUsageBoard(api.world.clock);
     api.world.api.watch(PODS, { resourceVersion: '0', timeoutSeconds: 3_600 }, (event) =>
@@ -729,7 +729,7 @@ describe('SUBSCRIBE', () => {
     stream.socket.destroy();
   });
 
-  test('streams events in protobuf', async () => {
+  test('the event stream can be encoded in protobuf', async () => {
     const stream = await subscribe('alice', 'application/x-protobuf');
     await until(
       'the snapshot',
@@ -755,7 +755,7 @@ describe('SUBSCRIBE', () => {
     expect(streams[1]?.bytes.toString()).not.toMatch(/big|secret/);
   });
 
-  test('disconnects a subscriber that stops reading, without affecting the others', async () => {
+  test('the event stream disconnects a subscriber that stops reading, without affecting the others', async () => {
     await api.stop();
     api = await start({ streamBufferBytes: 1_000_000 });
     runTask(taskPod({ job: 'shop', agent: 'big' }));

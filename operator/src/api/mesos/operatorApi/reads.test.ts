@@ -385,7 +385,7 @@ describe("responses in Mesos's format", () => {
     expect(frameworks).toHaveLength(2);
   });
 
-  test('/roles, /weights and /quota', async () => {
+  test('/roles, /weights and /quota return the roles with their weights and quotas', async () => {
     const { roles } = await read('/roles');
     expect((roles as unknown[])[0]).toEqual({
       name: 'eng/web',
@@ -417,7 +417,7 @@ describe("responses in Mesos's format", () => {
     });
   });
 
-  test('/maintenance/schedule and /maintenance/status', async () => {
+  test('/maintenance/schedule and /maintenance/status return the maintenance windows and their status', async () => {
     expect(await read('/maintenance/schedule')).toEqual({
       windows: [
         {
@@ -476,7 +476,7 @@ describe("responses in Mesos's format", () => {
     ]);
   });
 
-  test('/flags', async () => {
+  test("/flags returns the operator's flags", async () => {
     expect(await read('/flags')).toEqual({ flags: { http_port: '5050' } });
   });
 });
@@ -509,7 +509,7 @@ describe("visibility depends on the caller's Kubernetes permissions and on which
     expect(JSON.stringify(await read('/roles', 'bob'))).not.toContain('eng');
   });
 
-  test('permission on Pods in a namespace shows the tasks in that namespace', async () => {
+  test('a caller with permission on the Pods of a namespace sees the tasks in that namespace', async () => {
     rights = (question) =>
       'resource' in question && question.resource === 'pods' && question.namespace === 'secret';
     expect(idsOf((await read('/tasks', 'mallory'))['tasks'])).toEqual(['s']);

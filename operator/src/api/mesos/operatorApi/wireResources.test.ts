@@ -25,7 +25,7 @@ const FACTS: MasterFacts = {
   capabilities: [],
 };
 
-test('agents, offers and tasks include their ports, and a container has the same id that was reported to its framework', async () => {
+test("agents, offers and tasks include their ports, and a container's id matches the id reported to its framework", async () => {
   const clock = new FakeClock();
   const agentPorts = { begin: 31000, end: 31009 };
   const world = new FrameworkHarness(clock, { agentPorts });

@@ -40,7 +40,7 @@ function decide(instances: readonly UpdateInstance[], more: Partial<UpdateInput>
 }
 
 describe('a healthy instance', () => {
-  test('is stopped one at a time, lowest number first', () => {
+  test('is stopped for the update in order of instance number, one instance at a time', () => {
     const decision = decide([instance(0, 'new'), instance(1, 'old'), instance(2, 'old')]);
     expect(decision).toMatchObject({ kind: 'Rolling', updated: 1, restart: [1], waitingFor: [] });
   });
@@ -54,7 +54,7 @@ describe('a healthy instance', () => {
     expect(decision).toMatchObject({ kind: 'Rolling', restart: [], waitingFor: [0] });
   });
 
-  test('is not stopped while a replaced instance has no successor yet', () => {
+  test('is not stopped while a stopped instance has no replacement Pod yet', () => {
     const before = { replaced: new Set([0]), waiting: NONE };
     expect(decide([instance(1, 'old'), instance(2, 'old')], { before })).toMatchObject({
       restart: [],
@@ -88,7 +88,7 @@ describe('a healthy instance', () => {
     });
   });
 
-  test('is skipped in favour of another instance if its successor would not fit', () => {
+  test('is skipped in favour of another instance if its replacement would not fit', () => {
     const replaceable: UpdateInput['replaceable'] = ({ inTurn }) =>
       inTurn.filter((number) => number === 2);
     const all = [instance(0, 'old'), instance(1, 'old'), instance(2, 'old')];
@@ -169,7 +169,7 @@ describe('an unhealthy instance', () => {
     });
   });
 
-  test('is subject to the batch size while no instance of the new template has become ready', () => {
+  test('is replaced only within the batch size until an instance of the new template has become ready', () => {
     const unready = instance(2, 'old', { ready: false });
     expect(decide([broken(0, 'new'), instance(1, 'old'), unready])).toMatchObject({ restart: [] });
     expect(decide([broken(0, 'new'), instance(1, 'old'), unready], { batchSize: 2 })).toMatchObject(
@@ -208,7 +208,7 @@ describe('an instance whose failure is tolerated', () => {
     });
   });
 
-  test('counts towards the limit, and is treated like any other instance once it is healthy', () => {
+  test('counts towards the limit on updated instances, and is treated like any other instance once it is healthy', () => {
     expect(decide([broken(0, 'new'), two, three], { tolerated, limit: 1 })).toMatchObject({
       restart: [],
     });
@@ -244,7 +244,7 @@ describe('the limit on updated instances', () => {
     expect(decide([first], { behind, limit: 1 })).toMatchObject({ restart: [], catchUp: [] });
   });
 
-  test('counts an instance that was stopped and has no successor yet', () => {
+  test('includes a stopped instance that has no replacement Pod yet', () => {
     const before = { replaced: new Set([0]), waiting: NONE };
     expect(decide([two, three], { before, limit: 1, batchSize: 3 })).toMatchObject({ restart: [] });
   });

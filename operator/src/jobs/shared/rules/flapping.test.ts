@@ -54,7 +54,10 @@ describe('flapping', () => {
       flap: false,
     },
     { name: 'a refusal by the node', state: 'LOST', endedAtMs: 1, flap: true },
-  ])('$name is a flap: $flap', ({ name: _name, flap, ...run }) => {
-    expect(isFlap(run, DEFAULT_BACKOFF)).toBe(flap);
-  });
+  ])(
+    'checks whether $name counts as flapping (expected: $flap)',
+    ({ name: _name, flap, ...run }) => {
+      expect(isFlap(run, DEFAULT_BACKOFF)).toBe(flap);
+    },
+  );
 });

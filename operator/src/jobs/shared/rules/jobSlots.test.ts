@@ -70,7 +70,7 @@ function check(given: SlotsInput) {
 const OLD = { terminalAtMs: NOW - 120_000 };
 
 describe('decideSlots for a service', () => {
-  test('an empty job gets generation 0 of every instance', () => {
+  test('a job without Pods requests generation 0 of every instance', () => {
     expect(check(input(2, []))).toEqual({ pending: ['0/0', '1/0'], kill: [], release: [] });
   });
 
@@ -141,7 +141,7 @@ describe('decideSlots for a service', () => {
     });
   });
 
-  test('a stopping job requests no Pods, and only a deleted job skips the retention period', () => {
+  test('a stopping job requests no Pods, and its ended Pods skip the retention period only if the job is deleted', () => {
     const pods = [pod(0, 0, 'RUNNING'), pod(1, 0, 'KILLED')];
     expect(check(input(2, pods, { stopping: true }))).toEqual({
       pending: [],
@@ -187,7 +187,7 @@ describe('decideSlots for a service', () => {
   });
 });
 
-describe('decideSlots for a bounded job', () => {
+describe('(describe) decideSlots for a job that runs to completion', () => {
   test('finished instances are not rerun, and their Pods are released only after the result is recorded', () => {
     const pods = [pod(0, 0, 'FINISHED', OLD), pod(1, 0, 'RUNNING')];
     const seen = decideSlots(input(2, pods, bounded()));
@@ -294,7 +294,7 @@ describe('decideSlots for arbitrary Pods', () => {
     );
   });
 
-  test('never releases a live Pod, an undeleted Pod within its retention period, or the latest Pod of a pending slot', () => {
+  test('never releases a live Pod, a Pod in its retention period unless it is deleted, or the latest Pod of a pending slot', () => {
     fc.assert(
       fc.property(inputs, (given) => {
         const decision = decideSlots(given);

@@ -322,7 +322,7 @@ describe('RESERVE and UNRESERVE', () => {
     [
       'for a role that the framework does not have',
       { reservations: [{ type: 'DYNAMIC', role: 'ops', principal: 'alice' }] },
-      "reserved for role 'ops', but the framework has eng, eng/web",
+      "reserved for role 'ops', but the framework's roles are eng, eng/web",
     ],
     [
       'for a role other than the offered role',
@@ -376,7 +376,7 @@ describe('RESERVE and UNRESERVE', () => {
     ]);
   });
 
-  test('rejects resources with mixed reservations, and the source field', async () => {
+  test('resources with mixed reservations are rejected, and so is the source field', async () => {
     const two = [
       scalar('cpus', 1, RESERVED),
       scalar('mem', 1, {

@@ -233,7 +233,7 @@ test('an unacknowledged outcome is sent again by the next master, unchanged', as
   ]);
 });
 
-test('the next master reports an operation if the previous master stopped between the write and the report', async () => {
+test('the next master reports an operation that the previous master stored but did not report before it stopped', async () => {
   onWritten = (what) => {
     if (what === 'create Reservation') master.kill();
   };
@@ -293,7 +293,7 @@ describe('an UNRESERVE of a whole reservation', () => {
     expect(reservations()).toEqual([]);
   });
 
-  test('has its leftover object deleted when the framework is torn down', async () => {
+  test('deletes the remaining empty object when the framework is torn down', async () => {
     await master.accept(unreserve('u', 1));
     master.call('TEARDOWN', {});
     await clock.advance(1_000);
@@ -301,7 +301,7 @@ describe('an UNRESERVE of a whole reservation', () => {
   });
 });
 
-test('an operation on two objects finishes when both are written, and fails if one write is missing', async () => {
+test('an operation that changes two objects finishes when both are written, and fails if only one was written', async () => {
   await master.accept(reserve('r1', 1));
   await master.accept(reserve('r2', 1));
   for (const operationStatus of master.sent()) await master.acknowledge(operationStatus);

@@ -97,7 +97,7 @@ function resourceFault(
   if (innermost.principal !== undefined && innermost.principal !== principal)
     return `is reserved by principal '${printable(innermost.principal)}', but the framework's principal is '${principal}'`;
   if (!roles.includes(innermost.role))
-    return `is reserved for role '${printable(innermost.role)}', but the framework has ${roles.join(', ')}`;
+    return `is reserved for role '${printable(innermost.role)}', but the framework's roles are ${roles.join(', ')}`;
   if (offer !== undefined && innermost.role !== offer.role)
     return `is reserved for role '${innermost.role}', but the offers are for role '${offer.role}'`;
   return undefined;

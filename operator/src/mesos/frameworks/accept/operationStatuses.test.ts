@@ -105,7 +105,7 @@ describe("an operation's outcome", () => {
     expect([sent.length, statuses.known(F), over.length]).toEqual([1, [], 1]);
   });
 
-  test('is not released when the master stops', async () => {
+  test('is neither resent nor discarded after the master stops', async () => {
     statuses.stop();
     await clock.advance(3_600_000);
     expect([sent.length, over]).toEqual([1, []]);

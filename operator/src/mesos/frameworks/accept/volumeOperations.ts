@@ -62,7 +62,7 @@ const READERS = {
     const read = resizable(volume);
     if (!read.ok) return read;
     if (addition.name !== 'disk' || addition.disk !== undefined)
-      return refuse("'addition' must be disk without a volume");
+      return refuse("'addition' must be a plain disk resource, not a volume");
     const amounts = amountsFromMesos([addition]);
     if (!amounts.ok) return amounts;
     const additionBytes = amountOf(amounts.value.resources, 'disk');

@@ -116,7 +116,7 @@ describe('disk resources in an offer', () => {
     return event?.offers.offers[0]?.resources.filter((resource) => resource.name === 'disk') ?? [];
   };
 
-  test('list the unreserved disk, the rest of the reservation, and each volume with its reservation', () => {
+  test('include the unreserved disk, the reserved disk outside volumes, and each volume with its reservation', () => {
     const levels = [{ type: 'DYNAMIC', role: 'eng', principal: 'alice' }];
     expect(shown(who)).toMatchObject([
       { scalar: { value: 40 } },
@@ -133,7 +133,7 @@ describe('disk resources in an offer', () => {
     ]);
   });
 
-  test('SHARED_RESOURCES is passed to the allocator', async () => {
+  test("the framework's SHARED_RESOURCES capability is passed to the allocator", async () => {
     const other = await subscribe({ type: 'SHARED_RESOURCES' });
     const capabilities = (subscription: Subscription) =>
       world.scheduling.registrationOf(frameworkId(subscription.id))?.capabilities;
@@ -142,8 +142,8 @@ describe('disk resources in an offer', () => {
   });
 });
 
-describe('operations', () => {
-  test('reach the allocation cycle as requested', async () => {
+describe('volume operations', () => {
+  test('are passed to the allocation cycle as the framework requested them', async () => {
     await accept(
       create(volume('new', 4)),
       { type: 'GROW_VOLUME', grow_volume: { volume: volume('data', 16), addition: disk(2) } },
@@ -266,7 +266,7 @@ describe('a task with volumes', () => {
   const mounts = (pod: Pod | undefined) =>
     pod?.spec.containers[0]?.volumeMounts?.map((mount) => [mount.name, mount.mountPath]);
 
-  test("mounts the volumes' claims, and counts exclusive volumes but not shared volumes as the task's disk", async () => {
+  test("mounts the volumes' claims; only exclusive volumes count towards the task's disk", async () => {
     await accept(task(volume('data', 16), volume('all', 8, { shared: {} }, '/all'), disk(4)));
     const [pod] = world.pods();
     expect(claims(pod)).toEqual(['mezzo-own', 'mezzo-common']);
@@ -307,7 +307,7 @@ describe('a task with volumes', () => {
     ]);
   });
 
-  test('cannot mount a volume of its own choice through a CSI source', async () => {
+  test('cannot use a CSI source to mount an arbitrary volume', async () => {
     const named = { mode: 'RW', container_path: 'x', source: { type: 'CSI_VOLUME' } };
     await accept({
       type: 'LAUNCH',

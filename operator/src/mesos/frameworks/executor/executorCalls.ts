@@ -148,7 +148,7 @@ export class ExecutorCalls {
     }
     const uid = entry.pod.metadata.uid ?? '';
     if (links.subscribed(node, uid, call.unacknowledgedTasks) === undefined)
-      return refused(503, 'The agent has no stream to the operator at the moment');
+      return refused(503, 'The node agent is not connected to the operator at the moment');
     const unknown = call.unacknowledgedTasks.filter((task) => !entry.view.tasks.has(taskId(task)));
     return {
       status: 200,

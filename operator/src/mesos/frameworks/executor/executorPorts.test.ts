@@ -79,6 +79,6 @@ test('the host network requires the framework to have the host-network privilege
   all.world.authorizer.granted.clear();
   await all.launch(taking('one', 31_001));
   expect(all.who.sink.updates('one')[0]?.message).toContain(
-    'lacks verb use on taskprivileges.mezzo.dev "host-network"',
+    'lacks the RBAC verb "use" on taskprivileges.mezzo.dev "host-network"',
   );
 });

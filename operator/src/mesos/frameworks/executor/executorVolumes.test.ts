@@ -95,7 +95,7 @@ test("the executor's own volume is mounted once, although every task names it", 
   expect(taskViewOf(all.pod()).resources['disk']).toBe(16 * MB);
 });
 
-test('a joining task may use only volumes that are already mounted', async () => {
+test('a task that joins a running executor may use only volumes that are already mounted', async () => {
   await launch(holding('one', SHARED));
   await launch(
     holding('same', SHARED),

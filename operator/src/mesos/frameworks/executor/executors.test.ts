@@ -115,7 +115,7 @@ describe('launch', () => {
     });
   });
 
-  test('a later task reaches the running executor on its stream', async () => {
+  test("a later task is sent to the running executor over the executor's event stream", async () => {
     await harness.launch(inExecutor('one'));
     harness.run();
     await harness.subscribe();
@@ -289,7 +289,7 @@ describe('updates', () => {
     expect(harness.pod().metadata.deletionTimestamp).toBeUndefined();
   });
 
-  test('that are sent twice are delivered once', async () => {
+  test('are delivered once even if the executor sends them twice', async () => {
     await harness.update('one', 'TASK_RUNNING', 1);
     await harness.acknowledgeAll();
     expect(types(await harness.update('one', 'TASK_RUNNING', 1))).toEqual(['ACKNOWLEDGED']);
@@ -309,7 +309,7 @@ describe('updates', () => {
     expect((await harness.update('one', 'TASK_RUNNING', 17)).status).toBe(202);
   });
 
-  test('for an unknown task are acknowledged, and the task is killed', async () => {
+  test('are acknowledged even if the task is unknown, and that task is killed', async () => {
     expect(types(await harness.update('ghost', 'TASK_RUNNING', 1))).toEqual([
       'ACKNOWLEDGED',
       'KILL',
@@ -331,7 +331,7 @@ describe('updates', () => {
     expect(harness.commands).toEqual([]);
   });
 
-  test('buffered by an executor while its node agent was down arrive with SUBSCRIBE and are forwarded in order', async () => {
+  test('are buffered by the executor while its node agent is down, then sent with SUBSCRIBE and forwarded in order', async () => {
     const reply = await harness.subscribe(
       [inExecutor('one')],
       [statusOf('one', 'TASK_FINISHED', 2), statusOf('one', 'TASK_RUNNING', 1)],
@@ -342,7 +342,7 @@ describe('updates', () => {
     expect(harness.statesOf('one')).toEqual(['TASK_RUNNING', 'TASK_FINISHED']);
   });
 
-  test('a task that has ended may be launched again under its id', async () => {
+  test('the id of a task that has ended can be used for a new launch', async () => {
     await harness.update('one', 'TASK_FAILED', 1);
     await harness.acknowledgeAll();
     await harness.launch(inExecutor('one'));
@@ -376,7 +376,7 @@ describe('authentication of executors', () => {
   const subscribeCall = { type: 'SUBSCRIBE', subscribe: {} };
   const ownToken = (): string => envOf('MESOS_EXECUTOR_AUTHENTICATION_TOKEN') ?? '';
 
-  test("accepts the Pod's own address, or its token from an address that belongs to no Pod", async () => {
+  test("accepts a call from the Pod's own address, or a call with the Pod's token from an address that no Pod has", async () => {
     expect((await harness.call(subscribeCall)).status).toBe(200);
     expect(
       (await harness.call(subscribeCall, { peer: '192.0.2.9', token: ownToken() })).status,

@@ -250,7 +250,7 @@ export class Executors {
   #dropUnsent(pod: Pod, message: string): void {
     const entry = this.updates.byPod(pod.metadata.uid ?? '');
     if (entry === undefined) return;
-    const resized = `The executor's Pod could not grow: ${message}`.slice(0, 1024);
+    const resized = `The executor's Pod could not be resized: ${message}`.slice(0, 1024);
     const why = { state: 'TASK_DROPPED', reason: 'REASON_CONTAINER_UPDATE_FAILED' } as const;
     for (const task of tasksBeyond(entry.pod, entry.view, this.#unsent(entry)))
       this.#endUnsent(entry, task, { ...why, message: resized });

@@ -95,7 +95,7 @@ describe('health checks', () => {
 });
 
 describe('checks', () => {
-  test('are only reported: nothing restarts or kills the task', () => {
+  test('only report their result, and never restart or kill the task', () => {
     const check = { type: 'TCP', tcp: { port: 22 }, delay_seconds: 0, interval_seconds: 3 };
     const container = translatedContainer({ check });
     expect(container.readinessProbe).toEqual({

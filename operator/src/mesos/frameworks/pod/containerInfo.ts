@@ -142,10 +142,11 @@ function containerFault(container: ContainerInfo, context: PodContext): string |
   }
   if (docker?.network === 'HOST') {
     const missing = lacks('host-network', 'container.docker.network: HOST');
-    if (missing !== undefined) return `${missing}; offered ports are reachable with BRIDGE too`;
+    if (missing !== undefined)
+      return `${missing}; you can use the BRIDGE network instead, which also exposes offered ports`;
   }
   if (docker?.network === 'NONE')
-    return 'container.docker.network: NONE is refused; every Pod has a network (leave it unset, BRIDGE or USER)';
+    return 'container.docker.network: NONE is refused; every Pod has a network. Leave the field unset, or use BRIDGE or USER';
   if (container.hostname !== undefined && !DNS_LABEL.test(container.hostname))
     return `container.hostname: '${container.hostname}' is not a DNS label`;
   if (container.rlimit_info !== undefined)

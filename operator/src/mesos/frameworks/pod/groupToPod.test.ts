@@ -91,7 +91,7 @@ describe('a task group', () => {
   });
 });
 
-describe('a whole group is rejected, naming the task,', () => {
+describe('rejection of a whole task group', () => {
   const revocable = [{ name: 'cpus', type: 'SCALAR', scalar: { value: 1 }, revocable: {} }];
   test.each([
     ['for a Docker container', dockerImage('x'), /^task 'b': container: must be of type MESOS/],
@@ -116,12 +116,12 @@ describe('a whole group is rejected, naming the task,', () => {
     expect(refusalOf(more)).toMatch(message);
   });
 
-  test('for limits, unless the task has its own cgroups', () => {
+  test('does not happen for limits if the task has its own cgroups', () => {
     const container = { linux_info: { share_cgroups: false } };
     expect(refusalOf({ limits: { mem: { value: 64 } }, container })).toBe('accepted');
   });
 
-  test('when it is empty', () => {
+  test('for a group without tasks', () => {
     expect(groupOf()).toEqual({ ok: false, refusal: 'task_group.tasks: must not be empty' });
   });
 });

@@ -47,7 +47,7 @@ export function taskGroupToPod(
   const mixed =
     all.some((member) => !isEmpty(member.amounts.resources)) && !isEmpty(amounts.revocable);
   if (mixed && all.some((member) => isEmpty(member.amounts.revocable)))
-    return refuse('task_group: cannot mix revocable and other tasks');
+    return refuse('task_group: cannot mix revocable and non-revocable tasks');
   const task = taskId(first.task_id.value);
   const members = infos.map((info) => ({ ...info, executor }));
   const ids = infos.map((info) => taskId(info.task_id.value));
@@ -78,7 +78,7 @@ function memberFault(info: TaskInfo): string | undefined {
     return 'max_completion_time: not supported for a task of a group; use LAUNCH';
   const limited = Object.keys(info.limits ?? {}).length > 0;
   if (limited && info.container?.linux_info?.share_cgroups !== false)
-    return 'limits: may be set in a group only with container.linux_info.share_cgroups false';
+    return 'limits: may be set in a group only if container.linux_info.share_cgroups is false';
   return undefined;
 }
 

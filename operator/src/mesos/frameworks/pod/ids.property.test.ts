@@ -76,7 +76,7 @@ test.each(['', '.', '..', 'a/b', 'a\\b', 'a\nb', 'x'.repeat(256)])(
   },
 );
 
-test('a Pod with an invalid annotation has no tasks', () => {
+test('no tasks are read from a Pod with an invalid annotation', () => {
   const annotated = (text: string): Pod => ({
     ...podOf('a'),
     metadata: { name: 'x', annotations: { 'mezzo.dev/task-group': text } },

@@ -33,7 +33,7 @@ test('a privileged task without permission gets an error that names the permissi
     {
       state: 'TASK_ERROR',
       reason: 'REASON_TASK_INVALID',
-      message: expect.stringContaining('verb use on taskprivileges.mezzo.dev "privileged"'),
+      message: expect.stringContaining('verb "use" on taskprivileges.mezzo.dev "privileged"'),
     },
   ]);
   expect(all.podOf('good').metadata.name).toBeDefined();

@@ -12,7 +12,7 @@ export function privilegeFault(
   field: string,
 ): string | undefined {
   if (held?.has(privilege) === true) return undefined;
-  return `${field}: refused; the framework's principal lacks verb use on ${PRIVILEGE_RESOURCE}.mezzo.dev "${privilege}" in namespace "${namespace}"`;
+  return `${field}: refused; the framework's principal lacks the RBAC verb "use" on ${PRIVILEGE_RESOURCE}.mezzo.dev "${privilege}" in namespace "${namespace}"`;
 }
 
 /** Grants all privileges and records the requests. */

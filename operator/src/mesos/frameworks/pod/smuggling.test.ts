@@ -57,7 +57,7 @@ describe('without the permission', () => {
       const [, more, privilege, field] = row;
       const refusal = refusalOf(more);
       expect(refusal).toContain(`"${privilege}" in namespace "tenants"`);
-      expect(refusal).toContain('verb use on taskprivileges.mezzo.dev');
+      expect(refusal).toContain('verb "use" on taskprivileges.mezzo.dev');
       expect(refusal).toContain(field);
     },
   );
@@ -128,7 +128,7 @@ describe('a task cannot choose its namespace or identity', () => {
   });
 });
 
-describe('with the permission, the Pod requests only that privilege', () => {
+describe('with the permission for a privilege, the Pod gets that privilege and no other', () => {
   test('a privileged container', () => {
     const pod = translatedPod(dockerImage('x', { privileged: true }), holding('privileged'));
     expect(pod.spec.containers[0]?.securityContext).toEqual({

@@ -143,7 +143,7 @@ describe('other translated fields', () => {
     expect(podOf().spec.containers[0]?.image).toBe('busybox:1');
   });
 
-  test('a revocable task requests only extended resources, and its other resources are recorded in an annotation', () => {
+  test("a revocable task's Pod requests only extended resources, and records the task's other resources in an annotation", () => {
     const pod = podOf({
       resources: [
         { name: 'cpus', type: 'SCALAR', scalar: { value: 0.5 }, revocable: {} },
@@ -240,7 +240,7 @@ function pathsOf(value: unknown, prefix = ''): string[] {
   return Object.entries(value).flatMap(([key, child]) => pathsOf(child, `${prefix}.${key}`));
 }
 
-test('no requested privilege reaches the Pod, whatever fields a task has', () => {
+test('no combination of task fields adds a privilege to the Pod', () => {
   const allowed = new Set(
     pathsOf(
       podOf({
@@ -331,7 +331,7 @@ describe('names', () => {
     );
   });
 
-  test('frameworks may use the same task id', () => {
+  test('two frameworks can use the same task id', () => {
     expect(taskPodName(frameworkId('f'), taskId('t'))).not.toBe(
       taskPodName(frameworkId('g'), taskId('t')),
     );
@@ -346,7 +346,7 @@ describe('names', () => {
   });
 });
 
-test("measures the size limit for a Pod's stored labels in bytes, not characters", () => {
+test('the size limit for task labels stored on a Pod is measured in bytes, not characters', () => {
   const stored = (letter: string): boolean => {
     const labels = { labels: [{ key: 'note', value: letter.repeat(40_000) }] };
     return podOf({ labels }).metadata.annotations?.[ANNOTATION.taskInfo] !== undefined;

@@ -54,7 +54,7 @@ export class CompletedFrameworks {
       this.#leaving.add(place.objectUid);
       objects.remove(place).catch((error: unknown) => {
         this.#leaving.delete(place.objectUid);
-        log.warn('completed framework not deleted', { framework: place.id, error });
+        log.warn('could not delete a completed framework', { framework: place.id, error });
       });
       this.#order.delete(place.id);
     }

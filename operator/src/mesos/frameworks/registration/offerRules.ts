@@ -43,7 +43,8 @@ export function offerRulesOf(
   const constraints: { [role: string]: RoleConstraints } = {};
   for (const [role, { groups }] of Object.entries(wire?.role_constraints ?? {})) {
     const where = `Offer constraints of role '${printable(role)}' are not valid`;
-    if (!roles.includes(role)) return refuse(`${where}: the framework does not subscribe to it`);
+    if (!roles.includes(role))
+      return refuse(`${where}: the framework is not subscribed to this role`);
     const read = groupsOf(groups);
     const fault = read.ok ? constraintsFault(read.value) : read.refusal;
     if (fault !== undefined || !read.ok) return refuse(`${where}: ${fault ?? ''}`);

@@ -106,7 +106,7 @@ export class Subscriptions {
     try {
       const place = await this.#options.places.placeFor(id, verdict.profile, namespace);
       if (place === undefined) {
-        const message = `The name of the Framework object in namespace '${namespace}' belongs to another framework`;
+        const message = `A Framework object with the same name already exists in namespace '${namespace}' and belongs to another framework`;
         return { kind: 'refused', streamId, message };
       }
       return this.#accepted(streamId, place.id, verdict.profile, suppressed);

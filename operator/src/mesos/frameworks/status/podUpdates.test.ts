@@ -378,7 +378,7 @@ test('an out-of-memory failure reports the exceeded limit in MB', () => {
   });
 });
 
-test('every cause has a valid wire status', () => {
+test("every cause of a task's end maps to a valid Mesos task state", () => {
   const terminal = /^TASK_(FINISHED|FAILED|KILLED|GONE|DROPPED|UNREACHABLE)$/;
   for (const { state } of Object.values(ENDINGS)) expect(state).toMatch(terminal);
 });

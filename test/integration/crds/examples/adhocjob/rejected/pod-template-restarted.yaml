@@ -1,5 +1,5 @@
 # expect: spec.podTemplate.spec.restartPolicy
-# expect: must not be Always, as the instances of this job end
+# expect: must not be Always, as an AdhocJob runs its instances to completion
 apiVersion: mezzo.dev/v1alpha1
 kind: AdhocJob
 metadata:

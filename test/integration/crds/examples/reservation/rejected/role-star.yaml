@@ -1,5 +1,5 @@
 # expect: spec.role
-# expect: may not be *; resources of the default role are those nobody reserved
+# expect: may not be *; the default role stands for unreserved resources
 apiVersion: mezzo.dev/v1alpha1
 kind: Reservation
 metadata:

@@ -1,5 +1,5 @@
 # expect: spec.selector
-# expect: must hold labels as Kubernetes knows them
+# expect: must contain valid Kubernetes labels
 apiVersion: mezzo.dev/v1alpha1
 kind: Reservation
 metadata:

@@ -1,5 +1,5 @@
 # expect: spec.volume
-# expect: needs agent, and resources with disk only
+# expect: requires agent to be set, and resources to contain only disk
 apiVersion: mezzo.dev/v1alpha1
 kind: Reservation
 metadata:

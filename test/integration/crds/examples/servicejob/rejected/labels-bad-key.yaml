@@ -1,5 +1,5 @@
 # expect: spec.template.labels
-# expect: must hold labels as Kubernetes knows them
+# expect: must contain valid Kubernetes labels
 apiVersion: mezzo.dev/v1alpha1
 kind: ServiceJob
 metadata:

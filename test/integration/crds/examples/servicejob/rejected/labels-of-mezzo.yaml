@@ -1,5 +1,5 @@
 # expect: spec.template.labels
-# expect: labels of mezzo.dev are set by Mezzo; choose another prefix
+# expect: mezzo.dev labels are set by Mezzo; choose another prefix
 apiVersion: mezzo.dev/v1alpha1
 kind: ServiceJob
 metadata:

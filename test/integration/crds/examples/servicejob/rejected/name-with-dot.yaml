@@ -1,4 +1,4 @@
-# expect: metadata.name must be at most 40 characters and hold no dot
+# expect: metadata.name must be at most 40 characters and contain no dots
 apiVersion: mezzo.dev/v1alpha1
 kind: ServiceJob
 metadata:
