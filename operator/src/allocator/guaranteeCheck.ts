@@ -13,8 +13,9 @@ import {
   parentPath,
   pathAndAncestors,
 } from '../../../common/model/rolePaths.ts';
+import { chargeReservations } from './chargeReservations.ts';
 import { consumptionOf, type RoleConsumption } from './quotaCheck.ts';
-import type { Allocation, AllocatorSnapshot, RoleSpec } from './types.ts';
+import type { AllocatorSnapshot, RoleSpec } from './types.ts';
 
 /**
  * The consumption of each role, and the cluster's free resources that are neither reserved nor
@@ -46,19 +47,14 @@ export function clusterRoomOf(snapshot: AllocatorSnapshot): ClusterRoom {
         agent.total,
         sumOf([
           ...agent.reservations.map((reservation) => reservation.resources),
-          ...(taken.get(agent.id) ?? []).map(openPart),
+          ...chargeReservations(agent, taken.get(agent.id) ?? []).map(
+            ({ unreserved }) => unreserved,
+          ),
         ]),
       ),
     );
   return { consumption: consumptionOf(snapshot), free: sumOf(free) };
 }
-
-/**
- * Returns the unreserved part of an allocation. Amounts taken from a hold are excluded, because the
- * hold already counts them.
- */
-const openPart = ({ resources, reserved = {}, fromHold = {} }: Allocation): Resources =>
-  subtract(subtract(resources, reserved), fromHold);
 
 /**
  * Checks whether another role's guarantee prevents `role` from taking `extra`, even if an agent has

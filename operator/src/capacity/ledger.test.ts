@@ -9,7 +9,6 @@ import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../tasks/taskView.ts';
 import { type AgentInput, allocatorAgentOf, revocableTarget } from './agents.ts';
 import { ledgerOf } from './ledger.ts';
 import { podLimitOf } from './podPlaces.ts';
-import { reservedForOthers } from './reservedForOthers.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1, 12);
 
@@ -207,23 +206,5 @@ describe('revocable capacity', () => {
     const published = nodeOf('node-1', { cpu: '4', [REVOCABLE_CPU]: '700' });
     expect(seen({ node: published, agent: agentWith({}, fresh) }).revocable).toEqual({ cpus: 700 });
     expect(seen({ agent: agentWith({}, fresh) }).revocable).toEqual({});
-  });
-});
-
-describe('capacity reserved for other roles', () => {
-  const reserved = (role: string, cpus: number) =>
-    ({ role, resources: { cpus }, reservationId: role }) as never;
-  const agent = { ...seen(), reservations: [reserved('eng', 1000), reserved('ops', 2000)] };
-  test.each([
-    ['a role without a reservation', 'dev', 3000],
-    ['a role that has its own reservation', 'eng', 2000],
-    ['a sub-role of a role with a reservation', 'eng/web', 2000],
-  ])('is unavailable to %s', (_who, role, cpus) => {
-    expect(reservedForOthers(agent, role, [])).toEqual({ cpus });
-  });
-  test('excludes the part that the reserving role already uses', () => {
-    const use = { role: 'ops', reserved: { cpus: 500 }, resources: { cpus: 500 } } as never;
-    const own = { role: 'dev/x', reserved: { cpus: 300 }, resources: { cpus: 300 } } as never;
-    expect(reservedForOthers(agent, 'dev', [use, own])).toEqual({ cpus: 2500 });
   });
 });

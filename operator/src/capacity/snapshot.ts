@@ -171,7 +171,7 @@ export function offerAllocation(
   };
 }
 
-/** A hold as the allocator counts it. */
+/** A hold as the allocator counts it. Like a task, it uses its role's reservations first. */
 export function holdAllocation(hold: CapacityHold): Allocation {
   return {
     agent: agentId(hold.agent),
@@ -179,6 +179,7 @@ export function holdAllocation(hold: CapacityHold): Allocation {
     role: hold.role,
     resources: hold.resources,
     revocable: NO_RESOURCES,
+    reserved: hold.resources,
     kind: 'hold',
   };
 }

@@ -32,11 +32,12 @@ import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { Channel, type Controller } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
+import { type Claim, holdsOf } from '../scheduler/claims.ts';
 import {
   createPreemptionController,
   type PreemptionController,
 } from '../scheduler/preemption/preemptionController.ts';
-import { holdsOf } from '../scheduler/preemption/records.ts';
+import { claimsOf } from '../scheduler/preemption/records.ts';
 import { Revoker } from '../scheduler/preemption/revoker.ts';
 import { TransientHolds } from '../scheduler/preemption/transientHolds.ts';
 import { wireScheduler } from '../scheduler/wireScheduler.ts';
@@ -187,7 +188,11 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
   });
   const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
   const transientHolds = new TransientHolds(clock);
-  const holds = () => [...holdsOf(world, workloads), ...transientHolds.list()];
+  const claims = (): readonly Claim[] => [
+    ...claimsOf(world, workloads),
+    ...transientHolds.list().map((hold) => ({ hold, victims: [] })),
+  ];
+  const holds = () => holdsOf(claims());
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop = new AllocationLoop({
     world,

@@ -1,7 +1,7 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { decidePendingReport, largerThanAgents } from './decidePendingReport.ts';
-import { failedCheck, type Host } from './fitChecks.ts';
-import { quotaVeto } from './quotaChecks.ts';
+import { type AgentHost, failedCheck } from './fitChecks.ts';
+import { quotaVeto, requestOn } from './quotaChecks.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
 
 export interface ReplaceableInput<Task extends ExistingTask> {
@@ -59,18 +59,19 @@ export function decideReplaceable<Task extends ExistingTask>(
 /** Returns a function that places one successor if it fits, preferably on its old task's agent. */
 function successorPlacer(simulation: Simulation, group: TaskGroup) {
   const context = simulation.contextOf(group);
-  const fits = (host: Host): boolean => failedCheck(host, context) === undefined;
+  const fits = (host: AgentHost): boolean =>
+    failedCheck(host, context) === undefined &&
+    quotaVeto(simulation.quota, requestOn(host, group)) === undefined;
   const hasMaxPerValue = group.constraints.some(({ operator }) => operator === 'MaxPerValue');
   // Remembers a failed search, so that an update in a full cluster searches only once.
   let isFull = false;
   return (old?: ExistingTask): boolean => {
-    if (quotaVeto(simulation.quota, group) !== undefined) return false;
     const own = old && simulation.hostOn(old.agent);
     // If a placement rule counts tasks, removing one task may allow a successor on any agent.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
     const host = own && fits(own) ? own : maySearch ? simulation.hosts.find(fits) : undefined;
-    isFull = host === undefined;
+    isFull = host === undefined && quotaVeto(simulation.quota, group) === undefined;
     if (host !== undefined) simulation.place(group, host);
-    return !isFull;
+    return host !== undefined;
   };
 }

@@ -12,7 +12,14 @@ export interface Host {
   readonly agent: Pick<AllocatorAgent, 'id' | 'schedulable' | 'unschedulableReason' | 'taints'>;
   readonly role: RolePath;
   readonly resources: Resources;
+  /** The part of `resources` that is reserved. Offers omit it. */
+  readonly reserved?: Resources;
   readonly revocable: Resources;
+}
+
+/** A host with all the free resources of an agent. */
+export interface AgentHost extends Host {
+  readonly agent: AllocatorAgent;
 }
 
 /**

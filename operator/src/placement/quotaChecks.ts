@@ -1,19 +1,27 @@
+import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import {
   add,
+  amountOf,
+  isEmpty,
+  min,
   NO_RESOURCES,
   type Resources,
   shortfall,
   subtract,
+  sumOf,
 } from '../../../common/model/resources.ts';
-import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
 import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
 import { type TierTask, tierExcess } from '../allocator/tierCheck.ts';
+import type { AllocatorAgent, AllocatorSnapshot } from '../allocator/types.ts';
 import { type KeptRoom, withKeptRoom } from '../capacity/keptRoom.ts';
+import { roomFor } from '../capacity/roomFor.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
-import type { Sentence } from './fitChecks.ts';
+import { clusterFigures } from './clusterFigures.ts';
+import type { AgentHost, Sentence } from './fitChecks.ts';
 
 /** The inputs of the quota checks. */
 export interface QuotaUse extends RoleConsumption {
@@ -27,11 +35,47 @@ export interface QuotaUse extends RoleConsumption {
  * A veto by a limit has a `summary` for the whole job. A veto by a guarantee has a `sentence` about
  * the agents.
  */
-export type QuotaVeto =
-  | { readonly code: string; readonly summary: string }
-  | { readonly code: string; readonly sentence: Sentence };
+export type QuotaVeto = {
+  readonly code: string;
+  /** Whether the end of a task can help to lift the veto. */
+  readonly isEasedBy: (task: ChargedTask) => boolean;
+} & ({ readonly summary: string } | { readonly sentence: Sentence });
 
-type QuotaRequest = Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable'>;
+interface QuotaRequest
+  extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable'> {
+  /** The agent on which the task would run. */
+  readonly agent?: AllocatorAgent;
+  /** The part of `resources` that would come from reservations. */
+  readonly reserved?: Resources;
+}
+
+/** Reservations count as consumed whether they are used or not, so only the rest is charged. */
+const unreserved = ({
+  resources,
+  reserved,
+}: Pick<ChargedTask, 'resources' | 'reserved'>): Resources =>
+  reserved === undefined ? resources : subtract(resources, reserved);
+
+/** The request of one more task of a group on a host. A task uses reserved resources first. */
+export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup): QuotaRequest => ({
+  ...group,
+  agent,
+  reserved: min(group.resources, reserved),
+});
+
+/** Returns the quota usage in a snapshot. Offers do not count, because they can be rescinded. */
+export function quotaUseOf(snapshot: AllocatorSnapshot, kept: readonly KeptRoom[]): QuotaUse {
+  const { consumption, roomOn } = clusterFigures(snapshot);
+  const hasGuarantees = snapshot.roles.some(({ guarantees }) => !isEmpty(guarantees));
+  const free = (hasGuarantees ? snapshot.agents : [])
+    .filter((agent) => agent.schedulable)
+    .map((agent) =>
+      agent.reservations.length === 0
+        ? roomOn(agent).resources
+        : roomFor(agent, '', roomOn(agent).taken).resources,
+    );
+  return { ...consumption, kept, free: sumOf(free) };
+}
 
 interface QuotaCheck {
   readonly name: string;
@@ -61,19 +105,34 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     isAppliedToOffers: false,
     veto: ({ roles, tierUse }, request) => {
       const excess = tierExcess(roles, tierUse ?? new Map(), request);
-      return excess ? { code: 'TierLimit', summary: tierExcessSentence(excess) } : undefined;
+      if (excess === null) return undefined;
+      const isEasedBy = (task: ChargedTask): boolean =>
+        task.tier === excess.tier &&
+        isWithin(task.role, excess.role) &&
+        amountOf(task.resources, excess.resource) + amountOf(task.revocable, excess.resource) > 0;
+      return { code: 'TierLimit', summary: tierExcessSentence(excess), isEasedBy };
     },
   },
   {
     name: 'Guarantees',
     isAppliedToOffers: true,
-    veto: (use, { jobUid, role, resources }) => {
-      const consumption = withKeptRoom(use, use.kept, jobUid);
-      const hold = blockingGuarantee({ consumption, free: use.free ?? {} }, role, resources);
-      return hold ? { code: `HeldForGuarantee:${hold.role}`, sentence: HELD } : undefined;
+    veto: (use, request) => {
+      const room = {
+        consumption: withKeptRoom(use, use.kept, request.jobUid),
+        free: use.free ?? {},
+      };
+      const hold = blockingGuarantee(room, request.role, unreserved(request));
+      if (hold === null) return undefined;
+      const isEasedBy = (task: ChargedTask): boolean => usesUnreserved(task, hold.resource);
+      return { code: `HeldForGuarantee:${hold.role}`, sentence: HELD, isEasedBy };
     },
   },
 ];
+
+const usesUnreserved = (
+  { resources, reserved = NO_RESOURCES }: ChargedTask,
+  name: string,
+): boolean => amountOf(resources, name) > amountOf(reserved, name);
 
 const HELD: Sentence = [
   'has free capacity that is guaranteed to role %',
@@ -102,10 +161,9 @@ export function quotaVeto(
  * exceeds a limit anyway, the allocator decides, because it knows whether the consumed capacity is
  * held for that task.
  */
-export function isKeptForRollback(
-  use: QuotaUse,
-  { jobUid, role, resources }: QuotaRequest,
-): boolean {
+export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean {
+  const { jobUid, role } = request;
+  const resources = unreserved(request);
   return (
     use.kept.length > 0 &&
     wouldExceed(withKeptRoom(use, use.kept, jobUid), role, resources) !== null &&
@@ -114,8 +172,8 @@ export function isKeptForRollback(
 }
 
 function limitVeto(code: string, use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
-  const { jobUid, role, resources } = request;
-  const excess = wouldExceed(withKeptRoom(use, use.kept, jobUid), role, resources);
+  const { jobUid, role } = request;
+  const excess = wouldExceed(withKeptRoom(use, use.kept, jobUid), role, unreserved(request));
   if (excess === null) return undefined;
   const text = (amount: number): string => formatQuantity(excess.resource, amount);
   const jobs = new Set(use.kept.filter((room) => room.jobUid !== jobUid).map((room) => room.job));
@@ -124,12 +182,17 @@ function limitVeto(code: string, use: QuotaUse, request: QuotaRequest): QuotaVet
       ? ''
       : `; capacity kept for rolling back these updates also counts as consumed: ${[...jobs].slice(0, 4).join(', ')}`;
   const summary = `role ${excess.role} is at its limit: ${excess.resource} limit ${text(excess.limit)}, consumed ${text(excess.consumed)}, one instance needs ${text(excess.requested)}; raise the Quota or stop other work of the role${kept}`;
-  return { code, summary };
+  const isEasedBy = (task: ChargedTask): boolean =>
+    isWithin(task.role, excess.role) && usesUnreserved(task, excess.resource);
+  return { code, summary, isEasedBy };
 }
 
 /** A task as quotas count it. */
 export interface ChargedTask extends TierTask {
   readonly jobUid: string | undefined;
+  readonly agent?: AgentId;
+  /** The part of `resources` that is charged to reservations. */
+  readonly reserved?: Resources;
 }
 
 /** Returns the quota usage with one task added (1) or removed (-1). */
@@ -137,9 +200,10 @@ export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse
   const [charge, release] = by === 1 ? [add, subtract] : [subtract, add];
   const consumed = new Map(use.consumed);
   const tierUse = new Map(use.tierUse);
+  const charged = unreserved(task);
   const held = add(task.resources, task.revocable);
   for (const path of pathAndAncestors(task.role)) {
-    consumed.set(path, charge(consumed.get(path) ?? NO_RESOURCES, task.resources));
+    consumed.set(path, charge(consumed.get(path) ?? NO_RESOURCES, charged));
     const tiers = tierUse.get(path) ?? {};
     tierUse.set(path, { ...tiers, [task.tier]: charge(tiers[task.tier] ?? NO_RESOURCES, held) });
   }
@@ -149,5 +213,5 @@ export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse
       ? { ...room, resources: shortfall(room.resources, task.resources) }
       : room,
   );
-  return { ...use, consumed, tierUse, kept, free: release(use.free ?? {}, task.resources) };
+  return { ...use, consumed, tierUse, kept, free: release(use.free ?? {}, charged) };
 }

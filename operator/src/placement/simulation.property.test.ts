@@ -14,8 +14,9 @@ import { handCluster, seenOf } from '../../../test/support/placement/handCluster
 import { decideMatch } from './decideMatch.ts';
 import { decidePendingReport } from './decidePendingReport.ts';
 import { decideStarts } from './decideStarts.ts';
+import type { AgentHost } from './fitChecks.ts';
 import { failedCheck } from './fitChecks.ts';
-import { type AgentHost, Simulation } from './simulation.ts';
+import { Simulation } from './simulation.ts';
 
 const WEB = rolePath('web');
 const AGENTS = NODE_NAMES.map(agentId);

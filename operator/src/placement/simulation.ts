@@ -1,9 +1,9 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { add, subtract } from '../../../common/model/resources.ts';
+import { add, min, NO_RESOURCES, subtract } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
-import type { FitContext, Host } from './fitChecks.ts';
+import type { AgentHost, FitContext, Host } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
 import type { SeenCluster, SeenPod } from './podRules/seen.ts';
@@ -23,11 +23,6 @@ export interface SimulationInput<H extends Host> {
   /** Nodes and Pods, needed to evaluate the placement rules of Pod templates. */
   readonly cluster?: SeenCluster | undefined;
   readonly quota?: QuotaUse | undefined;
-}
-
-/** A host with all the free resources of an agent. */
-export interface AgentHost extends Host {
-  readonly agent: AllocatorAgent;
 }
 
 /** A task that the simulation can remove. */
@@ -114,7 +109,8 @@ export class Simulation<H extends Host = AgentHost> {
   place(group: TaskGroup, host: H): void {
     const agent = host.agent.id;
     const pod = { node: agent, leaving: false, placement: groupPlacement(group) };
-    this.#apply(group, host, { by: 1, agent, pod });
+    const reserved = min(group.resources, host.reserved ?? NO_RESOURCES);
+    this.#apply({ ...group, agent, reserved }, host, { by: 1, agent, pod });
   }
 
   /** Removes a task that is part of the simulation's input. */
@@ -146,6 +142,7 @@ export class Simulation<H extends Host = AgentHost> {
     Object.assign(host, {
       resources: adjust(host.resources, task.resources),
       revocable: adjust(host.revocable, task.revocable),
+      ...(host.reserved && { reserved: adjust(host.reserved, task.reserved ?? NO_RESOURCES) }),
     });
   }
 

@@ -19,9 +19,10 @@ import {
 import { AllocationLoop } from '../offers/allocationLoop.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createLauncher } from '../tasks/launcher.ts';
+import { holdsOf } from './claims.ts';
 import { explainWaiting, type WaitingGroup } from './explainWaiting.ts';
 import { createPreemptionController } from './preemption/preemptionController.ts';
-import { holdsOf, isOpen } from './preemption/records.ts';
+import { claimsOf, isOpen } from './preemption/records.ts';
 import { TransientHolds } from './preemption/transientHolds.ts';
 import { StartTimes } from './startTimes.ts';
 import type { Demand, PreemptionRecords, Workload, Workloads } from './workload.ts';
@@ -125,7 +126,7 @@ function startLeader() {
     workloads,
     epoch: () => 1,
   };
-  const holds = () => holdsOf(world, workloads);
+  const holds = () => holdsOf(claimsOf(world, workloads));
   const launcher = createLauncher({
     ...shared,
     observe: () => undefined,

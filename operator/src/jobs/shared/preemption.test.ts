@@ -13,7 +13,8 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { PodPlaces } from '../../capacity/podPlaces.ts';
-import { holdsOf } from '../../scheduler/preemption/records.ts';
+import { holdsOf } from '../../scheduler/claims.ts';
+import { claimsOf } from '../../scheduler/preemption/records.ts';
 import { JobWorkloads } from './jobWorkloads.ts';
 
 const VIP = 'ServiceJob/apps/vip';
@@ -51,8 +52,10 @@ const job = (name: string): ServiceJobObject =>
 const records = (name = 'vip') => job(name).status?.preemptions ?? [];
 const holds = () =>
   holdsOf(
-    all.world,
-    new JobWorkloads({ world: all.world, kube: all.kube, enqueue: () => undefined }),
+    claimsOf(
+      all.world,
+      new JobWorkloads({ world: all.world, kube: all.kube, enqueue: () => undefined }),
+    ),
   );
 const podsOf = (name: string): Pod[] =>
   ([...all.api.all(PODS)] as Pod[])

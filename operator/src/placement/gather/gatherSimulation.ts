@@ -1,12 +1,13 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { isEmpty, subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { AllocatorSnapshot } from '../../allocator/types.ts';
 import type { KeptRoom } from '../../capacity/keptRoom.ts';
-import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
+import { roomFor } from '../../capacity/roomFor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { clusterFigures } from '../clusterFigures.ts';
+import type { AgentHost } from '../fitChecks.ts';
+import { quotaUseOf } from '../quotaChecks.ts';
 import { refusalsOf } from '../refusals.ts';
-import { type AgentHost, Simulation, type SimulationInput } from '../simulation.ts';
+import { Simulation, type SimulationInput } from '../simulation.ts';
 
 export interface SimulationSources extends Pick<SimulationInput<AgentHost>, 'cluster' | 'places'> {
   readonly snapshot: AllocatorSnapshot;
@@ -20,15 +21,13 @@ export interface SimulationSources extends Pick<SimulationInput<AgentHost>, 'clu
 /** Starts a simulation in which one job may use all free resources, offered or not. */
 export function gatherSimulation(sources: SimulationSources): Simulation {
   const { snapshot, kept, role, tasks, nowMs, cluster, places } = sources;
-  const { consumption, roomOn, attributesOf } = clusterFigures(snapshot);
+  const { roomOn, attributesOf } = clusterFigures(snapshot);
   const hosts = snapshot.agents.map((agent) => {
-    const { resources: free, revocable, taken } = roomOn(agent);
-    const reserved = reservedForOthers(agent, role, taken);
-    const resources = isEmpty(reserved) ? free : subtract(free, reserved);
-    return { agent, role, resources, revocable };
+    const { resources, revocable, taken } = roomOn(agent);
+    return agent.reservations.length === 0
+      ? { agent, role, resources, revocable }
+      : { agent, role, revocable, ...roomFor(agent, role, taken) };
   });
-  const hasGuarantees = consumption.roles.some(({ guarantees }) => !isEmpty(guarantees));
-  const counted = hasGuarantees ? hosts.filter(({ agent }) => agent.schedulable) : [];
   return new Simulation({
     hosts,
     attributesOf,
@@ -36,6 +35,6 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     refusedBy: () => refusalsOf(tasks, nowMs),
     cluster,
     places,
-    quota: { ...consumption, kept, free: sumOf(counted.map((host) => host.resources)) },
+    quota: quotaUseOf(snapshot, kept),
   });
 }

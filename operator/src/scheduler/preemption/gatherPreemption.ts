@@ -1,5 +1,5 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { isEmpty, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { isEmpty, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { clusterRoomOf } from '../../allocator/guaranteeCheck.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import { ruleFor } from '../../allocator/preemption/rules.ts';
@@ -12,7 +12,7 @@ import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
 import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { PodPlaces } from '../../capacity/podPlaces.ts';
-import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
+import { roomFor } from '../../capacity/roomFor.ts';
 import {
   allocationsOn,
   type GatheredSnapshot,
@@ -20,10 +20,11 @@ import {
   openHolds,
 } from '../../capacity/snapshot.ts';
 import { attributesIn } from '../../placement/clusterFigures.ts';
+import type { AgentHost } from '../../placement/fitChecks.ts';
 import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
-import { type AgentHost, Simulation, type SimulationInput } from '../../placement/simulation.ts';
+import { Simulation, type SimulationInput } from '../../placement/simulation.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { Claim } from './records.ts';
+import type { Claim } from '../claims.ts';
 
 /**
  * Returns a function that checks whether a group may evict at least one running task.
@@ -187,9 +188,7 @@ function preemptionAgent(
   allocations: readonly Allocation[],
   offers: readonly OutstandingOffer[],
 ): PreemptionAgent {
-  const taken = allocations
-    .filter((allocation) => allocation.kind !== 'hold')
-    .map((allocation) => allocation.resources);
+  const taken = allocations.filter((allocation) => allocation.kind !== 'hold');
   const heldForOthers = sumOf(
     allocations
       .filter((allocation) => allocation.kind === 'hold')
@@ -198,10 +197,7 @@ function preemptionAgent(
   return {
     id: agent.id,
     total: agent.total,
-    free: subtract(
-      subtract(agent.total, sumOf(taken)),
-      reservedForOthers(agent, role, allocations),
-    ),
+    free: roomFor(agent, role, taken).resources,
     heldForOthers,
     rescindable: offers
       .filter((offer) => isEmpty(offer.fromHold))

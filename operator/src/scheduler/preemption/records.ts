@@ -1,10 +1,9 @@
 import { agentId } from '../../../../common/model/ids.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
-import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { Claim } from '../claims.ts';
 import type { Preempted, Preemption, Workloads } from '../workload.ts';
 
 /** Maximum number of records in a list (the newest are kept), so that the object stays small. */
@@ -14,26 +13,7 @@ const OPEN: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting', 
 
 export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
 
-/**
- * Returns the capacity that open preemptions hold for their instances. It is derived from the
- * stored objects, so it survives a restart.
- * Capacity that live victims still use is not held yet. The hold grows as the victims end, so that
- * nothing is counted twice against an agent or a role's limit.
- */
-export function holdsOf(world: World, workloads: Workloads): readonly CapacityHold[] {
-  return claimsOf(world, workloads).map(({ hold, victims }) => ({
-    ...hold,
-    resources: subtract(hold.resources, sumOf(victims.map((task) => task.resources))),
-  }));
-}
-
-/** An open preemption: the capacity it will hold, and its live victims. */
-export interface Claim {
-  readonly hold: CapacityHold;
-  readonly victims: readonly TaskView[];
-}
-
-/** Open preemptions of all workloads. */
+/** The claims of all open preemptions. They come from stored objects, so they survive a restart. */
 export function claimsOf(world: World, workloads: Workloads): readonly Claim[] {
   return workloads.preempting().flatMap(({ key, role, records }) =>
     records.preemptions.filter(isOpen).map((record) => ({

@@ -1,0 +1,45 @@
+import {
+  add,
+  min,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
+import { chargeReservations } from '../allocator/chargeReservations.ts';
+import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
+
+/** The free resources of an agent that the jobs of one role may use. */
+export interface Room {
+  readonly resources: Resources;
+  /** The part of `resources` that is reserved for the role or for one of its ancestors. */
+  readonly reserved: Resources;
+}
+
+/** Returns what `allocations` leave free on their agent for the jobs of `role`. */
+export function roomFor(
+  agent: AllocatorAgent,
+  role: string,
+  allocations: readonly Allocation[],
+): Room {
+  const free = subtract(agent.total, sumOf(allocations.map(({ resources }) => resources)));
+  if (agent.reservations.length === 0) return { resources: free, reserved: NO_RESOURCES };
+  const charged = chargeReservations(agent, allocations);
+  const usable = agent.reservations.filter(
+    (reservation) => reservation.volume === undefined && isAllocatableTo(reservation.role, role),
+  );
+  const used = charged
+    .flatMap(({ reservedParts }) => reservedParts)
+    .filter(({ reservation }) => usable.includes(reservation));
+  const reserved = subtract(
+    sumOf(usable.map(({ resources }) => resources)),
+    sumOf(used.map(({ amount }) => amount)),
+  );
+  const unreserved = subtract(
+    subtract(agent.total, sumOf(agent.reservations.map(({ resources }) => resources))),
+    sumOf(charged.map((allocation) => allocation.unreserved)),
+  );
+  const resources = min(free, add(reserved, unreserved));
+  return { resources, reserved: min(reserved, resources) };
+}

@@ -1,0 +1,22 @@
+import { subtract, sumOf } from '../../../common/model/resources.ts';
+import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { TaskView } from '../tasks/taskView.ts';
+
+/** Room on an agent that is promised to one instance. */
+export interface Claim {
+  /** All that the instance needs, including what `victims` still use. */
+  readonly hold: CapacityHold;
+  /** The live tasks that must end before the instance can start. */
+  readonly victims: readonly TaskView[];
+}
+
+/**
+ * Returns the capacity that is held now. What victims still use on the hold's agent is not held
+ * yet: the hold grows as they end, so that nothing is charged twice (ADR 4).
+ */
+export const holdsOf = (claims: readonly Claim[]): readonly CapacityHold[] =>
+  claims.map(({ hold, victims }) => {
+    const here = victims.filter(({ agent }) => agent === hold.agent);
+    const used = sumOf(here.map(({ resources }) => resources));
+    return { ...hold, resources: subtract(hold.resources, used) };
+  });
