@@ -43,6 +43,7 @@ export const RESOURCE_CLAIM_TEMPLATES = grouped(
 export const DEVICE_CLASSES = grouped('resource.k8s.io', 'deviceclasses', 'DeviceClass', false);
 export const RESOURCE_SLICES = grouped('resource.k8s.io', 'resourceslices', 'ResourceSlice', false);
 export const SERVICES = core('services', 'Service', true);
+export const RESOURCE_QUOTAS = core('resourcequotas', 'ResourceQuota', true);
 export const SECRETS = core('secrets', 'Secret', true);
 export const CONFIG_MAPS = core('configmaps', 'ConfigMap', true);
 export const LEASES = grouped('coordination.k8s.io', 'leases', 'Lease', true);

@@ -24,6 +24,10 @@ export class ExpiringCache<Value> {
     return undefined;
   }
 
+  delete(key: string): void {
+    this.#entries.delete(key);
+  }
+
   /** Number of cached values, some of which may have expired. */
   get size(): number {
     return this.#entries.size;

@@ -104,7 +104,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const workloads = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
   const { loop, launcher, suspects, holds, transientHolds } = createAllocation(options, workloads);
   const { scheduling, state: allocation } = loop;
-  const scheduler = wireScheduler({ world, clock, log, metrics, loop, workloads, holds });
+  const { priorityClasses } = config;
+  const scheduler = wireScheduler({ ...options, loop, workloads, holds, priorityClasses });
   const preemption = createPreemptionController({
     world,
     kube,

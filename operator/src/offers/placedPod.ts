@@ -29,15 +29,17 @@ export function placedPod(
     ...(volumes.length === 0 ? {} : { [ANNOTATION.volumes]: JSON.stringify(volumes) }),
     ...(isBoundLater ? { [ANNOTATION.agent]: agent } : {}),
   };
+  const spec = isBoundLater ? specToBind(launch, agent) : { ...pod.spec, nodeName: agent };
+  const metadata = { ...pod.metadata, annotations };
+  return withPriorityClass({ ...pod, metadata, spec }, priorityClasses);
+}
+
+/** Gives the Pod its tier's priority class, unless it specifies its own. */
+export function withPriorityClass(pod: Pod, priorityClasses: PriorityClasses = {}): Pod {
   const priorityClassName = priorityClasses[pod.metadata.labels?.[LABEL.tier] as Tier];
-  return {
-    ...pod,
-    metadata: { ...pod.metadata, annotations },
-    spec: {
-      ...(priorityClassName === undefined ? {} : { priorityClassName }),
-      ...(isBoundLater ? specToBind(launch, agent) : { ...pod.spec, nodeName: agent }),
-    },
-  };
+  return priorityClassName === undefined
+    ? pod
+    : { ...pod, spec: { priorityClassName, ...pod.spec } };
 }
 
 /**

@@ -10,7 +10,10 @@ import {
 } from './workloadScheduler.ts';
 
 interface Options
-  extends Pick<WorkloadSchedulerOptions, 'world' | 'clock' | 'log' | 'workloads' | 'holds'> {
+  extends Pick<
+    WorkloadSchedulerOptions,
+    'world' | 'clock' | 'log' | 'workloads' | 'holds' | 'kube' | 'priorityClasses'
+  > {
   readonly metrics: Metrics;
   readonly loop: Pick<AllocationLoop, 'scheduling' | 'state'>;
 }
@@ -19,7 +22,7 @@ interface Options
  * Connects the scheduler to the allocation cycle, and measures how long its tasks take to start.
  */
 export function wireScheduler(options: Options): WorkloadScheduler {
-  const { world, clock, log, metrics, workloads, holds } = options;
+  const { world, clock, log, metrics, workloads, holds, kube, priorityClasses } = options;
   const { scheduling, state: allocation } = options.loop;
   const starts = new StartTimes({ clock, metrics });
   world.pods.subscribe((event) => starts.see(event));
@@ -38,5 +41,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
         : { ...consumptionWithoutOffers(allocation.snapshot().snapshot), kept };
     },
     workloads,
+    kube,
+    priorityClasses,
   });
 }

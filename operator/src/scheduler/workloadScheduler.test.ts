@@ -54,7 +54,8 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
   createWorkloadScheduler({
     scheduling,
     world: all.world,
-    workloads,
+    kube: all.kube,
+    workloads: { get: (key) => workloads.get(key), preempting: () => [] },
     clock,
     log: silentLog,
     starts,

@@ -12,7 +12,7 @@ import { isWritten, type PendingTask, type TaskGroup } from '../../../common/mod
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { isEmpty, subtract } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
-import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
+import type { CancelTimer } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
@@ -24,10 +24,11 @@ import type { World } from '../runtime/world.ts';
 import type { LaunchFailure } from '../tasks/launcher.ts';
 import { podRefusal } from '../tasks/podRefusal.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
 import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
 import type { StartTimes } from './startTimes.ts';
-import type { Demand, Workload, Workloads } from './workload.ts';
+import type { Demand, Workload } from './workload.ts';
 
 /**
  * Mezzo's own framework, as controllers see it. It queues the pending tasks of workloads and
@@ -52,17 +53,26 @@ export interface WorkloadScheduler {
    */
   rejectionOf(key: string): JobFault | undefined;
   /**
+   * Returns how many of the tasks, which share a template, the API server would admit now. Call it
+   * before stopping other tasks for them: it makes a dry run and reads the ResourceQuotas.
+   * `alreadyPlanned` counts the workload's other tasks that were promised room and have no Pod yet.
+   * `rejectionOf` reports a refusal, which is repeated without a request for up to 10 s.
+   */
+  admittedCount(
+    workload: Workload,
+    tasks: readonly PendingTask[],
+    alreadyPlanned: number,
+  ): Promise<number>;
+  /**
    * Requests offers for this role in one of the next cycles, since capacity was freed for one of
    * its tasks.
    */
   nudge(role: RolePath): void;
 }
 
-export interface WorkloadSchedulerOptions {
+export interface WorkloadSchedulerOptions extends AdmissionOptions {
   readonly scheduling: Scheduling;
   readonly world: World;
-  readonly workloads: Pick<Workloads, 'get'>;
-  readonly clock: Clock;
   readonly log: Logger;
   readonly starts: StartTimes;
   readonly holds: () => readonly CapacityHold[];
@@ -125,6 +135,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   readonly #launching = new Map<string, LaunchingTask>();
   readonly #rejections = new Map<string, Rejection>();
   readonly #nodeNames: NodeNames;
+  readonly #admission: AdmissionCheck;
   /**
    * The last task placed when the launch limit was reached. Less urgent tasks have not been tried
    * yet.
@@ -143,6 +154,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   constructor(options: WorkloadSchedulerOptions) {
     this.#options = options;
     this.#nodeNames = new NodeNames(options.clock);
+    this.#admission = new AdmissionCheck(options);
     this.#pace = new OfferPace(options.clock, (roles) =>
       options.scheduling.revive(JOBS_FRAMEWORK, roles),
     );
@@ -185,10 +197,14 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
 
   rejectionOf(key: string): JobFault | undefined {
     const found = [...this.#rejections.values()].find((rejection) => rejection.key === key);
-    if (found === undefined) return undefined;
+    const workload = this.#queued.get(key);
+    if (found === undefined) return workload && this.#admission.refusalOf(workload);
     const { reason, message, untilMs, templateHash } = found;
     return { reason, message, retryAtMs: untilMs, templateHash };
   }
+
+  readonly admittedCount: WorkloadScheduler['admittedCount'] = (...asked) =>
+    this.#admission.count(...asked);
 
   nudge(role: RolePath): void {
     if (this.#roles.includes(role)) this.#pace.ask(role);

@@ -3,7 +3,12 @@ import type { TaskId } from '../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import {
+  isKubeError,
+  type KubeApi,
+  type KubeApiError,
+  type KubeErrorCode,
+} from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -395,25 +400,30 @@ function verdictOf(error: unknown): Attempt {
   if (!isKubeError(error)) {
     return { kind: 'failed', failure: { reason: 'Unavailable', message: known.message } };
   }
-  switch (error.code) {
-    case 'forbidden':
-      return { kind: 'failed', failure: { reason: 'Forbidden', message: error.message } };
-    case 'invalid':
-    case 'badRequest':
-    case 'notFound':
-      return { kind: 'failed', failure: { reason: 'Invalid', message: error.message } };
-    case 'quotaExceeded':
-      return { kind: 'failed', failure: { reason: 'QuotaExceeded', message: error.message } };
-    // Do not retry immediately: the result would be the same, and other tasks can use the capacity
-    // in the meantime.
-    case 'undecided':
-      return { kind: 'failed', failure: { reason: 'Unavailable', message: error.message } };
-    case 'unknownOutcome':
-      return { kind: 'again', inDoubt: true, message: error.message };
-    // `unauthorized` concerns the operator's own token, which is reloaded, and not the Pod.
-    default: {
-      const { message, retryAfterMs } = error;
-      return { kind: 'again', inDoubt: false, message, retryAfterMs };
-    }
-  }
+  const failure = refusalOfCreate(error);
+  if (failure !== undefined) return { kind: 'failed', failure };
+  const { code, message, retryAfterMs } = error;
+  return code === 'unknownOutcome'
+    ? { kind: 'again', inDoubt: true, message }
+    : { kind: 'again', inDoubt: false, message, retryAfterMs };
+}
+
+/**
+ * The errors that end a launch. `undecided` is among them because an immediate retry would have the
+ * same result, and other tasks can use the capacity in the meantime. `unauthorized` is not, because
+ * it concerns the operator's own token, which is reloaded.
+ */
+const REFUSALS: { readonly [Code in KubeErrorCode]?: LaunchFailure['reason'] } = {
+  forbidden: 'Forbidden',
+  invalid: 'Invalid',
+  badRequest: 'Invalid',
+  notFound: 'Invalid',
+  quotaExceeded: 'QuotaExceeded',
+  undecided: 'Unavailable',
+};
+
+/** Returns why the API server refused a Pod, or undefined if the error does not concern the Pod. */
+export function refusalOfCreate({ code, message }: KubeApiError): LaunchFailure | undefined {
+  const reason = REFUSALS[code];
+  return reason === undefined ? undefined : { reason, message };
 }

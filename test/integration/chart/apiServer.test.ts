@@ -217,6 +217,7 @@ describe('RBAC', () => {
     [OPERATOR, may, 'deletecollection', 'pods', 'web'],
     [OPERATOR, may, 'create', 'pods/eviction', 'web'],
     [OPERATOR, may, 'patch', 'pods/status', 'web'],
+    [OPERATOR, may, 'list', 'resourcequotas', 'web'],
     [OPERATOR, may, 'list', 'storageclasses.storage.k8s.io', undefined],
     [OPERATOR, may, 'list', 'volumeattachments.storage.k8s.io', undefined],
     [OPERATOR, may, 'list', 'resourceclaims.resource.k8s.io', undefined],

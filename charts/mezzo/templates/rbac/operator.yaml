@@ -151,6 +151,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, create, patch, delete]
+  # To preempt for no more Pods than the namespace admits.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   - apiGroups: [mezzo.dev]
     resources: [servicejobs, cronjobs, adhocjobs, frameworks]
     verbs: [create, update, patch, delete]

@@ -6,6 +6,7 @@ import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { NO_DRY_RUN } from '../../tasks/dryRunPod.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 
 /** The answer of the API server to a dry run of a Pod. */
@@ -49,9 +50,6 @@ const NOT_BEST_EFFORT =
 /** Scheduling groups are refused because Mezzo would start the group's Pods one by one. */
 const NO_GROUPS =
   'spec.podTemplate.spec.schedulingGroup does not work in a job, as Mezzo places its Pods; leave it out, or use a Deployment';
-
-/** A webhook with side effects fails every dry run, but may admit the real Pod. */
-const NO_DRY_RUN = /does not support dry run/;
 
 /** Creates Pods as dry runs, one for each template in a namespace. */
 export class PodTrials {

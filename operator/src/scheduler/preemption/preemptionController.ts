@@ -43,7 +43,7 @@ export interface PreemptionOptions {
   readonly recorder: Recorder;
   readonly allocation: AllocationState;
   readonly rescind: (offers: readonly OfferId[]) => void;
-  readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'nudge'>;
+  readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'nudge' | 'admittedCount'>;
   readonly workloads: Workloads;
   readonly transientHolds: TransientHolds;
   /** Watches that enqueue the workloads with an open preemption. */
@@ -128,12 +128,13 @@ async function runPass(options: PreemptionOptions, turns: Turns): Promise<void> 
     for (const task of tasks) {
       const plan = decidePreemption(gatherPreemption(task, present.gathered, present));
       decisions -= 1;
-      if (plan.kind !== 'none') {
+      const isStarted = plan.kind !== 'none' && (await isAdmitted(options, task, plan));
+      if (isStarted) {
         await applyPlan(options, task, plan);
         starts -= 1;
       }
       if (decisions === 0 || starts === 0) return;
-      if (plan.kind === 'none') break;
+      if (!isStarted) break;
       present = presentState(options, options.transientHolds.list());
     }
   }
@@ -160,6 +161,20 @@ function gatherContenders(
   }
   for (const queue of turns.last.keys()) if (!inUse.has(queue)) turns.last.delete(queue);
   return contenders;
+}
+
+/** False if the plan stops tasks for a Pod that the API server would refuse. */
+async function isAdmitted(
+  { workloads, scheduler }: PreemptionOptions,
+  task: PendingTask,
+  plan: PreemptionPlan,
+): Promise<boolean> {
+  const workload = workloads.get(task.group.jobKey);
+  if (workload === undefined || plan.victims.length === 0) return true;
+  const planned = openPreemptions(workloads, workload.key).filter(({ instance }) =>
+    workload.pending.some((demand) => demand.task.instance === instance),
+  );
+  return (await scheduler.admittedCount(workload, [task], planned.length)) > 0;
 }
 
 async function applyPlan(
