@@ -149,7 +149,7 @@ test('tasks do not use capacity that kube-scheduler has freed for a nominated Po
   makeJob(1, webServer('shop:1'));
   await clock.advance(30_000);
   const job = api.get(SERVICE_JOBS, KEY) as ServiceJobObject;
-  expect(job.status?.pending?.summary).toContain('no agent has 100m cpus');
+  expect(job.status?.pending?.summary).toContain('1 unmanaged Pod (web/db) requests 4 cpus');
   api.delete(PODS, { name: 'db', namespace: 'web' });
   await clock.advance(30_000);
   expect(places()).toEqual(['shop:1 on node-1']);

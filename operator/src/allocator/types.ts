@@ -127,6 +127,8 @@ export interface Allocation {
    */
   readonly fromHold?: Resources;
   readonly kind: 'task' | 'offer' | 'hold';
+  /** The key of the job that a hold belongs to. */
+  readonly heldFor?: string;
   /** The tier of a task. Default: production. */
   readonly tier?: Tier;
 }

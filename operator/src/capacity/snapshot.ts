@@ -181,5 +181,6 @@ export function holdAllocation(hold: CapacityHold): Allocation {
     revocable: NO_RESOURCES,
     reserved: hold.resources,
     kind: 'hold',
+    heldFor: hold.jobKey,
   };
 }

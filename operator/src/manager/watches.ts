@@ -18,6 +18,7 @@ import { mezzoCaches, type World } from '../runtime/world.ts';
 import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../tasks/agentOfPod.ts';
 import { withEarlierEnds } from '../tasks/endedFirst.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
+import { TERMINATING } from '../tasks/terminating.ts';
 
 export interface WatchesOptions {
   /**
@@ -230,6 +231,7 @@ export const POD_INDEXERS = {
       claim === undefined ? [] : [`${metadata.namespace}/${claim.claimName}`],
     ) ?? [],
   [AVOIDING]: (pod: Pod) => (isAvoiding(pod) ? [AVOIDING] : []),
+  [TERMINATING]: (pod: Pod) => (pod.metadata.deletionTimestamp === undefined ? [] : [TERMINATING]),
   [WAITS_FOR_DEVICES]: (pod: Pod) => (waitsForDevices(pod) ? [WAITS_FOR_DEVICES] : []),
 };
 

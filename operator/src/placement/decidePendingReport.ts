@@ -1,9 +1,10 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { amountOf, type Resources } from '../../../common/model/resources.ts';
+import { amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { brokenConstraint } from './constraints.ts';
-import { failedCheck, type Sentence, sentenceOf } from './fitChecks.ts';
-import { type QuotaVeto, quotaVeto } from './quotaChecks.ts';
+import { type AgentHost, failedCheck, sentenceOf } from './fitChecks.ts';
+import { quotaVeto, requestOn } from './quotaChecks.ts';
+import { type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
 
 /** The summary shown while nothing prevents a start. This normally lasts a second or two. */
@@ -35,18 +36,28 @@ export interface PreemptionNotes {
   /** Description of the tasks that are being stopped to make room for the job. */
   readonly roomBeingMade?: string | undefined;
   /**
-   * Returns why the job does not preempt other tasks even though preemption is possible. Called
-   * only when no agent fits.
+   * Returns why the job does not preempt other tasks. Called only when no agent fits, or when the
+   * role is at a limit.
    */
   readonly whyNotPreempting?: () => string | undefined;
 }
 
-interface Row {
-  readonly veto: string;
-  readonly sentence: Sentence;
-  agents: number;
-  nearest?: { readonly agent: string; readonly lacks: Resources; readonly size: number };
+/** The first reason why one agent does not take the task. */
+interface Verdict extends Shortage {
+  readonly host: AgentHost;
+  /** The missing amounts, if resources are the reason. */
+  readonly lacks?: Resources | undefined;
 }
+
+/** The agents that have the same veto. */
+interface Row {
+  /** The verdict of the agent that comes closest to fitting. */
+  readonly nearest: Verdict;
+  readonly agents: number;
+}
+
+/** The number of rows that the summary describes. */
+const MAX_SUMMARY_ROWS = 4;
 
 /**
  * Explains why one more task of a group does not start.
@@ -57,106 +68,174 @@ export function decidePendingReport(
   group: TaskGroup,
   notes: PreemptionNotes = {},
 ): PendingReport {
-  const quota = quotaVeto(simulation.quota, group);
-  const rows = countVetoes(simulation, group, quota);
-  const fitting = rows.reduce((rest, row) => rest - row.agents, simulation.hosts.length);
-  const summary =
-    quota !== undefined && 'summary' in quota
-      ? quota.summary
-      : ((fitting > 0 ? undefined : largerThanAgents(simulation, group)) ??
-        summaryOf(rows, { fitting, total: simulation.hosts.length }, notes));
+  const limit = limitOnAllAgents(simulation, group);
+  const verdicts = verdictsOn(simulation, group, limit !== undefined);
+  const isWaitingForOffer = limit === undefined && verdicts.length < simulation.hosts.length;
+  const withNotes = (sentences: readonly string[]): readonly (string | undefined)[] => [
+    ...sentences,
+    isWaitingForOffer || notes.roomBeingMade !== undefined ? undefined : notes.whyNotPreempting?.(),
+  ];
+  const hopeless = isWaitingForOffer ? undefined : largerThanAgents(simulation, group);
+  const sentences =
+    hopeless !== undefined
+      ? [hopeless]
+      : limit !== undefined && !exceedsAllowedAgents(simulation, group)
+        ? // The limit comes first, because the console recognizes it at the start of the summary.
+          [...withNotes([limit]), notes.roomBeingMade]
+        : [notes.roomBeingMade, ...withNotes(describeAgents(simulation, group, verdicts))];
   return {
-    fits: fitting > 0 && quota === undefined,
-    summary: summary.slice(0, MAX_SUMMARY),
-    heldBack: rows.slice(0, 16).map(({ veto, agents, nearest }) => ({
-      // Names of extended resources may be longer than the field.
-      check: veto.slice(0, 64),
-      agents,
-      ...(nearest && { nearestAgent: nearest.agent, shortfall: formatResources(nearest.lacks) }),
-    })),
+    fits: isWaitingForOffer,
+    summary: sentences
+      .filter((sentence) => sentence !== undefined)
+      .join('; ')
+      .slice(0, MAX_SUMMARY),
+    heldBack: rowsOf(verdicts)
+      .slice(0, 16)
+      .map(({ nearest: { veto, host, lacks }, agents }) => ({
+        // Names of extended resources may be longer than the field.
+        check: veto.slice(0, 64),
+        agents,
+        ...(lacks && { nearestAgent: host.agent.id, shortfall: formatResources(lacks) }),
+      })),
   };
 }
 
 /**
- * Counts each agent under its first veto. The result is sorted with the most frequent veto first.
+ * Describes the limit that the task would exceed on every agent, if there is such a limit. Free
+ * reserved resources count as consumed already, so a task that uses them exceeds no limit.
  */
-function countVetoes(
-  simulation: Simulation,
-  group: TaskGroup,
-  quota: QuotaVeto | undefined,
-): readonly Row[] {
+function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): string | undefined {
+  const veto = quotaVeto(quota, group);
+  if (veto === undefined || !('summary' in veto)) return undefined;
+  const isExempt = (host: AgentHost): boolean =>
+    !isEmpty(host.reserved ?? {}) &&
+    !('summary' in (quotaVeto(quota, requestOn(host, group)) ?? {}));
+  return hosts.some(isExempt) ? undefined : veto.summary;
+}
+
+/** Returns a verdict for each agent that does not take the task. */
+function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean): Verdict[] {
   const context = simulation.contextOf(group);
-  const guarantee = quota !== undefined && 'sentence' in quota ? quota : undefined;
-  const rows = new Map<string, Row>();
+  const { occupancy } = simulation;
+  const verdicts: Verdict[] = [];
+  const sentences = new Map<string, Verdict['sentence']>();
   for (const host of simulation.hosts) {
     const check = failedCheck(host, context);
-    const veto = check?.veto(host, context) ?? guarantee?.code;
-    if (veto === undefined) continue;
-    const row: Row = rows.get(veto) ?? {
-      veto,
-      sentence: veto === guarantee?.code ? guarantee.sentence : sentenceOf(veto),
-      agents: 0,
-    };
-    rows.set(veto, row);
-    row.agents += 1;
+    const veto = check?.veto(host, context);
+    if (veto === undefined) {
+      const quota = isAtLimit ? undefined : quotaVeto(simulation.quota, requestOn(host, group));
+      if (quota !== undefined)
+        verdicts.push({
+          host,
+          veto: quota.code,
+          sentence: 'sentence' in quota ? quota.sentence : OUTSIDE_RESERVATION,
+        });
+      continue;
+    }
     const lacks = check?.lacks?.(host, group);
-    if (lacks === undefined) continue;
-    const size = amountOf(lacks, 'cpus') + amountOf(lacks, 'mem') / 2 ** 20;
-    if (row.nearest === undefined || size < row.nearest.size)
-      row.nearest = { agent: host.agent.id, lacks, size };
+    const shortage =
+      check?.name === 'Resources' ? occupancy && shortageOn(host, group, occupancy) : undefined;
+    const sentence = sentences.get(veto) ?? sentenceOf(veto);
+    sentences.set(veto, sentence);
+    verdicts.push({ host, lacks, veto, sentence, ...shortage });
   }
-  return [...rows.values()].toSorted(
-    (left, right) => right.agents - left.agents || (left.veto < right.veto ? -1 : 1),
+  return verdicts;
+}
+
+/** The sentence for a limit that does not apply on all agents. */
+const OUTSIDE_RESERVATION: Verdict['sentence'] = [
+  "has room only outside the role's reservations, where the role is at its limit",
+  "have room only outside the role's reservations, where the role is at its limit",
+];
+
+/** Groups the verdicts by veto. The result is sorted with the most frequent veto first. */
+function rowsOf(verdicts: readonly Verdict[]): readonly Row[] {
+  const distanceOf = ({ lacks = {} }: Verdict): number =>
+    amountOf(lacks, 'cpus') + amountOf(lacks, 'mem') / 2 ** 20;
+  return Array.from(Map.groupBy(verdicts, ({ veto }) => veto).values(), (same) => ({
+    agents: same.length,
+    nearest: same.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best)),
+  })).toSorted(
+    (left, right) =>
+      right.agents - left.agents || (left.nearest.veto < right.nearest.veto ? -1 : 1),
   );
 }
 
-function summaryOf(
-  rows: readonly Row[],
-  { fitting, total }: { readonly fitting: number; readonly total: number },
-  { roomBeingMade, whyNotPreempting }: PreemptionNotes,
-): string {
-  if (total === 0) return 'there are no agents: no node has joined the cluster';
+/**
+ * Describes the agents by their vetoes. Agents that are too small are only counted, because it
+ * would not help to remove their taints or to stop their tasks.
+ */
+function describeAgents(
+  simulation: Simulation,
+  group: TaskGroup,
+  verdicts: readonly Verdict[],
+): readonly string[] {
+  const total = simulation.hosts.length;
+  if (total === 0) return ['there are no agents: no node has joined the cluster'];
+  const fitting = total - verdicts.length;
   const first =
     fitting > 0
       ? `${fitting} of ${total} agents ${fitting === 1 ? 'has' : 'have'} room; ${WAITING_FOR_OFFER}`
       : total === 1
         ? 'the only agent does not fit'
         : `none of ${total} agents fits`;
-  const why = fitting > 0 || roomBeingMade !== undefined ? undefined : whyNotPreempting?.();
-  return [roomBeingMade, first, ...rows.slice(0, 4).map(describeRow), why]
-    .filter((sentence) => sentence !== undefined)
-    .join('; ');
+  const large = verdicts.filter(({ host }) => fits(group.resources, capacityOf(simulation, host)));
+  const small = verdicts.length - large.length;
+  const rows = rowsOf(large).slice(0, MAX_SUMMARY_ROWS);
+  return [
+    first,
+    ...rows.map(describeRow),
+    ...(small === 0 ? [] : [`${small} ${small === 1 ? 'agent is' : 'agents are'} too small`]),
+    ...rows.flatMap(({ nearest }) => nearest.details?.() ?? []),
+  ];
 }
 
-function describeRow({ veto, sentence, agents, nearest }: Row): string {
+function describeRow({ nearest: { veto, sentence, host, lacks }, agents }: Row): string {
   const [singular, plural = singular] = sentence;
   const counted = agents === 1 ? `1 agent ${singular}` : `${agents} agents ${plural}`;
-  const text = counted.replace('%', veto.slice(veto.indexOf(':') + 1));
-  if (nearest === undefined) return text;
-  const lacks = Object.entries(formatResources(nearest.lacks))
-    .map(([name, amount]) => `${amount} ${name}`)
-    .join(', ');
-  return `${text} (nearest: ${nearest.agent}, which lacks ${lacks})`;
+  const text = counted.replace('%', () => veto.slice(veto.indexOf(':') + 1));
+  if (lacks === undefined) return text;
+  return `${text} (nearest: ${host.agent.id}, which lacks ${amountsText(lacks)})`;
 }
 
+const amountsText = (amounts: Resources): string =>
+  Object.entries(formatResources(amounts))
+    .map(([name, amount]) => `${amount} ${name}`)
+    .join(', ');
+
+const capacityOf = ({ occupancy }: Simulation, { agent }: AgentHost): Resources =>
+  occupancy?.capacityOf(agent) ?? agent.total;
+
 /**
- * Returns a message if a requested resource exceeds even the largest empty agent. The message names
- * the first such resource. Unschedulable agents are included, because they may become schedulable
- * again.
+ * Returns a message if the task exceeds the allocatable resources of every node. Closed agents
+ * count too, because they may be opened again.
  */
-export function largerThanAgents(simulation: Simulation, group: TaskGroup): string | undefined {
-  const { rules } = simulation.contextOf(group);
-  const allowed = simulation.hosts.filter(
-    ({ agent }) =>
-      brokenConstraint(group.constraints, agent.attributes, () => 0) === undefined &&
-      rules?.nodeFault(agent.id) === undefined,
-  );
-  if (allowed.length === 0) return undefined;
+function largerThanAgents(simulation: Simulation, group: TaskGroup): string | undefined {
+  const { hosts } = simulation;
+  if (hosts.length === 0) return undefined;
+  if (hosts.some((host) => fits(group.resources, capacityOf(simulation, host)))) return undefined;
+  const capacities = hosts.map((host) => capacityOf(simulation, host));
   for (const name in group.resources) {
     const needed = amountOf(group.resources, name);
-    const largest = Math.max(...allowed.map(({ agent }) => amountOf(agent.total, name)));
+    const largest = Math.max(...capacities.map((capacity) => amountOf(capacity, name)));
     if (needed > largest)
       return `no agent has ${formatQuantity(name, needed)} ${name} even when empty; the largest has ${formatQuantity(name, largest)}; ask for less ${name} or add a larger agent`;
   }
-  return undefined;
+  return `no agent has all of ${amountsText(group.resources)} even when empty; ask for less or add a larger agent`;
+}
+
+/**
+ * True if the task's constraints and node rules allow some agents, but the task would fit on none
+ * of them even if all of Mezzo's tasks were stopped.
+ */
+export function exceedsAllowedAgents(simulation: Simulation, group: TaskGroup): boolean {
+  const { rules } = simulation.contextOf(group);
+  const isAllowed = ({ agent }: AgentHost): boolean =>
+    brokenConstraint(group.constraints, agent.attributes, () => 0) === undefined &&
+    rules?.nodeFault(agent.id) === undefined;
+  const { hosts } = simulation;
+  return (
+    !hosts.some((host) => fits(group.resources, host.agent.total) && isAllowed(host)) &&
+    hosts.some(isAllowed)
+  );
 }

@@ -1,5 +1,5 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { decidePendingReport, largerThanAgents } from './decidePendingReport.ts';
+import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
 import { type AgentHost, failedCheck } from './fitChecks.ts';
 import { quotaVeto, requestOn } from './quotaChecks.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
@@ -34,8 +34,8 @@ export function decideReplaceable<Task extends ExistingTask>(
   group: TaskGroup,
   { candidates, count, leaving, owed }: ReplaceableInput<Task>,
 ): Replaceable<Task> {
-  const tooLarge = largerThanAgents(simulation, group);
-  if (tooLarge !== undefined) return { tasks: [], held: tooLarge };
+  if (exceedsAllowedAgents(simulation, group))
+    return { tasks: [], held: decidePendingReport(simulation, group).summary };
   const placeSuccessor = successorPlacer(simulation, group);
   for (const old of leaving) {
     simulation.remove(old);

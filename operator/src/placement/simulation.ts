@@ -10,6 +10,7 @@ import type { SeenCluster, SeenPod } from './podRules/seen.ts';
 import { type ChargedTask, type QuotaUse, withTask } from './quotaChecks.ts';
 import type { Refusal } from './refusals.ts';
 import { seenPodOf } from './seenPod.ts';
+import type { Occupancy } from './shortages.ts';
 
 /** The state from which a simulation starts. A check is skipped if its input is unset. */
 export interface SimulationInput<H extends Host> {
@@ -23,6 +24,8 @@ export interface SimulationInput<H extends Host> {
   /** Nodes and Pods, needed to evaluate the placement rules of Pod templates. */
   readonly cluster?: SeenCluster | undefined;
   readonly quota?: QuotaUse | undefined;
+  /** Lets the pending report name what takes the resources of an agent. */
+  readonly occupancy?: Occupancy | undefined;
 }
 
 /** A task that the simulation can remove. */
@@ -66,6 +69,10 @@ export class Simulation<H extends Host = AgentHost> {
 
   get quota(): QuotaUse | undefined {
     return this.#quota;
+  }
+
+  get occupancy(): Occupancy | undefined {
+    return this.#input.occupancy;
   }
 
   hostOn(agent: AgentId): H | undefined {

@@ -64,6 +64,7 @@ function simulate(
   snapshot: AllocatorSnapshot,
 ): Simulation {
   return gatherSimulation({
+    world,
     snapshot,
     kept: keptAt(current(), world),
     role,

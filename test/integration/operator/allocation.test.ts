@@ -252,7 +252,7 @@ describe('a Reservation', () => {
       reason: 'InstancesPending',
     });
     expect(waits.message).toMatch(
-      /1 agent has too little cpus free \(nearest: mezzo-fake-1, which lacks 500m cpus\)/,
+      /1 agent has room that is reserved for role ops \(nearest: mezzo-fake-1, which lacks 500m cpus\)/,
     );
     await job('inside', { role: 'ops', template: template('1'), ...on('mezzo-fake-1') });
     await all.running('inside', 1);

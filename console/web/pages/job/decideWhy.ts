@@ -44,6 +44,13 @@ export interface Why {
 const CHECKS: { readonly [check: string]: string } = {
   Insufficient: 'Too little % free',
   InsufficientRevocable: 'Too little % to lend',
+  ForeignPods: 'Filled by Pods that Mezzo does not manage',
+  ReservedForRole: 'Reserved for role %',
+  HeldForThisJob: 'Held for an instance of this job',
+  HeldForOtherJob: "Held for another job's preemption or update",
+  StuckTerminating: 'Occupied by Pods stuck in Terminating',
+  RoleLimit: 'Outside the reservations, and the role is at its limit',
+  KeptForRollback: 'Outside the reservations, and the limit is kept for a rollback',
   HeldForGuarantee: 'Kept for the guarantee of %',
   Constraint: 'Constraint on %',
   Claim: 'Volume of % is elsewhere',

@@ -76,6 +76,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   }));
   const kept = keptForUpdates(world);
   const simulation = gatherSimulation({
+    world,
     snapshot: allocation.snapshot().snapshot,
     kept: hidesOtherNamespaces ? hideOtherNamespaces(kept, namespace) : kept,
     role: group.role,

@@ -1,5 +1,3 @@
-import type { RolePath } from '../../../../common/model/ids.ts';
-import type { AllocatorSnapshot } from '../../allocator/types.ts';
 import type { KeptRoom } from '../../capacity/keptRoom.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -8,14 +6,14 @@ import type { AgentHost } from '../fitChecks.ts';
 import { quotaUseOf } from '../quotaChecks.ts';
 import { refusalsOf } from '../refusals.ts';
 import { Simulation, type SimulationInput } from '../simulation.ts';
+import { gatherOccupancy, type OccupancySources } from './gatherOccupancy.ts';
 
-export interface SimulationSources extends Pick<SimulationInput<AgentHost>, 'cluster' | 'places'> {
-  readonly snapshot: AllocatorSnapshot;
+export interface SimulationSources
+  extends OccupancySources,
+    Pick<SimulationInput<AgentHost>, 'cluster' | 'places'> {
   readonly kept: readonly KeptRoom[];
-  /** The role and all tasks of the simulated job, including ended tasks. */
-  readonly role: RolePath;
+  /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
-  readonly nowMs: number;
 }
 
 /** Starts a simulation in which one job may use all free resources, offered or not. */
@@ -35,6 +33,7 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     refusedBy: () => refusalsOf(tasks, nowMs),
     cluster,
     places,
+    occupancy: gatherOccupancy(sources),
     quota: quotaUseOf(snapshot, kept),
   });
 }

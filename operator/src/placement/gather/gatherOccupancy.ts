@@ -1,0 +1,90 @@
+import type { RolePath } from '../../../../common/model/ids.ts';
+import { min, NO_RESOURCES, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { chargeReservations } from '../../allocator/chargeReservations.ts';
+import type { Allocation, AllocatorSnapshot } from '../../allocator/types.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import { roomFor } from '../../capacity/roomFor.ts';
+import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { podRequests } from '../../tasks/podRequests.ts';
+import { chargedTaskOf } from '../../tasks/taskView.ts';
+import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
+import { clusterFigures } from '../clusterFigures.ts';
+import type { Occupancy, Occupant } from '../shortages.ts';
+
+export interface OccupancySources {
+  readonly world: Pick<World, 'nodes' | 'pods'>;
+  readonly snapshot: AllocatorSnapshot;
+  readonly role: RolePath;
+  readonly nowMs: number;
+}
+
+const NOTHING_HELD = { own: NO_RESOURCES, all: NO_RESOURCES };
+
+/** Returns the occupancy of agents as a job of `role` sees it. Everything is read on demand. */
+export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySources): Occupancy {
+  const { roomOn } = clusterFigures(snapshot);
+  let stuck: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;
+  return {
+    capacityOf(agent) {
+      const node = world.nodes.get({ name: agent.id });
+      return node === undefined ? agent.total : nodeCapacity(node);
+    },
+    reservedOn(agent) {
+      if (agent.reservations.length === 0) return [];
+      const { resources: free, taken } = roomOn(agent);
+      const used = chargeReservations(agent, taken).flatMap((charged) => charged.reservedParts);
+      // Other Pods may occupy reserved resources, so an unused reservation can exceed what is free.
+      let rest = subtract(free, roomFor(agent, role, taken).resources);
+      return agent.reservations
+        .filter((other) => other.volume !== undefined || !isAllocatableTo(other.role, role))
+        .map((other) => {
+          const parts = used.filter(({ reservation }) => reservation === other);
+          const unused = min(
+            rest,
+            subtract(other.resources, sumOf(parts.map((part) => part.amount))),
+          );
+          rest = subtract(rest, unused);
+          return [other.role, unused] as const;
+        });
+    },
+    heldOn(agent, jobKey) {
+      const { resources: free, taken } = roomOn(agent);
+      if (!taken.some(isHold)) return NOTHING_HELD;
+      const sumWhere = (matches: (allocation: Allocation) => boolean) =>
+        sumOf(taken.filter(matches).map((allocation) => allocation.resources));
+      // A hold overlaps with its victims until they have stopped.
+      const used = sumWhere((allocation) => !isHold(allocation));
+      const all = subtract(subtract(agent.total, used), free);
+      const own = sumWhere((allocation) => allocation.heldFor === jobKey);
+      return { own: min(own, all), all };
+    },
+    stuckOn(agent) {
+      stuck ??= Map.groupBy(
+        world.pods
+          .byIndex(TERMINATING, TERMINATING)
+          .filter((pod) => isStuckTerminating(pod, nowMs)),
+        agentOfPod,
+      );
+      return occupantsOf(stuck.get(agent.id) ?? []);
+    },
+    foreignOn: (agent) =>
+      occupantsOf(
+        world.pods.byIndex('node', agent.id).filter((pod) => chargedTaskOf(pod) === undefined),
+      ),
+  };
+}
+
+const isHold = (allocation: Allocation): boolean => allocation.kind === 'hold';
+
+const occupantsOf = (pods: readonly Pod[]): readonly Occupant[] =>
+  pods
+    .filter((pod) => !hasEnded(pod))
+    .map((pod) => ({
+      namespace: pod.metadata.namespace ?? '',
+      name: pod.metadata.name,
+      resources: chargedTaskOf(pod)?.resources ?? podRequests(pod),
+    }));

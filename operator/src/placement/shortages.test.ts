@@ -1,0 +1,194 @@
+import { expect, test } from '@jest/globals';
+import { agentId, rolePath } from '../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { nodeOf, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
+import { gatherSnapshot } from '../capacity/snapshot.ts';
+import { decidePendingReport, type PreemptionNotes } from './decidePendingReport.ts';
+import { gatherSimulation } from './gather/gatherSimulation.ts';
+import { CachedCluster } from './gather/seenCluster.ts';
+
+const GIB = 2 ** 30;
+const JOB = 'ServiceJob/apps/shop';
+
+/** A cluster with the node `a` of 2 CPUs and 4 GiB, and a job of role `web` that needs 1.5 CPUs. */
+interface Cluster {
+  readonly otherNodes?: readonly Node[];
+  readonly pods?: readonly Pod[];
+  /** Deletes all Pods this long before the report. Their grace period is 30 seconds. */
+  readonly deletedAgoMs?: number;
+  readonly reserved?: readonly [agent: string, role: string, cpus: number];
+  readonly heldFor?: string;
+  readonly limit?: string;
+  readonly needs?: Resources;
+  readonly notes?: PreemptionNotes;
+}
+
+function reportOn(cluster: Cluster) {
+  const clock = new FakeClock();
+  const all = new OperatorWorld(clock);
+  const { world } = all;
+  const { pods = [], reserved, heldFor, deletedAgoMs, limit } = cluster;
+  all.node('a', { cpu: '2', memory: '4Gi' });
+  for (const node of cluster.otherNodes ?? []) all.api.create(NODES, node);
+  all.make(ROLES, 'web', { path: 'web' });
+  if (limit !== undefined) all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: limit } });
+  for (const pod of pods) all.pod(pod);
+  for (const { metadata } of deletedAgoMs === undefined ? [] : pods)
+    all.api.delete(PODS, { name: metadata.name, namespace: metadata.namespace ?? '' }, {});
+  const nowMs = clock.nowMs() + (deletedAgoMs ?? 0);
+  const role = rolePath('web');
+  const hold = { agent: agentId('a'), role, instance: 7, resources: { cpus: 1500 } };
+  const [agent = '', owner = '', cpus = 0] = reserved ?? [];
+  const reservation = { role: rolePath(owner || 'none'), resources: { cpus }, reservationId: 'r' };
+  const { snapshot } = gatherSnapshot({
+    world,
+    nowMs,
+    assumed: [],
+    offers: [],
+    frameworks: [],
+    filters: [],
+    counts: [],
+    holds: heldFor === undefined ? [] : [{ ...hold, jobKey: heldFor }],
+    reservations: new Map([[agent, [reservation]]]),
+    inMaintenance: new Set(),
+  });
+  const group: TaskGroup = {
+    jobKey: JOB,
+    jobUid: 'uid',
+    role,
+    tier: 'production',
+    priority: 0,
+    resources: cluster.needs ?? { cpus: 1500 },
+    revocable: {},
+    constraints: [],
+  };
+  const seen = new CachedCluster(world, () => []);
+  const sources = { world, snapshot, role, nowMs, kept: [], tasks: [], cluster: seen };
+  return decidePendingReport(gatherSimulation(sources), group, cluster.notes);
+}
+
+const foreign = (namespace: string, name: string, cpu: string): Pod => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { namespace, name },
+  spec: {
+    nodeName: 'a',
+    containers: [{ name: 'c', image: 'c', resources: { requests: { cpu } } }],
+  },
+  status: RUNNING,
+});
+const task = (cpus: string): Pod => taskPod({ job: 'old', agent: 'a', cpus, status: RUNNING });
+const large = (spec: NonNullable<Node['spec']>): Node =>
+  nodeOf('b', { cpu: '8', memory: '1Gi' }, { spec });
+
+const ONLY = 'the only agent does not fit; 1 agent';
+const NEAREST = '(nearest: a, which lacks 500m cpus)';
+const FILLED = `${ONLY} is filled by Pods that Mezzo does not manage ${NEAREST}; on a,`;
+
+test.each<[string, Cluster, string, string]>([
+  [
+    "the largest foreign Pod if it is in the job's namespace",
+    { pods: [foreign('apps', 'db', '700m'), foreign('secret', 'x', '300m'), task('100m')] },
+    'ForeignPods',
+    '2 unmanaged Pods request 1 cpus, and the largest (apps/db) requests 700m cpus',
+  ],
+  [
+    'only the amount of a foreign Pod in another namespace',
+    { pods: [foreign('secret', 'x', '1')] },
+    'ForeignPods',
+    `${FILLED} 1 unmanaged Pod (in another namespace) requests 1 cpus`,
+  ],
+  [
+    'no foreign Pod that leaves enough room',
+    { pods: [foreign('apps', 'db', '200m'), task('800m')] },
+    'Insufficient:cpus',
+    `${ONLY} has too little cpus free ${NEAREST}`,
+  ],
+  [
+    'the role for which the room is reserved',
+    { reserved: ['a', 'db', 1000] },
+    'ReservedForRole:db',
+    `${ONLY} has room that is reserved for role db ${NEAREST}`,
+  ],
+  [
+    'no reservation that would not give enough room',
+    { reserved: ['a', 'db', 1000], pods: [task('1')] },
+    'Insufficient:cpus',
+    'too little cpus free',
+  ],
+  [
+    'the hold of another job',
+    { heldFor: 'ServiceJob/apps/other' },
+    'HeldForOtherJob',
+    "has room that is held for another job's preemption or update",
+  ],
+  ["the job's own hold", { heldFor: JOB }, 'HeldForThisJob', 'held for an instance of this job'],
+  [
+    'no hold whose victim still runs',
+    { heldFor: 'ServiceJob/apps/other', pods: [task('1')] },
+    'Insufficient:cpus',
+    'too little cpus free',
+  ],
+  [
+    'a task that is stuck in Terminating',
+    { pods: [task('1')], deletedAgoMs: 60_000 },
+    'StuckTerminating',
+    `stuck in Terminating ${NEAREST}; on a, 1 stuck Pod (apps/old-0-0) requests 1 cpus`,
+  ],
+  [
+    'a foreign Pod that is stuck in Terminating',
+    { pods: [foreign('secret', 'x', '1')], deletedAgoMs: 60_000 },
+    'StuckTerminating',
+    '1 stuck Pod (in another namespace)',
+  ],
+  [
+    'no Pod that is within its grace period',
+    { pods: [task('1')], deletedAgoMs: 20_000 },
+    'Insufficient:cpus',
+    'too little cpus free',
+  ],
+  [
+    'the taint of the only agent that is large enough',
+    {
+      otherNodes: [large({ taints: [{ key: 'gpu', effect: 'NoSchedule' }] })],
+      needs: { cpus: 3000 },
+    },
+    'NodeTainted:gpu:NoSchedule',
+    'none of 2 agents fits; 1 agent has the taint gpu:NoSchedule, which the job does not tolerate; 1 agent is too small',
+  ],
+  [
+    'all resources if each agent lacks another one',
+    { otherNodes: [large({})], needs: { cpus: 3000, mem: 2 * GIB } },
+    'Insufficient:mem',
+    'no agent has all of 3 cpus, 2Gi mem even when empty',
+  ],
+  [
+    "the closed agent that has the role's reservation, not only the limit",
+    { otherNodes: [large({ unschedulable: true })], reserved: ['b', 'web', 2000], limit: '2' },
+    'RoleLimit',
+    "none of 2 agents fits; 1 agent is cordoned; 1 agent has room only outside the role's reservations",
+  ],
+])('the report names %s', (_what, cluster, check, text) => {
+  const { summary, heldBack } = reportOn(cluster);
+  expect(summary).toContain(text);
+  expect(heldBack.map((row) => row.check)).toContain(check);
+});
+
+test('a role at its limit waits only for an offer if its reservation has room', () => {
+  expect(reportOn({ reserved: ['a', 'web', 2000], limit: '2' }).fits).toBe(true);
+  expect(reportOn({ reserved: ['a', 'web', 1000], limit: '1' }).summary).toMatch(
+    /^role web is at its limit/,
+  );
+});
+
+test.each<PreemptionNotes>([{ roomBeingMade: 'the note' }, { whyNotPreempting: () => 'the note' }])(
+  'the summary of a limit ends with the note about preemption: %p',
+  (notes) => {
+    expect(reportOn({ limit: '1', notes }).summary).toMatch(/^role web is at its .*; the note$/);
+  },
+);

@@ -1,0 +1,141 @@
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
+import {
+  add,
+  amountOf,
+  fits,
+  isEmpty,
+  type Resources,
+  shortfall,
+  sumOf,
+} from '../../../common/model/resources.ts';
+import { formatQuantity } from '../../../common/schema/quantity.ts';
+import type { AllocatorAgent } from '../allocator/types.ts';
+import type { AgentHost, Sentence } from './fitChecks.ts';
+
+/** A Pod that takes resources of an agent. */
+export interface Occupant {
+  readonly namespace: string;
+  readonly name: string;
+  readonly resources: Resources;
+}
+
+/** Tells what takes the resources of an agent, other than running tasks. */
+export interface Occupancy {
+  /** Returns the node's allocatable resources, including those that foreign Pods request. */
+  capacityOf(agent: AllocatorAgent): Resources;
+  /** Returns the unused resources that are reserved and that the job may not use, by role. */
+  reservedOn(agent: AllocatorAgent): readonly (readonly [role: string, free: Resources])[];
+  /** Returns the unused resources that are held for tasks of this job (`own`) and of any job. */
+  heldOn(agent: AllocatorAgent, jobKey: string): { own: Resources; all: Resources };
+  /** Returns the Pods that still exist although their grace period is over. */
+  stuckOn(agent: AllocatorAgent): readonly Occupant[];
+  /** Returns the Pods that Mezzo does not manage. */
+  foreignOn(agent: AllocatorAgent): readonly Occupant[];
+}
+
+/** The reason why an agent that is large enough has too little free. */
+export interface Shortage {
+  /** `Code` or `Code:detail`, like the veto of a fit check. */
+  readonly veto: string;
+  readonly sentence: Sentence;
+  /** Describes the Pods in the way. Called for one agent only, because it reads the Pods. */
+  readonly details?: () => string | undefined;
+}
+
+const SENTENCES = {
+  ForeignPods: [
+    'is filled by Pods that Mezzo does not manage',
+    'are filled by Pods that Mezzo does not manage',
+  ],
+  ReservedForRole: [
+    'has room that is reserved for role %',
+    'have room that is reserved for role %',
+  ],
+  HeldForThisJob: [
+    'has room that is held for an instance of this job',
+    'have room that is held for an instance of this job',
+  ],
+  HeldForOtherJob: [
+    "has room that is held for another job's preemption or update",
+    "have room that is held for another job's preemption or update",
+  ],
+  StuckTerminating: [
+    'has room that is occupied by Pods stuck in Terminating',
+    'have room that is occupied by Pods stuck in Terminating',
+  ],
+} as const satisfies Record<string, Sentence>;
+
+/**
+ * Explains why a host has too little free for a task. Adds the resources of each obstacle to the
+ * free resources, and names the obstacle with which the task fits. Returns undefined if the agent
+ * is too small, or if running tasks use its resources.
+ */
+export function shortageOn(
+  { agent, resources: free }: AgentHost,
+  group: TaskGroup,
+  occupancy: Occupancy,
+): Shortage | undefined {
+  const { resources: needed, jobKey } = group;
+  if (!fits(needed, occupancy.capacityOf(agent))) return undefined;
+  const isShort = (room: Resources): boolean => !fits(needed, room);
+  let room = free;
+  for (const [role, reserved] of occupancy.reservedOn(agent)) {
+    room = add(room, reserved);
+    if (!isShort(room)) return shortage('ReservedForRole', `:${role}`);
+  }
+  const held = occupancy.heldOn(agent, jobKey);
+  if (!isEmpty(held.all)) {
+    if (!isShort(add(room, held.own))) return shortage('HeldForThisJob');
+    room = add(room, held.all);
+    if (!isShort(room)) return shortage('HeldForOtherJob');
+  }
+  const stuck = occupancy.stuckOn(agent);
+  const describe = (pods: readonly Occupant[], kind: string): string | undefined =>
+    describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
+  if (stuck.length > 0 && !isShort(add(room, sumOf(stuck.map((pod) => pod.resources)))))
+    return { ...shortage('StuckTerminating'), details: () => describe(stuck, 'stuck') };
+  if (!isShort(agent.total)) return undefined;
+  room = agent.total;
+  return {
+    ...shortage('ForeignPods'),
+    details: () => describe(occupancy.foreignOn(agent), 'unmanaged'),
+  };
+}
+
+const shortage = (code: keyof typeof SENTENCES, detail = ''): Shortage => ({
+  veto: `${code}${detail}`,
+  sentence: SENTENCES[code],
+});
+
+interface PodsInTheWay {
+  readonly agent: string;
+  /** An adjective for the Pods. */
+  readonly kind: string;
+  readonly group: TaskGroup;
+  readonly lacks: Resources;
+}
+
+/**
+ * Describes the Pods that request the first resource that is lacking. The largest Pod is named only
+ * if it is in the job's namespace, because the job's readers may not see other namespaces.
+ */
+function describePods(
+  all: readonly Occupant[],
+  { agent, kind, group, lacks }: PodsInTheWay,
+): string | undefined {
+  const [resource = ''] = Object.keys(lacks);
+  const sizeOf = (pod: Occupant): number => amountOf(pod.resources, resource);
+  const text = (amount: number): string => `${formatQuantity(resource, amount)} ${resource}`;
+  const pods = all
+    .filter((pod) => sizeOf(pod) > 0)
+    .toSorted((left, right) => sizeOf(right) - sizeOf(left) || (left.name < right.name ? -1 : 1));
+  const [largest] = pods;
+  if (largest === undefined) return undefined;
+  const isVisible = largest.namespace === parseJobKey(group.jobKey).namespace;
+  const which = isVisible ? `${largest.namespace}/${largest.name}` : 'in another namespace';
+  const size = text(sizeOf(largest));
+  if (pods.length === 1) return `on ${agent}, 1 ${kind} Pod (${which}) requests ${size}`;
+  const sum = text(pods.reduce((total, pod) => total + sizeOf(pod), 0));
+  return `on ${agent}, ${pods.length} ${kind} Pods request ${sum}, and the largest (${which}) requests ${size}`;
+}

@@ -1,0 +1,15 @@
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { timeOf } from './podTimes.ts';
+
+/** Name of the index of Pods that are being deleted. It is also the only key in that index. */
+export const TERMINATING = 'terminating';
+
+/** Time that a kubelet gets after the end of the grace period to remove a Pod. */
+const REMOVAL_MS = 15_000;
+
+/**
+ * True for a Pod that should have been removed by now. The deletion timestamp is the end of the
+ * grace period.
+ */
+export const isStuckTerminating = ({ metadata }: Pod, nowMs: number): boolean =>
+  (timeOf(metadata.deletionTimestamp) ?? nowMs) + REMOVAL_MS < nowMs;
