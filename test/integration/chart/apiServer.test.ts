@@ -635,6 +635,9 @@ describe('the fields that a framework sets on its Framework object', () => {
         'spec.roles is what the framework says when it subscribes',
       ),
     );
+    expect((await patch({ principal: 'bob' })).stderr).toContain(
+      'delete this Framework, which stops its tasks, then let the scheduler subscribe without a framework id',
+    );
     const account = '--as=system:serviceaccount:web:default';
     await cluster.kubectl(
       ['create', 'rolebinding', 'editor', '-n', 'web', '--clusterrole=edit'].concat(

@@ -28,8 +28,14 @@ spec:
     - expression: object.spec.?{{ . }} == oldObject.spec.?{{ . }}
       reason: Forbidden
       message: >-
+        {{- if eq . "principal" "frameworkId" }}
+        spec.{{ . }} cannot change while the framework exists: delete this Framework, which stops its tasks, then let the
+        scheduler subscribe without a framework id{{ if eq . "principal" }} and with the credentials of the new principal{{ end }}
+        {{- else }}
         spec.{{ . }} is what the framework says when it subscribes: change it in the FrameworkInfo of its scheduler
         {{- if eq . "roles" }}, or keep it from a role with spec.namespaces of that Role{{ end }}
+        {{- if eq . "user" }} and subscribe again{{ end }}
+        {{- end }}
     {{- end }}
 ---
 apiVersion: admissionregistration.k8s.io/v1

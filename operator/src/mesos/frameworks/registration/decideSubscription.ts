@@ -94,7 +94,7 @@ function refusalOf(input: SubscriptionInput): string | undefined {
     return `Framework principal '${printable(info.principal)}' does not match authenticated principal '${principal}'`;
   if (known?.completed === true) return 'Framework has been removed';
   if (known !== undefined && known.principal !== principal)
-    return `Changing framework's principal is not allowed: the framework does not belong to the caller '${principal}'`;
+    return `Changing framework's principal is not allowed: the framework does not belong to the caller '${principal}'; subscribe without a framework id to start a new framework`;
   if (input.namespaceForbidden)
     return `Frameworks may not run in namespace '${input.namespace}': subscribe with a principal of another namespace`;
   return roles.map((role) => roleRefusal(role, input)).find((refusal) => refusal !== undefined);
