@@ -537,7 +537,8 @@ spec:
                                     k.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')))
                                   message: >-
                                     resource names must be cpus, mem, disk, gpus or an extended resource such
-                                    as example.com/fpga; write cpus for cpu, mem for memory
+                                    as example.com/fpga; write cpus for cpu, mem for memory, disk for
+                                    ephemeral-storage
                                 - rule: >-
                                     self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
                                     quantity(string(v)).compareTo(quantity('1G')) <= 0))

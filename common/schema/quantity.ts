@@ -77,15 +77,31 @@ export function formatQuantity(name: string, amount: number): string {
 
 /**
  * Parses the amounts of a Mezzo object (`cpus`, `mem`, …). Malformed amounts, which the API server
- * rejects, count as zero.
+ * rejects, count as zero. If a resource is given under both its names, the larger amount applies.
  */
-export function parseResources(
-  amounts: { readonly [name: string]: string | number } | undefined,
+export const parseResources = (amounts: WrittenAmounts | undefined): Resources =>
+  resources(parseAmounts(amounts, Math.max));
+
+/**
+ * Parses limits. Keeps zeros, because a limit of zero forbids the resource. If a resource is given
+ * under both its names, the lower limit applies.
+ */
+export const parseLimits = (limits: WrittenAmounts | undefined): Resources =>
+  parseAmounts(limits, Math.min);
+
+type WrittenAmounts = { readonly [name: string]: string | number };
+
+function parseAmounts(
+  amounts: WrittenAmounts | undefined,
+  choose: (left: number, right: number) => number,
 ): Resources {
-  const parsed: { [name: string]: number | undefined } = {};
-  for (const [name, text] of Object.entries(amounts ?? {}))
-    parsed[name] = parseQuantity(name, text);
-  return resources(parsed);
+  const parsed: { [name: string]: number } = {};
+  for (const [written, text] of Object.entries(amounts ?? {})) {
+    const name = mezzoNameOf(written);
+    const amount = parseQuantity(name, text);
+    if (amount !== undefined) parsed[name] = choose(parsed[name] ?? amount, amount);
+  }
+  return parsed;
 }
 
 export function formatResources(of: Resources): { [name: string]: string } {
@@ -95,15 +111,38 @@ export function formatResources(of: Resources): { [name: string]: string } {
   return formatted;
 }
 
+/**
+ * The Kubernetes name of `gpus`. It is the only Kubernetes name that Mezzo's objects and Mesos
+ * calls accept in place of Mezzo's name.
+ */
+export const KUBE_GPU = 'nvidia.com/gpu';
+
+/** Returns Mezzo's name for a resource that is given by either of its names. */
+export const mezzoNameOf = (name: string): string => FROM_KUBE.get(name) ?? name;
+
+/** Like `mezzoNameOf`, for Mesos messages. There `memory` would have another unit than in a Pod. */
+export const mesosNameOf = (name: string): string => (name === KUBE_GPU ? 'gpus' : name);
+
+/** True if the map gives different amounts for the two names of GPUs. */
+export function hasGpuConflict(amounts: WrittenAmounts | undefined): boolean {
+  const [own, kube] = [amounts?.['gpus'], amounts?.[KUBE_GPU]];
+  if (own === undefined || kube === undefined) return false;
+  return parseQuantity('gpus', own) !== parseQuantity('gpus', kube);
+}
+
+/** Describes a map for which `hasGpuConflict` is true; `outcome` is the consequence. */
+export const gpuConflictMessage = (field: string, outcome: string): string =>
+  `${field} has different amounts for gpus and ${KUBE_GPU}, which are one resource, so ${outcome}; remove one of the two`;
+
 /** Maps Kubernetes resource names to the names that Mesos and Mezzo use. */
-const FROM_KUBE: { readonly [name: string]: string } = {
-  cpu: 'cpus',
-  memory: 'mem',
-  'ephemeral-storage': 'disk',
-  'nvidia.com/gpu': 'gpus',
-};
+const FROM_KUBE: ReadonlyMap<string, string> = new Map([
+  ['cpu', 'cpus'],
+  ['memory', 'mem'],
+  ['ephemeral-storage', 'disk'],
+  [KUBE_GPU, 'gpus'],
+]);
 const TO_KUBE: { readonly [name: string]: string } = Object.fromEntries(
-  Object.entries(FROM_KUBE).map(([kube, mezzo]) => [mezzo, kube]),
+  [...FROM_KUBE].map(([kube, mezzo]) => [mezzo, kube]),
 );
 
 /**
@@ -116,18 +155,9 @@ export function resourcesFromKube(
   amounts: { readonly [name: string]: string } | undefined,
 ): Resources {
   if (amounts === undefined) return resources({});
-  const known = readFromKube.get(amounts) ?? readKube(amounts);
+  const known = readFromKube.get(amounts) ?? parseResources(amounts);
   readFromKube.set(amounts, known);
   return known;
-}
-
-function readKube(amounts: { readonly [name: string]: string }): Resources {
-  const parsed: { [name: string]: number | undefined } = {};
-  for (const [kube, text] of Object.entries(amounts)) {
-    const name = FROM_KUBE[kube] ?? kube;
-    parsed[name] = parseQuantity(name, text);
-  }
-  return resources(parsed);
 }
 
 export function resourcesToKube(of: Resources): { [name: string]: string } {

@@ -199,7 +199,7 @@ export class Oracles {
     for (const pod of this.#api.all(PODS) as Iterable<Pod>) {
       if (isTerminal(pod) || !this.#couldKnow(pod, by)) continue;
       if (placeOf(pod) === nodeName) onNode = plus(onNode, requestsOf(pod));
-      if (!isMezzo(pod)) continue;
+      if (!isMezzo(pod) || isLost(pod)) continue;
       for (const role of withAncestors(roleOf(pod))) {
         byRole.set(role, plus(byRole.get(role) ?? NOTHING, requestsOf(pod)));
       }

@@ -77,7 +77,7 @@ export const AgentSpec = z
 export const AgentStatus = StatusBase.extend({
   hardware: HardwareInventory.optional(),
   capacity: ResourceAmounts.optional().describe(
-    'Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign.',
+    'Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign and the requests of lost tasks.',
   ),
   foreign: ResourceAmounts.optional().describe('Requests of Pods that are not tasks.'),
   allocated: ResourceAmounts.optional().describe('Resources allocated to tasks.'),

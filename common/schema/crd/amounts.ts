@@ -86,7 +86,7 @@ const nameRules: readonly CelRule[] = [
     rule: `self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 && k.matches(${celString(EXTENDED_NAME)})))`,
     message:
       'resource names must be cpus, mem, disk, gpus or an extended resource such as example.com/fpga; ' +
-      'write cpus for cpu, mem for memory',
+      'write cpus for cpu, mem for memory, disk for ephemeral-storage',
   },
   {
     rule: `self.all(k, !k.contains('/') || ${quantityPasses('self[k]', "compareTo(quantity('1G')) <= 0")})`,

@@ -10,6 +10,7 @@ import {
   sumOf,
 } from '../../model/resources.ts';
 import { ok, type Result, refuse } from '../../model/result.ts';
+import { mesosNameOf } from '../quantity.ts';
 import { Double, Integer, listOf, optionalEnum } from './lenient.ts';
 
 const ResourceLabels = z.object({
@@ -165,7 +166,7 @@ function readScalar(resource: MesosResource): Result<Resources, string> {
       `resources: '${resource.name}' has the amount ${resource.scalar.value}; expected a number of at least 0`,
     );
   }
-  return ok(resources({ [resource.name]: amount }));
+  return ok(resources({ [mesosNameOf(resource.name)]: amount }));
 }
 
 const RESOURCE_NAME = /^[A-Za-z0-9]([A-Za-z0-9./_-]{0,61}[A-Za-z0-9])?$/;

@@ -45,6 +45,12 @@ test('patches only the changed limit, and warns if consumption exceeds it', () =
   expect(limitAction(QUOTA).decide({ cpus: '100', mem: '64Gi' })).toBe('nothing is changed');
 });
 
+test('replaces a GPU limit that has the Kubernetes name', () => {
+  const quota = { ...QUOTA, spec: { role: 'eng', limits: { 'nvidia.com/gpu': '1' } } };
+  const { write } = planOf(limitAction(quota), { gpus: '4' });
+  expect(write.body).toEqual({ spec: { limits: { gpus: '4', 'nvidia.com/gpu': null } } });
+});
+
 test.each(['0', '-1', '1.0001', 'x', '2'])('the weight "%s" is refused with a reason', (weight) => {
   const role = { metadata: { name: 'eng' }, spec: { path: 'eng', weight: 2 } } as RoleObject;
   expect(typeof weightAction(role).decide({ weight })).toBe('string');

@@ -1,5 +1,11 @@
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
-import { formatQuantity, parseQuantity, parseResources } from '../../../common/schema/quantity.ts';
+import {
+  formatQuantity,
+  KUBE_GPU,
+  parseLimits,
+  parseQuantity,
+  parseResources,
+} from '../../../common/schema/quantity.ts';
 import { amountText, resourceName } from '../../words/amounts.ts';
 import { numberText } from '../../words/numbers.ts';
 import type { Action, Target } from './plan.ts';
@@ -39,7 +45,7 @@ export const notAnAmount = (name: string): string =>
  */
 export function limitAction(quota: QuotaObject): Action {
   const target: Target = { kind: 'Quota', name: quota.metadata.name, cause: causeOf(quota) };
-  const limits = parseResources(quota.spec.limits);
+  const limits = parseLimits(quota.spec.limits);
   const consumed = parseResources(quota.status?.consumed);
   const names = Object.keys(limits);
   return {
@@ -61,8 +67,15 @@ export function limitAction(quota: QuotaObject): Action {
       if (changed.length === 0) return 'nothing is changed';
       const after = (name: string): number => parseQuantity(name, values[name] ?? '') ?? 0;
       const low = changed.filter((name) => after(name) < (consumed[name] ?? 0));
+      // A limit that remained under the Kubernetes name would still apply.
+      const isRenamed = changed.includes('gpus') && quota.spec.limits?.[KUBE_GPU] !== undefined;
       const spec = (of: (name: string) => string | undefined) => ({
-        spec: { limits: Object.fromEntries(changed.map((name) => [name, of(name)])) },
+        spec: {
+          limits: {
+            ...(isRenamed ? { [KUBE_GPU]: null } : {}),
+            ...Object.fromEntries(changed.map((name) => [name, of(name)])),
+          },
+        },
       });
       return {
         changes: changed.map((name) => ({

@@ -27,6 +27,11 @@ export interface AllocatorAgent {
   /** Revocable capacity, which may be reclaimed at any time; not part of `total`. */
   readonly revocable: Resources;
   readonly reservations: readonly AgentReservation[];
+  /**
+   * Reservations that stay bound but cannot be used now, so the allocator neither offers nor
+   * charges them: all reservations of a node that is not ready, and volumes that lost tasks hold.
+   */
+  readonly suspendedReservations?: readonly AgentReservation[];
   readonly attributes: Readonly<Record<string, string>>;
   /**
    * If false, the agent is not offered, for example because it is frozen, not ready or dedicated to

@@ -5,6 +5,7 @@ import {
   type Resources,
   resources,
   subtract,
+  sumOf,
 } from '../../../common/model/resources.ts';
 import { type Taint, type Toleration, tolerates } from '../../../common/model/taints.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
@@ -12,7 +13,7 @@ import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseCount, resourcesFromKube } from '../../../common/schema/quantity.ts';
 import type { AgentReservation, AllocatorAgent } from '../allocator/types.ts';
 import { timeOf } from '../tasks/podTimes.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../tasks/taskView.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY, type TaskView } from '../tasks/taskView.ts';
 import { hardwareLabels } from './hardwareLabels.ts';
 import type { Ledger } from './ledger.ts';
 import { podLimitOf } from './podPlaces.ts';
@@ -52,18 +53,20 @@ const NOT_OFFERED: ReadonlySet<string> = new Set(['pods', REVOCABLE_CPU, REVOCAB
 
 /**
  * Returns the allocator's view of a node. Its capacity is the node's allocatable resources minus
- * the requests of non-Mezzo Pods.
+ * the requests of non-Mezzo Pods and of lost tasks.
  */
 export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   const id = agentId(input.node.metadata.name);
   const capacity = nodeCapacity(input.node);
-  const total = subtract(capacity, input.ledger.foreign.get(id) ?? NO_RESOURCES);
+  const lost = input.ledger.lost.get(id) ?? [];
+  const foreign = input.ledger.foreign.get(id) ?? NO_RESOURCES;
+  const total = subtract(capacity, sumOf([foreign, ...lost.map((task) => task.resources)]));
   const reason = unschedulableReason(input, id);
   return {
     id,
     total,
-    revocable: revocableOf(input),
-    reservations: input.reservations,
+    revocable: subtract(revocableOf(input), sumOf(lost.map((task) => task.revocable))),
+    ...splitReservations(input, lost),
     attributes: attributesOf(input.node, input.agent),
     schedulable: reason === undefined,
     ...(reason === undefined ? {} : { unschedulableReason: reason }),
@@ -71,6 +74,26 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
     hasGpus: amountOf(capacity, 'gpus') > 0,
   };
 }
+
+function splitReservations(
+  { node, reservations }: AgentInput,
+  lost: readonly TaskView[],
+): Pick<AllocatorAgent, 'reservations' | 'suspendedReservations'> {
+  const isSuspended = ({ reservationId, volume }: AgentReservation): boolean =>
+    !isNodeReady(node) ||
+    (volume?.shared === false && lost.some((task) => task.volumes.includes(reservationId)));
+  if (!reservations.some(isSuspended)) return { reservations };
+  return {
+    reservations: reservations.filter((reservation) => !isSuspended(reservation)),
+    suspendedReservations: reservations.filter(isSuspended),
+  };
+}
+
+/** True if the node's Ready condition is True. */
+export const isNodeReady = ({ status }: Node): boolean =>
+  status?.conditions?.some(
+    (condition) => condition.type === 'Ready' && condition.status === 'True',
+  ) === true;
 
 /** Allocatable capacity of a node, with Mezzo's resource names. */
 export function nodeCapacity(node: Node): Resources {
@@ -123,12 +146,7 @@ export function nodeFault(
   tolerations: readonly Toleration[] = [],
 ): string | undefined {
   if (node.metadata.deletionTimestamp !== undefined) return 'NodeDeleting';
-  if (
-    !node.status?.conditions?.some(
-      (condition) => condition.type === 'Ready' && condition.status === 'True',
-    )
-  )
-    return 'NodeNotReady';
+  if (!isNodeReady(node)) return 'NodeNotReady';
   if (agent?.spec?.freeze) return 'AgentFrozen';
   if (tolerates(tolerations, taintsOf(node))) return undefined;
   return node.spec?.unschedulable ? 'NodeCordoned' : 'NodeTainted';

@@ -42,11 +42,6 @@ describe('the ledger', () => {
       taskPod({ status: RUNNING, metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } }),
       true,
     ],
-    [
-      'a Pod declared lost that may still run',
-      taskPod({ status: RUNNING, annotations: { [ANNOTATION.lost]: 'true' } }),
-      true,
-    ],
     ['a Pod that failed, though its object is kept', taskPod({ status: ended(1) }), false],
     ['a Pod that finished', taskPod({ status: ended(0) }), false],
     ['a Pod without a node', { ...taskPod(), spec: { containers: [] } }, false],

@@ -4,13 +4,19 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import { add, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { agentOfPod, neverRuns } from '../tasks/agentOfPod.ts';
+import { isLostWithNode } from '../tasks/endCause.ts';
 import { podRequests } from '../tasks/podRequests.ts';
 import { chargedTaskOf, isCreatedByMezzo, type TaskView } from '../tasks/taskView.ts';
 
 /** The allocated resources of nodes, always computed from live Pods. */
 export interface Ledger {
-  /** Mezzo's tasks that use resources. */
+  /** Mezzo's tasks that use resources, and that their roles pay for. */
   readonly tasks: readonly TaskView[];
+  /**
+   * Tasks that are lost with their node, by agent. They count towards no quota or share. They
+   * reduce their agent's capacity until their Pods end, because the node may come back.
+   */
+  readonly lost: ReadonlyMap<AgentId, readonly TaskView[]>;
   /**
    * Requests of non-Mezzo Pods on each agent. Includes Pods that kube-scheduler has nominated for
    * the agent.
@@ -27,6 +33,7 @@ export interface Ledger {
  */
 export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger {
   const tasks: TaskView[] = [];
+  const lost = new Map<AgentId, readonly TaskView[]>();
   const foreign = new Map<AgentId, Resources>();
   const podCount = new Map<AgentId, number>();
   const known = new Set<string>();
@@ -35,15 +42,17 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
     if (agent === '' || hasEnded(pod)) return;
     podCount.set(agent, (podCount.get(agent) ?? 0) + 1);
     const task = chargedTaskOf(pod);
-    if (task !== undefined) tasks.push(task);
-    else foreign.set(agent, add(foreign.get(agent) ?? NO_RESOURCES, podRequests(pod)));
+    if (task === undefined)
+      foreign.set(agent, add(foreign.get(agent) ?? NO_RESOURCES, podRequests(pod)));
+    else if (isLostWithNode(pod)) lost.set(agent, [...(lost.get(agent) ?? []), task]);
+    else tasks.push(task);
   };
   for (const pod of pods) {
     if (isCreatedByMezzo(pod)) known.add(launchKeyOf(pod));
     count(pod);
   }
   for (const pod of assumed) if (!known.has(launchKeyOf(pod))) count(pod);
-  return { tasks, foreign, podCount };
+  return { tasks, lost, foreign, podCount };
 }
 
 /**

@@ -2,7 +2,7 @@ import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
-import { parseQuantity, parseResources } from '../../../common/schema/quantity.ts';
+import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
 import type { RoleSpec, TierAmounts } from '../allocator/types.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
 
@@ -144,14 +144,4 @@ function byAge(left: RoleObject | QuotaObject, right: RoleObject | QuotaObject):
   const leftKey = `${left.metadata.creationTimestamp ?? ''} ${left.metadata.name}`;
   const rightKey = `${right.metadata.creationTimestamp ?? ''} ${right.metadata.name}`;
   return leftKey < rightKey ? -1 : 1;
-}
-
-/** Keeps zeros: a limit of zero forbids the resource. */
-function parseLimits(limits: { readonly [name: string]: string | number } | undefined): Resources {
-  const parsed: { [name: string]: number } = {};
-  for (const [name, text] of Object.entries(limits ?? {})) {
-    const amount = parseQuantity(name, text);
-    if (amount !== undefined) parsed[name] = amount;
-  }
-  return parsed;
 }

@@ -249,7 +249,14 @@ function platformControllers(
       roleViews: () => roleViews(viewInput()),
       consumed: () => consumptionWithoutOffers(allocation.snapshot().snapshot).consumed,
     }),
-    createReservationController({ world, kube, clock, ledger: () => allocation.snapshot().ledger }),
+    createReservationController({
+      world,
+      kube,
+      clock,
+      ledger: () => allocation.snapshot().ledger,
+      inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
+      suspects: () => suspects.list(),
+    }),
     createMaintenanceController({
       world,
       kube,

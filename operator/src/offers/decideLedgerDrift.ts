@@ -30,7 +30,7 @@ type Sums = Map<string, Map<string, number>>;
  */
 export function driftOfAmounts(pods: readonly Pod[], ledger: Ledger): readonly Drift[] {
   const counted: Sums = new Map();
-  for (const task of ledger.tasks) {
+  for (const task of [ledger.tasks, ...ledger.lost.values()].flat()) {
     for (const name in task.resources) credit(counted, task.agent, name, task.resources[name] ?? 0);
     credit(counted, task.agent, REVOCABLE_CPU, task.revocable['cpus'] ?? 0);
     credit(counted, task.agent, REVOCABLE_MEMORY, task.revocable['mem'] ?? 0);

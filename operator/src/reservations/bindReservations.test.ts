@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { resources as amounts } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
-import { type BindAgent, bindReservations } from './bindReservations.ts';
+import type { BindAgent } from './binding.ts';
+import { bindReservations } from './bindReservations.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1, 12);
@@ -244,5 +245,61 @@ describe('the reservations passed to the allocator', () => {
       ['b', ['ops base 4000']],
       ['a', ['ops/db f 2000', 'ops/x g 2000']],
     ]);
+  });
+});
+
+describe('a bound reservation', () => {
+  const holding = (cpus: string, on = ['a']) => ({ on, status: { resources: { cpus } } });
+  const LATER = '2026-01-01T06:00:00Z';
+  const young = (spec: object = {}) =>
+    reservation('young', { agent: 'a', ...spec }, { made: LATER, ...holding('2') });
+
+  test.each<[string, ReservationObject]>([
+    ['grows', reservation('old', { agent: 'a', resources: { cpus: '3' } }, holding('1'))],
+    ['was waiting', reservation('old', { agent: 'a' }, holding('2', []))],
+    ['selects its agent now', reservation('old', { selector: {} }, { on: [] })],
+    ['names its agent now', reservation('old', { agent: 'a' }, holding('2', ['deleted']))],
+  ])('keeps its resources when an older one %s', (_what, old) => {
+    const bound = bind([old, young()], [agent('a', 3000)]);
+    expect(bound.get('young')).toMatchObject({ agents: ['a'], reason: 'Bound' });
+    expect(bound.get('old')?.reason).toBe('NotEnoughFree');
+  });
+  test('keeps its part of a parent when an older refinement grows', () => {
+    const below = { agent: 'a', role: 'ops/x', parent: 'base' };
+    const base = reservation('base', { agent: 'a', resources: { cpus: '3' } }, holding('3'));
+    const old = reservation('old', below, holding('1'));
+    const bound = bind([base, old, young(below)], [agent('a', 8000)]);
+    expect(bound.get('young')?.reason).toBe('Bound');
+    expect(bound.get('old')?.resources).toEqual({ cpus: 1000 });
+  });
+  test('of a framework keeps its resources before it has a status', () => {
+    const { metadata, spec } = young();
+    const made = {
+      metadata: { ...metadata, annotations: { 'mezzo.dev/operation': 'f o 0' } },
+      spec,
+    };
+    const bound = bind([reservation('old', { agent: 'a' }), made], [agent('a', 3000)]);
+    expect(bound.get('young')?.reason).toBe('Bound');
+  });
+  test('does not move to another agent in order to grow', () => {
+    const grown = reservation('r', { selector: {}, resources: { cpus: '4' } }, holding('2'));
+    expect(bind([grown], [agent('a', 4000, 1000), agent('b', 4000)]).get('r')).toMatchObject({
+      agents: ['a'],
+      resources: { cpus: 2000 },
+      reason: 'NotEnoughFree',
+    });
+  });
+  test('gives up dead and deleted agents first when its count is lowered', () => {
+    const fewer = reservation('r', { selector: {}, count: 1 }, holding('2', ['a', 'b', 'c']));
+    const agents = [{ ...agent('b', 4000), closed: 'NodeNotReady' }, agent('c', 4000)];
+    expect(bind([fewer], agents).get('r')).toMatchObject({ agents: ['c'], reason: 'Bound' });
+  });
+  test.each([
+    ['NodeCordoned', 4000, 'Bound'],
+    ['NodeNotReady', 0, 'AgentNotReady'],
+  ])('stays on an agent that is %s with %i milli-CPUs, and reports %s', (closed, cpus, reason) => {
+    const agents = [{ ...agent('a', cpus), closed }, agent('b', 4000)];
+    const bound = reservation('r', { selector: {} }, holding('2'));
+    expect(bind([bound], agents).get('r')).toMatchObject({ agents: ['a'], reason });
   });
 });

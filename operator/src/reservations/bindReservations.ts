@@ -1,4 +1,5 @@
 import {
+  add,
   amountOf,
   equal,
   fits,
@@ -13,43 +14,18 @@ import {
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
-import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
+import { parseResources } from '../../../common/schema/quantity.ts';
+import {
+  type BindAgent,
+  type Binding,
+  type BindReason,
+  isDown,
+  KEEP_MISSING_MS,
+} from './binding.ts';
+import { ClaimedRoom } from './claimedRoom.ts';
+import { explainBinding, type NearestFit, nearer } from './explainBinding.ts';
+import { isMadeByOperation } from './operationRecords.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';
-
-/** Why a reservation is not fully bound; `Bound` when it is. */
-export type BindReason =
-  | 'Bound'
-  | 'Expired'
-  | 'ParentMissing'
-  | 'ParentNotAbove'
-  | 'NoAgentMatches'
-  | 'LargerThanAgents'
-  | 'NotEnoughFree'
-  | 'AgentAway';
-
-/**
- * The agents that a reservation is bound to. If there are fewer than wanted, `reason` explains why.
- */
-export interface Binding {
-  readonly agents: readonly string[];
-  /** Resources bound on each of these agents. */
-  readonly resources: Resources;
-  /** The agents in `agents` that are gone but may come back. */
-  readonly missing: readonly { readonly name: string; readonly sinceMs: number }[];
-  readonly wanted: number;
-  readonly reason: BindReason;
-  readonly message: string;
-}
-
-export interface BindAgent {
-  readonly name: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly total: Resources;
-  /** Resources used outside of reservations. */
-  readonly taken: Resources;
-  /** Resources that tasks use inside reservations, by the role of the task. */
-  readonly reservedUse?: readonly { readonly role: string; readonly resources: Resources }[];
-}
 
 export interface BindInput {
   readonly reservations: readonly ReservationObject[];
@@ -57,15 +33,14 @@ export interface BindInput {
   readonly nowMs: number;
 }
 
-/** How long a reservation stays bound to a missing agent, which may come back. */
-const KEEP_MISSING_MS = 10 * 60_000;
-
 /** Capacity left while reservations are bound one after the other. */
 interface Board {
   readonly input: BindInput;
   readonly agents: ReadonlyMap<string, BindAgent>;
   /** Unreserved capacity by agent. */
   readonly open: Map<string, Resources>;
+  /** Resources held by the reservations that are not decided yet. */
+  readonly claimed: ClaimedRoom;
   readonly bindings: Map<string, Binding>;
   /** Resources that no refinement or volume has taken, by reservation and agent. */
   readonly unrefined: Map<string, Map<string, Resources>>;
@@ -74,8 +49,9 @@ interface Board {
 
 /**
  * Binds reservations to agents, oldest reservation first. A bound reservation stays on its agent
- * while it fits there. New reservations go to agents with free unreserved capacity, in order of
- * agent name. A refinement uses its parent's resources, on the parent's agents.
+ * while it fits there; no other reservation takes its resources, whatever their age. New
+ * reservations go to open agents with free unreserved capacity: untainted agents first, then in
+ * order of name. A refinement uses its parent's resources, on the parent's agents.
  * Guarantees: the reservations on an agent never exceed its capacity in total, and refinements
  * never exceed their parent.
  */
@@ -84,6 +60,7 @@ export function bindReservations(input: BindInput): ReadonlyMap<string, Binding>
     input,
     agents: new Map(input.agents.map((agent) => [agent.name, agent])),
     open: new Map(input.agents.map((agent) => [agent.name, agent.total])),
+    claimed: new ClaimedRoom(input.reservations),
     bindings: new Map(),
     unrefined: new Map(),
     byName: new Map(input.reservations.map((object) => [object.metadata.name, object])),
@@ -97,6 +74,7 @@ export function bindReservations(input: BindInput): ReadonlyMap<string, Binding>
       byAge(left, right),
   );
   for (const reservation of ordered) {
+    board.claimed.release(reservation);
     const binding = bindOne(board, reservation);
     const { name } = reservation.metadata;
     board.bindings.set(name, binding);
@@ -111,16 +89,28 @@ function bindOne(board: Board, reservation: ReservationObject): Binding {
   const wanted = spec.agent === undefined ? (spec.count ?? 1) : 1;
   const fault = faultOf(board, reservation);
   if (fault !== undefined) return { agents: [], missing: [], resources: asked, wanted, ...fault };
-  const binding = tryBind(board, reservation, asked, wanted);
+  const matching = matchingAgents(board, reservation);
+  const binding = tryBind(board, reservation, { needed: asked, wanted, matching });
   const former = parseResources(status?.resources);
-  if (isEmpty(former) || equal(former, asked)) return binding;
-  // If changed amounts do not fit, the previous ones stay in effect.
-  const kept = tryBind(board, reservation, former, wanted);
-  if (binding.agents.length >= Math.min(kept.agents.length, wanted)) return binding;
+  const before = new Set(status?.agents);
+  if (before.size === 0 || isEmpty(former) || equal(former, asked)) return binding;
+  // If changed amounts do not fit, the previous ones stay in effect. The reservation does not move
+  // to other agents instead, because tasks may be using it.
+  const kept = tryBind(board, reservation, { needed: former, wanted, matching });
+  const staying = new Set(kept.agents.filter((name) => before.has(name)));
+  const isMoved = binding.agents.filter((name) => staying.has(name)).length < staying.size;
+  if (!isMoved && binding.agents.length >= kept.agents.length) return binding;
+  const { reason, message } = isMoved
+    ? tryBind(board, reservation, {
+        needed: asked,
+        wanted,
+        matching: matching.filter(({ name }) => staying.has(name)),
+      })
+    : binding;
   return {
     ...kept,
-    reason: binding.reason,
-    message: `spec.resources does not fit, so the previous amounts stay in effect: ${binding.message}`,
+    reason,
+    message: `spec.resources does not fit, so the previous amounts stay in effect: ${message}`,
   };
 }
 
@@ -147,92 +137,51 @@ function faultOf(
   return undefined;
 }
 
-function tryBind(
-  board: Board,
-  reservation: ReservationObject,
-  needed: Resources,
-  wanted: number,
-): Binding {
+interface BindRequest {
+  readonly needed: Resources;
+  readonly wanted: number;
+  readonly matching: readonly BindAgent[];
+}
+
+function tryBind(board: Board, reservation: ReservationObject, request: BindRequest): Binding {
+  const { needed, wanted, matching } = request;
   const former = formerAgents(board, reservation);
-  const missing = former.missing.slice(0, wanted);
-  const matching = matchingAgents(board, reservation);
-  const ordered = matching.toSorted(
-    (left, right) =>
-      Number(former.present.has(right.name)) - Number(former.present.has(left.name)) ||
-      (left.name < right.name ? -1 : 1),
-  );
-  const agents = missing.map((absent) => absent.name);
+  const byPreference = (left: BindAgent, right: BindAgent): number =>
+    Number(isDown(left)) - Number(isDown(right)) ||
+    Number(left.isTainted === true) - Number(right.isTainted === true) ||
+    (left.name < right.name ? -1 : 1);
+  const ordered = matching.toSorted(byPreference);
+  const agents: string[] = [];
+  const closed: BindAgent[] = [];
   let nearest: NearestFit | undefined;
-  for (const agent of ordered) {
-    if (agents.length === wanted) break;
-    const available = availableOn(board, reservation, agent, former.present.has(agent.name));
+  const consider = (agent: BindAgent, wasHere: boolean): void => {
+    if (agents.length === wanted) return;
+    if (agent.closed !== undefined && !wasHere && !isPromised(reservation)) {
+      closed.push(agent);
+      return;
+    }
+    const available = availableOn(board, reservation, agent, wasHere);
     if (fits(needed, available)) agents.push(agent.name);
     else
       nearest = nearer(nearest, { agent, available, lack: shortfall(needed, available) }, needed);
-  }
-  const base = { agents: agents.toSorted(), missing, resources: needed, wanted };
-  if (agents.length === wanted)
-    return missing.length === 0
-      ? { ...base, reason: 'Bound', message: `bound on ${base.agents.join(', ')}` }
-      : { ...base, ...missingAgentMessage(missing) };
-  return { ...base, ...shortfallMessage(reservation, base, matching, needed, nearest) };
-}
-
-interface NearestFit {
-  readonly agent: BindAgent;
-  readonly available: Resources;
-  readonly lack: Resources;
-}
-
-function nearer(best: NearestFit | undefined, next: NearestFit, needed: Resources): NearestFit {
-  const lacking = ({ lack }: NearestFit): number =>
-    Object.keys(lack).reduce((sum, name) => sum + amountOf(lack, name) / amountOf(needed, name), 0);
-  return best === undefined || lacking(next) < lacking(best) ? next : best;
-}
-
-function missingAgentMessage(missing: Binding['missing']): { reason: BindReason; message: string } {
-  const names = missing.map((agent) => agent.name).join(', ');
-  return {
-    reason: 'AgentAway',
-    message: `agent ${names} is gone; if it does not return within ${KEEP_MISSING_MS / 60_000} minutes, another agent is chosen`,
   };
+  for (const agent of ordered) if (former.present.has(agent.name)) consider(agent, true);
+  const missing = former.missing.slice(0, wanted - agents.length);
+  agents.push(...missing.map((absent) => absent.name));
+  for (const agent of ordered) if (!former.present.has(agent.name)) consider(agent, false);
+  const base = { agents: agents.toSorted(), missing, wanted };
+  const search = { ...base, ...request, spec: reservation.spec, closed, nearest };
+  return { ...base, resources: needed, ...explainBinding(search) };
 }
 
-function shortfallMessage(
-  { spec }: ReservationObject,
-  { agents, wanted }: { readonly agents: readonly string[]; readonly wanted: number },
-  matching: readonly BindAgent[],
-  needed: Resources,
-  nearest: NearestFit | undefined,
-): { reason: BindReason; message: string } {
-  const within = spec.parent === undefined ? '' : ` on which spec.parent ${spec.parent} is bound`;
-  if (matching.length === 0) {
-    const what =
-      spec.agent === undefined
-        ? `spec.selector matches no agent${within}`
-        : `spec.agent ${spec.agent} is not an agent of this cluster${within}`;
-    return { reason: 'NoAgentMatches', message: what };
-  }
-  const soFar = `bound on ${agents.length} of ${wanted} agents; ${matching.length} match`;
-  if (nearest === undefined)
-    return {
-      reason: 'NoAgentMatches',
-      message: `${soFar}; label more agents, or lower spec.count`,
-    };
-  const { agent, available, lack } = nearest;
-  const isTooLarge = !matching.some((candidate) => fits(needed, candidate.total));
-  const gap = Object.keys(lack)
-    .toSorted()
-    .map(
-      (name) =>
-        `${formatQuantity(name, amountOf(lack, name))} ${name} (has ${formatQuantity(name, amountOf(available, name))} free and unreserved of ${formatQuantity(name, amountOf(agent.total, name))})`,
-    )
-    .join(', ');
-  return {
-    reason: isTooLarge ? 'LargerThanAgents' : 'NotEnoughFree',
-    message: `${soFar}; the closest match, ${agent.name}, lacks ${gap}`,
-  };
-}
+/**
+ * True for a volume, whose data are on its agent, and for a reservation that a Mesos call has
+ * already confirmed. Both are bound even on a closed agent.
+ */
+const isPromised = (reservation: ReservationObject): boolean =>
+  isVolume(reservation) ||
+  isMadeByOperation(reservation) ||
+  (reservation.spec.agent !== undefined && reservation.spec.principal !== undefined);
 
 /**
  * Splits the agents of the previous binding into present agents and missing agents that may come
@@ -240,11 +189,12 @@ function shortfallMessage(
  */
 function formerAgents(
   { input, agents }: Board,
-  { status }: ReservationObject,
+  { spec, status }: ReservationObject,
 ): { readonly present: ReadonlySet<string>; readonly missing: Binding['missing'] } {
   const present = new Set<string>();
   const missing: Binding['missing'][number][] = [];
   for (const name of status?.agents ?? []) {
+    if (spec.agent !== undefined && spec.agent !== name) continue;
     if (agents.has(name)) {
       present.add(name);
       continue;
@@ -285,9 +235,11 @@ function availableOn(
       ? board.open.get(agent.name)
       : board.unrefined.get(spec.parent)?.get(agent.name);
   const taken = spec.parent === undefined ? agent.taken : usedOfParent(board, spec.parent, agent);
-  const unused = subtract(open ?? {}, taken);
+  const unused = subtract(open ?? {}, add(taken, board.claimed.on(agent.name, spec.parent)));
   if (!wasHere) return unused;
-  return max(min(parseResources(status?.resources ?? spec.resources), open ?? {}), unused);
+  const held = parseResources(status?.resources ?? spec.resources);
+  // A node that is down may report no devices, so its capacity is no reason to unbind.
+  return max(isDown(agent) ? held : min(held, open ?? {}), unused);
 }
 
 /**

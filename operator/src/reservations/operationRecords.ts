@@ -84,3 +84,10 @@ const isRecord = (value: unknown): value is StoredRecord =>
   typeof value === 'object' &&
   value !== null &&
   FIELDS.every((field) => typeof (value as { [field: string]: unknown })[field] === 'string');
+
+/** Annotation that names the framework operation which created a Reservation. */
+export const OPERATION = 'mezzo.dev/operation';
+
+/** True for a Reservation that a framework created from an offer. */
+export const isMadeByOperation = ({ metadata }: ReservationObject): boolean =>
+  metadata.annotations?.[OPERATION] !== undefined;

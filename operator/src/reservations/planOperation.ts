@@ -19,6 +19,7 @@ import {
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
 import type { ReservedPart } from '../allocator/offerBook.ts';
 import type { OperationRecord } from './operationRecords.ts';
+import { OPERATION } from './operationRecords.ts';
 import { isVolume, type VolumeSource } from './volumeObjects.ts';
 
 /** One level of a reservation, as Mesos's `ReservationInfo`. */
@@ -225,7 +226,7 @@ function objectOf(
     kind: RESERVATIONS.kind,
     metadata: {
       name: `fw-${shortHash(key, 10)}`,
-      annotations: { 'mezzo.dev/operation': key.replaceAll('\n', ' ') },
+      annotations: { [OPERATION]: key.replaceAll('\n', ' ') },
     },
     spec: {
       role,

@@ -8,6 +8,7 @@ import {
 import { formatResources } from '../../../common/schema/quantity.ts';
 import type { ReservedPart } from '../allocator/offerBook.ts';
 import type { OperationRecord } from './operationRecords.ts';
+import { OPERATION } from './operationRecords.ts';
 import {
   draw,
   joined,
@@ -332,7 +333,7 @@ function objectOf(
   return volumeObject(volume, sources, {
     agent,
     name: nameOf(key),
-    annotations: { 'mezzo.dev/operation': key.replaceAll('\n', ' ') },
+    annotations: { [OPERATION]: key.replaceAll('\n', ' ') },
   });
 }
 

@@ -1,8 +1,9 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../../common/model/labels.ts';
+import { NODES } from '../../../common/schema/kubeKinds.ts';
 import { RESERVATIONS, type ReservationObject, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
+import { nodeOf, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { Controller } from '../runtime/controller.ts';
 import { createReservationController } from './reservationController.ts';
@@ -23,6 +24,8 @@ beforeEach(() => {
     world: all.world,
     kube: all.kube,
     clock,
+    inMaintenance: () => new Set(['maintained']),
+    suspects: () => new Set(['suspect']),
     ledger: () => {
       readings += 1;
       return ledgerOf(all.world.pods.list(), []);
@@ -108,5 +111,43 @@ describe('a Reservation', () => {
 
   test('needs no requeue once it is deleted', async () => {
     expect(await controller.reconcile('none')).toEqual({ kind: 'awaitChange' });
+  });
+});
+
+describe('a new Reservation', () => {
+  const DEAD = { status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } };
+  const tainted = (key: string) => ({ spec: { taints: [{ key, effect: 'NoSchedule' }] } });
+  const addNode = (name: string, more: object): void => {
+    all.api.create(NODES, { ...nodeOf(name, { cpu: '4', 'nvidia.com/gpu': '2' }), ...more });
+  };
+
+  test.each<[string, string, object]>([
+    ['dead', 'NodeNotReady', DEAD],
+    ['cordoned', 'NodeCordoned', { spec: { unschedulable: true } }],
+    ['full-disk', 'NodeTainted', tainted('node.kubernetes.io/disk-pressure')],
+    ['maintained', 'InMaintenance', {}],
+    ['suspect', 'AgentSuspect', {}],
+  ])('is not bound on a %s agent, and names the reason %s', async (agent, why, more) => {
+    addNode(agent, more);
+    make('r', { agent });
+    const message = expect.stringContaining(`${agent} (${why})`);
+    expect((await reconcile()).status).toMatchObject({
+      agents: [],
+      conditions: [{ status: 'False', reason: 'AgentsClosed', message }],
+    });
+  });
+  test('takes a dedicated agent only after the untainted ones', async () => {
+    addNode('dedicated', tainted('example.com/gpu'));
+    make('r', { agent: undefined, selector: {}, resources: { cpus: '3' } });
+    expect((await reconcile()).status?.agents).toEqual(['node-1']);
+    make('s', { agent: undefined, selector: {}, resources: { cpus: '3' } });
+    expect((await reconcile('s')).status?.agents).toEqual(['dedicated']);
+  });
+  test('reserves the larger amount if it names GPUs twice, and says so', async () => {
+    addNode('gpu', {});
+    make('r', { agent: 'gpu', resources: { gpus: 1, 'nvidia.com/gpu': 2 } });
+    const { status } = await reconcile();
+    expect(status?.resources).toEqual({ gpus: '2' });
+    expect(status?.conditions?.[0]?.message).toMatch(/^bound on gpu; .* the larger applies/);
   });
 });

@@ -3,19 +3,26 @@ import { type Resources, subtract, sumOf } from '../../../common/model/resources
 import { isoTime } from '../../../common/model/timestamps.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
-import { formatResources } from '../../../common/schema/quantity.ts';
-import { attributesOf, nodeCapacity } from '../capacity/agents.ts';
+import {
+  formatResources,
+  gpuConflictMessage,
+  hasGpuConflict,
+} from '../../../common/schema/quantity.ts';
+import { attributesOf, isNodeReady, nodeCapacity, nodeFault } from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { unknownRole } from '../capacity/roleTable.ts';
+import { taintsOf } from '../capacity/taintsOf.ts';
 import { type Controller, ownKey, watch } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import { type ConditionValue, withCondition } from '../runtime/rules/conditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
 import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
-import { type BindAgent, type Binding, bindReservations } from './bindReservations.ts';
+import type { BindAgent, Binding } from './binding.ts';
+import { bindReservations } from './bindReservations.ts';
 import { reservesResources } from './operationRecords.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 import { usedByReservation } from './reservedUse.ts';
@@ -26,6 +33,10 @@ export interface ReservationOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly ledger: () => Ledger;
+  /** Returns the agents on which maintenance windows block new tasks. */
+  readonly inMaintenance: () => ReadonlySet<string>;
+  /** Returns the agents whose nodes may be down. */
+  readonly suspects: () => ReadonlySet<string>;
 }
 
 /** How long one calculation of all bindings is reused. */
@@ -106,20 +117,30 @@ function bindingsNow(options: ReservationOptions, ledger: Ledger): ReadonlyMap<s
         (reservation) =>
           isVolume(reservation) || reservation.metadata.deletionTimestamp === undefined,
       ),
-    agents: bindAgents(options.world, ledger),
+    agents: bindAgents(options, ledger),
     nowMs: options.clock.nowMs(),
   });
 }
 
-function bindAgents(world: World, ledger: Ledger): readonly BindAgent[] {
-  const tasksOf = Map.groupBy(ledger.tasks, (task): string => task.agent);
+function bindAgents(options: ReservationOptions, ledger: Ledger): readonly BindAgent[] {
+  const { world } = options;
+  const [maintained, suspects] = [options.inMaintenance(), options.suspects()];
+  const present = [ledger.tasks, ...ledger.lost.values()].flat();
+  const tasksOf = Map.groupBy(present, (task): string => task.agent);
   const foreignOf: ReadonlyMap<string, Resources> = ledger.foreign;
   return world.nodes.list().map((node) => {
     const { name } = node.metadata;
     const tasks = tasksOf.get(name) ?? [];
+    const agent = world.agents.get({ name });
+    const fault = nodeFault(node, agent);
     return {
       name,
-      labels: attributesOf(node, world.agents.get({ name })),
+      labels: attributesOf(node, agent),
+      closed:
+        closingFault(node, fault) ??
+        (maintained.has(name) ? 'InMaintenance' : undefined) ??
+        (suspects.has(name) ? 'AgentSuspect' : undefined),
+      isTainted: fault === 'NodeTainted',
       total: nodeCapacity(node),
       taken: sumOf([
         foreignOf.get(name) ?? {},
@@ -133,6 +154,17 @@ function bindAgents(world: World, ledger: Ledger): readonly BindAgent[] {
       })),
     };
   });
+}
+
+/**
+ * Returns the fault for which a node takes no new reservation. A taint that dedicates the node is
+ * no such fault, because the role's tasks may tolerate it. Kubernetes' own taints report trouble.
+ */
+function closingFault(node: Node, fault: string | undefined): string | undefined {
+  if (!isNodeReady(node)) return 'NodeNotReady';
+  if (fault !== 'NodeTainted') return fault;
+  const isInTrouble = taintsOf(node).some(({ key }) => key.startsWith('node.kubernetes.io/'));
+  return isInTrouble ? fault : undefined;
 }
 
 /** Returns the disk held in these volumes. That disk cannot be refined. */
@@ -161,7 +193,9 @@ async function writeBinding(
     type: 'Ready',
     status: isBound ? 'True' : 'False',
     reason: binding.reason,
-    message: binding.message,
+    message: hasGpuConflict(spec.resources)
+      ? `${binding.message}; ${gpuConflictMessage('spec.resources', 'the larger applies')}`
+      : binding.message,
   };
   await writeStatus<ReservationObject>(kube, RESERVATIONS, reservation, {
     ...(ttlSeconds === undefined ? {} : { expiresAt: isoTime(madeAtMs + ttlSeconds * 1000) }),

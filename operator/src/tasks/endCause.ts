@@ -90,6 +90,16 @@ const REMOVED: TaskEnd = { cause: 'removed', message: 'the Pod was removed befor
 
 const isLost = (pod: Pod): boolean => pod.metadata.annotations?.[ANNOTATION.lost] !== undefined;
 
+/** The kill reason of a task for which a framework without PARTITION_AWARE got TASK_LOST. */
+export const AGENT_UNREACHABLE = 'its agent was unreachable';
+
+/**
+ * True if the task's job or framework was told that the task is lost with its node. The task may
+ * still run, but it may be replaced, so no role pays for it.
+ */
+export const isLostWithNode = (pod: Pod): boolean =>
+  isLost(pod) || pod.metadata.annotations?.[ANNOTATION.killReason] === AGENT_UNREACHABLE;
+
 /** The information in a Pod about a task that has ended. */
 interface Evidence {
   readonly container: string;

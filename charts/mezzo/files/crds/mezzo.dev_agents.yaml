@@ -527,8 +527,8 @@ spec:
                           type: boolean
                 capacity:
                   description: >-
-                    Resources that Mezzo may offer: the allocatable resources of the node minus
-                    status.foreign.
+                    Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign
+                    and the requests of lost tasks.
                   type: object
                   maxProperties: 32
                   additionalProperties:

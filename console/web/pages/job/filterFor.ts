@@ -1,3 +1,5 @@
+import { mezzoNameOf } from '../../../../common/schema/quantity.ts';
+
 /**
  * Checks that exclude an agent for all tasks. The agent's row shows the check's name as its state.
  */
@@ -22,7 +24,7 @@ export type Needs = { readonly [resource: string]: string | number };
 export function filterFor(check: string, needs: Needs): string | undefined {
   const [kind = '', resource = ''] = check.split(':', 2);
   if (CLOSED.has(kind)) return `state:${kind}`;
-  const amount = needs[resource];
+  const amount = Object.entries(needs).find(([name]) => mezzoNameOf(name) === resource)?.[1];
   return kind === 'Insufficient' && MEASURED.has(resource) && amount !== undefined
     ? `state:open -${resource}:${amount}`
     : undefined;

@@ -240,7 +240,7 @@ const optionsAfter = (waitedMs: number, coming: readonly Pod[] = []): GatherOpti
   world: new OperatorWorld(new FakeClock()).world,
   snapshot: () => ({
     snapshot: { agents: [], roles: [], frameworks: [], allocations: [], filters: [] },
-    ledger: { tasks: [], foreign: new Map(), podCount: new Map() },
+    ledger: { tasks: [], lost: new Map(), foreign: new Map(), podCount: new Map() },
   }),
   rejectionOf: () => undefined,
   nowMs: 100_000,

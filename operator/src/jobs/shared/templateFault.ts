@@ -1,7 +1,11 @@
 import type { JobFault } from '../../../../common/model/job.ts';
 import { PULLABLE, PULLABLE_MUST } from '../../../../common/schema/crd/image.ts';
 import type { Container, PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
-import { parseQuantity } from '../../../../common/schema/quantity.ts';
+import {
+  gpuConflictMessage,
+  hasGpuConflict,
+  parseQuantity,
+} from '../../../../common/schema/quantity.ts';
 import { type JobTemplateFields, podTemplateOf } from '../../tasks/podTemplateOf.ts';
 
 /** Returns a fault in a template that the API server's validation did not catch. */
@@ -10,9 +14,15 @@ export function templateFault(fields: JobTemplateFields): JobFault | undefined {
   if (template === undefined) return podTemplateFault(fields);
   return (
     unpullable('spec.template.image', template.image) ??
-    unreadable('spec.template.resources', template.resources)
+    unreadable('spec.template.resources', template.resources) ??
+    (hasGpuConflict(template.resources) ? GPU_CONFLICT : undefined)
   );
 }
+
+const GPU_CONFLICT: JobFault = {
+  reason: 'InvalidQuantity',
+  message: gpuConflictMessage('spec.template.resources', 'the request is ambiguous'),
+};
 
 function podTemplateFault(fields: JobTemplateFields): JobFault | undefined {
   const { spec } = podTemplateOf(fields);

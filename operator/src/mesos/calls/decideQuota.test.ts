@@ -99,3 +99,24 @@ describe('SET_QUOTA', () => {
     expect(set(5)).toMatchObject({ ok: false, refusal: { kind: 'conflict' } });
   });
 });
+
+describe('UPDATE_QUOTA with Kubernetes names', () => {
+  const limit = (...names: string[]) => {
+    const limits = Object.fromEntries(names.map((name) => [name, { value: 2 }]));
+    const quota_configs = [{ role: 'ml', guarantees: {}, limits }];
+    return decideQuota({ force: false, quota_configs }, view());
+  };
+  test('replaces a stored limit of nvidia.com/gpu', () => {
+    all.make(QUOTAS, 'ml', { role: 'ml', limits: { 'nvidia.com/gpu': 1 } });
+    expect(limit('nvidia.com/gpu')).toMatchObject({
+      value: [{ patch: { spec: { limits: { gpus: '2', 'nvidia.com/gpu': null } } } }],
+    });
+  });
+  test.each([
+    [['memory'], 'write mem'],
+    [['ephemeral-storage'], 'write disk'],
+    [['gpus', 'nvidia.com/gpu'], 'remove one of the two'],
+  ])('refuses %j with the advice "%s"', (names, advice) => {
+    expect(JSON.stringify(limit(...names))).toContain(advice);
+  });
+});

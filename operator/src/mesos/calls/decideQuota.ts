@@ -5,7 +5,13 @@ import { printable, roleFault } from '../../../../common/schema/mesos/framework.
 import type { OperatorCallOf, QuotaConfig } from '../../../../common/schema/mesos/operatorCall.ts';
 import { amountFromScalar } from '../../../../common/schema/mesos/resource.ts';
 import { QUOTAS } from '../../../../common/schema/mezzoKinds.ts';
-import { formatQuantity, formatResources } from '../../../../common/schema/quantity.ts';
+import {
+  formatQuantity,
+  formatResources,
+  KUBE_GPU,
+  mesosNameOf,
+  mezzoNameOf,
+} from '../../../../common/schema/quantity.ts';
 import type { ClusterView, ViewedRole } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';
@@ -72,7 +78,11 @@ function readAmounts(
   map: QuotaConfig['limits'],
 ): Result<Resources, CallRefusal> {
   const amounts: { [name: string]: number } = {};
-  for (const [name, { value }] of Object.entries(map)) {
+  for (const [written, { value }] of Object.entries(map)) {
+    const name = mezzoNameOf(written);
+    const fault = nameFault(written, map);
+    if (fault !== undefined)
+      return refuseAs('badRequest', `Invalid QuotaConfig: role '${role}': ${field}.${fault}`);
     const amount = value <= MAX_AMOUNT ? amountFromScalar(name, value) : undefined;
     if (amount === undefined)
       return refuseAs(
@@ -83,6 +93,14 @@ function readAmounts(
     if (amount > 0 || field === 'limits') amounts[name] = amount;
   }
   return ok(amounts);
+}
+
+function nameFault(written: string, map: QuotaConfig['limits']): string | undefined {
+  const name = mezzoNameOf(written);
+  if (name !== mesosNameOf(written)) return `${written} is a Kubernetes name; write ${name}`;
+  return name !== written && name in map
+    ? `${written} and ${name} are one resource; remove one of the two`
+    : undefined;
 }
 
 function consumptionFault(wanted: readonly WantedQuota[], view: ClusterView): string | undefined {
@@ -179,6 +197,8 @@ function replaced(
 ): { readonly [name: string]: string | null } | null {
   if (Object.keys(after).length === 0) return null;
   const gone = Object.keys(before).filter((name) => after[name] === undefined);
+  // `before` has Mezzo's names, but the object may have the Kubernetes name.
+  if ('gpus' in before) gone.push(KUBE_GPU);
   return { ...Object.fromEntries(gone.map((name) => [name, null])), ...formatResources(after) };
 }
 

@@ -16,7 +16,7 @@ import type {
 } from '../../../../common/schema/mesos/operatorCall.ts';
 import { amountFromScalar } from '../../../../common/schema/mesos/resource.ts';
 import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
-import { formatResources } from '../../../../common/schema/quantity.ts';
+import { formatResources, mesosNameOf } from '../../../../common/schema/quantity.ts';
 import { onSeveralAgents } from '../../reservations/planOperation.ts';
 import { BUCKETS, type ClusterView, type ViewedAgent } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
@@ -250,7 +250,12 @@ function readOne(resource: OperatorResource): WantedReservation | string {
   const labels = Object.fromEntries(
     (info?.labels?.labels ?? []).map(({ key, value = '' }) => [key, value]),
   );
-  return { role, principal: info?.principal, labels, resources: { [resource.name]: amount } };
+  return {
+    role,
+    principal: info?.principal,
+    labels,
+    resources: { [mesosNameOf(resource.name)]: amount },
+  };
 }
 
 const text = (of: Resources): string =>

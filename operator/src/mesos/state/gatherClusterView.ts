@@ -159,13 +159,14 @@ function viewedAgents(
         ...holdingOf(offersOn.get(agent.id) ?? []),
         ...portsOf(portsOfAll(madeOn.get(agent.id) ?? [])),
       },
-      reservations: agent.reservations.map((reservation) =>
-        viewedReservation(
-          reservation.role,
-          reservation.resources,
-          reservation.reservationId,
-          reservations,
-        ),
+      reservations: [...agent.reservations, ...(agent.suspendedReservations ?? [])].map(
+        (reservation) =>
+          viewedReservation(
+            reservation.role,
+            reservation.resources,
+            reservation.reservationId,
+            reservations,
+          ),
       ),
       pendingReservations: (pending.get(agent.id) ?? []).map((reservation) =>
         viewedReservation(

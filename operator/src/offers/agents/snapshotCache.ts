@@ -2,6 +2,7 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent, AllocatorFramework, RoleSpec } from '../../allocator/types.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { AgentCache } from './agentCache.ts';
 
 /** A snapshot of all agents, built again only after the agent cache changed. */
@@ -31,15 +32,17 @@ export class SnapshotCache {
 function assemble(cache: AgentCache): GatheredSnapshot {
   const agents: AllocatorAgent[] = [];
   const records = [...cache.records()];
+  const lost = new Map<AgentId, readonly TaskView[]>();
   const foreign = new Map<AgentId, Resources>();
   const podCount = new Map<AgentId, number>();
   for (const { facts, ledger } of records) {
     if (facts.agent !== undefined) agents.push(facts.agent);
+    for (const [agent, tasks] of ledger.lost) lost.set(agent, tasks);
     for (const [agent, amounts] of ledger.foreign) foreign.set(agent, amounts);
     for (const [agent, count] of ledger.podCount) podCount.set(agent, count);
   }
   return {
-    ledger: { tasks: records.flatMap((record) => record.ledger.tasks), foreign, podCount },
+    ledger: { tasks: records.flatMap((record) => record.ledger.tasks), lost, foreign, podCount },
     snapshot: {
       agents,
       roles: [],

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
@@ -48,4 +49,12 @@ test('a namespace has the labels of its Namespace object, and always a label wit
     'kubernetes.io/metadata.name': 'apps',
   });
   expect(cluster.labelsOfNamespace('bank')).toEqual({ 'kubernetes.io/metadata.name': 'bank' });
+});
+
+test('a lost task counts for placement only if its node is ready again', () => {
+  const all = new OperatorWorld(new FakeClock());
+  all.pod(taskPod({ status: RUNNING, annotations: { [ANNOTATION.lost]: 'true' } }));
+  expect(new CachedCluster(all.world, () => []).pods()).toHaveLength(0);
+  all.node('node-1', { cpu: '4' });
+  expect(new CachedCluster(all.world, () => []).pods()).toHaveLength(1);
 });

@@ -1,8 +1,10 @@
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { isNodeReady } from '../../capacity/agents.ts';
 import { hasEnded, launchKeyOf } from '../../capacity/ledger.ts';
 import { taintsOf } from '../../capacity/taintsOf.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { isLostWithNode } from '../../tasks/endCause.ts';
 import type { SeenCluster, SeenNode, SeenPod } from '../podRules/seen.ts';
 import { seenPodOf } from '../seenPod.ts';
 
@@ -39,18 +41,18 @@ export class CachedCluster implements SeenCluster {
   }
 
   pods(): readonly SeenPod[] {
-    this.#pods ??= seen([...this.#world.pods.list(), ...this.#notCached(this.#assumed())]);
+    this.#pods ??= this.#seen([...this.#world.pods.list(), ...this.#notCached(this.#assumed())]);
     return this.#pods;
   }
 
   podsOn(node: string): readonly SeenPod[] {
     this.#comingTo ??= Map.groupBy(this.#assumed(), agentOfPod);
     const coming = this.#notCached(this.#comingTo.get(node) ?? []);
-    return seen([...this.#world.pods.byIndex('node', node), ...coming]);
+    return this.#seen([...this.#world.pods.byIndex('node', node), ...coming]);
   }
 
   podsThatAvoid(): readonly SeenPod[] {
-    this.#avoiding ??= seen([
+    this.#avoiding ??= this.#seen([
       ...this.#world.pods.byIndex(AVOIDING, AVOIDING),
       ...this.#notCached([...this.#assumed()].filter(isAvoiding)),
     ]);
@@ -63,6 +65,19 @@ export class CachedCluster implements SeenCluster {
     return { ...labels, 'kubernetes.io/metadata.name': name };
   }
 
+  #seen(pods: readonly Pod[]): readonly SeenPod[] {
+    return pods.filter((pod) => this.#isPresent(pod)).map(seenPodOf);
+  }
+
+  /** A lost task must not keep its replacement out. It counts again if its node comes back. */
+  #isPresent(pod: Pod): boolean {
+    const name = agentOfPod(pod);
+    if (name === undefined || hasEnded(pod)) return false;
+    if (!isLostWithNode(pod)) return true;
+    const node = this.#world.nodes.get({ name });
+    return node !== undefined && isNodeReady(node);
+  }
+
   #notCached(assumed: Iterable<Pod>): readonly Pod[] {
     return [...assumed].filter((pod) => {
       const { name, namespace = '' } = pod.metadata;
@@ -71,9 +86,6 @@ export class CachedCluster implements SeenCluster {
     });
   }
 }
-
-const seen = (pods: readonly Pod[]): readonly SeenPod[] =>
-  pods.filter((pod) => agentOfPod(pod) !== undefined && !hasEnded(pod)).map(seenPodOf);
 
 /** Objects are immutable, so each is converted once. */
 const nodes = new WeakMap<Node, SeenNode>();

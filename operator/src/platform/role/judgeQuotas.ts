@@ -30,6 +30,7 @@ export type QuotaVerdict =
 
 /** All faults, in the order in which they are checked. */
 const QUOTA_FAULTS = [
+  'GuaranteeAboveLimit',
   'LimitBelowConsumption',
   'TierLimitBelowConsumption',
   'GuaranteesAboveParent',
@@ -57,6 +58,7 @@ type Check = (candidate: Candidate, input: JudgeInput) => string | undefined;
  * between parent and child roles are Mezzo's own.
  */
 const CHECKS = {
+  GuaranteeAboveLimit: guaranteeAboveLimit,
   LimitBelowConsumption: limitBelowConsumption,
   TierLimitBelowConsumption: tierLimitBelowConsumption,
   GuaranteesAboveParent: guaranteesAboveParent,
@@ -105,6 +107,15 @@ function judge(candidate: Candidate, input: JudgeInput): QuotaVerdict {
     if (message !== undefined) return { kind: 'refused', reason, message };
   }
   return { kind: 'inEffect' };
+}
+
+/** The API server makes this check too, but not between `gpus` and `nvidia.com/gpu`. */
+function guaranteeAboveLimit({ asked }: Candidate): string | undefined {
+  return firstFault(asked.limits, (name, limit) => {
+    const guarantee = amountOf(asked.guarantees, name);
+    if (guarantee <= limit) return undefined;
+    return `the guarantee of ${formatQuantity(name, guarantee)} ${name} exceeds the limit of ${formatQuantity(name, limit)}; raise the limit or lower the guarantee`;
+  });
 }
 
 function limitBelowConsumption(

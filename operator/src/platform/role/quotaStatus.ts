@@ -1,7 +1,12 @@
 import { TIERS } from '../../../../common/model/job.ts';
 import { amountOf, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
-import { formatQuantity, formatResources } from '../../../../common/schema/quantity.ts';
+import {
+  formatQuantity,
+  formatResources,
+  gpuConflictMessage,
+  hasGpuConflict,
+} from '../../../../common/schema/quantity.ts';
 import type { TierUse } from '../../allocator/tierCheck.ts';
 import type { TierAmounts } from '../../allocator/types.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
@@ -49,7 +54,7 @@ export function quotaStatus(
   const ready =
     verdict.kind === 'refused'
       ? refusal(verdict, inEffect)
-      : (unknownRole([...table.roleOf.values()], quota.spec.role) ?? IN_EFFECT);
+      : (unknownRole([...table.roleOf.values()], quota.spec.role) ?? accepted(quota));
   const conditions = withCondition(quota.status?.conditions, ready, generation, nowIso);
   const tierUse = figures.tierUse?.get(quota.spec.role) ?? {};
   const tree = treeWith(table, decided);
@@ -62,6 +67,23 @@ export function quotaStatus(
     headroom: formatWithZeros(values.limits, subtract(values.limits, consumed)),
     ...(values.tierLimits === undefined ? {} : { tiers: tierRows(values.tierLimits, tierUse) }),
   };
+}
+
+/** The Ready condition of a quota in effect. It says how a map with both GPU names was read. */
+function accepted({ spec }: QuotaObject): ConditionValue {
+  const maps = [
+    { field: 'spec.guarantees', amounts: spec.guarantees, chosen: 'larger' },
+    { field: 'spec.limits', amounts: spec.limits, chosen: 'lower' },
+    ...(spec.tierLimits ?? []).map(({ tier, limits }) => ({
+      field: `spec.tierLimits of tier ${tier}`,
+      amounts: limits,
+      chosen: 'lower',
+    })),
+  ];
+  const notes = maps
+    .filter(({ amounts }) => hasGpuConflict(amounts))
+    .map(({ field, chosen }) => gpuConflictMessage(field, `the ${chosen} applies`));
+  return { ...IN_EFFECT, message: [IN_EFFECT.message, ...notes].join('; ') };
 }
 
 function tierRows(limits: TierAmounts, use: TierAmounts): NonNullable<QuotaStatus['tiers']> {

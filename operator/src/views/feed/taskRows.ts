@@ -6,6 +6,7 @@ import { type Sums, taskSums } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
+import { isLostWithNode } from '../../tasks/endCause.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import { taskRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
@@ -109,7 +110,7 @@ export class TaskRows {
   }
 
   #add(task: TaskView, sign: 1 | -1): void {
-    if (hasEnded(task.pod)) return;
+    if (hasEnded(task.pod) || isLostWithNode(task.pod)) return;
     this.#options.sums.add(task, taskSums(task, this.#used.get(task)), sign);
   }
 }

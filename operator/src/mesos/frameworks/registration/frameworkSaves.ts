@@ -4,6 +4,7 @@ import { add, sumOf } from '../../../../../common/model/resources.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
+import { isLostWithNode } from '../../../tasks/endCause.ts';
 import { taskViewOf } from '../../../tasks/taskView.ts';
 import type { OperationStatuses } from '../accept/operationStatuses.ts';
 import type { Tasks } from '../status/tasks.ts';
@@ -20,7 +21,7 @@ class HeldAmounts {
   observe({ kind, object: pod }: Pick<CacheEvent<Pod>, 'kind' | 'object'>, id: FrameworkId): void {
     const view = taskViewOf(pod);
     const held = this.#byFramework.get(id) ?? new Map<string, Resources>();
-    if (kind === 'deleted' || view.terminal) held.delete(view.key);
+    if (kind === 'deleted' || view.terminal || isLostWithNode(view.pod)) held.delete(view.key);
     else held.set(view.key, add(view.resources, view.revocable));
     if (held.size === 0) this.#byFramework.delete(id);
     else this.#byFramework.set(id, held);

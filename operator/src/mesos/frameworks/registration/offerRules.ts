@@ -6,6 +6,7 @@ import type {
   WireAttributeConstraint,
 } from '../../../../../common/schema/mesos/offerConstraints.ts';
 import { amountFromScalar } from '../../../../../common/schema/mesos/resource.ts';
+import { mesosNameOf } from '../../../../../common/schema/quantity.ts';
 import {
   type AttributeConstraint,
   type ConstraintPredicate,
@@ -68,7 +69,7 @@ function quantitiesOf(role: string, sets: Quantities): Result<readonly Resources
       const amount = amountFromScalar(name, value);
       if (amount === undefined)
         return refuse(`${where}: '${printable(name)}' must be a number of at least 0`);
-      amounts[name] = amount;
+      amounts[mesosNameOf(name)] = Math.max(amount, amounts[mesosNameOf(name)] ?? 0);
     }
     read.push(resources(amounts));
   }

@@ -8,6 +8,7 @@ import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { Node, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState, WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
+import { AGENT_UNREACHABLE } from '../../../tasks/endCause.ts';
 import type { Audience } from './audience.ts';
 import { stateFor } from './endings.ts';
 import type { PodWriter } from './podWriter.ts';
@@ -69,7 +70,7 @@ export class Reachability {
     // returns.
     if (!partitionAware && sinceMs !== undefined)
       writer.request(pod, {
-        kill: { graceSeconds: undefined, reason: 'its agent was unreachable' },
+        kill: { graceSeconds: undefined, reason: AGENT_UNREACHABLE },
       });
     if (!partitionAware && sinceMs === undefined) return;
     deliver(framework, {

@@ -1,0 +1,48 @@
+import type { Resources } from '../../../common/model/resources.ts';
+
+/** Why a reservation is not fully bound; `Bound` when it is. */
+export type BindReason =
+  | 'Bound'
+  | 'Expired'
+  | 'ParentMissing'
+  | 'ParentNotAbove'
+  | 'NoAgentMatches'
+  | 'LargerThanAgents'
+  | 'NotEnoughFree'
+  | 'AgentsClosed'
+  | 'AgentNotReady'
+  | 'AgentAway';
+
+/**
+ * The agents that a reservation is bound to. If there are fewer than wanted, `reason` explains why.
+ */
+export interface Binding {
+  readonly agents: readonly string[];
+  /** Resources bound on each of these agents. */
+  readonly resources: Resources;
+  /** The agents in `agents` that are gone but may come back. */
+  readonly missing: readonly { readonly name: string; readonly sinceMs: number }[];
+  readonly wanted: number;
+  readonly reason: BindReason;
+  readonly message: string;
+}
+
+export interface BindAgent {
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly total: Resources;
+  /** Why the agent takes no new reservation, as a CamelCase reason such as `NodeNotReady`. */
+  readonly closed?: string | undefined;
+  /** True if only tasks with tolerations can use the agent. Other agents are preferred. */
+  readonly isTainted?: boolean;
+  /** Resources used outside of reservations. */
+  readonly taken: Resources;
+  /** Resources that tasks use inside reservations, by the role of the task. */
+  readonly reservedUse?: readonly { readonly role: string; readonly resources: Resources }[];
+}
+
+/** How long a reservation stays bound to a missing agent, which may come back. */
+export const KEEP_MISSING_MS = 10 * 60_000;
+
+/** True if the agent's node is not ready. */
+export const isDown = (agent: BindAgent): boolean => agent.closed === 'NodeNotReady';

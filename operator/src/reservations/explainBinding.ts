@@ -1,0 +1,103 @@
+import { amountOf, fits, type Resources } from '../../../common/model/resources.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { formatQuantity } from '../../../common/schema/quantity.ts';
+import { type BindAgent, type Binding, isDown, KEEP_MISSING_MS } from './binding.ts';
+
+type Explanation = Pick<Binding, 'reason' | 'message'>;
+
+/** The result of a search for a reservation's agents. */
+interface AgentSearch extends Pick<Binding, 'agents' | 'missing' | 'wanted'> {
+  readonly spec: ReservationObject['spec'];
+  readonly needed: Resources;
+  readonly matching: readonly BindAgent[];
+  /** Matching agents that were skipped because they take no new reservation. */
+  readonly closed: readonly BindAgent[];
+  readonly nearest: NearestFit | undefined;
+}
+
+/** Maximum number of closed or dead agents that a message names. */
+const MAX_NAMED = 5;
+
+/** Returns the reason and message for the Ready condition of a reservation. */
+export function explainBinding(search: AgentSearch): Explanation {
+  const { spec, agents, missing, wanted, matching } = search;
+  if (agents.length < wanted) return shortfallMessage(search);
+  if (missing.length > 0) return missingAgentMessage(missing);
+  const down = matching.filter((agent) => isDown(agent) && agents.includes(agent.name));
+  if (down.length === 0) return { reason: 'Bound', message: `bound on ${agents.join(', ')}` };
+  const advice =
+    spec.agent === undefined ? ', or delete the Node to have another agent chosen' : '';
+  return {
+    reason: 'AgentNotReady',
+    message: `agent ${listed(down.map(({ name }) => name))} is not ready, so the resources reserved there cannot be used and count against no quota; repair the node${advice}`,
+  };
+}
+
+const listed = (names: readonly string[]): string =>
+  names.slice(0, MAX_NAMED).join(', ') +
+  (names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '');
+
+/** An agent that lacks resources for a reservation. */
+export interface NearestFit {
+  readonly agent: BindAgent;
+  readonly available: Resources;
+  readonly lack: Resources;
+}
+
+/** Returns the agent that lacks less. */
+export function nearer(
+  best: NearestFit | undefined,
+  next: NearestFit,
+  needed: Resources,
+): NearestFit {
+  const lacking = ({ lack }: NearestFit): number =>
+    Object.keys(lack).reduce((sum, name) => sum + amountOf(lack, name) / amountOf(needed, name), 0);
+  return best === undefined || lacking(next) < lacking(best) ? next : best;
+}
+
+function missingAgentMessage(missing: Binding['missing']): Explanation {
+  const names = missing.map((agent) => agent.name).join(', ');
+  return {
+    reason: 'AgentAway',
+    message: `agent ${names} is gone; if it does not return within ${KEEP_MISSING_MS / 60_000} minutes, another agent is chosen`,
+  };
+}
+
+function shortfallMessage(search: AgentSearch): Explanation {
+  const { spec, agents, wanted, matching, needed, nearest, closed } = search;
+  const within = spec.parent === undefined ? '' : ` on which spec.parent ${spec.parent} is bound`;
+  if (matching.length === 0) {
+    const what =
+      spec.agent === undefined
+        ? `spec.selector matches no agent${within}`
+        : `spec.agent ${spec.agent} is not an agent of this cluster${within}`;
+    return { reason: 'NoAgentMatches', message: what };
+  }
+  const soFar = `bound on ${agents.length} of ${wanted} agents; ${matching.length} match`;
+  const usable = closed.filter((agent) => fits(needed, agent.total));
+  if (closed.length > 0 && (nearest === undefined || usable.length > 0)) {
+    const others = nearest === undefined ? '' : ', and the others lack free resources';
+    return {
+      reason: 'AgentsClosed',
+      message: `${soFar}; no new reservation is bound on ${listed(closed.map(({ name, closed: why }) => `${name} (${why})`))}${others}; it is bound once a matching agent is open and has room`,
+    };
+  }
+  if (nearest === undefined)
+    return {
+      reason: 'NoAgentMatches',
+      message: `${soFar}; label more agents, or lower spec.count`,
+    };
+  const { agent, available, lack } = nearest;
+  const isTooLarge = !matching.some((candidate) => fits(needed, candidate.total));
+  const gap = Object.keys(lack)
+    .toSorted()
+    .map(
+      (name) =>
+        `${formatQuantity(name, amountOf(lack, name))} ${name} (has ${formatQuantity(name, amountOf(available, name))} free and unreserved of ${formatQuantity(name, amountOf(agent.total, name))})`,
+    )
+    .join(', ');
+  return {
+    reason: isTooLarge ? 'LargerThanAgents' : 'NotEnoughFree',
+    message: `${soFar}; the closest match, ${agent.name}, lacks ${gap}`,
+  };
+}
