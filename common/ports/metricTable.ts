@@ -105,6 +105,11 @@ export const OPERATOR_METRICS = {
 
   mezzo_guaranteed_cpu_cores: gauge('CPU guaranteed to all roles together.', NONE),
   mezzo_guaranteed_memory_bytes: gauge('Memory guaranteed to all roles together.', NONE),
+  mezzo_live_capacity_cpu_cores: gauge('Allocatable CPU of the agents that back guarantees.', NONE),
+  mezzo_live_capacity_memory_bytes: gauge(
+    'Allocatable memory of the agents that back guarantees.',
+    NONE,
+  ),
   mezzo_pending_tasks: gauge('Pending instances of jobs.', ['role', 'tier']),
   mezzo_pending_oldest_seconds: gauge('Longest current waiting time of any pending job.', [
     'role',
@@ -188,8 +193,14 @@ export const OPERATOR_METRICS = {
     JOB,
   ),
 
-  mezzo_agent_capacity_cpu_cores: gauge('Allocatable CPU of an agent.', AGENT),
-  mezzo_agent_capacity_memory_bytes: gauge('Allocatable memory of an agent.', AGENT),
+  mezzo_agent_capacity_cpu_cores: gauge(
+    'Allocatable CPU of an agent; 0 while its node is not ready.',
+    AGENT,
+  ),
+  mezzo_agent_capacity_memory_bytes: gauge(
+    'Allocatable memory of an agent; 0 while its node is not ready.',
+    AGENT,
+  ),
   mezzo_agent_allocated_cpu_cores: gauge('CPU of the live tasks on an agent.', AGENT),
   mezzo_agent_allocated_memory_bytes: gauge('Memory of the live tasks on an agent.', AGENT),
   mezzo_agent_used_cpu_cores: gauge('CPU used by the tasks on an agent.', AGENT),

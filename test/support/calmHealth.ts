@@ -6,6 +6,7 @@ export const CALM_CLUSTER: ClusterHealth = {
   waiting: [],
   owedTasks: new Map(),
   guaranteed: {},
+  liveCapacity: {},
   missedRuns: [],
   heldTasks: 0,
   silentAgents: 0,

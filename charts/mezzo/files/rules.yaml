@@ -131,15 +131,15 @@ groups:
         expr: >-
           max without (instance, pod, container, endpoint, service, job, namespace) (
             (
-              (mezzo_guaranteed_cpu_cores > on (instance) group_left sum by (instance) (mezzo_agent_capacity_cpu_cores))
-              or (mezzo_guaranteed_memory_bytes > on (instance) group_left sum by (instance) (mezzo_agent_capacity_memory_bytes))
+              (mezzo_guaranteed_cpu_cores > mezzo_live_capacity_cpu_cores)
+              or (mezzo_guaranteed_memory_bytes > mezzo_live_capacity_memory_bytes)
             ) and on (instance) (mezzo_leader == 1)
           )
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: More is guaranteed to roles than all agents have.
+          summary: More is guaranteed to roles than the live agents have.
           description: >-
             The guarantees of all roles add up to more than the agents have: if all roles use theirs,
             some get less.

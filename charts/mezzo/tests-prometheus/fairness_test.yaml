@@ -19,9 +19,8 @@ tests:
       - {series: 'mezzo_pending_tasks{instance="a",role="closed",tier="preemptible"}', values: '2x130'}
       - {series: 'mezzo_guaranteed_cpu_cores{instance="a"}', values: '8x130'}
       - {series: 'mezzo_guaranteed_memory_bytes{instance="a"}', values: '0x130'}
-      - {series: 'mezzo_agent_capacity_cpu_cores{instance="a",agent="n1"}', values: '4x130'}
-      - {series: 'mezzo_agent_capacity_cpu_cores{instance="a",agent="n2"}', values: '4x130'}
-      - {series: 'mezzo_agent_capacity_memory_bytes{instance="a",agent="n1"}', values: '100x130'}
+      - {series: 'mezzo_live_capacity_cpu_cores{instance="a"}', values: '8x130'}
+      - {series: 'mezzo_live_capacity_memory_bytes{instance="a"}', values: '100x130'}
       - {series: 'mezzo_offers_total{instance="a",framework="f",event="expired"}', values: '1x130'}
       - {series: 'mezzo_preemptions_total{instance="a",phase="Completed"}', values: '0+1x130'}
     alert_rule_test:
@@ -83,15 +82,15 @@ tests:
       - {series: 'mezzo_leader{instance="a"}', values: '1x60'}
       - {series: 'mezzo_guaranteed_cpu_cores{instance="a",job="m"}', values: '4x60'}
       - {series: 'mezzo_guaranteed_memory_bytes{instance="a",job="m"}', values: '300x60'}
-      - {series: 'mezzo_agent_capacity_cpu_cores{instance="a",job="m",agent="n1"}', values: '4x60'}
-      - {series: 'mezzo_agent_capacity_memory_bytes{instance="a",job="m",agent="n1"}', values: '200x30 400x30'}
+      - {series: 'mezzo_live_capacity_cpu_cores{instance="a",job="m"}', values: '4x60'}
+      - {series: 'mezzo_live_capacity_memory_bytes{instance="a",job="m"}', values: '200x30 400x30'}
     alert_rule_test:
       - eval_time: 20m
         alertname: GuaranteesAboveCapacity
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: More is guaranteed to roles than all agents have.
+              summary: More is guaranteed to roles than the live agents have.
               description: 'The guarantees of all roles add up to more than the agents have: if all roles use theirs, some get less.'
               runbook: docs/runbooks/GuaranteesAboveCapacity.md
       - {eval_time: 45m, alertname: GuaranteesAboveCapacity, exp_alerts: []}

@@ -40,6 +40,16 @@ const role = fc.constantFrom(...ROLES);
 const framework = fc.constantFrom('F1', 'F2', 'F3').map(frameworkId);
 const agentName = fc.constantFrom('A1', 'A2', 'A3').map(agentId);
 
+const TAINTS = [{ key: 'team', effect: 'NoSchedule' }] as const;
+/** Dead, at its Pod limit, cordoned, and twice tainted. */
+const AGENT_STATES: readonly Pick<AllocatorAgent, 'schedulable' | 'backing' | 'taints'>[] = [
+  { schedulable: false },
+  { schedulable: false, backing: 'untainted' },
+  { schedulable: false, backing: 'none', taints: TAINTS },
+  { schedulable: false, backing: 'tainted', taints: TAINTS },
+  { schedulable: false, backing: 'tainted', taints: TAINTS },
+];
+
 const agents: fc.Arbitrary<readonly AllocatorAgent[]> = fc
   .uniqueArray(
     fc.record({
@@ -51,14 +61,15 @@ const agents: fc.Arbitrary<readonly AllocatorAgent[]> = fc
         { maxLength: 2 },
       ),
       attributes: fc.constant({}),
-      schedulable: fc.nat(9).map((tenth) => tenth > 0),
+      state: fc.nat(9).map((tenth) => AGENT_STATES[tenth] ?? { schedulable: true }),
       hasGpus: fc.constant(false),
     }),
     { selector: (agent) => agent.id, minLength: 1, maxLength: 3 },
   )
   .map((list) =>
-    list.map((agent) => ({
+    list.map(({ state, ...agent }) => ({
       ...agent,
+      ...state,
       reservations: agent.reservations.map((reservation, index) => ({
         ...reservation,
         reservationId: `${agent.id}-${index}`,
@@ -92,6 +103,7 @@ const frameworks: fc.Arbitrary<readonly AllocatorFramework[]> = fc.uniqueArray(
     suppressedRoles: fc.oneof(fc.constant([]), fc.array(role, { maxLength: 1 })),
     active: fc.nat(9).map((tenth) => tenth > 0),
     capabilities: fc.record({ revocable: fc.boolean(), gpu: fc.constant(true) }),
+    tolerations: fc.subarray(ROLES.map((path) => ({ role: path, key: 'team' }))),
   }),
   { selector: (entry) => entry.id, minLength: 1, maxLength: 3 },
 );

@@ -1,37 +1,27 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import {
-  add,
-  amountOf,
-  max,
-  type Resources,
-  subtract,
-  sumOf,
-} from '../../../common/model/resources.ts';
-import {
-  comparePaths,
-  isAllocatableTo,
-  parentPath,
-  pathAndAncestors,
-} from '../../../common/model/rolePaths.ts';
+import { amountOf, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { keptOnTainted } from './backing.ts';
 import { chargeReservations } from './chargeReservations.ts';
 import { consumptionOf, type RoleConsumption } from './quotaCheck.ts';
-import type { AllocatorSnapshot, RoleSpec } from './types.ts';
+import type { AllocatorSnapshot, Backing } from './types.ts';
+import { guaranteedRoles, UnmetResource } from './unmetGuarantees.ts';
 
-/**
- * The consumption of each role, and the cluster's free resources that are neither reserved nor
- * held.
- */
+/** The consumption of each role, and the free resources that are neither reserved nor held. */
 export interface ClusterRoom {
   readonly consumption: RoleConsumption;
+  /** Free resources of the untainted agents. */
   readonly free: Resources;
+  /** Free resources of the tainted agents, and the result of `excessGuarantees`. */
+  readonly tainted?: { readonly free: Resources; readonly excess: Resources } | undefined;
 }
 
-/** A guarantee that the cluster could no longer meet. */
+/** A guarantee that could no longer be met. */
 export interface GuaranteeHold {
   readonly role: RolePath;
   readonly resource: string;
-  /** The amount still needed to meet the role's guarantee. */
-  readonly lacking: number;
+  /** Set if the guarantee needs room below this role's limit, and not free capacity. */
+  readonly limitOf?: string;
 }
 
 /**
@@ -57,72 +47,89 @@ export function clusterRoomOf(snapshot: AllocatorSnapshot): ClusterRoom {
 }
 
 /**
- * Checks whether another role's guarantee prevents `role` from taking `extra`, even if an agent has
- * that much free. Returns the blocking guarantee, or null. Amounts covered by the role's own
- * guarantee or an ancestor's are always allowed. Offers follow the same rule
- * (`QuotaColumns.heldFrom`).
+ * Checks whether another role's guarantee prevents `role` from taking `extra` on an agent of the
+ * group `backing`, even if the agent has that much free. Returns the blocking guarantee, or null.
+ * Amounts covered by the role's own guarantee or an ancestor's are always allowed. Offers follow
+ * the same rule (`QuotaColumns` and `Headroom`).
+ * Does not: check the limits themselves.
  */
 export function blockingGuarantee(
-  { consumption: { roles, consumed }, free }: ClusterRoom,
+  room: ClusterRoom,
   role: RolePath,
   extra: Resources,
+  backing: Backing = 'untainted',
 ): GuaranteeHold | null {
-  const names = Object.keys(extra).filter((name) =>
-    roles.some((spec) => amountOf(spec.guarantees, name) > 0),
-  );
-  if (names.length === 0) return null;
-  const charged = new Map(consumed);
-  for (const path of pathAndAncestors(role))
-    charged.set(path, add(consumed.get(path) ?? {}, extra));
-  const before = unmetGuarantees(roles, consumed);
-  const after = unmetGuarantees(roles, charged);
-  for (const name of names.toSorted(comparePaths)) {
-    const own = amountOf(before, name) - amountOf(after, name);
-    const left = amountOf(free, name) - amountOf(extra, name);
-    if (amountOf(extra, name) > own && amountOf(after, name) > left)
-      return largestUnmetGuarantee(roles, charged, role, name);
+  const { resourceNames } = guaranteedRoles(room.consumption.roles);
+  if (resourceNames.size === 0) return null;
+  for (const resource of Object.keys(extra).toSorted(comparePaths)) {
+    if (!resourceNames.has(resource)) continue;
+    const amount = amountOf(extra, resource);
+    const { claim, unmet, holder, belowLimit } = standingOf(room.consumption, role, resource);
+    if (amount <= claim || holder === undefined) continue;
+    if (belowLimit !== undefined && amount > belowLimit.room)
+      return { role: belowLimit.holder, resource, limitOf: belowLimit.limitOf };
+    if (amount > leftIn(backing, room, resource, unmet)) return { role: holder, resource };
   }
   return null;
 }
 
-function largestUnmetGuarantee(
-  roles: readonly RoleSpec[],
-  consumed: ReadonlyMap<string, Resources>,
-  asking: RolePath,
-  resource: string,
-): GuaranteeHold | null {
-  const lackOf = ({ path, guarantees }: RoleSpec): number =>
-    amountOf(guarantees, resource) - amountOf(consumed.get(path) ?? {}, resource);
-  const [largest] = roles
-    .filter((spec) => lackOf(spec) > 0 && !isAllocatableTo(spec.path, asking))
-    .toSorted((left, right) => lackOf(right) - lackOf(left) || comparePaths(left.path, right.path));
-  return largest === undefined ? null : { role: largest.path, resource, lacking: lackOf(largest) };
+/** Returns how much of a resource is free in a group of agents and not kept for `unmet`. */
+function leftIn(backing: Backing, room: ClusterRoom, resource: string, unmet: number): number {
+  const untaintedFree = amountOf(room.free, resource);
+  if (backing === 'untainted') return untaintedFree - unmet;
+  if (backing === 'none' || room.tainted === undefined) return Number.POSITIVE_INFINITY;
+  const kept = keptOnTainted(unmet, untaintedFree, amountOf(room.tainted.excess, resource));
+  return kept > 0 ? amountOf(room.tainted.free, resource) - kept : Number.POSITIVE_INFINITY;
 }
 
-/**
- * Returns the sum of unmet guarantees. A role's guarantee overlaps with its sub-roles' guarantees,
- * so only the larger of the two amounts counts.
- */
-export function unmetGuarantees(
-  roles: readonly RoleSpec[],
-  consumed: ReadonlyMap<string, Resources>,
-): Resources {
-  const below = new Map<string | undefined, Resources>();
-  const paths = new Set(roles.flatMap((role) => pathAndAncestors(role.path)));
-  const deepestFirst = [...paths].toSorted(
-    (left, right) => right.split('/').length - left.split('/').length,
-  );
-  const specs = new Map<string, RoleSpec>(roles.map((role) => [role.path, role]));
-  for (const path of deepestFirst) {
-    const spec = specs.get(path);
-    const own = subtract(spec?.guarantees ?? {}, consumed.get(path) ?? {});
-    let unmet = max(own, below.get(path) ?? {});
-    for (const name in spec?.limits ?? {}) {
-      const room = amountOf(spec?.limits ?? {}, name) - amountOf(consumed.get(path) ?? {}, name);
-      if (amountOf(unmet, name) > room) unmet = { ...unmet, [name]: Math.max(0, room) };
+/** What guarantees mean for one role and one resource, on any agent. */
+interface Standing {
+  /** The amount that the role's own guarantee or an ancestor's still covers. */
+  claim: number;
+  /** The sum of the unmet guarantees of other roles, and the role with the largest of them. */
+  unmet: number;
+  holder?: RolePath;
+  /** The least room that other roles' guarantees leave below a limit that they share. */
+  belowLimit?: { readonly room: number; readonly limitOf: string; readonly holder: RolePath };
+}
+
+/** Callers check one consumption on thousands of agents, so each standing is computed once. */
+const standings = new WeakMap<
+  RoleConsumption['consumed'],
+  { readonly roles: RoleConsumption['roles']; readonly byKey: Map<string, Standing> }
+>();
+
+function standingOf(consumption: RoleConsumption, role: RolePath, resource: string): Standing {
+  const { roles, consumed } = consumption;
+  const cached = standings.get(consumed);
+  const byKey = cached?.roles === roles ? cached.byKey : new Map<string, Standing>();
+  if (byKey !== cached?.byKey) standings.set(consumed, { roles, byKey });
+  const key = `${role} ${resource}`;
+  const standing = byKey.get(key) ?? readStanding(new UnmetResource(consumption, resource), role);
+  byKey.set(key, standing);
+  return standing;
+}
+
+/** Walks from the role to the top, and adds the unmet guarantees that branch off at each level. */
+function readStanding(figures: UnmetResource, role: RolePath): Standing {
+  const standing: Standing = { claim: 0, unmet: 0 };
+  let room = Number.POSITIVE_INFINITY;
+  let largest = 0;
+  let below: string | undefined;
+  for (const path of [...pathAndAncestors(role), undefined]) {
+    for (const child of figures.childrenOf(path)) {
+      const unmet = child === below ? 0 : figures.of(child);
+      standing.unmet += unmet;
+      if (unmet > largest) [largest, standing.holder] = [unmet, figures.holderIn(child)];
     }
-    const parent = parentPath(path);
-    below.set(parent, add(below.get(parent) ?? {}, unmet));
+    if (path === undefined) break;
+    const { unmet, holder } = standing;
+    standing.claim = Math.max(standing.claim, Math.min(figures.guaranteeLeft(path) - unmet, room));
+    const left = figures.limitLeft(path) - unmet;
+    if (left < room && holder !== undefined)
+      standing.belowLimit = { room: left, limitOf: path, holder };
+    room = Math.min(room, left);
+    below = path;
   }
-  return below.get(undefined) ?? {};
+  return standing;
 }

@@ -26,6 +26,7 @@ import type {
   PlannedOffer,
   RoleSpec,
 } from './types.ts';
+import { sumOfGuarantees } from './unmetGuarantees.ts';
 
 /** The amount by which a role exceeds its limits. */
 export interface OverLimit {
@@ -170,8 +171,10 @@ export class IncrementalAllocator {
       dropRole(core, path);
       this.#roles.delete(path);
     }
-    if (isChanged) core.dueAll();
-    return isChanged;
+    if (!isChanged) return false;
+    core.ledger.headroom.setGuaranteed(sumOfGuarantees(specs));
+    core.dueAll();
+    return true;
   }
 
   setFramework(framework: AllocatorFramework): void {

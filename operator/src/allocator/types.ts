@@ -16,6 +16,12 @@ export interface AgentReservation {
   readonly volume?: { readonly shared: boolean };
 }
 
+/**
+ * The group of agents in which an agent backs guarantees. `none` is for agents that take no new
+ * tasks until they are repaired or reopened.
+ */
+export type Backing = 'untainted' | 'tainted' | 'none';
+
 /** One node as the allocator sees it. */
 export interface AllocatorAgent {
   readonly id: AgentId;
@@ -24,6 +30,8 @@ export interface AllocatorAgent {
    * headroom.
    */
   readonly total: Resources;
+  /** Capacity before non-Mezzo Pods are subtracted. Default: `total`. */
+  readonly allocatable?: Resources;
   /** Revocable capacity, which may be reclaimed at any time; not part of `total`. */
   readonly revocable: Resources;
   readonly reservations: readonly AgentReservation[];
@@ -44,6 +52,8 @@ export interface AllocatorAgent {
    * taints still get offers for the agent.
    */
   readonly taints?: readonly Taint[];
+  /** Default: `untainted` if the agent is schedulable, `tainted` if it has `taints`, else `none`. */
+  readonly backing?: Backing;
   /** Agents with GPUs are hidden from frameworks without the `gpu` capability. */
   readonly hasGpus: boolean;
 }
@@ -103,7 +113,16 @@ export interface AllocatorFramework {
   /** Offer constraints per role. They restrict which agents may be offered. */
   readonly constraints?: Readonly<Record<string, RoleConstraints>>;
   /** The node taints that the framework's tasks tolerate. */
-  readonly tolerations?: readonly Toleration[];
+  readonly tolerations?: readonly RoleToleration[];
+}
+
+/**
+ * A toleration of a framework's tasks in one role. An offer counts towards the role's guarantee, so
+ * a role must not be offered an agent that only the tasks of another role can use.
+ */
+export interface RoleToleration extends Toleration {
+  /** Default: every role of the framework. */
+  readonly role?: RolePath;
 }
 
 /**

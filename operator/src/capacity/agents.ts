@@ -11,7 +11,8 @@ import { type Taint, type Toleration, tolerates } from '../../../common/model/ta
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseCount, resourcesFromKube } from '../../../common/schema/quantity.ts';
-import type { AgentReservation, AllocatorAgent } from '../allocator/types.ts';
+import type { AgentReservation, AllocatorAgent, Backing } from '../allocator/types.ts';
+import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, type TaskView } from '../tasks/taskView.ts';
 import { hardwareLabels } from './hardwareLabels.ts';
@@ -65,12 +66,14 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   return {
     id,
     total,
+    allocatable: capacity,
     revocable: subtract(revocableOf(input), sumOf(lost.map((task) => task.revocable))),
     ...splitReservations(input, lost),
     attributes: attributesOf(input.node, input.agent),
     schedulable: reason === undefined,
     ...(reason === undefined ? {} : { unschedulableReason: reason }),
     ...(isTolerable(reason) ? { taints: closingTaints(input.node) } : {}),
+    backing: nodeBacking(input.node, input.agent, input.inMaintenance),
     hasGpus: amountOf(capacity, 'gpus') > 0,
   };
 }
@@ -158,6 +161,34 @@ const isTolerable = (fault: string | undefined): boolean =>
 
 const closingTaints = (node: Node): readonly Taint[] =>
   taintsOf(node).filter((taint) => taint.effect !== 'PreferNoSchedule');
+
+/** Kubernetes sets taints with this prefix on nodes that are cordoned or unhealthy. */
+const CONDITION_TAINT = 'node.kubernetes.io/';
+
+/**
+ * Returns the group in which a node backs guarantees. A node that is only full or suspect stays in
+ * its group, so that guarantees do not move to tainted nodes for a moment.
+ */
+function nodeBacking(node: Node, agent: AgentObject | undefined, inMaintenance: boolean): Backing {
+  const fault = nodeFault(node, agent);
+  if (inMaintenance || (fault !== undefined && fault !== 'NodeTainted')) return 'none';
+  if (fault === undefined) return 'untainted';
+  return closingTaints(node).some(({ key }) => key.startsWith(CONDITION_TAINT))
+    ? 'none'
+    : 'tainted';
+}
+
+/** Returns the allocatable capacity of the live agents, which are those that back guarantees. */
+export function liveCapacity(
+  { nodes, agents }: Pick<World, 'nodes' | 'agents'>,
+  inMaintenance: ReadonlySet<string>,
+): Resources {
+  const isLive = (node: Node): boolean => {
+    const { name } = node.metadata;
+    return nodeBacking(node, agents.get({ name }), inMaintenance.has(name)) !== 'none';
+  };
+  return sumOf(nodes.list().filter(isLive).map(nodeCapacity));
+}
 
 function unschedulableReason(input: AgentInput, id: AgentId): string | undefined {
   const fault = nodeFault(input.node, input.agent);

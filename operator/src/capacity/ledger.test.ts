@@ -90,6 +90,16 @@ const seen = (more: Partial<AgentInput> = {}) =>
   });
 
 describe('a node as the allocator sees it', () => {
+  test('backs guarantees with all its capacity while other Pods fill it, but not in maintenance', () => {
+    const ledger = ledgerOf(
+      ['a', 'b', 'c'].map((name) => foreign(name, '1')),
+      [],
+    );
+    const full = { schedulable: false, backing: 'untainted', allocatable: { cpus: 4000 } };
+    expect(seen({ ledger })).toMatchObject(full);
+    expect(seen({ node: tainted('NoSchedule') }).backing).toBe('tainted');
+    expect(seen({ inMaintenance: true }).backing).toBe('none');
+  });
   test('has its allocatable resources minus the requests of Pods that are not Mezzo tasks', () => {
     expect(seen({ ledger: ledgerOf([foreign('dns', '500m')], []) })).toMatchObject({
       id: 'node-1',

@@ -1,6 +1,6 @@
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
-import { isWithin } from '../../../common/model/rolePaths.ts';
+import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
 import type { RoleSpec, TierAmounts } from '../allocator/types.ts';
@@ -11,6 +11,8 @@ export interface RoleTable {
   readonly specs: readonly RoleSpec[];
   readonly roleOf: ReadonlyMap<RolePath, RoleObject>;
   readonly quotaOf: ReadonlyMap<RolePath, QuotaObject>;
+  /** Paths that have a Quota but no Role at or below them. These quotas hold no guarantee. */
+  readonly withoutRole: ReadonlySet<string>;
   /**
    * Maps each shadowed object to the name of the object that shadows it. A shadowed object has no
    * effect, because an older object has the same path.
@@ -63,13 +65,16 @@ function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]
   const roleOf = firstByPath(roles, (role) => role.spec.path, 'Role', shadowed);
   const quotaOf = firstByPath(quotas, (quota) => quota.spec.role, 'Quota', shadowed);
   const paths = new Set<RolePath>([DEFAULT_ROLE, ...roleOf.keys(), ...quotaOf.keys()]);
+  const known = new Set([DEFAULT_ROLE, ...roleOf.keys()].flatMap((path) => pathAndAncestors(path)));
+  const withoutRole = new Set([...quotaOf.keys()].filter((path) => !known.has(path)));
   const specs = [...paths].toSorted().map((path) => ({
     path,
     weightMilli: Math.round((roleOf.get(path)?.spec.weight ?? 1) * 1000),
     ...(roleOf.get(path)?.spec.sorter === 'random' ? { sorter: 'random' as const } : {}),
     ...quotaInEffect(quotaOf.get(path)),
+    ...(withoutRole.has(path) ? { guarantees: {} } : {}),
   }));
-  return { specs, roleOf, quotaOf, shadowed };
+  return { specs, roleOf, quotaOf, withoutRole, shadowed };
 }
 
 /** The amounts of a quota, as the allocator applies them. */

@@ -11,7 +11,7 @@ import { AGENT_GATE } from '../../../common/model/labels.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
-import { AGENTS, QUOTAS, type QuotaObject } from '../../../common/schema/mezzoKinds.ts';
+import { AGENTS, QUOTAS, type QuotaObject, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { NO_METRICS, nodeOf, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
@@ -373,6 +373,7 @@ describe('offers', () => {
     const f = join('f');
     await clock.advance(10);
     expect(f.offers).toHaveLength(1);
+    all.make(ROLES, 'batch', { path: 'batch' });
     all.make(QUOTAS, 'batch', { role: 'batch', guarantees: { cpus: '5' }, force: true });
     loop.trigger();
     await clock.advance(10);

@@ -1,7 +1,6 @@
 import { type FrameworkId, JOBS_FRAMEWORK, type RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
-import type { Toleration } from '../../../common/model/taints.ts';
-import type { AllocatorFramework } from '../allocator/types.ts';
+import type { AllocatorFramework, RoleToleration } from '../allocator/types.ts';
 import type { OfferReasonsInput } from './decideOfferReasons.ts';
 import type { FrameworkCallbacks, FrameworkRegistration } from './types.ts';
 
@@ -17,7 +16,7 @@ interface ConnectedFramework {
   suppressed: Set<RolePath>;
   /** Subscribed roles that the framework may not use at the moment. */
   closed: readonly RolePath[];
-  tolerations: readonly Toleration[];
+  tolerations: readonly RoleToleration[];
 }
 
 /** The frameworks that are connected now. */
@@ -58,7 +57,7 @@ export class ConnectedFrameworks {
     return new Set(before.filter((role) => !found.suppressed.has(role)));
   }
 
-  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
+  tolerate(framework: FrameworkId, tolerations: readonly RoleToleration[]): void {
     const found = this.#connected.get(framework);
     if (found === undefined) return;
     found.tolerations = tolerations;

@@ -328,6 +328,26 @@ describe('a quota', () => {
       '1-2 GuaranteeRaised',
     ]);
   });
+  test.each([
+    { cpus: 1500, gone: ['1-1 GuaranteeRaised'] },
+    { cpus: 5000, gone: ['1-1 GuaranteeRaised', '1-2 GuaranteeRaised'] },
+  ])(
+    'rescinds offers of tainted agents only if the others are too small for $cpus',
+    ({ cpus, gone }) => {
+      const cluster = { agents: { a: 4000, t: 4000 }, tainted: ['t'], tolerant: true };
+      const offers = [
+        offer('1-1', 'a', { cpus: 4000 }),
+        offer('1-2', 't', { cpus: 4000 }, { at: 2 }),
+      ];
+      const found = rescinded({
+        ...cluster,
+        before: cluster,
+        guarantees: { ops: { cpus } },
+        offers,
+      });
+      expect(found.toSorted()).toEqual(gone);
+    },
+  );
   test('rescinds no offer when its guarantee is unchanged', () => {
     const guarantees = { ops: { cpus: 1500 } };
     expect(rescinded({ before: { guarantees }, guarantees, offers: others })).toEqual([]);

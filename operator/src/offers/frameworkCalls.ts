@@ -1,9 +1,9 @@
 import type { FrameworkId, OfferId, RolePath } from '../../../common/model/ids.ts';
 import { isEmpty, type Resources } from '../../../common/model/resources.ts';
-import type { Toleration } from '../../../common/model/taints.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { type OutstandingOffer, refusalSentence } from '../allocator/offerBook.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
+import type { RoleToleration } from '../allocator/types.ts';
 import type { PodPlaces } from '../capacity/podPlaces.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import type { CycleParts } from './cycleParts.ts';
@@ -52,7 +52,7 @@ export class FrameworkCalls implements Scheduling {
     this.#loop.trigger();
   }
 
-  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
+  tolerate(framework: FrameworkId, tolerations: readonly RoleToleration[]): void {
     this.#parts.connected.tolerate(framework, tolerations);
     this.#loop.trigger();
   }

@@ -10,10 +10,12 @@ import {
 } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { tolerates } from '../../../common/model/taints.ts';
-import { unmetGuarantees } from '../allocator/guaranteeCheck.ts';
+import { excessGuarantees, freeBackingOf, keptOnTainted } from '../allocator/backing.ts';
 import type { OverLimit } from '../allocator/incrementalAllocator.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { Allocation, AllocatorSnapshot, RoleSpec } from '../allocator/types.ts';
+import { tolerationsIn } from '../allocator/tolerationsIn.ts';
+import type { Allocation, AllocatorSnapshot, Backing, RoleSpec } from '../allocator/types.ts';
+import { unmetGuarantees } from '../allocator/unmetGuarantees.ts';
 
 /**
  * Rules that find offers for resources that are no longer available. Each rule gets the offers
@@ -30,12 +32,11 @@ export function onClosedAgents(
   offers: readonly OutstandingOffer[],
 ): readonly OutstandingOffer[] {
   const agents = new Map(snapshot.agents.map((agent) => [agent.id, agent]));
-  const isOpen = ({ agent, framework }: OutstandingOffer): boolean => {
+  const isOpen = ({ agent, framework, role }: OutstandingOffer): boolean => {
     const { schedulable = false, taints } = agents.get(agent) ?? {};
     if (schedulable || taints === undefined) return schedulable;
-    const { tolerations = [] } =
-      snapshot.frameworks.find((candidate) => candidate.id === framework) ?? {};
-    return tolerates(tolerations, taints);
+    const owner = snapshot.frameworks.find((candidate) => candidate.id === framework);
+    return tolerates(tolerationsIn(owner, role), taints);
   };
   return offers.filter((offer) => !isOpen(offer));
 }
@@ -167,19 +168,31 @@ export function blockingGuarantees(
   offers: readonly OutstandingOffer[],
 ): readonly OutstandingOffer[] {
   const consumed = consumedWith(snapshot, offers);
-  let missing = subtract(
-    unmetGuarantees(snapshot.roles, consumed),
-    freeUnreserved(snapshot, offers),
-  );
-  const gone: OutstandingOffer[] = [];
+  const unmet = unmetGuarantees(snapshot.roles, consumed);
   const specs = new Map<string, RoleSpec>(snapshot.roles.map((role) => [role.path, role]));
-  for (const offer of offers) {
-    if (isEmpty(missing)) break;
-    const counted = unreservedPart(offer);
-    if (!touches(counted, missing) || isOwed(offer, missing, specs, consumed)) continue;
-    gone.push(offer);
-    missing = subtract(missing, counted);
-  }
+  const gone: OutstandingOffer[] = [];
+  /** Rescinds offers in one group of agents until `kept` is free. Returns what is free then. */
+  const release = (backing: Backing, kept: Resources): Resources => {
+    const agents = snapshot.agents.filter((agent) => freeBackingOf(agent) === backing);
+    const ids = new Set(agents.map((agent) => agent.id));
+    let free = freeUnreserved({ ...snapshot, agents }, offers);
+    for (const offer of offers.filter(({ agent }) => ids.has(agent))) {
+      const missing = subtract(kept, free);
+      if (isEmpty(missing)) break;
+      const counted = unreservedPart(offer);
+      if (!touches(counted, missing) || isOwed(offer, missing, specs, consumed)) continue;
+      gone.push(offer);
+      free = add(free, counted);
+    }
+    return free;
+  };
+  const untaintedFree = release('untainted', unmet);
+  const beyond = excessGuarantees(snapshot);
+  const kept = Object.entries(unmet).map(([name, amount]) => [
+    name,
+    keptOnTainted(amount, amountOf(untaintedFree, name), amountOf(beyond, name)),
+  ]);
+  release('tainted', Object.fromEntries(kept));
   return gone;
 }
 
@@ -204,17 +217,15 @@ function freeUnreserved(
 ): Resources {
   const taken = Map.groupBy([...nonOfferAllocations(snapshot), ...offers], (entry) => entry.agent);
   return sumOf(
-    snapshot.agents
-      .filter((agent) => agent.schedulable)
-      .map((agent) =>
-        subtract(
-          agent.total,
-          sumOf([
-            ...agent.reservations.map((reservation) => reservation.resources),
-            ...(taken.get(agent.id) ?? []).map(beyondHold),
-          ]),
-        ),
+    snapshot.agents.map((agent) =>
+      subtract(
+        agent.total,
+        sumOf([
+          ...agent.reservations.map((reservation) => reservation.resources),
+          ...(taken.get(agent.id) ?? []).map(beyondHold),
+        ]),
       ),
+    ),
   );
 }
 

@@ -1,12 +1,12 @@
 import type { AgentId, FrameworkId, OfferId, RolePath, TaskId } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
-import type { Toleration } from '../../../common/model/taints.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { RoleConstraints } from '../allocator/offerConstraints.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
+import type { RoleToleration } from '../allocator/types.ts';
 import type { PodPlaces } from '../capacity/podPlaces.ts';
 import type { SeenCluster } from '../placement/podRules/seen.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
@@ -152,10 +152,10 @@ export interface Scheduling {
   /** Replaces roles and capabilities; offers of roles no longer listed are rescinded. */
   update(framework: FrameworkRegistration): void;
   /**
-   * Sets the node taints that the framework's tasks tolerate. A newly registered framework
-   * tolerates none.
+   * Sets the node taints that the framework's tasks tolerate in each role. A newly registered
+   * framework tolerates none.
    */
-  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void;
+  tolerate(framework: FrameworkId, tolerations: readonly RoleToleration[]): void;
   /**
    * Sets the roles in which the framework gets no offers, and rescinds its outstanding offers in
    * them. A newly registered framework has no closed roles.

@@ -89,8 +89,8 @@ export class JobPlaces<H extends Host> {
     }
   }
 
-  /** Places the task on the best host and returns that host. */
-  take(task: PendingTask): H | undefined {
+  /** Places the task on the best host that `isAllowed` accepts, and returns that host. */
+  take(task: PendingTask, isAllowed?: (host: H) => boolean): H | undefined {
     const { rules } = this.#context;
     if (rules?.hasMovingPreferences === true)
       for (const place of this.#places)
@@ -99,7 +99,8 @@ export class JobPlaces<H extends Host> {
     for (const place of this.#places) {
       if (best !== undefined && !this.#isBetter(place, best)) continue;
       const host = place.holds ? withoutHolds(place.host, place.holds, task) : place.host;
-      if (failedCheck(host, this.#context, PER_TASK) === undefined) best = place;
+      const fits = failedCheck(host, this.#context, PER_TASK) === undefined;
+      if (fits && isAllowed?.(place.host) !== false) best = place;
     }
     if (best === undefined) return undefined;
     this.#simulation.place(this.group, best.host);

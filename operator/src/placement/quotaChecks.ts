@@ -9,26 +9,24 @@ import {
   type Resources,
   shortfall,
   subtract,
-  sumOf,
 } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
+import { freeBackingOf } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
 import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
 import { type TierTask, tierExcess } from '../allocator/tierCheck.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../allocator/types.ts';
 import { type KeptRoom, withKeptRoom } from '../capacity/keptRoom.ts';
-import { roomFor } from '../capacity/roomFor.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
 import { clusterFigures } from './clusterFigures.ts';
 import type { AgentHost, Sentence } from './fitChecks.ts';
+import { type FreeRoom, freeAfter, freeRoomOf } from './freeRoom.ts';
 
-/** The inputs of the quota checks. */
-export interface QuotaUse extends RoleConsumption {
+/** The inputs of the quota checks. Only the guarantee check needs the free resources. */
+export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
   /** Headroom that updates have set aside for a rollback. It counts as consumed for other jobs. */
   readonly kept: readonly KeptRoom[];
-  /** Free resources of all schedulable agents. Only the guarantee check needs them. */
-  readonly free?: Resources;
 }
 
 /**
@@ -43,7 +41,7 @@ export type QuotaVeto = {
 
 interface QuotaRequest
   extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable'> {
-  /** The agent on which the task would run. */
+  /** Where the task would run. If unset, only the vetoes that apply on every agent are found. */
   readonly agent?: AllocatorAgent;
   /** The part of `resources` that would come from reservations. */
   readonly reserved?: Resources;
@@ -65,16 +63,9 @@ export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup)
 
 /** Returns the quota usage in a snapshot. Offers do not count, because they can be rescinded. */
 export function quotaUseOf(snapshot: AllocatorSnapshot, kept: readonly KeptRoom[]): QuotaUse {
-  const { consumption, roomOn } = clusterFigures(snapshot);
+  const { consumption } = clusterFigures(snapshot);
   const hasGuarantees = snapshot.roles.some(({ guarantees }) => !isEmpty(guarantees));
-  const free = (hasGuarantees ? snapshot.agents : [])
-    .filter((agent) => agent.schedulable)
-    .map((agent) =>
-      agent.reservations.length === 0
-        ? roomOn(agent).resources
-        : roomFor(agent, '', roomOn(agent).taken).resources,
-    );
-  return { ...consumption, kept, free: sumOf(free) };
+  return { ...consumption, kept, ...(hasGuarantees && freeRoomOf(snapshot)) };
 }
 
 interface QuotaCheck {
@@ -117,13 +108,14 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     name: 'Guarantees',
     isAppliedToOffers: true,
     veto: (use, request) => {
-      const room = {
-        consumption: withKeptRoom(use, use.kept, request.jobUid),
-        free: use.free ?? {},
-      };
-      const hold = blockingGuarantee(room, request.role, unreserved(request));
+      const { free = NO_RESOURCES, tainted, anywhere } = use;
+      const room = { consumption: withKeptRoom(use, use.kept, request.jobUid), free, tainted };
+      const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
+      const hold = blockingGuarantee(room, request.role, unreserved(request), backing);
       if (hold === null) return undefined;
-      const isEasedBy = (task: ChargedTask): boolean => usesUnreserved(task, hold.resource);
+      const { resource, limitOf } = hold;
+      const isEasedBy = (task: ChargedTask): boolean =>
+        usesUnreserved(task, resource) && (limitOf === undefined || isWithin(task.role, limitOf));
       return { code: `HeldForGuarantee:${hold.role}`, sentence: HELD, isEasedBy };
     },
   },
@@ -197,7 +189,7 @@ export interface ChargedTask extends TierTask {
 
 /** Returns the quota usage with one task added (1) or removed (-1). */
 export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse {
-  const [charge, release] = by === 1 ? [add, subtract] : [subtract, add];
+  const charge = by === 1 ? add : subtract;
   const consumed = new Map(use.consumed);
   const tierUse = new Map(use.tierUse);
   const charged = unreserved(task);
@@ -213,5 +205,5 @@ export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse
       ? { ...room, resources: shortfall(room.resources, task.resources) }
       : room,
   );
-  return { ...use, consumed, tierUse, kept, free: release(use.free ?? {}, charged) };
+  return { ...use, consumed, tierUse, kept, ...freeAfter(use, task.agent, charged, by) };
 }

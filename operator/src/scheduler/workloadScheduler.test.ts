@@ -323,10 +323,10 @@ test('requests tainted agents only while a pending job tolerates their taints', 
     AI,
     [0, 1].map((at) => demand(at, { job: 'ai', tolerations: [gpu] })),
   );
-  expect(tolerated()).toEqual([gpu]);
+  expect(tolerated()).toEqual([{ ...gpu, role: 'web' }]);
   // A new role makes the framework register again.
   setPending('Batch/apps/db', [demand(0, { job: 'db', role: 'db' })]);
-  expect(tolerated()).toEqual([gpu]);
+  expect(tolerated()).toEqual([{ ...gpu, role: 'web' }]);
   setPending(AI, []);
   expect(tolerated()).toEqual([]);
 });

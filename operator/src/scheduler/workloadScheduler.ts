@@ -11,9 +11,9 @@ import type { JobFault } from '../../../common/model/job.ts';
 import { isWritten, type PendingTask, type TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { isEmpty, subtract } from '../../../common/model/resources.ts';
-import type { Toleration } from '../../../common/model/taints.ts';
 import type { CancelTimer } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
+import type { RoleToleration } from '../allocator/types.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
@@ -407,14 +407,14 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /**
-   * Requests offers of tainted agents while any pending workload tolerates their taints. Each offer
-   * is still checked against each workload's own tolerations.
+   * Requests offers of tainted agents in each role that has a pending workload that tolerates their
+   * taints. Each offer is still checked against each workload's own tolerations.
    */
   #tolerate(): void {
-    const tolerations = new Map<string, Toleration>();
-    for (const { placement } of this.#groups())
+    const tolerations = new Map<string, RoleToleration>();
+    for (const { placement, role } of this.#groups())
       for (const toleration of placement?.tolerations ?? [])
-        tolerations.set(JSON.stringify(toleration), toleration);
+        tolerations.set(`${role} ${JSON.stringify(toleration)}`, { ...toleration, role });
     const tolerated = JSON.stringify([...tolerations.keys()].toSorted());
     if (tolerated === this.#tolerated) return;
     this.#tolerated = tolerated;

@@ -8,6 +8,7 @@ import {
   AGENTS,
   CRON_JOBS,
   QUOTAS,
+  ROLES,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
@@ -99,6 +100,8 @@ test('counts silent and suspect agents from their Ready condition', () => {
 });
 
 test('does not double-count the guarantees of a role and its child roles', () => {
+  all.make(ROLES, 'eng-web', { path: 'eng/web' });
+  all.make(ROLES, 'ops', { path: 'ops' });
   all.make(QUOTAS, 'eng', { role: 'eng', guarantees: { cpus: '4' } });
   all.make(QUOTAS, 'eng-web', { role: 'eng/web', guarantees: { cpus: '3' } });
   all.make(QUOTAS, 'ops', { role: 'ops', guarantees: { cpus: '1' } });

@@ -2,8 +2,9 @@ import { rolePath } from '../../../common/model/ids.ts';
 import { TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { RoleConsumption } from '../allocator/quotaCheck.ts';
-import { SILENT_REASONS } from '../capacity/agents.ts';
-import { quotaInEffect, roleTableOf } from '../capacity/roleTable.ts';
+import { liveCapacity, SILENT_REASONS } from '../capacity/agents.ts';
+import { roleTableOf } from '../capacity/roleTable.ts';
+import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import { GuaranteeTree } from '../platform/role/judgeQuotas.ts';
 import type { World } from '../runtime/world.ts';
 import { requestsAsked } from '../tasks/podRequests.ts';
@@ -34,6 +35,8 @@ export interface ClusterHealth {
    * guarantee covers it.
    */
   readonly guaranteed: Resources;
+  /** Allocatable capacity of the agents that back guarantees. */
+  readonly liveCapacity: Resources;
   /**
    * Skipped runs of every CronJob. Zeros are included, because an alert cannot detect the first
    * increase of a new series.
@@ -64,12 +67,13 @@ export function clusterHealth(
   consumption: RoleConsumption,
   nowMs: number,
 ): ClusterHealth {
-  const { quotaOf } = roleTableOf(world.roles.list(), world.quotas.list());
-  const values = new Map([...quotaOf].map(([path, quota]) => [path, quotaInEffect(quota)]));
+  const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
+  const values = new Map(specs.map((spec) => [spec.path, spec]));
   return {
     waiting: waitingTasks(world, nowMs),
     owedTasks: decideOwedTasks(consumption, waitingInstances(world)),
     guaranteed: new GuaranteeTree(values).ofAll(),
+    liveCapacity: liveCapacity(world, agentsInMaintenance(world, nowMs)),
     missedRuns: world.cronJobs.list().map(({ metadata, status }) => ({
       namespace: metadata.namespace ?? '',
       cronJob: metadata.name,

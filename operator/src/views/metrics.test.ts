@@ -71,6 +71,7 @@ const views = (
     waiting: [{ role: 'eng/web', tier: 'production', tasks: 2, oldestSeconds: 90 }],
     owedTasks: new Map(more.roles === undefined ? [['eng/web', 2]] : []),
     guaranteed: { cpus: 1000 },
+    liveCapacity: { cpus: 4000 },
     missedRuns: [{ namespace: 'apps', cronJob: 'tick', runs: 3 }],
     heldTasks: 1,
     silentAgents: 1,
@@ -164,6 +165,15 @@ describe('metric values', () => {
         'mezzo_agent_capacity_cpu_cores{agent="node-1"} 4',
         'mezzo_agent_revocable_cpu_cores{agent="node-1"} 0.7',
         `mezzo_agent_revocable_memory_bytes{agent="node-1"} ${GIB}`,
+      ]),
+    );
+  });
+  test('count no capacity for an agent whose node is not ready', async () => {
+    const dead = { ...agent, agent: 'dead', schedulable: false, reason: 'NodeNotReady' };
+    expect(lines(await metrics.render(views({ agents: [agent, dead] })))).toEqual(
+      expect.arrayContaining([
+        'mezzo_agent_capacity_cpu_cores{agent="dead"} 0',
+        'mezzo_live_capacity_cpu_cores 4',
       ]),
     );
   });

@@ -190,7 +190,11 @@ class StateFigures {
     }
     for (const agent of views.agents()) {
       const labels = { agent: agent.agent };
-      this.#pair('mezzo_agent_capacity', labels, agent.capacity);
+      this.#pair(
+        'mezzo_agent_capacity',
+        labels,
+        agent.reason === 'NodeNotReady' ? {} : agent.capacity,
+      );
       this.#pair('mezzo_agent_allocated', labels, agent.allocated);
       this.#pair('mezzo_agent_used', labels, agent.used);
       this.#pair('mezzo_agent_revocable', labels, agent.revocableCapacity);
@@ -218,6 +222,7 @@ class StateFigures {
 
   #readCluster(health: ReturnType<Views['clusterHealth']>): void {
     this.#pair('mezzo_guaranteed', {}, health.guaranteed);
+    this.#pair('mezzo_live_capacity', {}, health.liveCapacity);
     this.#set('mezzo_held_tasks', {}, health.heldTasks);
     this.#set('mezzo_silent_agents', {}, health.silentAgents);
     this.#set('mezzo_suspect_agents', {}, health.suspectAgents);

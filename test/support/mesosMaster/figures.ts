@@ -7,9 +7,9 @@ import {
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
-import { unmetGuarantees } from '../../../operator/src/allocator/guaranteeCheck.ts';
 import { tierUseOf } from '../../../operator/src/allocator/tierCheck.ts';
 import type { AllocatorSnapshot, RoleShare } from '../../../operator/src/allocator/types.ts';
+import { sumOfGuarantees } from '../../../operator/src/allocator/unmetGuarantees.ts';
 import type { AgentBook } from './agentBook.ts';
 import { counted, inUnits } from './amounts.ts';
 import { tierTasksOf } from './policies.ts';
@@ -41,7 +41,7 @@ export function conditionsOf(
   snapshot: AllocatorSnapshot,
   overLimits: readonly { readonly path: RolePath; readonly over: Resources }[],
 ): readonly Condition[] {
-  const guaranteed = unmetGuarantees(snapshot.roles, new Map());
+  const guaranteed = sumOfGuarantees(snapshot.roles);
   const use = tierUseOf(tierTasksOf(snapshot));
   const all: readonly Condition[] = [
     ...agents.map((book): Condition => {

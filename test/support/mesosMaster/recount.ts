@@ -160,7 +160,7 @@ function vectorFaults(core: Core, again: Recount): readonly string[] {
         faults.push(`${what}, ${space.names[k] ?? k}: ${is[base + k]}, not ${be?.[k] ?? 0}`);
   };
   compare('cluster total', totals.column.data, 0, again.totals);
-  compare('headroom', headroom.data, 0, again.headroom);
+  compare('headroom', headroom.free.data, 0, again.headroom);
   for (const role of [ROOT, ...roles.roles()]) {
     const name = `role ${JSON.stringify(roles.paths[role])}`;
     const base = role * space.stride;

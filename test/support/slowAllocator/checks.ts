@@ -1,13 +1,24 @@
 import type { RolePath } from '../../../common/model/ids.ts';
 import {
+  add,
+  amountOf,
   capTo,
   fits,
   isEmpty,
+  min,
   type Resources,
   shortfall,
+  subtract,
+  sumOf,
 } from '../../../common/model/resources.ts';
+import { tolerates } from '../../../common/model/taints.ts';
 import { meetsConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
-import type { AllocatorFramework, HoldBackCheck } from '../../../operator/src/allocator/types.ts';
+import type {
+  AllocatorAgent,
+  AllocatorFramework,
+  Backing,
+  HoldBackCheck,
+} from '../../../operator/src/allocator/types.ts';
 import {
   type AgentLedger,
   type Draft,
@@ -16,6 +27,7 @@ import {
   shortfallPpm,
 } from './agentLedger.ts';
 import { type Cycle, offerKey } from './cycle.ts';
+import { QuotaTree } from './quotaTree.ts';
 
 /** The input of the checks: one framework, in one role, on one agent. */
 export interface Candidate {
@@ -40,7 +52,15 @@ interface AgentCheck {
 
 /** The checks that do not depend on amounts, in order. */
 const AGENT_CHECKS: readonly AgentCheck[] = [
-  { check: 'AgentUnschedulable', holdsBack: ({ ledger }) => !ledger.agent.schedulable },
+  {
+    check: 'AgentUnschedulable',
+    holdsBack: ({ ledger: { agent }, framework: { tolerations = [] }, role }) =>
+      !isOffered(agent) ||
+      !tolerates(
+        tolerations.filter((toleration) => (toleration.role ?? role) === role),
+        agent.taints ?? [],
+      ),
+  },
   {
     check: 'GpuAgentHidden',
     holdsBack: ({ ledger, framework }) => ledger.agent.hasGpus && !framework.capabilities.gpu,
@@ -72,9 +92,9 @@ const SIZING_STEPS: readonly SizingStep[] = [
   },
   {
     check: 'HeldForGuarantees',
-    size: ({ cycle, role }, draft) => ({
+    size: (candidate, draft) => ({
       ...draft,
-      unreserved: capTo(draft.unreserved, headroomLeft(cycle, role, {})),
+      unreserved: capTo(draft.unreserved, headroomLeft(candidate, {})),
     }),
   },
 ];
@@ -114,17 +134,40 @@ export function visibleDraft(
  * Returns how much of each guaranteed resource may be given to the role beyond `granted`. Resources
  * not listed are unrestricted.
  */
-export function headroomLeft(cycle: Cycle, role: RolePath, granted: Resources): Resources {
-  const held = cycle.quota.heldFrom(role, granted);
-  const left: Record<string, number> = {};
-  for (const name in held)
-    if ((held[name] ?? 0) > 0)
-      left[name] = Math.max(
-        0,
-        (cycle.headroom[name] ?? 0) - (granted[name] ?? 0) - (held[name] ?? 0),
-      );
-  return left;
+export function headroomLeft({ cycle, ledger, role }: Candidate, granted: Resources): Resources {
+  const group = groupOf(cycle, ledger.agent);
+  if (group === 'none') return {};
+  const freeIn = (backing: Backing): Resources =>
+    sumOf(
+      cycle.ledgers
+        .filter(({ agent }) => groupOf(cycle, agent) === backing)
+        .filter(({ agent }) => cycle.options.mode === 'mesos' || isOffered(agent))
+        .map((member) => member.freeForAll()),
+    );
+  let kept = cycle.quota.heldFrom(role, granted);
+  if (group === 'tainted') {
+    const untainted = cycle.snapshot.agents.filter(
+      (agent) => groupOf(cycle, agent) === 'untainted',
+    );
+    const capacity = sumOf(untainted.map((agent) => agent.allocatable ?? agent.total));
+    const all = new QuotaTree(cycle.snapshot.roles, 'mezzo').heldFrom('no-such-role', {});
+    kept = min(subtract(kept, freeIn('untainted')), subtract(all, capacity));
+  }
+  const left = subtract(freeIn(group), add(granted, kept));
+  const names = Object.keys(kept).filter((name) => amountOf(kept, name) > 0);
+  return Object.fromEntries(names.map((name) => [name, amountOf(left, name)]));
 }
+
+/** The group of agents in which an agent backs guarantees. */
+export function groupOf({ options }: Cycle, agent: AllocatorAgent): Backing {
+  if (options.mode === 'mesos') return 'untainted';
+  const closed = agent.taints === undefined ? 'none' : 'tainted';
+  return agent.backing ?? (agent.schedulable ? 'untainted' : closed);
+}
+
+/** Whether any framework may be offered the agent. */
+export const isOffered = (agent: AllocatorAgent): boolean =>
+  agent.schedulable || agent.taints !== undefined;
 
 /** Whether a draft is non-empty and contains at least one of the minimum resource sets. */
 export function isAllocatable(candidate: Candidate, draft: Draft): boolean {

@@ -33,8 +33,6 @@ export interface Cycle {
   readonly frameworkSorters: ReadonlyMap<RolePath, DrfSorter>;
   readonly frameworks: ReadonlyMap<FrameworkId, AllocatorFramework>;
   readonly filters: ReadonlyMap<string, readonly OfferFilter[]>;
-  /** The cluster's free capacity that is not reserved, held or revocable. */
-  headroom: Resources;
   readonly offers: Map<string, PlannedOffer>;
   readonly counts: Map<string, number>;
 }
@@ -91,11 +89,6 @@ export function openCycle(snapshot: AllocatorSnapshot, options: AllocateOptions)
     frameworkSorters,
     frameworks: new Map(snapshot.frameworks.map((framework) => [framework.id, framework])),
     filters: liveFilters(snapshot.filters, options.nowMs),
-    headroom: sumOf(
-      ledgers
-        .filter((ledger) => options.mode === 'mesos' || ledger.agent.schedulable)
-        .map((ledger) => ledger.freeForAll()),
-    ),
     offers: new Map(),
     counts,
   };
@@ -111,7 +104,6 @@ export function grant(
 ): void {
   const fromHold = ledger.take(framework, role, draft);
   cycle.quota.consume(role, draft.unreserved);
-  cycle.headroom = subtract(cycle.headroom, draft.unreserved);
   const charged = subtract(nonRevocableOf(draft), fromHold);
   cycle.roleSorter.charge(role, [charged, draft.revocable], 1);
   cycle.frameworkSorters.get(role)?.charge(framework, [charged, draft.revocable], 1);

@@ -3,6 +3,7 @@ import type { AgentLedger, Draft } from './agentLedger.ts';
 import {
   agentFault,
   type Candidate,
+  groupOf,
   headroomLeft,
   isAllocatable,
   isRefused,
@@ -13,7 +14,7 @@ import { roomAfter } from './quotaTree.ts';
 
 /**
  * First stage: roles with an unmet guarantee take the missing amounts from each agent before any
- * other role is served.
+ * other role is served. Tainted agents come last.
  *
  * The offer also includes the role's own reservations, revocable capacity, and as much more as
  * limits and other roles' guarantees allow. Guarantees are honoured even if their sum exceeds the
@@ -21,7 +22,8 @@ import { roomAfter } from './quotaTree.ts';
  * Source: Mesos `hierarchical.cpp`, first loop of `__generateOffers`.
  */
 export function satisfyGuarantees(cycle: Cycle, ledgers: readonly AgentLedger[]): void {
-  for (const ledger of ledgers)
+  const rank = ({ agent }: AgentLedger): number => (groupOf(cycle, agent) === 'tainted' ? 1 : 0);
+  for (const ledger of ledgers.toSorted((left, right) => rank(left) - rank(right)))
     for (const path of cycle.roleSorter.sort()) {
       if (ledger.isExhausted()) break;
       const role = path as Candidate['role'];
@@ -49,7 +51,7 @@ function guaranteedDraft(candidate: Candidate): Draft | undefined {
     subtract(visible.unreserved, granted),
     roomAfter(cycle.quota.roomBesideGuarantees(role), granted),
   );
-  const additional = capTo(withinLimits, headroomLeft(cycle, role, granted));
+  const additional = capTo(withinLimits, headroomLeft(candidate, granted));
   const draft = { ...visible, unreserved: add(granted, additional) };
   return isAllocatable(candidate, draft) && !isRefused(candidate, draft) ? draft : undefined;
 }

@@ -7,6 +7,7 @@ import type {
   AllocatorSnapshot,
   PlannedOffer,
 } from '../../../operator/src/allocator/types.ts';
+import { isOffered } from './checks.ts';
 import { type Cycle, countKey, openCycle } from './cycle.ts';
 import { Funnel } from './funnel.ts';
 import { satisfyGuarantees } from './guarantees.ts';
@@ -40,9 +41,9 @@ export function slowAllocate(
   };
 }
 
-/** Returns the schedulable agents in the cycle's seeded random order. */
+/** Returns the offered agents in the cycle's seeded random order. */
 function candidates(cycle: Cycle): Cycle['ledgers'] {
-  const open = cycle.ledgers.filter((ledger) => ledger.agent.schedulable);
+  const open = cycle.ledgers.filter((ledger) => isOffered(ledger.agent));
   return shuffled(open, cycle.rng);
 }
 

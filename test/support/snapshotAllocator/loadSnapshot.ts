@@ -12,6 +12,7 @@ import {
 import { admitRole, putRole } from '../../../operator/src/allocator/engine/enterRole.ts';
 import { engineOptionsOf } from '../../../operator/src/allocator/engine/options.ts';
 import type { AllocateOptions, AllocatorSnapshot } from '../../../operator/src/allocator/types.ts';
+import { sumOfGuarantees } from '../../../operator/src/allocator/unmetGuarantees.ts';
 
 /**
  * Loads a ledger from a snapshot. The order of the snapshot's lists does not matter.
@@ -27,6 +28,7 @@ export function loadSnapshot(
   admitNames(core, snapshot);
   for (const role of snapshot.roles.toSorted((left, right) => comparePaths(left.path, right.path)))
     putRole(core, role, true);
+  core.ledger.headroom.setGuaranteed(sumOfGuarantees(snapshot.roles));
   for (const framework of byId(snapshot.frameworks)) putFramework(core, framework);
   const onAgent = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   for (const agent of byId(snapshot.agents)) putAgent(core, agent, onAgent.get(agent.id) ?? []);

@@ -18,10 +18,7 @@ export const PoolKind = { unreserved: 0, revocable: 1, reserved: 2, volume: 3 } 
  */
 export const Need = { revocable: 1, shared: 2, gpu: 4 } as const;
 
-/**
- * Which clients may be offered an agent. The agent's free resources count towards guarantees only
- * if the agent is open to all clients.
- */
+/** Which clients may be offered an agent. */
 export const Openness = { closed: 0, open: 1, toTolerant: 2 } as const;
 
 /**
@@ -48,18 +45,12 @@ export class AgentTable {
   overdrawn = new Uint8Array(16);
   /** 1 if the next run must visit the agent. */
   due = new Uint8Array(16);
-  /** Unreserved free amounts that are included in the cluster's headroom. */
-  readonly counted: VectorColumn;
   readonly #rows = new RowNumbers();
   readonly #byId = new Map<string, number>();
   /** Agent rows sorted by id. Rows in `#unplaced` are not included. */
   #order = new Int32Array(16);
   #orderedCount = 0;
   #unplaced: number[] = [];
-
-  constructor(space: VectorSpace) {
-    this.counted = space.column();
-  }
 
   /** Number of new agents that `inOrder` has not yet added to the sorted order. */
   get unplaced(): number {
@@ -95,8 +86,6 @@ export class AgentTable {
     this.open[row] = 0;
     this.overdrawn[row] = 0;
     this.due[row] = 0;
-    this.counted.ensure(row);
-    this.counted.clear(row);
     this.#byId.set(id, row);
     this.#unplaced.push(row);
     return row;

@@ -21,7 +21,6 @@ export interface FrameworkRecord {
   capabilities: AllocatorFramework['capabilities'];
   /** Tiers that the framework's tasks may use. */
   tiers: readonly Tier[];
-  tolerations: readonly Toleration[];
   readonly clients: Map<string, number>;
 }
 
@@ -53,6 +52,7 @@ export class ClientTable {
   firstFilter = new Int32Array(16).fill(NONE);
   filters = new Int32Array(16);
   readonly constraints: (RoleConstraints | undefined)[] = [];
+  readonly tolerations: (readonly Toleration[] | undefined)[] = [];
   /** The eligible clients of each role in sorted order, indexed by role row. */
   readonly groups: OrderedGroup[] = [];
   /** Eligible clients as bits, for comparison with a row of a `BitTable`. */
@@ -92,6 +92,7 @@ export class ClientTable {
     this.filters[row] = 0;
     this.eligible[row] = 0;
     this.constraints[row] = undefined;
+    this.tolerations[row] = undefined;
     framework.clients.set(path, row);
     return row;
   }

@@ -96,7 +96,6 @@ export class Core {
       suppressed: new Set(),
       capabilities: { revocable: false, gpu: false },
       tiers: TIERS,
-      tolerations: [],
       clients: new Map(),
     };
     this.ledger.frameworks.set(id, framework);

@@ -1,6 +1,5 @@
 import { tolerates } from '../../../../common/model/taints.ts';
 import { Openness } from './agentTable.ts';
-import type { FrameworkRecord } from './clientTable.ts';
 import { hasAny, type VectorColumn } from './columns.ts';
 import type { ConstraintTable } from './constraintTable.ts';
 import { Draft } from './draft.ts';
@@ -200,17 +199,16 @@ export class Cycle {
     const { clients, agents } = this.#ledger;
     if (((agents.needs[agent] as number) & ~(clients.handles[client] as number)) !== 0)
       return false;
-    const framework = clients.framework[client] as FrameworkRecord;
-    if (!this.isOpenTo(framework, agent)) return false;
+    if (!this.isOpenTo(client, agent)) return false;
     const constraints = clients.constraints[client];
     return constraints === undefined || this.#constraints.admits(constraints, agent);
   }
 
-  /** True when the framework tolerates the agent's taints. */
-  isOpenTo({ tolerations }: FrameworkRecord, agent: number): boolean {
-    const { agents } = this.#ledger;
+  /** True when the client tolerates the agent's taints. */
+  isOpenTo(client: number, agent: number): boolean {
+    const { agents, clients } = this.#ledger;
     if (agents.open[agent] !== Openness.toTolerant) return agents.open[agent] === Openness.open;
-    return tolerates(tolerations, agents.facts[agent]?.taints ?? []);
+    return tolerates(clients.tolerations[client] ?? [], agents.facts[agent]?.taints ?? []);
   }
 
   /**
@@ -226,7 +224,7 @@ export class Cycle {
     const role = clients.role[client] as number;
     if (quota.limited.size > 0) this.capToRoom(role);
     this.capToTiers(client);
-    if (quota.guaranteed.size > 0) this.capToHeadroom(role);
+    if (quota.guaranteed.size > 0) this.capToHeadroom(role, this.#agent);
     if (this.#ledger.options.offers === 'fairShare' && this.#stage === 'rest') {
       if (!draft.isHolder && !this.fairShares.due(client, this.#room.data)) return false;
       if (!draft.isHolder) draft.cap(this.#room.data);
@@ -265,7 +263,8 @@ export class Cycle {
     // Cap the draft at `granted` plus the amount allowed by other roles' guarantees and the
     // headroom.
     quota.roomBesideGuarantees(role, this.#room.data, this.#held.data);
-    this.#headroomLeft(role, granted, this.#held.data);
+    quota.heldFrom(role, granted, this.#held.data);
+    this.#ledger.headroom.leftOn(this.#agent, granted, this.#held.data);
     for (let k = 0; k < stride; k++) {
       const beside = Math.max(0, (this.#room.data[k] as number) - (granted[k] as number));
       this.#room.data[k] = (granted[k] as number) + Math.min(beside, this.#held.data[k] as number);
@@ -295,26 +294,12 @@ export class Cycle {
     this.draft.cap(this.#room.data);
   }
 
-  /** Caps the draft at the cluster's free capacity minus unmet guarantees. */
-  capToHeadroom(role: number): void {
-    this.#headroomLeft(role, this.#nothing.data, this.#room.data);
+  /** Caps the draft at the free capacity of the agent's group that guarantees do not keep. */
+  capToHeadroom(role: number, agent: number): void {
+    const { quota, headroom } = this.#ledger;
+    quota.heldFrom(role, this.#nothing.data, this.#room.data);
+    headroom.leftOn(agent, this.#nothing.data, this.#room.data);
     this.draft.cap(this.#room.data);
-  }
-
-  /**
-   * Computes how much of each resource may be offered in addition to `granted`. A resource is
-   * unlimited if no unmet guarantee needs it.
-   */
-  #headroomLeft(role: number, granted: Float64Array, into: Float64Array): void {
-    const { quota, headroom, space } = this.#ledger;
-    quota.heldFrom(role, granted, into);
-    for (let k = 0; k < space.stride; k++) {
-      const held = into[k] as number;
-      into[k] =
-        held > 0
-          ? Math.max(0, (headroom.data[k] as number) - (granted[k] as number) - held)
-          : Number.POSITIVE_INFINITY;
-    }
   }
 
   /** Whether the draft meets the client's minimum offer size. */

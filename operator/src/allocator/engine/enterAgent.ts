@@ -24,6 +24,7 @@ export function admitAgent(
   const { space } = core.ledger;
   if (agent !== undefined) {
     space.admit(agent.total);
+    space.admit(agent.allocatable);
     space.admit(agent.revocable);
     for (const reservation of agent.reservations) space.admit(reservation.resources);
   }
@@ -131,7 +132,7 @@ export function dropAgent(core: Core, id: AllocatorAgent['id']): void {
     pool = next;
   }
   agents.firstPool[row] = NONE;
-  ledger.refreshAgent(row);
+  ledger.headroom.setAgent(row, agents.facts[row], undefined);
   agents.remove(row);
   for (const client of idle) core.maybeForget(client);
 }
@@ -142,7 +143,8 @@ function enterFields(
   agent: AllocatorAgent,
   before: AllocatorAgent | undefined,
 ): void {
-  const { agents } = core.ledger;
+  const { agents, headroom } = core.ledger;
+  headroom.setAgent(row, agents.facts[row], agent);
   agents.facts[row] = agent;
   core.constraints.forgetAgent(row);
   if (before === undefined || !isSameReservations(before.reservations, agent.reservations))

@@ -1,4 +1,5 @@
 import { TIERS } from '../../../../common/model/job.ts';
+import { tolerationsIn } from '../tolerationsIn.ts';
 import type { AllocatorFramework, OfferFilter } from '../types.ts';
 import type { FrameworkRecord } from './clientTable.ts';
 import type { Core } from './core.ts';
@@ -20,7 +21,6 @@ export function putFramework(core: Core, framework: AllocatorFramework): void {
   record.suppressed = new Set(framework.suppressedRoles);
   record.capabilities = framework.capabilities;
   record.tiers = framework.tiers ?? TIERS;
-  record.tolerations = framework.tolerations ?? [];
   for (const role of framework.roles) joinRole(core, framework, role);
   for (const role of before)
     if (!record.roles.includes(role)) {
@@ -42,6 +42,7 @@ function joinRole(core: Core, framework: AllocatorFramework, role: string): void
   const old = clients.constraints[client];
   if (old !== undefined) core.constraints.forget(old);
   clients.constraints[client] = framework.constraints?.[role];
+  clients.tolerations[client] = tolerationsIn(framework, role);
   core.setEligible(client);
 }
 

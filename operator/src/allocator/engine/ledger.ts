@@ -2,6 +2,7 @@ import { AgentTable, PoolKind, PoolTable } from './agentTable.ts';
 import { ClientTable, type FrameworkRecord } from './clientTable.ts';
 import { grownInts, type VectorColumn, VectorSpace } from './columns.ts';
 import { FilterTable } from './filterTable.ts';
+import { Headroom } from './headroom.ts';
 import { HoldingTable } from './holdingTable.ts';
 import { MinimumTable } from './minimumTable.ts';
 import type { EngineOptions } from './options.ts';
@@ -31,11 +32,7 @@ export class Ledger {
   readonly filters: FilterTable;
   readonly tiers: TierColumns;
   readonly frameworks = new Map<string, FrameworkRecord>();
-  /**
-   * Total free resources that are neither reserved nor held. Only agents that are open to all
-   * frameworks count.
-   */
-  readonly headroom: VectorColumn;
+  readonly headroom: Headroom;
   /** Number of allocation runs so far. */
   run = 0;
   /**
@@ -51,7 +48,7 @@ export class Ledger {
   constructor(options: EngineOptions) {
     this.options = options;
     this.totals = new ClusterTotals(this.space, options.fairnessExclude);
-    this.agents = new AgentTable(this.space);
+    this.agents = new AgentTable();
     this.pools = new PoolTable(this.space);
     this.roles = new RoleTree(this.totals);
     this.quota = new QuotaColumns(this.space, this.roles, options.mode);
@@ -60,7 +57,7 @@ export class Ledger {
     this.holdings = new HoldingTable(this.space);
     this.tiers = new TierColumns(this.space, this.roles, this.holdings, options.mode);
     this.filters = new FilterTable(this.space, this.agents, this.pools, this.clients);
-    this.headroom = this.space.column();
+    this.headroom = new Headroom(this.space, options.mode);
     this.#scratch = this.space.column();
     this.#counted = this.space.column();
     this.quota.open(ROOT);
@@ -313,9 +310,6 @@ export class Ledger {
   refreshAgent(agent: number): void {
     const { pools, agents } = this;
     const { stride } = this.space;
-    const counts = agents.open[agent] === 1 || this.options.mode === 'mesos';
-    const counted = agents.counted.data;
-    const headroom = this.headroom.data;
     const amount = this.#counted.data;
     const free = pools.free.data;
     const held = pools.held.data;
@@ -323,7 +317,7 @@ export class Ledger {
     for (let k = 0; k < stride; k++) amount[k] = 0;
     for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
       if (pools.kind[pool] !== PoolKind.revocable) {
-        const isOpen = counts && pools.owner[pool] === NONE;
+        const isOpen = pools.owner[pool] === NONE;
         for (let k = 0, at = pool * stride; k < stride; k++, at++) {
           const left = free[at] as number;
           if (left < 0) isOverdrawn = true;
@@ -334,10 +328,7 @@ export class Ledger {
       pool = pools.next[pool] as number;
     }
     agents.overdrawn[agent] = isOverdrawn ? 1 : 0;
-    for (let k = 0, at = agent * stride; k < stride; k++, at++) {
-      headroom[k] = (headroom[k] as number) + (amount[k] as number) - (counted[at] as number);
-      counted[at] = amount[k] as number;
-    }
+    this.headroom.count(agent, amount);
   }
 
   /**

@@ -104,7 +104,9 @@ export class Run {
         this.#order = this.#inSeededOrder();
     }
     this.#endPhase();
-    if (this.#phase === 'guarantees' && !ledger.quota.hasUnmet()) this.#endPhase();
+    if (this.#phase !== 'guarantees') return;
+    if (ledger.quota.hasUnmet()) this.#order = untaintedFirst(core, this.#order);
+    else this.#endPhase();
   }
 
   #endPhase(): void {
@@ -149,6 +151,18 @@ function takeDue(core: Core): Int32Array {
   core.dueAgents.length = 0;
   core.isAllDue = false;
   return rows;
+}
+
+/**
+ * Moves the tainted agents to the end. An offer counts towards a guarantee, and an offer of a
+ * tainted agent would release the untainted capacity that the role's other tasks need.
+ */
+function untaintedFirst({ ledger: { headroom } }: Core, order: Int32Array): Int32Array {
+  const tainted = order.filter((agent) => headroom.isTainted(agent));
+  if (tainted.length === 0) return order;
+  order.set(order.filter((agent) => !headroom.isTainted(agent)));
+  order.set(tainted, order.length - tainted.length);
+  return order;
 }
 
 /**

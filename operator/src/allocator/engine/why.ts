@@ -65,8 +65,7 @@ function clientFault(core: Core, client: number): HoldBackCheck | undefined {
 
 function agentFault(core: Core, client: number, agent: number): HoldBackCheck | undefined {
   const { agents, clients } = core.ledger;
-  if (!core.cycle.isOpenTo(clients.framework[client] as FrameworkRecord, agent))
-    return 'AgentUnschedulable';
+  if (!core.cycle.isOpenTo(client, agent)) return 'AgentUnschedulable';
   const lacks = (agents.needs[agent] as number) & ~(clients.handles[client] as number);
   if ((lacks & Need.gpu) !== 0) return 'GpuAgentHidden';
   return core.cycle.isVisible(client, agent) ? undefined : 'ConstraintNotMet';
@@ -89,7 +88,7 @@ function amountFault(
   if (quota.limited.size > 0) cycle.capToRoom(role);
   cycle.capToTiers(client);
   if (!cycle.accepts(minimum)) return { check: 'LimitReached', missing: missing() };
-  if (quota.guaranteed.size > 0) cycle.capToHeadroom(role);
+  if (quota.guaranteed.size > 0) cycle.capToHeadroom(role, agent);
   if (!cycle.accepts(minimum)) return { check: 'HeldForGuarantees', missing: missing() };
   if (cycle.isRefused(client, agent)) return { check: 'RefusedByFilter' };
   // The agent could be offered now, but could not be when the last run visited it.

@@ -116,7 +116,10 @@ function consumptionFault(wanted: readonly WantedQuota[], view: ClusterView): st
 }
 
 function overcommitFault(wanted: readonly WantedQuota[], view: ClusterView): string | undefined {
-  const capacity = sumOf(view.agents.map((agent) => agent.total.resources));
+  const live = view.agents.filter(
+    (agent) => !agent.unreachable && !agent.deactivated && agent.reason !== 'NodeCordoned',
+  );
+  const capacity = sumOf(live.map((agent) => agent.total.resources));
   const all = new Map<string, Resources>(
     view.roles.map((viewedRole) => [viewedRole.role, viewedRole.guarantees]),
   );
@@ -127,7 +130,7 @@ function overcommitFault(wanted: readonly WantedQuota[], view: ClusterView): str
     const most = amountOf(capacity, name);
     // Lowering guarantees is allowed even if they still exceed the cluster's capacity.
     if (sum > most && sum > amountOf(before, name))
-      return `all guarantees of ${name} together would be ${formatQuantity(name, sum)}, more than the ${formatQuantity(name, most)} of all agents; lower them, or set 'force'`;
+      return `all guarantees of ${name} together would be ${formatQuantity(name, sum)}, more than the ${formatQuantity(name, most)} of the live agents; lower them, or set 'force'`;
   }
   return undefined;
 }

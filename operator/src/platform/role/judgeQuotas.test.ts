@@ -49,7 +49,10 @@ interface Situation {
 function faults({ quotas, consumed }: Situation): { [role: string]: string } {
   const objects = Object.entries(quotas).map(([role, shape]) => quota(role, shape));
   const verdicts = judgeQuotas({
-    table: { quotaOf: new Map(objects.map((object) => [rolePath(object.spec.role), object])) },
+    table: {
+      quotaOf: new Map(objects.map((object) => [rolePath(object.spec.role), object])),
+      withoutRole: new Set(),
+    },
     consumed: new Map(Object.entries(consumed ?? {})),
     capacity: { cpus: 8000 },
   });
@@ -184,6 +187,7 @@ test.each([
 ])('when asked about the quota named %s, does not check the quotas after it', (name, judged) => {
   const quotas = [quota('old', { holds: 'same' }), quota('first', {}), quota('last', { made: 1 })];
   const quotaOf = new Map(quotas.map((each) => [rolePath(each.spec.role), each]));
-  const verdicts = judgeQuotas({ table: { quotaOf }, consumed: new Map(), capacity: {} }, name);
+  const table = { quotaOf, withoutRole: new Set<string>() };
+  const verdicts = judgeQuotas({ table, consumed: new Map(), capacity: {} }, name);
   expect([...verdicts.keys()]).toEqual(judged);
 });

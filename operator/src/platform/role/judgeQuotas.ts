@@ -12,7 +12,7 @@ import {
 } from '../../capacity/roleTable.ts';
 
 export interface JudgeInput {
-  readonly table: Pick<RoleTable, 'quotaOf'>;
+  readonly table: Pick<RoleTable, 'quotaOf' | 'withoutRole'>;
   /**
    * Resources that each role and its sub-roles consume through tasks and reservations, as quotas
    * count them.
@@ -20,7 +20,7 @@ export interface JudgeInput {
   readonly consumed: ReadonlyMap<string, Resources>;
   /** Usage of tasks by tier and role; absent while no quota limits a tier. */
   readonly tierUse?: TierUse;
-  /** Capacity of all agents. */
+  /** Capacity of the live agents. */
   readonly capacity: Resources;
 }
 
@@ -77,11 +77,12 @@ export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<stri
   const verdicts = new Map<string, QuotaVerdict>();
   const values = new Map<string, QuotaValues>();
   const waiting: QuotaObject[] = [];
-  for (const [path, quota] of input.table.quotaOf) {
+  const { quotaOf, withoutRole } = input.table;
+  for (const [path, quota] of quotaOf) {
     if (isDecided(quota)) verdicts.set(quota.metadata.name, { kind: 'inEffect' });
     else waiting.push(quota);
     const isNew = quota.status?.inEffect === undefined && quota.spec.force !== true;
-    if (!isNew) values.set(path, quotaInEffect(quota));
+    if (!isNew && !withoutRole.has(path)) values.set(path, quotaInEffect(quota));
   }
   for (const quota of waiting.toSorted(byAge)) {
     if (until !== undefined && verdicts.has(until)) break;
@@ -91,7 +92,7 @@ export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<stri
     const former = values.get(path) ?? { guarantees: {}, limits: {} };
     const verdict = judge({ path, quota, asked, former, tree }, input);
     verdicts.set(quota.metadata.name, verdict);
-    if (verdict.kind === 'inEffect') values.set(path, asked);
+    if (verdict.kind === 'inEffect' && !withoutRole.has(path)) values.set(path, asked);
   }
   return verdicts;
 }

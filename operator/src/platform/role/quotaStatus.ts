@@ -124,10 +124,10 @@ function effectAfter(
 }
 
 function treeWith(table: RoleTable, decided: QuotaObject): GuaranteeTree {
-  const values = new Map<string, QuotaValues>(
-    [...table.quotaOf].map(([path, quota]) => [path, quotaInEffect(quota)]),
-  );
-  return new GuaranteeTree(values.set(decided.spec.role, quotaInEffect(decided)));
+  const { role } = decided.spec;
+  const values = new Map<string, QuotaValues>(table.specs.map((spec) => [spec.path, spec]));
+  if (!table.withoutRole.has(role)) values.set(role, quotaInEffect(decided));
+  return new GuaranteeTree(values);
 }
 
 function refusal(
@@ -150,7 +150,7 @@ const IN_EFFECT: ConditionValue = {
 
 /**
  * Computes the OverCommitted condition. It is True if the cluster cannot meet a quota that is in
- * effect, because the quota was forced or agents have left.
+ * effect, because the quota was forced or agents are gone or closed.
  */
 function overCommitted(
   { limits, guarantees, tierLimits }: QuotaValues,
@@ -169,7 +169,7 @@ function overCommitted(
     const missing = amountOf(all, name) - amountOf(capacity, name);
     if (missing > 0)
       parts.push(
-        `${name}: guarantees of all roles add up to ${formatQuantity(name, amountOf(all, name))}, ${formatQuantity(name, missing)} more than all agents have`,
+        `${name}: guarantees of all roles add up to ${formatQuantity(name, amountOf(all, name))}, ${formatQuantity(name, missing)} more than the live agents have`,
       );
   }
   if (parts.length > 0)

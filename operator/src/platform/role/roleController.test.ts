@@ -1,14 +1,15 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import {
+  AGENTS,
   QUOTAS,
   type QuotaObject,
   ROLES,
   type RoleObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import { createRoleController } from './roleController.ts';
@@ -245,11 +246,46 @@ describe('a Quota', () => {
       {
         type: 'OverCommitted',
         status: 'True',
-        message: 'cpus: guarantees of all roles add up to 10, 2 more than all agents have',
+        message: 'cpus: guarantees of all roles add up to 10, 2 more than the live agents have',
       },
       { type: 'Ready', status: 'True' },
     ]);
     expect(inForce('web')?.guarantees).toEqual({ cpus: 10_000 });
+  });
+  const overCommitted = (name: string) =>
+    quotaStatus(name)?.conditions?.find(({ type }) => type === 'OverCommitted')?.status;
+  const tainted = (key: string) => ({ spec: { taints: [{ key, effect: 'NoSchedule' as const }] } });
+  const dead = { allocatable: { cpu: '8' }, conditions: [{ type: 'Ready', status: 'Unknown' }] };
+  test.each([
+    { state: 'not ready', more: { status: dead }, is: 'True' },
+    { state: 'cordoned', more: { spec: { unschedulable: true } }, is: 'True' },
+    { state: 'short of disk', more: tainted('node.kubernetes.io/disk-pressure'), is: 'True' },
+    { state: 'frozen', more: {}, is: 'True' },
+    { state: 'dedicated by a taint', more: tainted('team'), is: 'False' },
+  ])(
+    'has OverCommitted $is if its guarantee needs a node that is $state',
+    async ({ state, more, is }) => {
+      all.api.create(NODES, nodeOf('node-2', { cpu: '8' }, more));
+      all.make(AGENTS, 'node-2', { freeze: state === 'frozen' });
+      all.make(ROLES, 'web', { path: 'web' });
+      all.make(QUOTAS, 'web', { role: 'web', guarantees: { cpus: '10' }, force: true });
+      await reconcile('Quota/web');
+      expect(overCommitted('web')).toBe(is);
+    },
+  );
+  test('holds no guarantee until its role exists', async () => {
+    all.make(QUOTAS, 'typo', { role: 'typo', guarantees: { cpus: '8' } });
+    await reconcile('Quota/typo');
+    all.make(ROLES, 'web', { path: 'web' });
+    all.make(QUOTAS, 'web', { role: 'web', guarantees: { cpus: '8' } });
+    await reconcile('Quota/web');
+    expect(inForce('typo')?.guarantees).toEqual({});
+    expect(inForce('web')?.guarantees).toEqual({ cpus: 8000 });
+    expect(overCommitted('web')).toBe('False');
+    all.make(ROLES, 'typo.sub', { path: 'typo/sub' });
+    await reconcile('Quota/web');
+    expect(inForce('typo')?.guarantees).toEqual({ cpus: 8000 });
+    expect(overCommitted('web')).toBe('True');
   });
   test('reports the usage of each tier that has a limit, including usage by sub-roles', async () => {
     const tierLimits = [

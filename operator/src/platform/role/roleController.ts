@@ -1,4 +1,4 @@
-import { type Resources, sumOf } from '../../../../common/model/resources.ts';
+import { type Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
@@ -9,7 +9,7 @@ import {
   type RoleObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { type TierUse, tierUseOf } from '../../allocator/tierCheck.ts';
-import { nodeCapacity } from '../../capacity/agents.ts';
+import { liveCapacity } from '../../capacity/agents.ts';
 import { ledgerOf } from '../../capacity/ledger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
@@ -18,6 +18,7 @@ import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
+import { agentsInMaintenance } from '../maintenance/windows.ts';
 import { isDecided, judgeQuotas, type QuotaVerdict } from './judgeQuotas.ts';
 import { quotaStatus } from './quotaStatus.ts';
 import { roleStatus } from './roleStatus.ts';
@@ -38,7 +39,7 @@ export interface RoleControllerOptions {
 interface Context extends RoleControllerOptions {
   /** Like `consumed`, but never cached. Used for decisions, not for display. */
   readonly consumedNow: RoleControllerOptions['consumed'];
-  /** Total capacity of the agents, used to detect guarantees that cannot be met. */
+  /** Total capacity of the live agents, used to detect guarantees that cannot be met. */
   readonly capacity: () => Resources;
   readonly tierUse: () => TierUse;
 }
@@ -65,7 +66,7 @@ export function createRoleController(options: RoleControllerOptions): Controller
     roleViews: recent(options.roleViews),
     consumed: recent(options.consumed),
     consumedNow: options.consumed,
-    capacity: recent(() => sumOf(world.nodes.list().map((node) => nodeCapacity(node)))),
+    capacity: recent(() => liveCapacity(world, agentsInMaintenance(world, clock.nowMs()))),
     tierUse: recent(() => tierUseNow(world)),
   };
   return {

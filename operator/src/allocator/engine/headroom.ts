@@ -1,0 +1,108 @@
+import type { Resources } from '../../../../common/model/resources.ts';
+import { freeBackingOf, keptOnTainted, untaintedCapacityOf } from '../backing.ts';
+import type { AllocatorAgent, Backing } from '../types.ts';
+import type { VectorColumn, VectorSpace } from './columns.ts';
+
+/** The row of each group of agents in `Headroom.free`. */
+export const BACKING_ROW = {
+  untainted: 0,
+  tainted: 1,
+  none: 2,
+} as const satisfies Record<Backing, number>;
+
+/**
+ * The free resources that are neither reserved nor held, summed for each group of agents, and the
+ * part of them that guarantees keep. In `mesos` mode every agent counts as untainted.
+ */
+export class Headroom {
+  readonly free: VectorColumn;
+  /** The amounts of each agent that `free` includes. */
+  readonly #counted: VectorColumn;
+  readonly #rowOfAgent: number[] = [];
+  readonly #untaintedCapacity: VectorColumn;
+  readonly #guaranteed: VectorColumn;
+  readonly #space: VectorSpace;
+  readonly #countsAll: boolean;
+
+  constructor(space: VectorSpace, mode: 'mezzo' | 'mesos') {
+    this.#space = space;
+    this.#countsAll = mode === 'mesos';
+    this.free = space.column();
+    this.free.ensure(BACKING_ROW.none);
+    this.#counted = space.column();
+    this.#untaintedCapacity = space.column();
+    this.#guaranteed = space.column();
+  }
+
+  /** Sets the sum of all guarantees, met or not. */
+  setGuaranteed(sum: Resources): void {
+    this.#space.admit(sum);
+    this.#space.read(sum, this.#guaranteed.data, 0);
+  }
+
+  /**
+   * Records that an agent was added, changed or removed. Call `count` afterwards, because the
+   * agent's free amounts are taken out of the sums.
+   */
+  setAgent(
+    agent: number,
+    before: AllocatorAgent | undefined,
+    now: AllocatorAgent | undefined,
+  ): void {
+    this.#counted.ensure(agent);
+    if (before !== undefined) {
+      this.count(agent, undefined);
+      this.#addCapacity(before, -1);
+    }
+    if (now === undefined) return;
+    this.#addCapacity(now, 1);
+    this.#rowOfAgent[agent] = BACKING_ROW[this.#countsAll ? 'untainted' : freeBackingOf(now)];
+  }
+
+  /** Replaces the free amounts of an agent. */
+  count(agent: number, amounts: Float64Array | undefined): void {
+    const { stride } = this.#space;
+    const free = this.free.data;
+    const counted = this.#counted.data;
+    const base = (this.#rowOfAgent[agent] as number) * stride;
+    for (let k = 0, at = agent * stride; k < stride; k++, at++) {
+      const amount = amounts === undefined ? 0 : (amounts[k] as number);
+      free[base + k] = (free[base + k] as number) + amount - (counted[at] as number);
+      counted[at] = amount;
+    }
+  }
+
+  isTainted(agent: number): boolean {
+    return this.#rowOfAgent[agent] === BACKING_ROW.tainted;
+  }
+
+  /**
+   * Computes how much of each resource may be offered on an agent in addition to `granted`. On
+   * entry, `into` holds the unmet guarantees of other roles. A resource is unlimited if the agent's
+   * group keeps none of it.
+   */
+  leftOn(agent: number, granted: Float64Array, into: Float64Array): void {
+    const { stride } = this.#space;
+    const free = this.free.data;
+    const row = this.#rowOfAgent[agent] as number;
+    for (let k = 0; k < stride; k++) {
+      let kept = row === BACKING_ROW.none ? 0 : (into[k] as number);
+      if (row === BACKING_ROW.tainted) {
+        const excess =
+          (this.#guaranteed.data[k] as number) - (this.#untaintedCapacity.data[k] as number);
+        kept = keptOnTainted(kept, free[BACKING_ROW.untainted * stride + k] as number, excess);
+      }
+      const left = (free[row * stride + k] as number) - (granted[k] as number) - kept;
+      into[k] = kept > 0 ? Math.max(0, left) : Number.POSITIVE_INFINITY;
+    }
+  }
+
+  #addCapacity(agent: AllocatorAgent, sign: 1 | -1): void {
+    const capacity = untaintedCapacityOf(agent);
+    const sum = this.#untaintedCapacity.data;
+    for (const name in capacity) {
+      const k = this.#space.positionOf(name);
+      sum[k] = (sum[k] as number) + sign * (capacity[name] ?? 0);
+    }
+  }
+}

@@ -1,0 +1,61 @@
+import type { AgentId } from '../../../common/model/ids.ts';
+import {
+  add,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
+import { excessGuarantees, freeBackingOf, isOffered } from '../allocator/backing.ts';
+import type { ClusterRoom } from '../allocator/guaranteeCheck.ts';
+import type { AllocatorAgent, AllocatorSnapshot, Backing } from '../allocator/types.ts';
+import { roomFor } from '../capacity/roomFor.ts';
+import { clusterFigures } from './clusterFigures.ts';
+
+/** The free resources that can keep guarantees, summed for each group of agents. */
+export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
+  /** The group of each agent. */
+  readonly backings: ReadonlyMap<AgentId, Backing>;
+  /** The group whose vetoes apply on every agent that can be offered. */
+  readonly anywhere: Backing;
+}
+
+const rooms = new WeakMap<AllocatorSnapshot, FreeRoom>();
+
+/** Returns the free resources in a snapshot. Offered resources count as free. */
+export function freeRoomOf(snapshot: AllocatorSnapshot): FreeRoom {
+  const known = rooms.get(snapshot) ?? readFreeRoom(snapshot);
+  rooms.set(snapshot, known);
+  return known;
+}
+
+function readFreeRoom(snapshot: AllocatorSnapshot): FreeRoom {
+  const { roomOn } = clusterFigures(snapshot);
+  const { agents } = snapshot;
+  const unreservedOn = (agent: AllocatorAgent): Resources =>
+    agent.reservations.length === 0
+      ? roomOn(agent).resources
+      : roomFor(agent, '', roomOn(agent).taken).resources;
+  const freeIn = (backing: Backing): Resources =>
+    sumOf(agents.filter((agent) => freeBackingOf(agent) === backing).map(unreservedOn));
+  return {
+    free: freeIn('untainted'),
+    tainted: { free: freeIn('tainted'), excess: excessGuarantees(snapshot) },
+    backings: new Map(agents.map((agent) => [agent.id, freeBackingOf(agent)])),
+    anywhere: agents.some((agent) => isOffered(agent) && !agent.schedulable) ? 'none' : 'untainted',
+  };
+}
+
+/** Returns the sums that change when `amounts` are taken (1) or released (-1) on an agent. */
+export function freeAfter(
+  { free = NO_RESOURCES, tainted, backings }: Partial<FreeRoom>,
+  agent: AgentId | undefined,
+  amounts: Resources,
+  by: 1 | -1,
+): Partial<FreeRoom> {
+  const adjust = by === 1 ? subtract : add;
+  const backing = agent === undefined || backings === undefined ? 'untainted' : backings.get(agent);
+  if (backing === 'untainted') return { free: adjust(free, amounts) };
+  if (backing !== 'tainted' || tainted === undefined) return {};
+  return { tainted: { ...tainted, free: adjust(tainted.free, amounts) } };
+}
