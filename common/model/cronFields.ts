@@ -76,13 +76,23 @@ export function readCronFields(schedule: string): Result<CronFields, string> {
     minutes: minutes.value,
     hours: hours.value,
     months: new Set(months.value),
-    days: day === '*' ? undefined : new Set(lastDay ? [] : days.value),
+    days: isUnrestricted(day) ? undefined : new Set(lastDay ? [] : days.value),
     lastDay,
     // Sunday is 0 and 7.
-    weekdays: weekday === '*' ? undefined : new Set(weekdays.value.map((value) => value % 7)),
+    weekdays: isUnrestricted(weekday)
+      ? undefined
+      : new Set(weekdays.value.map((value) => value % 7)),
   };
   return hasAnyDay(fields) ? ok(fields) : refuse('never fires: none of its months has such a day');
 }
+
+/**
+ * True if a day field leaves the choice of days to the other day field. That depends on how it is
+ * written: `1-31` is a restriction, although it includes every day.
+ * Source: robfig/cron v3 `getRange` (`starBit`), which Kubernetes uses.
+ */
+const isUnrestricted = (text: string): boolean =>
+  text.split(',').some((item) => /^\*(\/0*1)?$/.test(item));
 
 /**
  * The values of one field, ascending. Lists are read item by item, because cron-parser refuses a
@@ -112,11 +122,17 @@ function describeMistake(item: string, field: Field): string {
 /** Matches `SUN` at the end of a range that starts on another day, where it means 7. */
 const SUNDAY_AT_END = /(?<=^(?!sun|0+-)\w+-)sun/i;
 
+/** Matches a weekday with a step and no end, such as `MON/2`. Kubernetes ends it on Saturday. */
+const STEP_WITHOUT_END = /^(0?[0-6]|[a-z]{3})(?=\/)/i;
+
 /** The values of one item; undefined when cron-parser refuses it. */
 function readItem(item: string, field: Field): readonly number[] | undefined {
   // Fill the other fields with 1: it is valid in every field, and month 1 (January) has all 31
   // days.
-  const text = field === 'dayOfWeek' ? item.replace(SUNDAY_AT_END, '7') : item;
+  const text =
+    field === 'dayOfWeek'
+      ? item.replace(SUNDAY_AT_END, '7').replace(STEP_WITHOUT_END, '$1-6')
+      : item;
   const expression = Object.keys(FIELDS).map((other) => (other === field ? text : '1'));
   try {
     return CronExpressionParser.parse(expression.join(' '), PURE).fields[field].values.map(Number);

@@ -34,7 +34,7 @@ export const CronJobSpec = z
       .meta(
         kube({
           description:
-            'When runs start: minute, hour, day of the month, month, day of the week, in timeZone.',
+            'When runs start: minute, hour, day of the month, month, day of the week, in timeZone. If neither day field is * or */1, a day must match only one of them.',
           rules: scheduleRules,
         }),
       ),

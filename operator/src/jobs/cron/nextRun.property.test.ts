@@ -46,7 +46,9 @@ function ourTimes(schedule: string, fromMs: number): readonly number[] {
 
 function oracleTimes(schedule: string, fromMs: number): readonly number[] {
   try {
-    const expression = CronExpressionParser.parse(schedule, { currentDate: fromMs, tz: 'UTC' });
+    // A weekday with a step ends on Saturday in Kubernetes, and on Sunday in cron-parser.
+    const explicit = schedule.replace(/ 3\/4$/, ' 3-6/4');
+    const expression = CronExpressionParser.parse(explicit, { currentDate: fromMs, tz: 'UTC' });
     return expression.take(RUNS).map((date) => date.getTime());
   } catch (error) {
     if (String(error).includes('Invalid explicit day of month')) return [];
