@@ -84,7 +84,7 @@ export const AdhocJobSpec = z
       1,
       31_536_000,
       'Time limit after which the job fails. It is measured from the start of the program. If the program has not started yet, it is measured from ' +
-        'placement on an agent. If omitted, there is no limit.',
+        'placement on an agent. Time in which no instance is on an agent does not count. If omitted, there is no limit.',
     ).optional(),
     ttlSecondsAfterFinished: seconds(
       0,
@@ -105,6 +105,14 @@ export const AdhocJobStatus = StatusBase.extend({
   ).optional(),
   placedAt: time('When the first instance was placed on an agent.').optional(),
   startedAt: time('When the first instance started.').optional(),
+  waitedSeconds: seconds(
+    0,
+    2 ** 31 - 1,
+    'Total length of the past periods in which no instance was on an agent, since startedAt or else placedAt. It does not count towards maxRunSeconds.',
+  ).optional(),
+  waitingSince: time(
+    'When the last instance left its agent, if no instance is on an agent now and the job has not ended.',
+  ).optional(),
   finishedAt: time('When the job ended.').optional(),
   result: z.enum(['Succeeded', 'Failed']).optional().describe('How the job ended.'),
   preemptions: Preemptions,

@@ -1,6 +1,5 @@
 import { ADHOC_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import type { Controller } from '../../runtime/controller.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
 import { createJobController, type JobContext } from '../shared/jobController.ts';
 import { decideAdhocJob, expiryOf } from './decideAdhocJob.ts';
 
@@ -12,6 +11,6 @@ export const createAdhocJobController = (context: JobContext): Controller =>
     kind: 'AdhocJob',
     ref: ADHOC_JOBS,
     cache: context.world.adhocJobs,
-    decide: (facts) => decideAdhocJob({ ...facts, startedAtMs: timeOf(facts.status.startedAt) }),
+    decide: decideAdhocJob,
     isExpired: (facts) => (expiryOf(facts) ?? Number.POSITIVE_INFINITY) <= facts.nowMs,
   });

@@ -22,16 +22,17 @@ const SPEC: Spec = {
 
 const facts = (
   tasks: readonly TaskShape[],
-  more: Partial<AdhocJobFacts> & { readonly change?: Partial<Spec> } = {},
+  more: Partial<AdhocJobFacts> & {
+    readonly change?: Partial<Spec>;
+    readonly startedAtMs?: number;
+  } = {},
 ): AdhocJobFacts => {
-  const { change, startedAtMs, ...rest } = more;
-  return {
-    ...factsOf<Spec, Status>({ ...SPEC, ...change }, more.status ?? {}, tasks, {
-      ...rest,
-      kind: 'AdhocJob',
-    }),
-    startedAtMs,
-  };
+  const { change, startedAtMs, status, ...rest } = more;
+  const started = startedAtMs === undefined ? {} : { startedAt: isoTime(startedAtMs) };
+  return factsOf<Spec, Status>({ ...SPEC, ...change }, { ...started, ...status }, tasks, {
+    ...rest,
+    kind: 'AdhocJob',
+  });
 };
 const secondsAgo = (seconds: number): string => isoTime(NOW_MS - seconds * 1000);
 const done = (instance: number): TaskShape => ({ instance, status: ended(0, secondsAgo(5)) });
@@ -381,6 +382,62 @@ describe('spec.maxRunSeconds', () => {
       facts([runs(0), runs(1)], { change, startedAtMs: NOW_MS - 20_000 }),
     );
     expect(plan).toMatchObject({ kills: [], wakeAtMs: NOW_MS + 40_000 });
+  });
+});
+
+describe('waiting time and spec.maxRunSeconds', () => {
+  const change = { maxRunSeconds: 60, instances: 1, maxRetries: 3 };
+  const began = { placedAt: secondsAgo(500), startedAt: secondsAgo(500) };
+  const created = (ago: number) => ({ creationTimestamp: secondsAgo(ago) });
+  const stopped = (intent: string, ago: number): TaskShape => ({
+    status: ended(143, secondsAgo(ago)),
+    annotations: { [ANNOTATION.intent]: intent, [ANNOTATION.killedAt]: secondsAgo(ago + 1) },
+    metadata: { ...created(500), deletionTimestamp: secondsAgo(ago + 1) },
+  });
+  const lost: TaskShape = {
+    status: RUNNING,
+    annotations: { [ANNOTATION.lost]: secondsAgo(480) },
+    metadata: created(500),
+  };
+  const successor = (ago: number, status = RUNNING): TaskShape => ({
+    generation: 1,
+    status,
+    metadata: created(ago),
+  });
+  const decide = (tasks: readonly TaskShape[], status: Status) =>
+    decideAdhocJob(facts(tasks, { change, status }));
+
+  test.each<[string, TaskShape]>([
+    ['a preemption', stopped('preempt', 480)],
+    ['a drain', stopped('drain', 480)],
+    ['the loss of its node', lost],
+    ['a failure', { status: ended(2, secondsAgo(480)), metadata: created(500) }],
+  ])('a job keeps its remaining run time while it waits after %s', (_cause, task) => {
+    const waiting = decide([task], began).status;
+    expect(waiting.result).toBeUndefined();
+    const { status: withoutPod } = decide([], waiting);
+    expect(withoutPod.waitingSince).toBe(secondsAgo(480));
+    // The job ran 20 s before it waited and 10 s since.
+    const resumed = decide([successor(10)], withoutPod);
+    expect(resumed).toMatchObject({ kills: [], wakeAtMs: NOW_MS + 30_000 });
+    expect(decide([successor(10)], resumed.status).status).toEqual(resumed.status);
+  });
+  test('the run times before and after waiting add up to the limit', () => {
+    const waiting = { ...began, waitingSince: secondsAgo(480) };
+    expect(decide([successor(40)], waiting).condition.reason).toBe('RanTooLong');
+  });
+  test('a run that began and ended during an outage of the operator counts once', () => {
+    const tasks = [successor(300, ended(2, secondsAgo(290)))];
+    const { status } = decide(tasks, { ...began, waitingSince: secondsAgo(480) });
+    expect(status).toMatchObject({ waitedSeconds: 180, waitingSince: secondsAgo(290) });
+    expect(decide(tasks, status).status).toEqual(status);
+  });
+  test('a job that exceeded the limit before it began to wait fails', () => {
+    expect(decide([stopped('preempt', 430)], began).condition.reason).toBe('RanTooLong');
+  });
+  test('waiting before the program started does not extend the limit', () => {
+    const status = { placedAt: secondsAgo(500), waitedSeconds: 400 };
+    expect(decide([successor(10)], status).status).not.toHaveProperty('waitedSeconds');
   });
 });
 

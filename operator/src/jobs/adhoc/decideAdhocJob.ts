@@ -18,12 +18,11 @@ import {
   type WaitingInstances,
   whyWaiting,
 } from '../shared/whyWaiting.ts';
+import { deadlineOf, decideRunTime } from './decideRunTime.ts';
 
 type Spec = AdhocJobObject['spec'];
 type Status = NonNullable<AdhocJobObject['status']>;
-export interface AdhocJobFacts extends JobFacts<Spec, Status> {
-  readonly startedAtMs: number | undefined;
-}
+export type AdhocJobFacts = JobFacts<Spec, Status>;
 
 /**
  * Decides the next steps for one AdhocJob. Every instance runs to completion once. Failed instances
@@ -106,10 +105,16 @@ function statusOf(
     readonly condition: ConditionValue;
   },
 ): Status {
-  const { pending: _pending, recentFailures: _failures, ...kept } = facts.status;
+  const {
+    pending: _pending,
+    recentFailures: _failures,
+    waitedSeconds: _waited,
+    waitingSince: _since,
+    ...kept
+  } = facts.status;
   const failures = recentFailures(facts);
   const nowIso = isoTime(facts.nowMs);
-  const hasStarted = facts.tasks.some((task) => task.startedAtMs !== undefined);
+  const { waitingSince, ...runTime } = decideRunTime(facts);
   return {
     ...kept,
     observedGeneration: facts.generation,
@@ -118,8 +123,8 @@ function statusOf(
     failed: made.failed,
     ...failuresOf(facts, made),
     ...(failures === undefined ? {} : { recentFailures: failures }),
-    ...(facts.tasks.length > 0 && kept.placedAt === undefined ? { placedAt: nowIso } : {}),
-    ...(hasStarted && kept.startedAt === undefined ? { startedAt: nowIso } : {}),
+    ...runTime,
+    ...(waitingSince === undefined || made.result !== undefined ? {} : { waitingSince }),
     ...(made.result === undefined
       ? {}
       : { result: made.result, finishedAt: kept.finishedAt ?? nowIso }),
@@ -172,22 +177,6 @@ function resultOf(counts: {
   if (counts.finished >= counts.desired) return 'Succeeded';
   if (counts.timedOut) return 'Failed';
   return counts.finished + counts.failed >= counts.desired ? 'Failed' : undefined;
-}
-
-/**
- * Returns the time at which the job exceeds `maxRunSeconds`. The run time is measured from the
- * start of the job's program. Until the program starts, it is measured from the first placement, so
- * that a job whose image cannot be pulled still ends. Time spent waiting for capacity does not
- * count.
- */
-export function deadlineOf(
-  facts: Pick<AdhocJobFacts, 'spec' | 'status' | 'startedAtMs'>,
-): number | undefined {
-  const { maxRunSeconds } = facts.spec;
-  const { placedAt, result } = facts.status;
-  if (maxRunSeconds === undefined || result !== undefined) return undefined;
-  const sinceMs = facts.startedAtMs ?? (placedAt === undefined ? undefined : parseTime(placedAt));
-  return sinceMs === undefined ? undefined : sinceMs + maxRunSeconds * 1000;
 }
 
 /** Returns the condition recorded when the job ended, or undefined if it has not ended. */

@@ -5,7 +5,7 @@ import type { AdhocJobObject, CronJobObject } from '../../../../common/schema/me
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { deadlineOf } from '../adhoc/decideAdhocJob.ts';
+import { deadlineOf } from '../adhoc/decideRunTime.ts';
 import { STUCK_REASONS } from '../shared/decideCommon.ts';
 import { slotPodOf } from '../shared/decideSlotPlan.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
@@ -82,8 +82,7 @@ function runViewOf(
 function hasEnded(run: AdhocJobObject, tasks: readonly TaskView[], nowMs: number): boolean {
   const { metadata, spec, status = {} } = run;
   if (status.result !== undefined) return true;
-  const startedAtMs = timeOf(status.startedAt);
-  const deadlineMs = deadlineOf({ spec, status, startedAtMs });
+  const deadlineMs = deadlineOf({ spec, status, tasks, nowMs });
   if (deadlineMs !== undefined && deadlineMs <= nowMs) return true;
   const uidHash = shortHash(metadata.uid ?? '');
   const { finished, failed } = decideSlots({
