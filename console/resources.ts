@@ -1,4 +1,6 @@
 import { type Resources, sumOf } from '../common/model/resources.ts';
+import type { FeedSums } from '../common/schema/http/feed.ts';
+import { amountText, partText } from './words/amounts.ts';
 
 const MEASURED: ReadonlySet<string> = new Set(['cpus', 'mem']);
 
@@ -12,10 +14,47 @@ export const usedOf = (
 ): number | undefined =>
   used === undefined || !MEASURED.has(resource) ? undefined : (used[resource] ?? 0);
 
-/** Returns the total usage of several rows, or undefined if no row has measurements. */
-export function usedTogether(
-  rows: readonly { readonly used?: Resources | undefined }[],
-): Resources | undefined {
-  const measured = rows.map(({ used }) => used).filter((used) => used !== undefined);
-  return measured.length === 0 ? undefined : sumOf(measured);
+/** The allocation and usage of a set of tasks. */
+export type Usage = Pick<FeedSums, 'allocated' | 'used' | 'unmeasured'>;
+
+/** The allocation to compare with `usedOf`. It leaves out the tasks that are not measured. */
+export const measuredOf = ({ allocated, unmeasured }: Usage, resource: string): number =>
+  Math.max(0, (allocated[resource] ?? 0) - (unmeasured?.[resource] ?? 0));
+
+/** True if `usedOf` is only a lower bound. */
+export const isPartlyMeasured = (row: Usage, resource: string): boolean =>
+  row.used !== undefined && row.unmeasured?.[resource] !== undefined;
+
+/**
+ * A chart has one line for all tasks, so it shows a gap if more than this fraction of the
+ * allocation is not measured. The tolerance covers tasks that have just started.
+ */
+export const MAX_UNMEASURED_IN_HISTORY = 0.1;
+
+/** The usage to record in the history; undefined if too much of the allocation is not measured. */
+export function chartedUse(row: Usage, resource: string): number | undefined {
+  const tolerated = MAX_UNMEASURED_IN_HISTORY * (row.allocated[resource] ?? 0);
+  return (row.unmeasured?.[resource] ?? 0) > tolerated ? undefined : usedOf(row, resource);
+}
+
+/** Adds up rows. The usage is undefined if there are tasks and none of them is measured. */
+export function usageTogether(rows: readonly (Usage & Pick<FeedSums, 'tasks'>)[]): Usage {
+  const busy = rows.filter(({ tasks }) => tasks > 0);
+  const measured = (busy.length > 0 ? busy : rows)
+    .map(({ used }) => used)
+    .filter((used) => used !== undefined);
+  return {
+    allocated: sumOf(rows.map(({ allocated }) => allocated)),
+    used: measured.length === 0 ? undefined : sumOf(measured),
+    unmeasured: sumOf(rows.map(({ unmeasured }) => unmeasured ?? {})),
+  };
+}
+
+/** Formats usage against allocation: `0.2 of 1, 3 not measured`. */
+export function usageText(row: Usage, resource: string): string {
+  const used = usedOf(row, resource);
+  if (used === undefined) return partText(resource, used, row.allocated[resource] ?? 0);
+  const unmeasured = row.unmeasured?.[resource] ?? 0;
+  const rest = unmeasured === 0 ? '' : `, ${amountText(resource, unmeasured)} not measured`;
+  return `${partText(resource, used, measuredOf(row, resource))}${rest}`;
 }

@@ -155,6 +155,8 @@ export interface Capacity {
   readonly total: number;
   /** Measured for cpus and mem only. */
   readonly used: number | null;
+  /** Held by the tasks that `used` leaves out. */
+  readonly unmeasured?: number | undefined;
   readonly allocated: number;
   readonly offered: number;
   readonly idle: number;
@@ -176,6 +178,8 @@ export interface RoleShare {
   readonly resource: string;
   readonly total: number;
   readonly used: number | null;
+  /** Held by the tasks that `used` leaves out. */
+  readonly unmeasured?: number | undefined;
   readonly allocated: number;
   readonly offered: number;
   readonly guaranteed: number;

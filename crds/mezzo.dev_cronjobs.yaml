@@ -106,7 +106,9 @@ spec:
                 - jobTemplate
               properties:
                 schedule:
-                  description: 'When runs start: minute, hour, day of the month, month, day of the week, in timeZone.'
+                  description: >-
+                    When runs start: minute, hour, day of the month, month, day of the week, in timeZone. If
+                    neither day field is * or */1, a day must match only one of them.
                   type: string
                   minLength: 1
                   maxLength: 256
@@ -1429,7 +1431,8 @@ spec:
                           description: >-
                             Time limit after which the job fails. It is measured from the start of the
                             program. If the program has not started yet, it is measured from placement on an
-                            agent. If omitted, there is no limit.
+                            agent. Time in which no instance is on an agent does not count. If omitted, there
+                            is no limit.
                           type: integer
                           minimum: 1
                           maximum: 31536000

@@ -344,6 +344,16 @@ spec:
                     description: 'Quantity: 500m, 2, 1Gi.'
                     type: string
                     maxLength: 32
+                unmeasured:
+                  description: >-
+                    CPU and memory, revocable or not, of the tasks whose usage is unknown and therefore not
+                    part of used. Absent if all tasks are measured.
+                  type: object
+                  maxProperties: 32
+                  additionalProperties:
+                    description: 'Quantity: 500m, 2, 1Gi.'
+                    type: string
+                    maxLength: 32
                 revocable:
                   description: Revocable part of the allocated resources.
                   type: object

@@ -99,6 +99,7 @@ export interface RoleObject extends KubeObject {
     readonly dominantShare?: string;
     readonly allocated?: Amounts;
     readonly used?: Amounts;
+    readonly unmeasured?: Amounts;
     readonly limit?: Amounts;
     readonly tasks?: number;
   };

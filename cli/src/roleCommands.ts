@@ -13,16 +13,22 @@ const byPath = (left: string, right: string): number => {
 const indented = (path: string): string =>
   `${'  '.repeat(path.split('/').length - 1)}${path.slice(path.lastIndexOf('/') + 1)}`;
 
+/** If some tasks are not measured, the usage of the others is only a lower bound. */
+function usedText({ status }: RoleObject, resource: string): string | undefined {
+  const used = status?.used?.[resource];
+  return used !== undefined && status?.unmeasured?.[resource] !== undefined ? `>=${used}` : used;
+}
+
 const ROLE_COLUMNS: readonly Column<RoleObject>[] = [
   ['ROLE', ({ spec }) => indented(spec.path)],
   ['WEIGHT', ({ spec }) => spec.weight ?? 1],
   ['SHARE', ({ status }) => status?.dominantShare],
   ['TASKS', ({ status }) => status?.tasks],
   ['CPU', ({ status }) => status?.allocated?.['cpus']],
-  ['CPU USED', ({ status }) => status?.used?.['cpus']],
+  ['CPU USED', (role) => usedText(role, 'cpus')],
   ['CPU LIMIT', ({ status }) => status?.limit?.['cpus']],
   ['MEM', ({ status }) => status?.allocated?.['mem']],
-  ['MEM USED', ({ status }) => status?.used?.['mem']],
+  ['MEM USED', (role) => usedText(role, 'mem')],
   ['MEM LIMIT', ({ status }) => status?.limit?.['mem']],
 ];
 

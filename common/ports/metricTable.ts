@@ -105,10 +105,17 @@ export const OPERATOR_METRICS = {
 
   mezzo_guaranteed_cpu_cores: gauge('CPU guaranteed to all roles together.', NONE),
   mezzo_guaranteed_memory_bytes: gauge('Memory guaranteed to all roles together.', NONE),
+  mezzo_guaranteed_resource_units: gauge('Other resources guaranteed to all roles together.', [
+    'resource',
+  ]),
   mezzo_live_capacity_cpu_cores: gauge('Allocatable CPU of the agents that back guarantees.', NONE),
   mezzo_live_capacity_memory_bytes: gauge(
     'Allocatable memory of the agents that back guarantees.',
     NONE,
+  ),
+  mezzo_live_capacity_resource_units: gauge(
+    'Other allocatable resources of the agents that back guarantees.',
+    ['resource'],
   ),
   mezzo_pending_tasks: gauge('Pending instances of jobs.', ['role', 'tier']),
   mezzo_pending_oldest_seconds: gauge('Longest current waiting time of any pending job.', [
@@ -134,20 +141,51 @@ export const OPERATOR_METRICS = {
     ROLE,
   ),
   mezzo_role_allocated_memory_bytes: gauge('Memory of the live tasks of a role.', ROLE),
+  mezzo_role_allocated_resource_units: gauge('Other resources of the live tasks of a role.', [
+    ...ROLE,
+    'resource',
+  ]),
   mezzo_role_offered_cpu_cores: gauge('CPU in outstanding offers of a role.', ROLE),
   mezzo_role_offered_memory_bytes: gauge('Memory in outstanding offers of a role.', ROLE),
+  mezzo_role_offered_resource_units: gauge('Other resources in outstanding offers of a role.', [
+    ...ROLE,
+    'resource',
+  ]),
   mezzo_role_used_cpu_cores: gauge(
     'CPU used by the tasks of a role, as measured by the agents.',
     ROLE,
   ),
   mezzo_role_used_memory_bytes: gauge('Working set of the tasks of a role.', ROLE),
+  mezzo_role_unmeasured_cpu_cores: gauge(
+    'CPU, revocable or not, of the tasks of a role whose usage is unknown.',
+    ROLE,
+  ),
+  mezzo_role_unmeasured_memory_bytes: gauge(
+    'Memory, revocable or not, of the tasks of a role whose usage is unknown.',
+    ROLE,
+  ),
   mezzo_role_revocable_cpu_cores: gauge('Revocable CPU granted to tasks of a role.', ROLE),
   mezzo_role_revocable_memory_bytes: gauge('Revocable memory granted to tasks of a role.', ROLE),
   mezzo_role_guaranteed_cpu_cores: gauge('CPU guaranteed to a role by its quota.', ROLE),
+  mezzo_role_guaranteed_memory_bytes: gauge('Memory guaranteed to a role by its quota.', ROLE),
+  mezzo_role_guaranteed_resource_units: gauge(
+    'Other resources guaranteed to a role by its quota.',
+    [...ROLE, 'resource'],
+  ),
   mezzo_role_limit_cpu_cores: gauge('CPU limit of a role; absent where there is none.', ROLE),
+  mezzo_role_limit_memory_bytes: gauge('Memory limit of a role; absent where there is none.', ROLE),
+  mezzo_role_limit_resource_units: gauge(
+    'Limits of a role for other resources; absent where there is none.',
+    [...ROLE, 'resource'],
+  ),
   mezzo_role_consumed_cpu_cores: gauge(
     'CPU counted against the limit of a role: tasks and reservations, no offers; sub-roles included.',
     ROLE,
+  ),
+  mezzo_role_consumed_memory_bytes: gauge('Memory counted against the limit of a role.', ROLE),
+  mezzo_role_consumed_resource_units: gauge(
+    'Other resources counted against the limits of a role.',
+    [...ROLE, 'resource'],
   ),
   mezzo_role_dominant_share_ratio: gauge(
     'Dominant share of the live tasks of a role and its sub-roles, not adjusted by the weight of the role.',
@@ -169,8 +207,20 @@ export const OPERATOR_METRICS = {
 
   mezzo_job_allocated_cpu_cores: gauge('CPU of the live tasks of a job.', JOB),
   mezzo_job_allocated_memory_bytes: gauge('Memory of the live tasks of a job.', JOB),
+  mezzo_job_allocated_resource_units: gauge('Other resources of the live tasks of a job.', [
+    ...JOB,
+    'resource',
+  ]),
   mezzo_job_used_cpu_cores: gauge('CPU used by the tasks of a job.', JOB),
   mezzo_job_used_memory_bytes: gauge('Working set of the tasks of a job.', JOB),
+  mezzo_job_unmeasured_cpu_cores: gauge(
+    'CPU, revocable or not, of the tasks of a job whose usage is unknown.',
+    JOB,
+  ),
+  mezzo_job_unmeasured_memory_bytes: gauge(
+    'Memory, revocable or not, of the tasks of a job whose usage is unknown.',
+    JOB,
+  ),
   mezzo_job_instance_cpu_cores: gauge(
     'CPU usage of one instance of a job: median, 95th percentile, and weekly peak (quantile 1).',
     [...JOB, 'quantile'],
@@ -201,10 +251,26 @@ export const OPERATOR_METRICS = {
     'Allocatable memory of an agent; 0 while its node is not ready.',
     AGENT,
   ),
+  mezzo_agent_capacity_resource_units: gauge(
+    'Other allocatable resources of an agent; 0 while its node is not ready.',
+    [...AGENT, 'resource'],
+  ),
   mezzo_agent_allocated_cpu_cores: gauge('CPU of the live tasks on an agent.', AGENT),
   mezzo_agent_allocated_memory_bytes: gauge('Memory of the live tasks on an agent.', AGENT),
+  mezzo_agent_allocated_resource_units: gauge('Other resources of the live tasks on an agent.', [
+    ...AGENT,
+    'resource',
+  ]),
   mezzo_agent_used_cpu_cores: gauge('CPU used by the tasks on an agent.', AGENT),
   mezzo_agent_used_memory_bytes: gauge('Working set of the tasks on an agent.', AGENT),
+  mezzo_agent_unmeasured_cpu_cores: gauge(
+    'CPU, revocable or not, of the tasks on an agent whose usage is unknown.',
+    AGENT,
+  ),
+  mezzo_agent_unmeasured_memory_bytes: gauge(
+    'Memory, revocable or not, of the tasks on an agent whose usage is unknown.',
+    AGENT,
+  ),
   mezzo_agent_revocable_cpu_cores: gauge('Revocable CPU an agent lends.', AGENT),
   mezzo_agent_revocable_memory_bytes: gauge('Revocable memory an agent lends.', AGENT),
 } as const satisfies { readonly [name: string]: MetricEntry };

@@ -19,21 +19,55 @@ groups:
         expr: max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_consumed_cpu_cores and on (instance) (mezzo_leader == 1))
       - record: role:mezzo_limit_cpu_cores:max
         expr: max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_limit_cpu_cores and on (instance) (mezzo_leader == 1))
+      # The same for every resource, by the label `resource`.
+      - record: role_resource:mezzo_consumed:max
+        expr: >-
+          max without (instance, pod, container, endpoint, service, job, namespace) (
+            (
+              label_replace(mezzo_role_consumed_cpu_cores, "resource", "cpus", "", "")
+              or label_replace(mezzo_role_consumed_memory_bytes, "resource", "mem", "", "")
+              or mezzo_role_consumed_resource_units
+            ) and on (instance) (mezzo_leader == 1)
+          )
+      - record: role_resource:mezzo_limit:max
+        expr: >-
+          max without (instance, pod, container, endpoint, service, job, namespace) (
+            (
+              label_replace(mezzo_role_limit_cpu_cores, "resource", "cpus", "", "")
+              or label_replace(mezzo_role_limit_memory_bytes, "resource", "mem", "", "")
+              or mezzo_role_limit_resource_units
+            ) and on (instance) (mezzo_leader == 1)
+          )
+      # The allocation of the tasks whose usage is known. Operators of earlier versions export no `unmeasured`.
+      - record: role:mezzo_measured_cpu_cores:max
+        expr: >-
+          clamp_min(
+            role:mezzo_allocated_cpu_cores:max
+              - max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_unmeasured_cpu_cores and on (instance) (mezzo_leader == 1)),
+            0
+          ) or role:mezzo_allocated_cpu_cores:max
+      - record: role:mezzo_measured_memory_bytes:max
+        expr: >-
+          clamp_min(
+            role:mezzo_allocated_memory_bytes:max
+              - max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_unmeasured_memory_bytes and on (instance) (mezzo_leader == 1)),
+            0
+          ) or role:mezzo_allocated_memory_bytes:max
       # What the role really needs: the 95th percentile of the day for CPU, the peak of the day for memory.
       - record: role:mezzo_used_cpu_cores:p95_1d
         expr: quantile_over_time(0.95, role:mezzo_used_cpu_cores:max[1d])
       - record: role:mezzo_used_memory_bytes:max_1d
         expr: max_over_time(role:mezzo_used_memory_bytes:max[1d])
       - record: role:mezzo_cpu_used_per_allocated:ratio
-        expr: role:mezzo_used_cpu_cores:p95_1d / (role:mezzo_allocated_cpu_cores:max > 0)
+        expr: role:mezzo_used_cpu_cores:p95_1d / (role:mezzo_measured_cpu_cores:max > 0)
       - record: role:mezzo_memory_used_per_allocated:ratio
-        expr: role:mezzo_used_memory_bytes:max_1d / (role:mezzo_allocated_memory_bytes:max > 0)
+        expr: role:mezzo_used_memory_bytes:max_1d / (role:mezzo_measured_memory_bytes:max > 0)
   - name: mezzo.alerts
     rules:
       - alert: AllocatedCpuUnused
         expr: >-
           role:mezzo_cpu_used_per_allocated:ratio < 0.5
-          and (role:mezzo_allocated_cpu_cores:max - role:mezzo_used_cpu_cores:p95_1d) > 1
+          and (role:mezzo_measured_cpu_cores:max - role:mezzo_used_cpu_cores:p95_1d) > 1
         for: 6h
         labels:
           severity: info
@@ -46,7 +80,7 @@ groups:
       - alert: AllocatedMemoryUnused
         expr: >-
           role:mezzo_memory_used_per_allocated:ratio < 0.5
-          and (role:mezzo_allocated_memory_bytes:max - role:mezzo_used_memory_bytes:max_1d) > 4294967296
+          and (role:mezzo_measured_memory_bytes:max - role:mezzo_used_memory_bytes:max_1d) > 4294967296
         for: 6h
         labels:
           severity: info
@@ -57,14 +91,14 @@ groups:
             a day, and more than 4 GiB are idle.
           runbook: docs/runbooks/AllocatedMemoryUnused.md
       - alert: RoleNearLimit
-        expr: role:mezzo_consumed_cpu_cores:max / (role:mezzo_limit_cpu_cores:max > 0) > 0.9
+        expr: role_resource:mezzo_consumed:max / (role_resource:mezzo_limit:max > 0) > 0.9
         for: 15m
         labels:
           severity: info
         annotations:
-          summary: Role {{ $labels.role }} has consumed {{ $value | humanizePercentage }} of its CPU limit.
+          summary: Role {{ $labels.role }} has consumed {{ $value | humanizePercentage }} of its limit of {{ $labels.resource }}.
           description: >-
-            {{ $value | humanizePercentage }} of the CPU limit of role {{ $labels.role }} is consumed, sub-roles included. At
+            {{ $value | humanizePercentage }} of the {{ $labels.resource }} limit of role {{ $labels.role }} is consumed, sub-roles included. At
             the limit their jobs stay pending, however much the cluster has free.
           runbook: docs/runbooks/RoleNearLimit.md
       - alert: MezzoLedgerDrift
@@ -133,6 +167,7 @@ groups:
             (
               (mezzo_guaranteed_cpu_cores > mezzo_live_capacity_cpu_cores)
               or (mezzo_guaranteed_memory_bytes > mezzo_live_capacity_memory_bytes)
+              or (mezzo_guaranteed_resource_units > mezzo_live_capacity_resource_units)
             ) and on (instance) (mezzo_leader == 1)
           )
         for: 15m
@@ -161,7 +196,7 @@ groups:
             max by (role) (mezzo_role_tasks and on (instance) (mezzo_leader == 1)) == 0
             and on (role) max by (role) (mezzo_pending_tasks{tier!="revocable"} and on (instance) (mezzo_leader == 1)) > 0
           )
-          unless on (role) max by (role) (mezzo_role_limit_cpu_cores and on (instance) (mezzo_leader == 1)) == 0
+          unless on (role) role_resource:mezzo_limit:max{resource=~"cpus|mem"} == 0
         for: 30m
         labels:
           severity: warning

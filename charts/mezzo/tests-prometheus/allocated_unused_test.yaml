@@ -54,6 +54,24 @@ tests:
     alert_rule_test:
       - {eval_time: 6h30m, alertname: AllocatedCpuUnused, exp_alerts: []}
 
+  - name: usage is compared with the allocation of the measured tasks only
+    interval: 1m
+    input_series:
+      - {series: 'mezzo_leader{instance="a"}', values: '1x420'}
+      - {series: 'mezzo_role_allocated_cpu_cores{instance="a",role="eng"}', values: '20x420'}
+      - {series: 'mezzo_role_unmeasured_cpu_cores{instance="a",role="eng"}', values: '16x420'}
+      - {series: 'mezzo_role_used_cpu_cores{instance="a",role="eng"}', values: '3x420'}
+      - {series: 'mezzo_role_allocated_memory_bytes{instance="a",role="eng"}', values: '21474836480x420'}
+      - {series: 'mezzo_role_unmeasured_memory_bytes{instance="a",role="eng"}', values: '17179869184x420'}
+      - {series: 'mezzo_role_used_memory_bytes{instance="a",role="eng"}', values: '3221225472x420'}
+    alert_rule_test:
+      - {eval_time: 6h30m, alertname: AllocatedCpuUnused, exp_alerts: []}
+      - {eval_time: 6h30m, alertname: AllocatedMemoryUnused, exp_alerts: []}
+    promql_expr_test:
+      - expr: role:mezzo_cpu_used_per_allocated:ratio
+        eval_time: 1h
+        exp_samples: [{labels: 'role:mezzo_cpu_used_per_allocated:ratio{role="eng"}', value: 0.75}]
+
   - name: single missed scrapes do not start the wait again
     interval: 1m
     input_series:

@@ -17,6 +17,9 @@ tests:
       - {series: 'mezzo_role_tasks{instance="a",role="closed"}', values: '0x130'}
       - {series: 'mezzo_role_limit_cpu_cores{instance="a",role="closed"}', values: '0x130'}
       - {series: 'mezzo_pending_tasks{instance="a",role="closed",tier="preemptible"}', values: '2x130'}
+      - {series: 'mezzo_role_tasks{instance="a",role="no-memory"}', values: '0x130'}
+      - {series: 'mezzo_role_limit_memory_bytes{instance="a",role="no-memory"}', values: '0x130'}
+      - {series: 'mezzo_pending_tasks{instance="a",role="no-memory",tier="preemptible"}', values: '2x130'}
       - {series: 'mezzo_guaranteed_cpu_cores{instance="a"}', values: '8x130'}
       - {series: 'mezzo_guaranteed_memory_bytes{instance="a"}', values: '0x130'}
       - {series: 'mezzo_live_capacity_cpu_cores{instance="a"}', values: '8x130'}
@@ -89,6 +92,23 @@ tests:
         alertname: GuaranteesAboveCapacity
         exp_alerts:
           - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: More is guaranteed to roles than the live agents have.
+              description: 'The guarantees of all roles add up to more than the agents have: if all roles use theirs, some get less.'
+              runbook: docs/runbooks/GuaranteesAboveCapacity.md
+      - {eval_time: 45m, alertname: GuaranteesAboveCapacity, exp_alerts: []}
+
+  - name: more GPUs are guaranteed than there are, also when no agent has any
+    interval: 1m
+    input_series:
+      - {series: 'mezzo_leader{instance="a"}', values: '1x60'}
+      - {series: 'mezzo_guaranteed_resource_units{instance="a",resource="gpus"}', values: '4x60'}
+      - {series: 'mezzo_live_capacity_resource_units{instance="a",resource="gpus"}', values: '0x10 2x20 4x30'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: GuaranteesAboveCapacity
+        exp_alerts:
+          - exp_labels: {severity: warning, resource: gpus}
             exp_annotations:
               summary: More is guaranteed to roles than the live agents have.
               description: 'The guarantees of all roles add up to more than the agents have: if all roles use theirs, some get less.'

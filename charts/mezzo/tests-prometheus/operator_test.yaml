@@ -2,7 +2,7 @@
 rule_files: [../files/rules.yaml]
 evaluation_interval: 1m
 tests:
-  - name: RoleNearLimit fires after 15 min over 90 %, counts sub-roles, and needs a limit
+  - name: RoleNearLimit fires after 15 min over 90 % of any resource, counts sub-roles, and needs a limit
     interval: 1m
     input_series:
       - {series: 'mezzo_leader{instance="a"}', values: '1x40'}
@@ -14,15 +14,31 @@ tests:
       - {series: 'mezzo_role_consumed_cpu_cores{instance="a",role="unlimited"}', values: '100x40'}
       - {series: 'mezzo_role_consumed_cpu_cores{instance="a",role="closed"}', values: '0x40'}
       - {series: 'mezzo_role_limit_cpu_cores{instance="a",role="closed"}', values: '0x40'}
+      - {series: 'mezzo_role_consumed_memory_bytes{instance="a",role="roomy"}', values: '94x40'}
+      - {series: 'mezzo_role_limit_memory_bytes{instance="a",role="roomy"}', values: '100x40'}
+      - {series: 'mezzo_role_consumed_resource_units{instance="a",role="roomy",resource="gpus"}', values: '7x40'}
+      - {series: 'mezzo_role_limit_resource_units{instance="a",role="roomy",resource="gpus"}', values: '7x40'}
+      - {series: 'mezzo_role_consumed_resource_units{instance="a",role="roomy",resource="disk"}', values: '1x40'}
+      - {series: 'mezzo_role_limit_resource_units{instance="a",role="roomy",resource="disk"}', values: '7x40'}
     alert_rule_test:
       - {eval_time: 10m, alertname: RoleNearLimit, exp_alerts: []}
       - eval_time: 20m
         alertname: RoleNearLimit
         exp_alerts:
-          - exp_labels: {severity: info, role: full}
+          - exp_labels: {severity: info, role: full, resource: cpus}
             exp_annotations:
-              summary: Role full has consumed 95% of its CPU limit.
-              description: 95% of the CPU limit of role full is consumed, sub-roles included. At the limit their jobs stay pending, however much the cluster has free.
+              summary: Role full has consumed 95% of its limit of cpus.
+              description: 95% of the cpus limit of role full is consumed, sub-roles included. At the limit their jobs stay pending, however much the cluster has free.
+              runbook: docs/runbooks/RoleNearLimit.md
+          - exp_labels: {severity: info, role: roomy, resource: mem}
+            exp_annotations:
+              summary: Role roomy has consumed 94% of its limit of mem.
+              description: 94% of the mem limit of role roomy is consumed, sub-roles included. At the limit their jobs stay pending, however much the cluster has free.
+              runbook: docs/runbooks/RoleNearLimit.md
+          - exp_labels: {severity: info, role: roomy, resource: gpus}
+            exp_annotations:
+              summary: Role roomy has consumed 100% of its limit of gpus.
+              description: 100% of the gpus limit of role roomy is consumed, sub-roles included. At the limit their jobs stay pending, however much the cluster has free.
               runbook: docs/runbooks/RoleNearLimit.md
 
   - name: MezzoLedgerDrift fires on one difference and ends 15 min later

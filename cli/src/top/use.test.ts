@@ -37,3 +37,14 @@ test('shows usage next to requests, includes borrowed capacity, and explains mis
 test('omits the "not measured" note when every row is measured', () => {
   expect(formatUses([], uses('cpu', ROWS.slice(1)))).not.toContain('not measured');
 });
+
+test('compares the usage of a partly measured row with the requests of its measured tasks', () => {
+  const partly = {
+    name: 'partly',
+    allocated: { cpus: '10' },
+    used: { cpus: '900m' },
+    unmeasured: { cpus: '9' },
+  };
+  expect(formatUses([], uses('cpu', [partly]))).toMatch(/^900m\* +10 +90 .*\n\n\*: some tasks/m);
+  expect(uses('unused', [partly, ...ROWS])[0]?.of.name).toBe('idle');
+});

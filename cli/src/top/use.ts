@@ -1,4 +1,10 @@
-import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
+import {
+  add,
+  amountOf,
+  isEmpty,
+  type Resources,
+  subtract,
+} from '../../../common/model/resources.ts';
 import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
 import { type Column, formatTable } from '../table.ts';
 
@@ -11,12 +17,15 @@ export interface ResourceUsage {
   readonly revocable?: Amounts;
   /** Absent where nothing was measured. */
   readonly used?: Amounts;
+  /** Requests of the tasks that `used` leaves out. */
+  readonly unmeasured?: Amounts;
 }
 
 interface Use<T> {
   readonly of: T;
   readonly request: Resources;
   readonly used: Resources | undefined;
+  readonly unmeasured: Resources;
 }
 
 /** Sort key for each value of `--sort`. Rows are sorted in descending order. */
@@ -38,12 +47,20 @@ export function usesOf<T>(
   heldBy: (row: T) => ResourceUsage,
   order: Order,
 ): readonly Use<T>[] {
-  const sortKey = ({ request, used }: Use<T>): number => ORDERS[order](used ?? request, request);
+  const sortKey = ({ request, used, unmeasured }: Use<T>): number =>
+    used === undefined
+      ? ORDERS[order](request, request)
+      : ORDERS[order](used, subtract(request, unmeasured));
   return rows
     .map((row): Use<T> => {
-      const { allocated, revocable, used } = heldBy(row);
+      const { allocated, revocable, used, unmeasured } = heldBy(row);
       const request = add(parseResources(allocated), parseResources(revocable));
-      return { of: row, request, used: used && parseResources(used) };
+      return {
+        of: row,
+        request,
+        used: used && parseResources(used),
+        unmeasured: parseResources(unmeasured),
+      };
     })
     .toSorted(
       (a, b) =>
@@ -55,12 +72,24 @@ const NOT_MEASURED = 'not measured';
 const NOT_MEASURED_NOTE =
   'not measured: no node agent has reported their use in the last minute; this is normal right after a start, or where no node agent runs';
 
+const PARTLY_MEASURED_NOTE =
+  '*: some tasks are not measured; USED and % cover only the measured tasks';
+
+const isPartlyMeasured = ({ used, unmeasured }: Use<unknown>): boolean =>
+  used !== undefined && !isEmpty(unmeasured);
+
+function usedText(name: string, use: Use<unknown>): string {
+  if (use.used === undefined) return NOT_MEASURED;
+  return `${textOf(name, use.used)}${isPartlyMeasured(use) ? '*' : ''}`;
+}
+
 const columnsFor = <T>(title: string, name: string): readonly Column<Use<T>>[] => [
-  [`${title} USED`, ({ used }) => (used === undefined ? NOT_MEASURED : textOf(name, used))],
+  [`${title} USED`, (use) => usedText(name, use)],
   [`${title} REQUEST`, ({ request }) => textOf(name, request)],
   [
     `${title} %`,
-    ({ used, request }) => used && percentOf(amountOf(used, name), amountOf(request, name)),
+    ({ used, request, unmeasured }) =>
+      used && percentOf(amountOf(used, name), amountOf(subtract(request, unmeasured), name)),
   ],
 ];
 
@@ -82,5 +111,9 @@ export function formatUses<T>(columns: readonly Column<T>[], uses: readonly Use<
     [...whose, ...columnsFor<T>('CPU', 'cpus'), ...columnsFor<T>('MEM', 'mem')],
     uses,
   );
-  return uses.some(({ used }) => used === undefined) ? `${table}\n\n${NOT_MEASURED_NOTE}` : table;
+  return [
+    table,
+    ...(uses.some(({ used }) => used === undefined) ? [NOT_MEASURED_NOTE] : []),
+    ...(uses.some(isPartlyMeasured) ? [PARTLY_MEASURED_NOTE] : []),
+  ].join('\n\n');
 }

@@ -141,6 +141,9 @@ export const RoleStatus = StatusBase.extend({
   used: ResourceAmounts.optional().describe(
     'Usage of the tasks of the role and of the roles below, as measured by the node agents.',
   ),
+  unmeasured: ResourceAmounts.optional().describe(
+    'CPU and memory, revocable or not, of the tasks whose usage is unknown and therefore not part of used. Absent if all tasks are measured.',
+  ),
   revocable: ResourceAmounts.optional().describe('Revocable part of the allocated resources.'),
   saves: ResourceAmounts.optional().describe(
     'Resources that would be freed if the jobs of the role and of the roles below requested only what they need; see status.sizing of the jobs.',

@@ -13,6 +13,8 @@ export interface FeedSums {
   readonly revocable: Resources;
   /** Measured usage, rounded by up to 2 %. Absent while no task is measured. */
   readonly used?: Resources | undefined;
+  /** CPU and memory, revocable or not, of the tasks that `used` leaves out. Absent if none. */
+  readonly unmeasured?: Resources | undefined;
   /** Resources in outstanding offers. */
   readonly offered: Resources;
 }
@@ -133,7 +135,7 @@ export interface FeedRows {
 }
 export type FeedTable = keyof FeedRows;
 
-const SUMS = ['tasks', 'allocated', 'revocable', 'used'] as const;
+const SUMS = ['tasks', 'allocated', 'revocable', 'used', 'unmeasured'] as const;
 
 /** The order in which the values of a row are sent. */
 export const FEED_COLUMNS = {

@@ -1,6 +1,5 @@
-import { type Resources, sumOf } from '../../../common/model/resources.ts';
 import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
-import { usedOf, usedTogether } from '../../resources.ts';
+import { chartedUse, type Usage, usageTogether } from '../../resources.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';
 import { type Figures, type HistoryBook, MEASURED_EVERY_MS } from './historyBook.ts';
 
@@ -19,27 +18,18 @@ export const startSampler = ({ clock, feed, history }: SamplerOptions): CancelTi
     if (feed.state.operator === 'live') sample(feed.tables, history, clock.nowMs());
   });
 
-interface Sums {
-  readonly allocated: Resources;
-  readonly used?: Resources | undefined;
-}
-
 function sample(tables: FeedFollower['tables'], history: HistoryBook, nowMs: number): void {
   const agents = [...tables.agents.values()];
-  const cluster = {
-    allocated: sumOf(agents.map((agent) => agent.allocated)),
-    used: usedTogether(agents),
-  };
-  history.add('cluster', nowMs, figuresOf(cluster));
+  history.add('cluster', nowMs, figuresOf(usageTogether(agents)));
   for (const role of tables.roles.values())
     history.add(`role:${role.role}`, nowMs, figuresOf(role));
   for (const job of tables.jobs.values()) history.add(`job:${job.job}`, nowMs, figuresOf(job));
   for (const agent of agents) history.add(`agent:${agent.agent}`, nowMs, figuresOf(agent));
 }
 
-const figuresOf = ({ allocated, ...row }: Sums): Figures => ({
-  'used.cpus': usedOf(row, 'cpus'),
-  'used.mem': usedOf(row, 'mem'),
-  'allocated.cpus': allocated['cpus'] ?? 0,
-  'allocated.mem': allocated['mem'] ?? 0,
+const figuresOf = (row: Usage): Figures => ({
+  'used.cpus': chartedUse(row, 'cpus'),
+  'used.mem': chartedUse(row, 'mem'),
+  'allocated.cpus': row.allocated['cpus'] ?? 0,
+  'allocated.mem': row.allocated['mem'] ?? 0,
 });

@@ -1,7 +1,7 @@
 import { dominantShare } from '../../../common/model/dominantShare.ts';
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
-import { usedOf, usedTogether } from '../../resources.ts';
+import { usageTogether, usedOf } from '../../resources.ts';
 import { fairSharesOf, waitsByRole } from '../../roleShares.ts';
 import type { Capacity, RoleShare } from '../../wire.ts';
 import { orderedResources } from '../../words/amounts.ts';
@@ -14,15 +14,15 @@ export function decideCapacity(
   agents: readonly FeedRows['agents'][],
 ): readonly Omit<Capacity, 'lastHour'>[] {
   const total = sumOf(agents.map((agent) => agent.capacity));
-  const allocated = sumOf(agents.map((agent) => agent.allocated));
   const offered = sumOf(agents.map((agent) => agent.offered));
-  const used = usedTogether(agents);
+  const { allocated, used, unmeasured } = usageTogether(agents);
   return orderedResources(total).map((resource) => {
     const taken = amountOf(allocated, resource) + amountOf(offered, resource);
     return {
       resource,
       total: amountOf(total, resource),
       used: usedOf({ used }, resource) ?? null,
+      unmeasured: unmeasured?.[resource],
       allocated: amountOf(allocated, resource),
       offered: amountOf(offered, resource),
       idle: Math.max(0, amountOf(total, resource) - taken),
@@ -53,6 +53,7 @@ export function decideShares({ roles, jobs, total }: ShareFacts): readonly RoleS
         resource,
         total: amountOf(total, resource),
         used: usedOf(row, resource) ?? null,
+        unmeasured: row.unmeasured?.[resource],
         allocated: amountOf(row.allocated, resource),
         offered: amountOf(row.offered, resource),
         guaranteed: amountOf(row.guaranteed, resource),

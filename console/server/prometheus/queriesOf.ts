@@ -1,3 +1,5 @@
+import { MAX_UNMEASURED_IN_HISTORY } from '../../resources.ts';
+
 /** Chart series, each with its metric name suffix and unit conversion factor. */
 const FIGURES = {
   'used.cpus': { metric: 'used_cpu_cores', unit: 1_000 },
@@ -57,9 +59,13 @@ export function queriesOf(of: string): readonly Query[] {
   const found = selectorOf(of);
   if (found === undefined) return [];
   const [prefix, labels] = found;
+  const sum = (metric: string): string =>
+    `max(sum by (instance) (${prefix}_${metric}{${labels}}) and on (instance) (mezzo_leader == 1))`;
+  const gaps = (used: string): string =>
+    ` unless ${sum(used.replace('used', 'unmeasured'))} > ${MAX_UNMEASURED_IN_HISTORY} * ${sum(used.replace('used', 'allocated'))}`;
   return Object.entries(FIGURES).map(([series, { metric, unit }]) => ({
     series,
     unit,
-    promql: `max(sum by (instance) (${prefix}_${metric}{${labels}}) and on (instance) (mezzo_leader == 1))`,
+    promql: `${sum(metric)}${metric.startsWith('used') ? gaps(metric) : ''}`,
   }));
 }

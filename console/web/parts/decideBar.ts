@@ -1,20 +1,20 @@
 import type { Resources } from '../../../common/model/resources.ts';
-import { usedOf } from '../../resources.ts';
+import { type Usage, usedOf } from '../../resources.ts';
 import { amountText, resourceName } from '../../words/amounts.ts';
 
 /** Amounts of one resource; `used` is part of `allocated`. */
 export interface BarAmounts {
   readonly total: number;
   readonly used?: number | undefined;
+  /** Held by the tasks that `used` leaves out. */
+  readonly unmeasured?: number | undefined;
   readonly allocated: number;
   readonly offered?: number | undefined;
   readonly guaranteed?: number | undefined;
   readonly limit?: number | undefined;
 }
 
-interface Holder {
-  readonly used?: Resources | undefined;
-  readonly allocated: Resources;
+interface Holder extends Usage {
   readonly offered?: Resources;
   readonly guaranteed?: Resources;
 }
@@ -22,6 +22,7 @@ interface Holder {
 /** The amounts of a job, a role or an agent. */
 export const barAmounts = (row: Holder, resource: string): Omit<BarAmounts, 'total'> => ({
   used: usedOf(row, resource),
+  unmeasured: row.unmeasured?.[resource],
   allocated: row.allocated[resource] ?? 0,
   offered: row.offered?.[resource],
   guaranteed: row.guaranteed?.[resource],
@@ -61,6 +62,9 @@ export function barText(resource: string, amounts: BarAmounts): string {
   return [
     `${resourceName(resource)}: ${text(amounts.allocated)} of ${text(amounts.total)} allocated`,
     amounts.used === undefined ? 'use not measured' : `${text(amounts.used)} used`,
+    ...(amounts.used === undefined || amounts.unmeasured === undefined
+      ? []
+      : [`use of ${text(amounts.unmeasured)} not measured`]),
     ...((amounts.offered ?? 0) > 0 ? [`${text(amounts.offered ?? 0)} offered`] : []),
     ...((amounts.guaranteed ?? 0) > 0 ? [`${text(amounts.guaranteed ?? 0)} guaranteed`] : []),
     ...(amounts.limit === undefined ? [] : [`limit ${text(amounts.limit)}`]),

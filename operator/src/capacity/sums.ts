@@ -1,4 +1,9 @@
-import { NO_RESOURCES, type Resources, resources } from '../../../common/model/resources.ts';
+import {
+  isEmpty,
+  NO_RESOURCES,
+  type Resources,
+  resources,
+} from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import type { UsageBoard } from './usage.ts';
@@ -13,8 +18,13 @@ export interface Sums {
   /** Non-revocable resources of the tasks. */
   readonly allocated: Resources;
   readonly revocable: Resources;
-  /** Measured usage. Undefined, not zero, if there are tasks and none of them was measured. */
+  /** Usage of the measured tasks. Undefined, not zero, if there are tasks and none is measured. */
   readonly used: Resources | undefined;
+  /**
+   * CPU and memory, revocable or not, of the tasks that `used` leaves out; undefined if there are
+   * none. Subtract it from an allocation before comparing that with `used`.
+   */
+  readonly unmeasured?: Resources | undefined;
   /** Non-revocable resources of the offers. */
   readonly offered: Resources;
 }
@@ -33,7 +43,14 @@ export const taskSums = (task: TaskView, used: Sums['used']): Sums => ({
   allocated: task.resources,
   revocable: task.revocable,
   used,
+  unmeasured: used === undefined ? measurableOf(task) : undefined,
   offered: NO_RESOURCES,
+});
+
+/** The part of a task's resources whose usage node agents can measure. */
+const measurableOf = ({ resources: own, revocable }: TaskView): Resources => ({
+  cpus: (own['cpus'] ?? 0) + (revocable['cpus'] ?? 0),
+  mem: (own['mem'] ?? 0) + (revocable['mem'] ?? 0),
 });
 
 /** The contribution of one offer. */
@@ -52,6 +69,7 @@ export class Tally {
   readonly #allocated: Amounts = {};
   readonly #revocable: Amounts = {};
   readonly #used: Amounts = {};
+  readonly #unmeasured: Amounts = {};
   readonly #offered: Amounts = {};
 
   get isEmpty(): boolean {
@@ -65,6 +83,7 @@ export class Tally {
     addTo(this.#allocated, part.allocated, sign);
     addTo(this.#revocable, part.revocable, sign);
     addTo(this.#offered, part.offered, sign);
+    if (part.unmeasured !== undefined) addTo(this.#unmeasured, part.unmeasured, sign);
     if (part.tasks === 0 || part.used === undefined) return;
     this.#measuredParts += sign;
     addTo(this.#used, part.used, sign);
@@ -76,6 +95,7 @@ export class Tally {
       allocated: resources(this.#allocated),
       revocable: resources(this.#revocable),
       used: this.#tasks > 0 && this.#measuredParts === 0 ? undefined : resources(this.#used),
+      unmeasured: isEmpty(this.#unmeasured) ? undefined : resources(this.#unmeasured),
       offered: resources(this.#offered),
     };
   }

@@ -13,7 +13,7 @@ test("records each role's allocation and usage every hour, and the partial hour 
     scheduler: 'operator-1',
     record: (entry) => entries.push(entry),
     roles: () => [
-      { role: 'eng', allocated, used: { cpus: 500, mem: 2 ** 30 } },
+      { role: 'eng', allocated, used: { cpus: 500, mem: 2 ** 30 }, unmeasured: { cpus: 1_000 } },
       { role: 'idle', allocated: {}, used: undefined },
     ],
   });
@@ -25,7 +25,13 @@ test("records each role's allocation and usage every hour, and the partial hour 
   await clock.advance(7_200_000);
   expect(entries.map(({ role }) => role)).toEqual(['eng', 'eng']);
   expect(entries.map(({ details }) => details)).toMatchObject([
-    { heldCpuHours: 2, heldMemoryGibHours: 4, usedCpuHours: 0.5, usedMemoryGibHours: 1 },
+    {
+      heldCpuHours: 2,
+      heldMemoryGibHours: 4,
+      usedCpuHours: 0.5,
+      usedMemoryGibHours: 1,
+      unmeasuredCpuHours: 1,
+    },
     { heldCpuHours: 2, heldMemoryGibHours: 2, heldGpuHours: 1, usedCpuHours: 0.25 },
   ]);
 });

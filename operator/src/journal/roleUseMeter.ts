@@ -6,7 +6,7 @@ import type { RoleView } from '../capacity/roleView.ts';
 export interface RoleUseOptions {
   readonly clock: Clock;
   readonly scheduler: string;
-  readonly roles: () => readonly Pick<RoleView, 'role' | 'allocated' | 'used'>[];
+  readonly roles: () => readonly Pick<RoleView, 'role' | 'allocated' | 'used' | 'unmeasured'>[];
   readonly record: (entry: JournalEntry) => void;
 }
 
@@ -19,6 +19,8 @@ interface Hours {
 interface RoleHours {
   readonly held: Hours;
   readonly used: Hours;
+  /** Held by tasks whose usage is unknown. */
+  readonly unmeasured: Hours;
 }
 
 const HOUR_MS = 3_600_000;
@@ -71,11 +73,12 @@ export class RoleUseMeter {
     const nowMs = this.#options.clock.monotonicMs();
     const hours = Math.min(MAX_SAMPLE_GAP_MS, nowMs - this.#sampledMs) / HOUR_MS;
     this.#sampledMs = nowMs;
-    for (const { role, allocated, used } of this.#options.roles()) {
-      const sum = this.#sums.get(role) ?? { held: NO_HOURS, used: NO_HOURS };
+    for (const { role, allocated, used, unmeasured } of this.#options.roles()) {
+      const sum = this.#sums.get(role) ?? { held: NO_HOURS, used: NO_HOURS, unmeasured: NO_HOURS };
       this.#sums.set(role, {
         held: plus(sum.held, allocated, hours),
         used: plus(sum.used, used ?? {}, hours),
+        unmeasured: plus(sum.unmeasured, unmeasured ?? {}, hours),
       });
     }
   }
@@ -83,8 +86,10 @@ export class RoleUseMeter {
   #recordHour(): void {
     const { clock, record, scheduler } = this.#options;
     const untilMs = clock.nowMs();
-    for (const [role, { held, used }] of this.#sums) {
+    for (const [role, { held, used, unmeasured }] of this.#sums) {
       if (held.cpu === 0 && held.memoryGib === 0 && held.gpu === 0) continue;
+      const isWhole = unmeasured.cpu === 0 && unmeasured.memoryGib === 0;
+      const gap = isWhole ? '' : `; the use of ${shown(unmeasured)} was not measured`;
       record({
         id: `use/${role}/${this.#sinceMs}/${scheduler}`,
         timestampMs: untilMs,
@@ -94,7 +99,7 @@ export class RoleUseMeter {
         job: '',
         role,
         status: 'MEASURED',
-        message: `held ${shown(held)}; used ${shown(used)}`,
+        message: `held ${shown(held)}; used ${shown(used)}${gap}`,
         scheduler,
         details: {
           sinceMs: this.#sinceMs,
@@ -104,6 +109,12 @@ export class RoleUseMeter {
           ...(held.gpu === 0 ? {} : { heldGpuHours: round(held.gpu) }),
           usedCpuHours: round(used.cpu),
           usedMemoryGibHours: round(used.memoryGib),
+          ...(isWhole
+            ? {}
+            : {
+                unmeasuredCpuHours: round(unmeasured.cpu),
+                unmeasuredMemoryGibHours: round(unmeasured.memoryGib),
+              }),
         },
       });
     }

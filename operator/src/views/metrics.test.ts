@@ -7,8 +7,9 @@ import type { AgentView, JobView, Views } from './types.ts';
 
 const GIB = 2 ** 30;
 const AMOUNTS = {
-  allocated: { cpus: 1500, mem: GIB },
-  offered: { cpus: 500 },
+  allocated: { cpus: 1500, mem: GIB, gpus: 7000, disk: GIB },
+  unmeasured: { cpus: 500 },
+  offered: { cpus: 500, gpus: 1000 },
   used: { cpus: 250, mem: GIB / 2 },
   revocable: { cpus: 100 },
 };
@@ -18,9 +19,9 @@ const role: RoleView = {
   weight: 1,
   dominantSharePpm: 125_000,
   guaranteed: { cpus: 1000 },
-  limit: { cpus: 0 },
+  limit: { cpus: 0, mem: 2 * GIB, gpus: 7000, 'example.com/fpga': 0 },
   reserved: {},
-  consumed: { cpus: 2000 },
+  consumed: { cpus: 2000, gpus: 7000 },
   saves: { cpus: 1500 },
   tasks: 3,
 };
@@ -47,7 +48,7 @@ const job: JobView = {
 const agent: AgentView = {
   ...AMOUNTS,
   agent: 'node-1',
-  capacity: { cpus: 4000, mem: 8 * GIB },
+  capacity: { cpus: 4000, mem: 8 * GIB, gpus: 8000, disk: 9 * GIB, 'example.com/fpga': 2000 },
   foreign: {},
   revocableCapacity: { cpus: 700, mem: GIB },
   schedulable: true,
@@ -70,7 +71,7 @@ const views = (
   clusterHealth: () => ({
     waiting: [{ role: 'eng/web', tier: 'production', tasks: 2, oldestSeconds: 90 }],
     owedTasks: new Map(more.roles === undefined ? [['eng/web', 2]] : []),
-    guaranteed: { cpus: 1000 },
+    guaranteed: { cpus: 1000, gpus: 1000 },
     liveCapacity: { cpus: 4000 },
     missedRuns: [{ namespace: 'apps', cronJob: 'tick', runs: 3 }],
     heldTasks: 1,
@@ -133,7 +134,7 @@ describe('metric names', () => {
   test('end in a base unit or in a noun for the items counted', () => {
     for (const name of Object.keys(OPERATOR_METRICS))
       expect(name).toMatch(
-        /^mezzo_.*(total|seconds|bytes|cores|ratio|tasks|leader|objects|frameworks|streams|agents)$/,
+        /^mezzo_.*(total|seconds|bytes|cores|units|ratio|tasks|leader|objects|frameworks|streams|agents)$/,
       );
   });
 });
@@ -174,6 +175,22 @@ describe('metric values', () => {
       expect.arrayContaining([
         'mezzo_agent_capacity_cpu_cores{agent="dead"} 0',
         'mezzo_live_capacity_cpu_cores 4',
+      ]),
+    );
+  });
+  test('cover every resource, with disk in bytes and devices in items', async () => {
+    expect(lines(await metrics.render(views()))).toEqual(
+      expect.arrayContaining([
+        `mezzo_role_limit_memory_bytes{role="eng/web"} ${2 * GIB}`,
+        'mezzo_role_limit_resource_units{role="eng/web",resource="gpus"} 7',
+        'mezzo_role_limit_resource_units{role="eng/web",resource="example.com/fpga"} 0',
+        'mezzo_role_consumed_resource_units{role="eng/web",resource="gpus"} 7',
+        `mezzo_role_allocated_resource_units{role="eng/web",resource="disk"} ${GIB}`,
+        'mezzo_role_unmeasured_cpu_cores{role="eng/web"} 0.5',
+        'mezzo_guaranteed_resource_units{resource="gpus"} 1',
+        'mezzo_agent_capacity_resource_units{agent="node-1",resource="gpus"} 8',
+        'mezzo_agent_allocated_resource_units{agent="node-1",resource="example.com/fpga"} 0',
+        'mezzo_live_capacity_resource_units{resource="gpus"} 0',
       ]),
     );
   });
@@ -239,7 +256,15 @@ describe('absent series', () => {
       ),
     );
     expect(text.filter((line) => line.includes('_used_'))).toEqual([]);
-    expect(text.filter((line) => line.includes('_allocated_'))).toHaveLength(6);
+    expect(text.filter((line) => /_allocated_(cpu|memory)/.test(line))).toHaveLength(6);
+  });
+  test('an agent has series for at most 32 other resources, including those in use', async () => {
+    const devices = Array.from({ length: 40 }, (_, index) => [`example.com/d${index}`, 1000]);
+    const capacity = { ...Object.fromEntries(devices), gpus: 8000 };
+    const text = lines(await metrics.render(views({ agents: [{ ...agent, capacity }] })));
+    const shown = text.filter((line) => line.startsWith('mezzo_agent_capacity_resource_units'));
+    expect(shown).toHaveLength(32);
+    expect(shown.join()).toContain('resource="gpus"} 8');
   });
   test('only the 2,000 largest jobs have series', async () => {
     const jobs = Array.from({ length: 2_100 }, (_, index) => ({

@@ -1,7 +1,8 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { type Resources, times } from '../../../common/model/resources.ts';
+import { NO_RESOURCES, type Resources, times } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';
+import type { Sums } from '../capacity/sums.ts';
 import { processFigures } from './processFigures.ts';
 import type { JobView, Views } from './types.ts';
 
@@ -10,6 +11,9 @@ import type { JobView, Views } from './types.ts';
  * largest allocations are chosen.
  */
 const JOB_SERIES_LIMIT = 2_000;
+
+/** Maximum number of values of the label `resource` for one role, job or agent. */
+const MAX_OTHER_RESOURCES = 32;
 
 /** Histogram buckets, in seconds, for the operator's own work. */
 const DURATION_BUCKETS = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
@@ -184,19 +188,17 @@ class StateFigures {
       .toSorted((left, right) => cores(right.allocated) - cores(left.allocated));
     for (const job of jobs.slice(0, JOB_SERIES_LIMIT)) {
       const labels = { namespace: job.namespace, job: job.job, kind: job.kind, role: job.role };
-      this.#pair('mezzo_job_allocated', labels, job.allocated);
-      this.#pair('mezzo_job_used', labels, job.used);
+      this.#all('mezzo_job_allocated', labels, job.allocated);
+      this.#readUsage('mezzo_job', labels, job);
       if (job.sizing !== undefined) this.#readSizing(labels, job.sizing, job.tasks);
     }
     for (const agent of views.agents()) {
       const labels = { agent: agent.agent };
-      this.#pair(
-        'mezzo_agent_capacity',
-        labels,
-        agent.reason === 'NodeNotReady' ? {} : agent.capacity,
-      );
-      this.#pair('mezzo_agent_allocated', labels, agent.allocated);
-      this.#pair('mezzo_agent_used', labels, agent.used);
+      const others = otherResources(agent.allocated, agent.capacity);
+      const capacity = agent.reason === 'NodeNotReady' ? NO_RESOURCES : agent.capacity;
+      this.#all('mezzo_agent_capacity', labels, capacity, others);
+      this.#all('mezzo_agent_allocated', labels, agent.allocated, others);
+      this.#readUsage('mezzo_agent', labels, agent);
       this.#pair('mezzo_agent_revocable', labels, agent.revocableCapacity);
     }
   }
@@ -221,8 +223,9 @@ class StateFigures {
   }
 
   #readCluster(health: ReturnType<Views['clusterHealth']>): void {
-    this.#pair('mezzo_guaranteed', {}, health.guaranteed);
-    this.#pair('mezzo_live_capacity', {}, health.liveCapacity);
+    const others = otherResources(health.guaranteed, health.liveCapacity);
+    this.#all('mezzo_guaranteed', {}, health.guaranteed, others);
+    this.#all('mezzo_live_capacity', {}, health.liveCapacity, others);
     this.#set('mezzo_held_tasks', {}, health.heldTasks);
     this.#set('mezzo_silent_agents', {}, health.silentAgents);
     this.#set('mezzo_suspect_agents', {}, health.suspectAgents);
@@ -249,17 +252,50 @@ class StateFigures {
 
   #readRole(role: ReturnType<Views['roles']>[number]): void {
     const labels = { role: role.role };
-    this.#pair('mezzo_role_allocated', labels, role.allocated);
-    this.#pair('mezzo_role_offered', labels, role.offered);
-    this.#pair('mezzo_role_used', labels, role.used);
+    const { limit } = role;
+    const others = otherResources(limit, role.guaranteed, role.consumed, role.allocated);
+    this.#all('mezzo_role_allocated', labels, role.allocated, others);
+    this.#all('mezzo_role_offered', labels, role.offered);
+    this.#all('mezzo_role_guaranteed', labels, role.guaranteed, others);
+    this.#all('mezzo_role_consumed', labels, role.consumed, others);
+    this.#readUsage('mezzo_role', labels, role);
     this.#pair('mezzo_role_saves', labels, role.saves);
     this.#pair('mezzo_role_revocable', labels, role.revocable);
-    this.#set('mezzo_role_guaranteed_cpu_cores', labels, cores(role.guaranteed));
-    if (role.limit['cpus'] !== undefined)
-      this.#set('mezzo_role_limit_cpu_cores', labels, cores(role.limit));
-    this.#set('mezzo_role_consumed_cpu_cores', labels, cores(role.consumed));
+    // A limit of zero forbids a resource, so an unlimited resource must have no series.
+    if (limit['cpus'] !== undefined) this.#set('mezzo_role_limit_cpu_cores', labels, cores(limit));
+    if (limit['mem'] !== undefined)
+      this.#set('mezzo_role_limit_memory_bytes', labels, limit['mem']);
+    this.#others('mezzo_role_limit', labels, limit, otherResources(limit));
     this.#set('mezzo_role_dominant_share_ratio', labels, role.dominantSharePpm / 1e6);
     this.#set('mezzo_role_tasks', labels, role.tasks);
+  }
+
+  #readUsage(prefix: `mezzo_${'role' | 'job' | 'agent'}`, labels: Labels, sums: Sums): void {
+    this.#pair(`${prefix}_used`, labels, sums.used);
+    this.#pair(`${prefix}_unmeasured`, labels, sums.unmeasured ?? NO_RESOURCES);
+  }
+
+  /** Sets CPU, memory and the resources in `others`, with zero for those that `amounts` lacks. */
+  #all(
+    prefix: PairPrefix & OthersPrefix,
+    labels: Labels,
+    amounts: Resources,
+    others = otherResources(amounts),
+  ): void {
+    this.#pair(prefix, labels, amounts);
+    this.#others(prefix, labels, amounts, others);
+  }
+
+  #others(
+    prefix: OthersPrefix,
+    labels: Labels,
+    amounts: Resources,
+    names: readonly string[],
+  ): void {
+    for (const resource of names) {
+      const units = (amounts[resource] ?? 0) / (resource === 'disk' ? 1 : 1000);
+      this.#set(`${prefix}_resource_units`, { ...labels, resource }, units);
+    }
   }
 
   #pair(prefix: PairPrefix, labels: Labels, amounts: Resources | undefined): void {
@@ -284,5 +320,16 @@ type PairPrefix = {
       : never
     : never;
 }[OperatorMetric];
+
+/** The name prefixes for which a metric with the label `resource` exists. */
+type OthersPrefix = {
+  [Name in OperatorMetric]: Name extends `${infer Prefix}_resource_units` ? Prefix : never;
+}[OperatorMetric];
+
+/** The names besides CPU and memory. If there are too many, those of earlier arguments win. */
+const otherResources = (...all: readonly Resources[]): readonly string[] =>
+  [...new Set(all.flatMap((amounts) => Object.keys(amounts)))]
+    .filter((name) => name !== 'cpus' && name !== 'mem')
+    .slice(0, MAX_OTHER_RESOURCES);
 
 const cores = (amounts: Resources): number => (amounts['cpus'] ?? 0) / 1000;

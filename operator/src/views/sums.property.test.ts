@@ -39,12 +39,17 @@ interface Task {
   readonly ends: boolean;
 }
 
+const requestsOf = (tasks: readonly Task[]) =>
+  sumOf(tasks.map(({ cpus }) => ({ cpus: cpus * 1000, mem: 64 * 2 ** 20 })));
+
 /** The oracle: a plain recount from the generated input. */
 function recount(tasks: readonly Task[], offers: readonly { resources: Sums['offered'] }[]): Sums {
   const measured = tasks.map(({ usedMillis }) => usedMillis[1]).filter((cpus) => cpus > 0);
+  const unmeasured = tasks.filter(({ usedMillis }) => usedMillis[1] === 0);
   return {
     tasks: tasks.length,
-    allocated: sumOf(tasks.map(({ cpus }) => ({ cpus: cpus * 1000, mem: 64 * 2 ** 20 }))),
+    allocated: requestsOf(tasks),
+    unmeasured: unmeasured.length === 0 ? undefined : requestsOf(unmeasured),
     revocable: {},
     used:
       tasks.length > 0 && measured.length === 0
@@ -129,6 +134,8 @@ test('the totals in views, statuses and the feed match totals recomputed from ta
           await operator.reconcile('role', `Role/${jobName(path)}`);
           const { status } = all.api.get(ROLES, { name: jobName(path) }) as RoleObject;
           expect(status).toMatchObject({ tasks: tree.tasks, dominantShare: formatShare(share) });
+
+          expect(status?.unmeasured !== undefined).toBe(tree.unmeasured !== undefined);
 
           const { offered: _offered, ...job } = own;
           const jobRow = feedRow('jobs', `ServiceJob/apps/${jobName(path)}`);

@@ -25,7 +25,7 @@ export interface AgentView extends Sums {
   readonly reason: string | undefined;
 }
 
-export interface TaskRow extends Omit<Sums, 'tasks' | 'offered'> {
+export interface TaskRow extends Omit<Sums, 'tasks' | 'offered' | 'unmeasured'> {
   readonly namespace: string;
   readonly name: string;
   readonly framework: string;

@@ -22,7 +22,7 @@ const JOBS = ['idle', 'small'].flatMap((role) => {
  */
 const VARIETY = [
   roleOf('varied'),
-  quotaOf('varied', { limits: { cpus: '50' } }),
+  quotaOf('varied', { limits: { cpus: '50', mem: '50Gi', gpus: '1' } }),
   sleepers('ServiceJob', { name: 'vital', role: 'varied', instances: 1, tier: 'production' }),
   sleepers('ServiceJob', { name: 'huge', role: 'varied', instances: 1, cpus: '40' }),
   sleepers('ServiceJob', { name: 'measured', role: 'varied', instances: 0, cpus: '200m' }),

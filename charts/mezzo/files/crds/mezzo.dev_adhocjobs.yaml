@@ -1291,8 +1291,8 @@ spec:
                 maxRunSeconds:
                   description: >-
                     Time limit after which the job fails. It is measured from the start of the program. If the
-                    program has not started yet, it is measured from placement on an agent. If omitted, there
-                    is no limit.
+                    program has not started yet, it is measured from placement on an agent. Time in which no
+                    instance is on an agent does not count. If omitted, there is no limit.
                   type: integer
                   minimum: 1
                   maximum: 31536000
@@ -1481,6 +1481,19 @@ spec:
                   maxLength: 64
                 startedAt:
                   description: When the first instance started.
+                  type: string
+                  maxLength: 64
+                waitedSeconds:
+                  description: >-
+                    Total length of the past periods in which no instance was on an agent, since startedAt or
+                    else placedAt. It does not count towards maxRunSeconds.
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                waitingSince:
+                  description: >-
+                    When the last instance left its agent, if no instance is on an agent now and the job has
+                    not ended.
                   type: string
                   maxLength: 64
                 finishedAt:

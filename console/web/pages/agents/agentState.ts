@@ -1,5 +1,5 @@
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { usedOf } from '../../../resources.ts';
+import { measuredOf, usedOf } from '../../../resources.ts';
 import type { Shown } from '../../../words/states.ts';
 
 export type AgentRow = FeedRows['agents'];
@@ -45,6 +45,7 @@ export function heatOf(agent: AgentRow, colour: Colour): number | undefined {
   const total = agent.capacity[resource] ?? 0;
   const used = colour === 'unused' ? usedOf(agent, 'cpus') : 0;
   if (total === 0 || used === undefined) return undefined;
-  const amount = Math.max(0, (agent.allocated[resource] ?? 0) - used);
+  const held = colour === 'unused' ? measuredOf(agent, resource) : (agent.allocated[resource] ?? 0);
+  const amount = Math.max(0, held - used);
   return Math.min(1, amount / total);
 }

@@ -1,7 +1,7 @@
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
-import { usedOf } from '../../../resources.ts';
+import { usageText } from '../../../resources.ts';
 import type { OfferReasons } from '../../../wire.ts';
-import { partText, resourcesText } from '../../../words/amounts.ts';
+import { resourcesText } from '../../../words/amounts.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { taskShown } from '../../../words/states.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
@@ -88,9 +88,7 @@ function FrameworkFacts({ object, row }: ViewProps) {
         ))}
       </Fact>
       {row === undefined ? null : (
-        <Fact name="CPU used of allocated">
-          {partText('cpus', usedOf(row, 'cpus'), row.allocated['cpus'] ?? 0)}
-        </Fact>
+        <Fact name="CPU used of allocated">{usageText(row, 'cpus')}</Fact>
       )}
     </Facts>
   );

@@ -1,8 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { usedOf } from '../../../resources.ts';
-import { partText } from '../../../words/amounts.ts';
+import { usageText } from '../../../resources.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { jobShown } from '../../../words/states.ts';
 import { ActionButtons, MoreActions } from '../../actions/actionButton.tsx';
@@ -50,8 +49,7 @@ export function JobFacts(props: {
   readonly children?: ComponentChildren;
 }) {
   const { row, role, wanted } = props;
-  const used = (resource: string): string =>
-    partText(resource, row && usedOf(row, resource), row?.allocated[resource] ?? 0);
+  const used = (resource: string): string => usageText(row ?? { allocated: {} }, resource);
   return (
     <Facts>
       {row === undefined ? null : (

@@ -105,6 +105,7 @@ function RoleLimitUsage({
               resource={resource}
               total={limitAmount}
               used={usedOf(role, resource)}
+              unmeasured={role.unmeasured?.[resource]}
               allocated={role.consumed[resource] ?? 0}
             />
           </td>

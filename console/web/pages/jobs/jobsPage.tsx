@@ -1,6 +1,6 @@
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { usedOf } from '../../../resources.ts';
+import { measuredOf, usedOf } from '../../../resources.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { isCronJob, jobName } from '../../../words/jobKey.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
@@ -102,7 +102,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
     down: true,
     sort: (job) => {
       const used = usedOf(job, 'cpus');
-      return used === undefined ? undefined : used / Math.max(1, job.allocated['cpus'] ?? 0);
+      return used === undefined ? undefined : used / Math.max(1, measuredOf(job, 'cpus'));
     },
     cell: (job) => {
       const { cpus = 0 } = job.allocated;

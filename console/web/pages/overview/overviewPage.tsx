@@ -75,7 +75,10 @@ const CapacityRow = ({ of }: { readonly of: Capacity }) => {
         {resourceName(resource)}
       </th>
       <td class="right at-600">{amount(resource, total)}</td>
-      <td class="right at-900">{amount(resource, used)}</td>
+      <td class="right at-900">
+        {used !== null && of.unmeasured !== undefined ? '≥ ' : ''}
+        {amount(resource, used)}
+      </td>
       <td class="right at-600">{amount(resource, allocated)}</td>
       <td class="right at-900">{amount(resource, offered)}</td>
       <td class="right at-600">{amount(resource, idle)}</td>
@@ -84,6 +87,7 @@ const CapacityRow = ({ of }: { readonly of: Capacity }) => {
           resource={resource}
           total={total}
           used={used ?? undefined}
+          unmeasured={of.unmeasured}
           allocated={allocated}
           offered={offered}
         />
@@ -156,6 +160,7 @@ const RoleRow = ({ of }: { readonly of: RoleShare }) => (
         resource={of.resource}
         total={of.total}
         used={of.used ?? undefined}
+        unmeasured={of.unmeasured}
         allocated={of.allocated}
         offered={of.offered}
         guaranteed={of.guaranteed}

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { usedOf } from '../../../resources.ts';
+import { isPartlyMeasured, usedOf } from '../../../resources.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { Bar } from '../../parts/bar.tsx';
@@ -41,6 +41,14 @@ export const headroomOf = (
 };
 
 const HEADROOM = amount('Headroom', 900, headroomOf, 'no limit');
+const MEASURED_USE = amount('Used', 900, usedOf, 'not measured');
+const USED: RoleColumn = {
+  ...MEASURED_USE,
+  cell: (node, resource) => [
+    isPartlyMeasured(node.role, resource) ? '≥ ' : '',
+    MEASURED_USE.cell(node, resource),
+  ],
+};
 const TASKS: RoleColumn = {
   title: 'Tasks',
   class: 'right at-900',
@@ -73,7 +81,7 @@ export const ROLE_VIEWS: { readonly [view: string]: readonly RoleColumn[] } = {
     amount('Limit', 600, ({ limit }, resource) => limit[resource], 'none'),
     amount('Reserved', 900, ({ reserved }, resource) => reserved[resource], '–'),
     amount('Allocated', 0, ({ allocated }, resource) => allocated[resource] ?? 0, ''),
-    amount('Used', 900, usedOf, 'not measured'),
+    USED,
     HEADROOM,
     TASKS,
   ],

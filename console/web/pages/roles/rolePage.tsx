@@ -6,7 +6,7 @@ import type {
   RoleObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { usedOf } from '../../../resources.ts';
+import { isPartlyMeasured, usedOf } from '../../../resources.ts';
 import {
   amountText,
   orderedResources,
@@ -84,7 +84,10 @@ const Amounts = ({
           return (
             <tr key={name}>
               <td class="strong">{resourceName(name)}</td>
-              <td class="right at-900">{text(usedOf(row, name), 'not measured')}</td>
+              <td class="right at-900">
+                {isPartlyMeasured(row, name) ? '≥ ' : ''}
+                {text(usedOf(row, name), 'not measured')}
+              </td>
               <td class="right">{text(row.allocated[name] ?? 0, '')}</td>
               <td class="right at-900">{text(row.reserved[name], '–')}</td>
               <td class="right at-600">{text(row.guaranteed[name], '–')}</td>

@@ -113,6 +113,7 @@ type AmountsText = { readonly [name: string]: string };
 
 const amounts = (of: Sums): object => ({
   ...held(of),
+  unmeasured: of.unmeasured && formatResources(of.unmeasured),
   offered: formatResources(of.offered),
 });
 

@@ -54,6 +54,7 @@ export function roleStatus(
     allocated: formatWithZeros(ALWAYS_SHOWN, tree.allocated),
     offered: formatWithZeros(ALWAYS_SHOWN, tree.offered),
     ...(tree.used === undefined ? {} : { used: formatWithZeros(ALWAYS_SHOWN, coarse(tree.used)) }),
+    ...(tree.unmeasured === undefined ? {} : { unmeasured: formatResources(tree.unmeasured) }),
     revocable: formatResources(tree.revocable),
     ...(isEmpty(saves) ? {} : { saves: formatResources(saves) }),
     tasks: tree.tasks,

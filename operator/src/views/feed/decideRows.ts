@@ -176,7 +176,7 @@ function jobBase(
   kind: string,
   { namespace = '', name, resourceVersion: version }: ServiceJobObject['metadata'],
   spec: Pick<AdhocJobObject['spec'], 'role' | 'tier' | 'priority'>,
-  { tasks, allocated, revocable, used }: FeedSums,
+  { tasks, allocated, revocable, used, unmeasured }: FeedSums,
 ): FeedRows['jobs'] {
   return {
     job: `${kind}/${namespace}/${name}`,
@@ -189,5 +189,6 @@ function jobBase(
     allocated,
     revocable,
     used,
+    unmeasured,
   };
 }
