@@ -10,11 +10,22 @@ import type { RunResult } from './world.ts';
 const PROGRESS_EVERY_MS = 5000;
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
+/** A run creates many short-lived objects, so a larger young generation saves collections. */
+const WORKER_FLAGS = [...process.execArgv, '--max-semi-space-size=64'];
+const MAX_EXAMPLES = 5;
+
+interface Example {
+  readonly seed: string;
+  readonly events: number;
+}
+
 interface Tally {
   passed: number;
   failed: number;
   simulatedMs: number;
   events: number;
+  /** The failed seeds of each kind of violation. */
+  readonly kinds: Map<string, Example[]>;
 }
 
 function report(result: RunResult, options: CliOptions, tally: Tally): void {
@@ -25,21 +36,43 @@ function report(result: RunResult, options: CliOptions, tally: Tally): void {
     return;
   }
   tally.failed += 1;
-  const plant = options.plant === undefined ? '' : ` --plant ${options.plant}`;
+  if (!options.isReplay && result.violations.every(({ kind }) => kind !== undefined)) {
+    const { seed, events, violations } = result;
+    for (const name of new Set(violations.map(({ oracle, kind }) => `${oracle}: ${kind}`)))
+      tally.kinds.set(name, [...(tally.kinds.get(name) ?? []), { seed, events }]);
+    return;
+  }
   print(
     `seed ${result.seed} FAILED after ${Math.round(result.simulatedMs / 1000)} simulated seconds:`,
   );
   for (const { oracle, atMs, message } of result.violations.slice(0, 10)) {
     print(`  ${ORACLES[oracle]} (${oracle}), at ${(atMs / 1000).toFixed(3)} s: ${message}`);
   }
-  print(`  replay: npm run sim -- --seed ${result.seed}${plant} --verbose`);
+  print(`  replay: ${replayCommand(result.seed, options)}`);
+}
+
+function replayCommand(seed: string, { scenario, plant }: CliOptions): string {
+  const which = scenario === 'faults' ? '' : ` --scenario ${scenario}`;
+  return `npm run sim --${which} --seed ${seed}${plant === undefined ? '' : ` --plant ${plant}`} --verbose`;
+}
+
+/** Prints each kind of violation with the seeds whose histories are shortest. */
+function reportKinds({ kinds }: Tally, options: CliOptions): void {
+  for (const [kind, examples] of [...kinds].toSorted(([left], [right]) =>
+    left < right ? -1 : 1,
+  )) {
+    const shortest = examples.toSorted((left, right) => left.events - right.events);
+    const seeds = shortest.slice(0, MAX_EXAMPLES).map(({ seed }) => seed);
+    print(`${String(examples.length).padStart(6)}  ${kind} (seeds ${seeds.join(', ')})`);
+  }
+  if (kinds.size > 0) print(`replay: ${replayCommand('S', options)}`);
 }
 
 /** Runs one seed in this process and prints its history. */
 async function replay(options: CliOptions, tally: Tally): Promise<void> {
-  const { plant, checkDeterminism, verbose } = options;
+  const { scenario, plant, checkDeterminism, verbose } = options;
   for (const seed of options.seeds) {
-    const result = await runOne({ seed, plant, checkDeterminism, keepsHistory: verbose });
+    const result = await runOne({ scenario, seed, plant, checkDeterminism, keepsHistory: verbose });
     for (const line of result.history) print(line);
     report(result, options, tally);
     const converged =
@@ -76,7 +109,7 @@ async function runAll(options: CliOptions, tally: Tally): Promise<void> {
  */
 function drain(queue: number[], options: CliOptions, tally: Tally): Promise<void> {
   return new Promise((resolve, reject) => {
-    const child = fork(join(import.meta.dirname, 'worker.ts'));
+    const child = fork(join(import.meta.dirname, 'worker.ts'), { execArgv: WORKER_FLAGS });
     let current: number | undefined;
     child.on('error', reject);
     child.on('exit', (code, signal) => {
@@ -97,8 +130,8 @@ function send(child: ChildProcess, queue: number[], options: CliOptions): number
     child.disconnect();
     return undefined;
   }
-  const { plant, checkDeterminism } = options;
-  child.send({ seed, plant, checkDeterminism, keepsHistory: false } satisfies RunRequest);
+  const { scenario, plant, checkDeterminism } = options;
+  child.send({ scenario, seed, plant, checkDeterminism, keepsHistory: false } satisfies RunRequest);
   return seed;
 }
 
@@ -118,9 +151,10 @@ function readOptions(): CliOptions | undefined {
 async function main(): Promise<void> {
   const options = readOptions();
   if (options === undefined) return;
-  const tally: Tally = { passed: 0, failed: 0, simulatedMs: 0, events: 0 };
+  const tally: Tally = { passed: 0, failed: 0, simulatedMs: 0, events: 0, kinds: new Map() };
   if (options.isReplay) await replay(options, tally);
   else await runAll(options, tally);
+  reportKinds(tally, options);
   print(`${tally.passed} passed, ${tally.failed} failed`);
   process.exitCode = tally.failed === 0 ? 0 : 1;
 }

@@ -1,7 +1,8 @@
 import { parseArgs } from 'node:util';
-import { PLANTS } from './plants.ts';
+import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
 
 export interface CliOptions {
+  readonly scenario: ScenarioName;
   readonly seeds: readonly number[];
   /** Whether a single seed was requested, in which case its history is printed. */
   readonly isReplay: boolean;
@@ -13,10 +14,12 @@ export interface CliOptions {
 
 export const USAGE = `npm run sim -- [--seeds N] [--from S]   run the seeds S … S+N-1 (default: 1000 from 0)
 npm run sim -- --seed S [--verbose]     replay one seed; --verbose prints its whole history
+  --scenario NAME                       faults (default), or untidy: preemption against a reference
   --check-determinism                   run each seed twice and compare the histories
   --workers K                           processes at once (default 2)
   --plant BUG                           put a bug in front of the operator, to see the oracles catch it:
-                                        ${Object.keys(PLANTS).join(', ')}`;
+                                        ${Object.keys(SCENARIOS.faults.plants).join(', ')};
+                                        in untidy: ${Object.keys(SCENARIOS.untidy.plants).join(', ')}`;
 
 function whole(name: string, text: string, least: number): number {
   const value = Number(text);
@@ -31,6 +34,7 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
   const { values } = parseArgs({
     args: [...args],
     options: {
+      scenario: { type: 'string', default: 'faults' },
       seeds: { type: 'string', default: '1000' },
       from: { type: 'string', default: '0' },
       seed: { type: 'string' },
@@ -42,9 +46,11 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     },
   });
   if (values.help) return 'help';
-  if (values.plant !== undefined && !(values.plant in PLANTS)) {
-    throw new Error(`--plant ${values.plant}: choose one of ${Object.keys(PLANTS).join(', ')}`);
-  }
+  const names = Object.keys(SCENARIOS) as ScenarioName[];
+  const scenario = names.find((name) => name === values.scenario);
+  if (scenario === undefined)
+    throw new Error(`--scenario ${values.scenario}: choose one of ${names.join(', ')}`);
+  if (values.plant !== undefined) plantNamed(scenario, values.plant);
   const from = whole('from', values.from, 0);
   const singleSeed = values.seed === undefined ? undefined : whole('seed', values.seed, 0);
   const count = whole('seeds', values.seeds, 1);
@@ -53,9 +59,11 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
       ? Array.from({ length: count }, (_, index) => from + index)
       : [singleSeed];
   return {
+    scenario,
     seeds,
     isReplay: singleSeed !== undefined,
-    verbose: values.verbose,
+    // The history of an untidy cluster is short enough to be printed always.
+    verbose: values.verbose || scenario === 'untidy',
     checkDeterminism: values['check-determinism'],
     plant: values.plant,
     workers: Math.min(whole('workers', values.workers, 1), seeds.length),

@@ -89,26 +89,7 @@ export class Fleet {
 
   #setReady(name: string, status: 'True' | 'Unknown'): void {
     const { api, clock } = this.#options;
-    const by = 'node-controller';
-    const condition = ready(status, clock.nowMs());
-    const key = 'node.kubernetes.io/unreachable';
-    const taints =
-      status === 'True'
-        ? null
-        : [
-            { key, effect: 'NoSchedule' },
-            { key, effect: 'NoExecute' },
-          ];
-    tolerant(() =>
-      api.patch(
-        NODES,
-        { name },
-        'merge',
-        { status: { conditions: [condition] } },
-        { subresource: 'status', by },
-      ),
-    );
-    tolerant(() => api.patch(NODES, { name }, 'merge', { spec: { taints } }, { by }));
+    setNodeReady(api, name, status, clock.nowMs());
   }
 
   /**
@@ -148,6 +129,33 @@ export class Fleet {
       }
     });
   }
+}
+
+/** Sets the Ready condition and the taints of an unreachable node, as the node controller does. */
+export function setNodeReady(
+  api: FakeApiServer,
+  name: string,
+  status: 'True' | 'Unknown',
+  sinceMs: number,
+): void {
+  const node: Node | undefined = api.peek(NODES, { name });
+  if (node === undefined) return;
+  const by = 'node-controller';
+  const key = 'node.kubernetes.io/unreachable';
+  const effects = status === 'True' ? [] : ['NoSchedule', 'NoExecute'];
+  const taints = [
+    ...(node.spec?.taints ?? []).filter((taint) => taint.key !== key),
+    ...effects.map((effect) => ({ key, effect })),
+  ];
+  const conditions = [ready(status, sinceMs)];
+  api.patch(NODES, { name }, 'merge', { status: { conditions } }, { subresource: 'status', by });
+  api.patch(
+    NODES,
+    { name },
+    'merge',
+    { spec: { taints: taints.length > 0 ? taints : null } },
+    { by },
+  );
 }
 
 function ready(

@@ -16,6 +16,9 @@ import {
   show,
 } from './podFacts.ts';
 
+/** Annotation of a Pod whose containers cannot be stopped, so that it stays in Terminating. */
+export const NEVER_STOPS = 'sim.mezzo.dev/never-stops';
+
 interface Machine {
   readonly name: string;
   /** Offset of the machine's clock. It affects the timestamps in Pod statuses. */
@@ -212,6 +215,7 @@ export class Kubelets {
   #stopLater(machine: Machine, run: Run, pod: Pod): void {
     if (run.isStopping) return;
     run.isStopping = true;
+    if (run.holds !== undefined && pod.metadata.annotations?.[NEVER_STOPS] !== undefined) return;
     const { rng } = this.#options;
     const graceMs = (pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
     const stopMs = rng.next() < 0.1 ? graceMs : Math.min(graceMs, 100 + rng.int(2000));

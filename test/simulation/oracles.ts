@@ -42,6 +42,9 @@ export const ORACLES = {
   finalizers: 'finalizers finish',
   crash: 'the operator never crashes',
   determinism: 'a seed has one history',
+  waiting: 'no task waits that has free room or a legal preemption',
+  preemption: 'every preemption is needed, and its preemptor gets the room',
+  reason: 'the reason given for a waiting task is true',
 } as const;
 export type Oracle = keyof typeof ORACLES;
 
@@ -49,6 +52,8 @@ export interface Violation {
   readonly oracle: Oracle;
   readonly atMs: number;
   readonly message: string;
+  /** If set, a run of many seeds groups its failures by this text. */
+  readonly kind?: string;
 }
 
 /**

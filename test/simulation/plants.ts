@@ -256,16 +256,6 @@ export const PLANTS = {
   },
 } as const satisfies Record<string, Plant>;
 
-export function plantNamed(name: string): Plant {
-  const plant = (PLANTS as Record<string, Plant>)[name];
-  if (plant === undefined) {
-    throw new Error(
-      `no planted bug is called "${name}"; there are ${Object.keys(PLANTS).join(', ')}`,
-    );
-  }
-  return plant;
-}
-
 function specOf(object: KubeObject): object {
   return (object as { spec?: object }).spec ?? {};
 }
@@ -319,7 +309,7 @@ function onCreate(
   };
 }
 
-function onRead(
+export function onRead(
   kube: KubeApi,
   plural: string,
   change: (object: KubeObject) => KubeObject,

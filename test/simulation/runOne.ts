@@ -1,8 +1,8 @@
-import { type Plant, plantNamed } from './plants.ts';
-import { realOperator } from './realOperator.ts';
-import { type RunResult, runSeed } from './world.ts';
+import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
+import type { RunResult } from './world.ts';
 
 export interface RunRequest {
+  readonly scenario?: ScenarioName;
   readonly seed: number;
   readonly plant: string | undefined;
   readonly keepsHistory: boolean;
@@ -11,12 +11,11 @@ export interface RunRequest {
 
 /** Runs one seed with the real operator. Runs it twice when checking determinism. */
 export async function runOne(request: RunRequest): Promise<RunResult> {
-  const plant: Plant | undefined =
-    request.plant === undefined ? undefined : plantNamed(request.plant);
+  const { scenario = 'faults' } = request;
+  const plant = request.plant === undefined ? undefined : plantNamed(scenario, request.plant);
   const run = (): Promise<RunResult> =>
-    runSeed({
+    SCENARIOS[scenario].run({
       seed: String(request.seed),
-      launch: realOperator,
       keepsHistory: request.keepsHistory,
       ...(plant !== undefined && { sabotage: plant.wrap }),
     });

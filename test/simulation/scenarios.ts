@@ -1,0 +1,31 @@
+import { createSeededRng } from '../../common/model/seededRng.ts';
+import { PLANTS, type Plant } from './plants.ts';
+import { realOperator } from './realOperator.ts';
+import { drawStory } from './untidy/drawStory.ts';
+import { UNTIDY_PLANTS } from './untidy/plants.ts';
+import { runStory, type StoryOptions } from './untidy/runStory.ts';
+import { type RunResult, runSeed } from './world.ts';
+
+interface Scenario {
+  readonly plants: { readonly [name: string]: Plant };
+  readonly run: (options: StoryOptions) => Promise<RunResult>;
+}
+
+export const SCENARIOS = {
+  /** Two operators under faults of the network, the nodes and their own processes. */
+  faults: { plants: PLANTS, run: (options) => runSeed({ ...options, launch: realOperator }) },
+  /** Quotas, reservations and preemption on small, untidy clusters, judged by a reference. */
+  untidy: {
+    plants: UNTIDY_PLANTS,
+    run: (options) => runStory(drawStory(createSeededRng(`${options.seed}/story`)), options),
+  },
+} as const satisfies Record<string, Scenario>;
+export type ScenarioName = keyof typeof SCENARIOS;
+
+export function plantNamed(scenario: ScenarioName, name: string): Plant {
+  const { plants }: Scenario = SCENARIOS[scenario];
+  const plant = plants[name];
+  if (plant === undefined)
+    throw new Error(`--plant ${name}: choose one of ${Object.keys(plants).join(', ')}`);
+  return plant;
+}

@@ -1,0 +1,105 @@
+import {
+  type Agent,
+  type Cluster,
+  isWithin,
+  type LivePod,
+  type Pool,
+  type Resource,
+  sum,
+} from './cluster.ts';
+
+// The reference's sums. Each is counted again from the Pods whenever it is needed.
+
+/**
+ * Charges the tasks of a node to its reservations, the nearest role's first. Returns the unused
+ * amount of each reservation, and the reserved amount of each task.
+ */
+function charge(cluster: Cluster, node: string, name: Resource) {
+  const pools = cluster.pools
+    .filter((pool) => pool.node === node)
+    .toSorted((left, right) => right.role.length - left.role.length);
+  const unused = new Map<Pool, number>(pools.map((pool) => [pool, pool.amounts[name] ?? 0]));
+  const charged = new Map<LivePod, number>();
+  for (const pod of cluster.pods) {
+    if (pod.node !== node || pod.task === undefined || pod.state === 'lost') continue;
+    for (const [pool, left] of unused) {
+      if (!isWithin(pod.task.role, pool.role)) continue;
+      const taken = Math.min(left, (pod.reserved[name] ?? 0) - (charged.get(pod) ?? 0));
+      unused.set(pool, left - taken);
+      charged.set(pod, (charged.get(pod) ?? 0) + taken);
+    }
+  }
+  return { unused, charged };
+}
+
+/** The free amount of a resource on an agent: reserved for `role` or an ancestor, and unreserved. */
+export function freeOn(cluster: Cluster, agent: Agent, name: Resource, role = '') {
+  const pods = cluster.pods.filter((pod) => pod.node === agent.name);
+  const unused = [...charge(cluster, agent.name, name).unused];
+  const free = (agent.allocatable[name] ?? 0) - sum(pods, (pod) => pod.amounts[name]);
+  const unreserved = free - sum(unused, ([, left]) => left);
+  const own = sum(unused, ([pool, left]) => (isWithin(role, pool.role) ? left : 0));
+  // Foreign Pods ignore reservations, so they may occupy a part of them.
+  return {
+    reserved: Math.max(0, own + Math.min(0, unreserved)),
+    unreserved: Math.max(0, unreserved),
+  };
+}
+
+const tasksOf = ({ pods }: Cluster, role: string): readonly LivePod[] =>
+  pods.filter((pod) => pod.task && pod.state !== 'lost' && isWithin(pod.task.role, role));
+
+/** The amount that a limit is compared with: reservations, and tasks outside of reservations. */
+export function consumed(cluster: Cluster, role: string, name: Resource): number {
+  const pools = cluster.pools.filter((pool) => isWithin(pool.role, role));
+  const reservedPart = (pod: LivePod): number =>
+    pod.reserved[name] ? (charge(cluster, pod.node, name).charged.get(pod) ?? 0) : 0;
+  return (
+    sum(pools, (pool) => pool.amounts[name]) +
+    sum(tasksOf(cluster, role), (pod) => (pod.amounts[name] ?? 0) - reservedPart(pod))
+  );
+}
+
+/** The amount that a tier limit is compared with. It includes the reserved parts of tasks. */
+export const heldByTier = (cluster: Cluster, role: string, tier: string, name: Resource): number =>
+  sum(tasksOf(cluster, role), (pod) => (pod.task?.tier === tier ? pod.amounts[name] : 0));
+
+/** Returns the roles directly below `parent` that have a quota or a descendant with one. */
+export function childrenOf({ quotas }: Cluster, parent: string | undefined): readonly string[] {
+  const depth = parent === undefined ? 1 : parent.split('/').length + 1;
+  const children = quotas
+    .filter(({ role }) => parent === undefined || role.startsWith(`${parent}/`))
+    .map(({ role }) => role.split('/').slice(0, depth).join('/'));
+  return [...new Set(children)];
+}
+
+/**
+ * The unmet part of a role's guarantee. It overlaps with the guarantees of the sub-roles, and
+ * cannot be met beyond the role's limit.
+ */
+export function unmet(cluster: Cluster, role: string, name: Resource): number {
+  const quota = cluster.quotas.find((candidate) => candidate.role === role);
+  const used = consumed(cluster, role, name);
+  const below = sum(childrenOf(cluster, role), (child) => unmet(cluster, child, name));
+  const wanted = Math.max((quota?.guarantees[name] ?? 0) - used, below);
+  return Math.max(0, Math.min(wanted, (quota?.limits[name] ?? Infinity) - used));
+}
+
+/**
+ * Returns how much of a resource a task on the agent may take while `lacking` stays free for
+ * guarantees. Tainted agents keep only what is beyond the capacity of the untainted agents.
+ * Source: docs/concepts/roles-and-quotas.md, "Where a guarantee is kept".
+ */
+export function spareBeside(cluster: Cluster, agent: Agent, name: Resource, lacking: number) {
+  const live = cluster.agents.filter(({ isReady, isCordoned }) => isReady && !isCordoned);
+  const untainted = live.filter(({ taints }) => taints.length === 0);
+  const tainted = live.filter(({ taints }) => taints.length > 0);
+  const freeIn = (agents: readonly Agent[]): number =>
+    sum(agents, (other) => freeOn(cluster, other, name).unreserved);
+  if (agent.taints.length === 0) return freeIn(untainted) - lacking;
+  const idle = { ...cluster, pods: [], pools: [] };
+  const guaranteed = sum(childrenOf(cluster, undefined), (role) => unmet(idle, role, name));
+  const excess = guaranteed - sum(untainted, ({ allocatable }) => allocatable[name]);
+  const kept = Math.min(lacking - freeIn(untainted), excess);
+  return kept > 0 ? freeIn(tainted) - kept : Infinity;
+}

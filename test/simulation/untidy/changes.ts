@@ -1,0 +1,222 @@
+import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import {
+  ADHOC_JOBS,
+  API_VERSION,
+  QUOTAS,
+  RESERVATIONS,
+  ROLES,
+  SERVICE_JOBS,
+} from '../../../common/schema/mezzoKinds.ts';
+import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
+import { nodeOf } from '../../support/operatorWorld.ts';
+import { setNodeReady } from '../fleet.ts';
+import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
+import { type Kubelets, NEVER_STOPS } from '../kubelet.ts';
+import { type Labels, readCluster, sum } from './cluster.ts';
+
+export const TOPOLOGY = { host: 'kubernetes.io/hostname', zone: 'topology.kubernetes.io/zone' };
+const GRACE_SECONDS = 2;
+
+/** A required term that selects the Pods with the label `app`. */
+interface AppTerm {
+  readonly app: string;
+  readonly per: keyof typeof TOPOLOGY;
+}
+
+export interface PodPlan {
+  readonly name: string;
+  readonly cpus: number;
+  readonly memGi?: number;
+  readonly gpus?: number;
+  /** A label that several jobs may share. The label `app` is the name. */
+  readonly team?: string;
+  readonly tolerates?: readonly string[];
+  readonly hostPort?: number;
+  readonly near?: AppTerm;
+  readonly avoids?: AppTerm;
+  /** If true, the Pod stays in Terminating once it is deleted. */
+  readonly neverStops?: boolean;
+}
+
+export interface JobPlan extends PodPlan {
+  readonly role: string;
+  readonly instances: number;
+  readonly tier?: 'production' | 'preemptible';
+  readonly priority?: number;
+  readonly isAdhoc?: boolean;
+  readonly minAvailable?: number;
+  readonly onePer?: keyof typeof TOPOLOGY;
+}
+
+export interface NodePlan {
+  readonly name: string;
+  readonly cpus: number;
+  readonly zone?: string;
+  readonly gpus?: number;
+  readonly taint?: string;
+}
+
+const KINDS = {
+  role: ROLES,
+  quota: QUOTAS,
+  reservation: RESERVATIONS,
+  budget: DISRUPTION_BUDGETS,
+  service: SERVICE_JOBS,
+  adhoc: ADHOC_JOBS,
+  pod: PODS,
+  node: NODES,
+} as const;
+type Target = { readonly of: keyof typeof KINDS; readonly name: string };
+
+/** Something that a user or a machine does to the cluster. */
+export type Change =
+  | ({ readonly kind: 'node' } & NodePlan)
+  | ({ readonly kind: 'job' } & JobPlan)
+  | ({ readonly kind: 'foreignPod'; readonly node: string } & PodPlan)
+  | ({ readonly kind: 'create' | 'edit'; readonly spec: object } & Target)
+  | ({ readonly kind: 'delete' } & Target)
+  | { readonly kind: 'restart' | 'nodeDies' | 'nodeReturns'; readonly name: string };
+
+export interface Step {
+  readonly changes: readonly Change[];
+  /** An event during the step's first preemption, when its record is written or at its eviction. */
+  readonly interruption?: {
+    readonly kind: 'killOperator' | 'cordonAgent';
+    readonly at: 'record' | 'eviction';
+  };
+}
+
+/** A history: the cluster comes to rest after each step. */
+export type Story = readonly Step[];
+
+export const taintsFor = (key: string | undefined): readonly object[] =>
+  key === undefined ? [] : [{ key, value: 'yes', effect: 'NoSchedule' }];
+
+const keyFor = (ref: ResourceRef, name: string) =>
+  ref.namespaced ? { name, namespace: NAMESPACE } : { name };
+
+export function applyChange(api: FakeApiServer, kubelets: Kubelets, change: Change): void {
+  const { name } = change;
+  const create = (ref: ResourceRef, spec: object, metadata: object = {}): void => {
+    const type = ref.group === 'mezzo.dev' && { apiVersion: API_VERSION, kind: ref.kind };
+    const object = { ...type, metadata: { ...keyFor(ref, name), ...metadata }, spec };
+    api.create(ref, object, { by: 'user' });
+  };
+  const edit = (ref: ResourceRef, spec: object): void =>
+    tolerant(() => api.patch(ref, keyFor(ref, name), 'merge', { spec }, { by: 'user' }));
+  switch (change.kind) {
+    case 'node':
+      return kubelets.addNode(buildNode(change));
+    case 'job':
+      return create(change.isAdhoc ? ADHOC_JOBS : SERVICE_JOBS, buildJobSpec(change));
+    case 'foreignPod': {
+      const { metadata, spec } = buildPodTemplate(change);
+      if (hasRoom(api, change)) create(PODS, { ...spec, nodeName: change.node }, metadata);
+      return;
+    }
+    case 'create':
+      return create(KINDS[change.of], change.spec);
+    case 'edit':
+      return edit(KINDS[change.of], change.spec);
+    case 'delete':
+      return tolerant(() => api.delete(KINDS[change.of], keyFor(KINDS[change.of], name)));
+    case 'restart':
+      return edit(SERVICE_JOBS, { update: { restart: String(api.clock.nowMs()) } });
+    case 'nodeDies':
+      kubelets.cutOff(name);
+      // The node has been silent for so long that its tasks are declared lost immediately.
+      setNodeReady(api, name, 'Unknown', api.clock.nowMs() - 3_600_000);
+      return markPodsUnready(api, name);
+    case 'nodeReturns':
+      setNodeReady(api, name, 'True', api.clock.nowMs());
+      return kubelets.comeBack(name, true);
+  }
+}
+
+/** Whether kube-scheduler would find the CPUs of a foreign Pod. It ignores reservations. */
+function hasRoom(api: FakeApiServer, { node, cpus }: PodPlan & { node: string }): boolean {
+  const { agents, pods } = readCluster(api);
+  const agent = agents.find(({ name }) => name === node);
+  const used = sum(pods, (pod) => (pod.node === node ? pod.amounts.cpus : 0));
+  return agent?.isReady === true && used + cpus * 1000 <= (agent.allocatable.cpus ?? 0);
+}
+
+function markPodsUnready(api: FakeApiServer, node: string): void {
+  const patch = { status: { conditions: [{ type: 'Ready', status: 'False' }] } };
+  for (const pod of [...api.all(PODS)] as Pod[])
+    if (pod.spec.nodeName === node && pod.status?.phase === 'Running')
+      api.patch(PODS, keyOf(pod), 'merge', patch, { subresource: 'status', by: 'node-controller' });
+}
+
+function buildNode({ name, cpus, zone = 'a', gpus, taint }: NodePlan): ReturnType<typeof nodeOf> {
+  const amounts = { cpu: String(cpus), memory: `${2 * cpus}Gi`, pods: '110' };
+  return nodeOf(name, { ...amounts, ...(gpus && { 'nvidia.com/gpu': String(gpus) }) }, {
+    metadata: { name, labels: { [TOPOLOGY.host]: name, [TOPOLOGY.zone]: zone } },
+    spec: { taints: taintsFor(taint) },
+  } as object);
+}
+
+const labelsFor = ({ name, team }: PodPlan): Labels => ({ app: name, ...(team && { team }) });
+const memoryFor = ({ memGi }: PodPlan): string => (memGi === undefined ? '64Mi' : `${memGi}Gi`);
+
+function buildPodTemplate(plan: PodPlan): { readonly metadata: object; readonly spec: object } {
+  const { cpus, gpus, hostPort, near, avoids, tolerates } = plan;
+  const required = ({ app, per }: AppTerm): object => ({
+    requiredDuringSchedulingIgnoredDuringExecution: [
+      { topologyKey: TOPOLOGY[per], labelSelector: { matchLabels: { app } } },
+    ],
+  });
+  const requests = {
+    cpu: `${cpus * 1000}m`,
+    memory: memoryFor(plan),
+    ...(gpus && { 'nvidia.com/gpu': String(gpus) }),
+  };
+  const container = {
+    name: 'main',
+    image: 'app:1',
+    resources: { requests, limits: requests },
+    ...(hostPort && { ports: [{ containerPort: hostPort, hostPort }] }),
+  };
+  const affinity = {
+    ...(near && { podAffinity: required(near) }),
+    ...(avoids && { podAntiAffinity: required(avoids) }),
+  };
+  return {
+    metadata: {
+      labels: labelsFor(plan),
+      ...(plan.neverStops && { annotations: { [NEVER_STOPS]: 'true' } }),
+    },
+    spec: {
+      containers: [container],
+      terminationGracePeriodSeconds: GRACE_SECONDS,
+      ...((near ?? avoids) && { affinity }),
+      ...(tolerates && { tolerations: tolerates.map((key) => ({ key, operator: 'Exists' })) }),
+    },
+  };
+}
+
+function buildJobSpec(plan: JobPlan): object {
+  const { role, instances, tier = 'preemptible', priority = 0, minAvailable, onePer } = plan;
+  const { gpus, hostPort, near, avoids, tolerates, neverStops } = plan;
+  const template = {
+    image: 'app:1',
+    labels: labelsFor(plan),
+    resources: { cpus: `${plan.cpus * 1000}m`, mem: memoryFor(plan) },
+    killGraceSeconds: GRACE_SECONDS,
+  };
+  const needsPodTemplate = [gpus, hostPort, near, avoids, tolerates, neverStops].some(Boolean);
+  return {
+    role,
+    instances,
+    tier,
+    priority,
+    ...(needsPodTemplate ? { podTemplate: buildPodTemplate(plan) } : { template }),
+    ...(onePer && {
+      constraints: [{ attribute: TOPOLOGY[onePer], operator: 'MaxPerValue', limit: 1 }],
+    }),
+    ...(!plan.isAdhoc && { update: { watchSeconds: 0, maxSurge: 0, ...TOLERANT_UPDATE } }),
+    ...(!plan.isAdhoc && minAvailable !== undefined && { sla: { minAvailable } }),
+  };
+}

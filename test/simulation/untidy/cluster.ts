@@ -1,0 +1,269 @@
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import type { PodAffinity, PodRules } from '../../../common/model/podRules.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import {
+  ADHOC_JOBS,
+  QUOTAS,
+  type QuotaObject,
+  RESERVATIONS,
+  type ReservationObject,
+  ROLES,
+  type RoleObject,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../common/schema/mezzoKinds.ts';
+import { parseQuantity } from '../../../common/schema/quantity.ts';
+import type { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { isLost, isTerminal, placeOf } from '../podFacts.ts';
+import type { BudgetObject } from './disruptionController.ts';
+
+// The cluster as the reference sees it. It is read from Kubernetes objects alone.
+
+export const RESOURCES = ['cpus', 'mem', 'gpus'] as const;
+export type Resource = (typeof RESOURCES)[number];
+/** Milli-CPUs, bytes and the product's unit of GPUs. An absent amount is 0, or no limit. */
+export type Amounts = { readonly [Name in Resource]?: number };
+export type Labels = { readonly [name: string]: string };
+type JobStatus = NonNullable<ServiceJobObject['status']>;
+export type PreemptionRecord = NonNullable<JobStatus['preemptions']>[number];
+
+/** A required term of Pod affinity or anti-affinity. */
+export interface Term {
+  readonly topologyKey: string;
+  readonly labels: Labels;
+}
+
+/** The properties that a Pod and a job's template have in common. */
+interface Shape {
+  readonly labels: Labels;
+  readonly amounts: Amounts;
+  readonly ports: readonly number[];
+  readonly antiAffinity: readonly Term[];
+}
+
+export interface Job extends Shape {
+  readonly name: string;
+  readonly role: string;
+  readonly tier: string;
+  readonly priority: number;
+  readonly mayPreempt: boolean;
+  readonly instances: number;
+  /** Keys of the taints that the job tolerates. */
+  readonly tolerates: readonly string[];
+  readonly affinity: readonly Term[];
+  readonly maxPerValue: readonly { readonly attribute: string; readonly limit: number }[];
+  readonly status: JobStatus;
+}
+
+/** A Pod that has not ended. */
+export interface LivePod extends Shape {
+  readonly name: string;
+  readonly node: string;
+  /** Undefined for a foreign Pod. */
+  readonly task?: { readonly job: string; readonly role: string; readonly tier: string };
+  /** The part of `amounts` that is charged to reservations. */
+  readonly reserved: Amounts;
+  /** A terminating Pod becomes `stuck` if it remains well beyond its grace period. */
+  readonly state: 'starting' | 'running' | 'terminating' | 'stuck' | 'lost';
+}
+
+export interface Agent {
+  readonly name: string;
+  readonly labels: Labels;
+  readonly allocatable: Amounts;
+  readonly isReady: boolean;
+  readonly isCordoned: boolean;
+  /** Keys of the taints that keep Pods away. */
+  readonly taints: readonly string[];
+}
+
+export interface Quota {
+  readonly role: string;
+  readonly guarantees: Amounts;
+  readonly limits: Amounts;
+  readonly tierLimits: { readonly [tier: string]: Amounts };
+}
+
+/** One reservation on one node, less the parts that its refinements take. */
+export interface Pool {
+  readonly node: string;
+  readonly role: string;
+  readonly amounts: Amounts;
+}
+
+export interface Budget {
+  readonly name: string;
+  readonly labels: Labels;
+  readonly allowed: number;
+}
+
+export interface Cluster {
+  readonly agents: readonly Agent[];
+  readonly pods: readonly LivePod[];
+  readonly jobs: readonly Job[];
+  readonly quotas: readonly Quota[];
+  readonly pools: readonly Pool[];
+  readonly budgets: readonly Budget[];
+}
+
+export const matches = (selector: Labels, labels: Labels): boolean =>
+  Object.entries(selector).every(([name, value]) => labels[name] === value);
+
+export const isWithin = (role: string, ancestor: string): boolean =>
+  role === ancestor || role.startsWith(`${ancestor}/`);
+
+export const sum = <T>(items: readonly T[], amount: (item: T) => number | undefined): number =>
+  items.reduce((total, item) => total + (amount(item) ?? 0), 0);
+
+export const perResource = (amount: (name: Resource) => number): Required<Amounts> => ({
+  cpus: amount('cpus'),
+  mem: amount('mem'),
+  gpus: amount('gpus'),
+});
+
+/** Counts the instances without a Pod. A terminating Pod still occupies its instance. */
+export const waitingCount = ({ pods }: Cluster, job: Job): number =>
+  job.instances - pods.filter((pod) => pod.task?.job === job.name && pod.state !== 'lost').length;
+
+export const isOpen = ({ phase }: PreemptionRecord): boolean =>
+  phase !== 'Completed' && phase !== 'Abandoned';
+
+export function readCluster(api: FakeApiServer): Cluster {
+  const all = <T extends KubeObject>(ref: ResourceRef): T[] => [...api.all(ref)] as T[];
+  const roles = all<RoleObject>(ROLES);
+  return {
+    agents: all<Node>(NODES).map(readAgent),
+    pods: all<Pod>(PODS)
+      .filter((pod) => !isTerminal(pod))
+      .map((pod) => readPod(pod, api.clock.nowMs())),
+    jobs: [...all<ServiceJobObject>(SERVICE_JOBS), ...all<ServiceJobObject>(ADHOC_JOBS)]
+      .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+      .map((job) => readJob(job, roles)),
+    quotas: all<QuotaObject>(QUOTAS).map(readQuota),
+    pools: readPools(all<ReservationObject>(RESERVATIONS)),
+    budgets: all<BudgetObject>(DISRUPTION_BUDGETS).map(({ metadata, spec, status }) => ({
+      name: `${metadata.namespace}/${metadata.name}`,
+      labels: spec.selector.matchLabels,
+      allowed: status?.disruptionsAllowed ?? 0,
+    })),
+  };
+}
+
+const NAMES: { readonly [name: string]: Resource } = {
+  cpu: 'cpus',
+  cpus: 'cpus',
+  memory: 'mem',
+  mem: 'mem',
+  'nvidia.com/gpu': 'gpus',
+  gpus: 'gpus',
+};
+
+function readAmounts(quantities: { readonly [name: string]: string | number } = {}): Amounts {
+  const amounts: { [Name in Resource]?: number } = {};
+  for (const [given, quantity] of Object.entries(quantities)) {
+    const name = NAMES[given];
+    if (name !== undefined) amounts[name] = parseQuantity(name, quantity) ?? 0;
+  }
+  return amounts;
+}
+
+function readAgent({ metadata, spec, status }: Node): Agent {
+  return {
+    name: metadata.name,
+    labels: { ...metadata.labels, hostname: metadata.name },
+    allocatable: readAmounts(status?.allocatable),
+    isReady: status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True',
+    isCordoned: spec?.unschedulable === true,
+    taints: (spec?.taints ?? []).map(({ key }) => key),
+  };
+}
+
+const readTerms = (affinity: PodAffinity | undefined): readonly Term[] =>
+  (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) => ({
+    topologyKey: term.topologyKey,
+    labels: term.labelSelector?.matchLabels ?? {},
+  }));
+
+function readShape(labels: Labels | undefined, spec: Pod['spec'] | undefined): Shape {
+  const ports = (spec as PodRules | undefined)?.containers?.[0]?.ports ?? [];
+  return {
+    labels: labels ?? {},
+    amounts: readAmounts(spec?.containers[0]?.resources?.requests),
+    ports: ports.flatMap(({ hostPort }) => hostPort ?? []),
+    antiAffinity: readTerms(spec?.affinity?.podAntiAffinity),
+  };
+}
+
+function readPod(pod: Pod, nowMs: number): LivePod {
+  const { name, labels = {}, annotations = {} } = pod.metadata;
+  const job = labels[LABEL.job];
+  const role = annotations[ANNOTATION.rolePath] ?? '';
+  return {
+    ...readShape(labels, pod.spec),
+    name,
+    node: placeOf(pod),
+    ...(job !== undefined && { task: { job, role, tier: labels[LABEL.tier] ?? '' } }),
+    reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Labels),
+    state: readState(pod, nowMs),
+  };
+}
+
+/** Time that a kubelet gets to remove a Pod after its grace period has ended. */
+const REMOVAL_MS = 15_000;
+
+function readState(pod: Pod, nowMs: number): LivePod['state'] {
+  if (isLost(pod)) return 'lost';
+  const { deletionTimestamp } = pod.metadata;
+  if (deletionTimestamp === undefined)
+    return pod.status?.phase === 'Running' ? 'running' : 'starting';
+  return nowMs > Date.parse(deletionTimestamp) + REMOVAL_MS ? 'stuck' : 'terminating';
+}
+
+function readJob({ metadata, spec, status }: ServiceJobObject, roles: readonly RoleObject[]): Job {
+  const podSpec = spec.podTemplate?.spec as Pod['spec'] | undefined;
+  const role = roles.find((candidate) => candidate.spec.path === spec.role);
+  return {
+    ...readShape(spec.podTemplate?.metadata?.labels ?? spec.template?.labels, podSpec),
+    ...(spec.template && { amounts: readAmounts(spec.template.resources) }),
+    name: metadata.name,
+    role: spec.role,
+    tier: spec.tier ?? 'preemptible',
+    priority: spec.priority ?? 0,
+    mayPreempt: role?.spec.preemption?.enabled ?? true,
+    instances: spec.instances ?? 1,
+    tolerates: (podSpec?.tolerations ?? []).flatMap(({ key }) => key ?? []),
+    affinity: readTerms(podSpec?.affinity?.podAffinity),
+    maxPerValue: (spec.constraints ?? []).map(({ attribute, limit = 1 }) => ({ attribute, limit })),
+    status: status ?? {},
+  };
+}
+
+function readQuota({ spec, status }: QuotaObject): Quota {
+  const { guarantees, limits, tierLimits = [] } = status?.inEffect ?? {};
+  return {
+    role: spec.role,
+    guarantees: readAmounts(guarantees),
+    limits: readAmounts(limits),
+    tierLimits: Object.fromEntries(tierLimits.map((row) => [row.tier, readAmounts(row.limits)])),
+  };
+}
+
+function readPools(reservations: readonly ReservationObject[]): readonly Pool[] {
+  const bound = reservations.flatMap(({ metadata, spec, status }) =>
+    (status?.agents ?? []).map((node) => ({
+      name: metadata.name,
+      parent: spec.parent,
+      node,
+      role: spec.role,
+      amounts: readAmounts(status?.resources ?? spec.resources),
+    })),
+  );
+  return bound.map(({ name, node, role, amounts }) => {
+    const refinements = bound.filter((other) => other.parent === name && other.node === node);
+    const rest = (resource: Resource): number =>
+      Math.max(0, (amounts[resource] ?? 0) - sum(refinements, (part) => part.amounts[resource]));
+    return { node, role, amounts: perResource(rest) };
+  });
+}

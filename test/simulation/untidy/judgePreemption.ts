@@ -1,0 +1,147 @@
+import {
+  type Cluster,
+  isOpen,
+  type Job,
+  type LivePod,
+  type PreemptionRecord,
+  waitingCount,
+} from './cluster.ts';
+import type { Finding } from './finding.ts';
+import {
+  faultsOn,
+  fits,
+  freeRoom,
+  mayBeVictim,
+  refusingBudgets,
+  subsets,
+  without,
+  withTask,
+} from './reference.ts';
+
+/** A preemption record when it was first written, and the cluster at that moment. */
+export interface Decision {
+  readonly job: string;
+  readonly record: PreemptionRecord;
+  readonly cluster: Cluster;
+  readonly atMs: number;
+}
+type Plan = Pick<Decision, 'job' | 'record'>;
+
+/** Records that are written within this time may have been decided in any order. */
+const SAME_PASS_MS = 100;
+/** The maximum number of other waiting tasks that are assumed to take free room first. */
+const MAX_RIVALS = 4;
+
+const victimsIn = ({ pods }: Cluster, { victims }: PreemptionRecord): readonly LivePod[] =>
+  pods.filter(({ name }) => victims.some(({ pod }) => pod.endsWith(`/${name}`)));
+
+/**
+ * Judges whether a preemption was legal and needed. The operator may count on terminating Pods, on
+ * earlier preemptions, and on free room going to other waiting tasks. The reference cannot see in
+ * which order these were assumed, so any order that justifies the preemption is accepted.
+ */
+export function judgeDecision(decision: Decision, all: readonly Decision[]): readonly Finding[] {
+  const { cluster, record } = decision;
+  const job = cluster.jobs.find(({ name }) => name === decision.job);
+  if (job === undefined || record.victims.length === 0) return [];
+  const peers = all.filter(
+    (other) => other !== decision && Math.abs(other.atMs - decision.atMs) <= SAME_PASS_MS,
+  );
+  const earlier = cluster.jobs
+    .flatMap(({ name, status }) =>
+      (status.preemptions ?? []).filter(isOpen).map((open) => ({ job: name, record: open })),
+    )
+    .filter((plan) => ![decision, ...peers].some((other) => other.record.id === plan.record.id));
+  let first: Fault | undefined;
+  for (const before of subsets(peers).toReversed()) {
+    const plans = [...earlier, ...before];
+    const illegal = illegalVictims(decision, job, plans);
+    const states = illegal ? [] : withRivals(afterPlans(cluster, plans), job, MAX_RIVALS);
+    first ??= illegal;
+    for (const state of states) {
+      const fault = wrongVictims(state, job, record);
+      if (fault === undefined) return [];
+      first ??= fault;
+    }
+  }
+  return first === undefined ? [] : [findingAbout(decision, ...first)];
+}
+
+type Fault = readonly [kind: string, detail: string];
+
+export function findingAbout({ job, record }: Plan, kind: string, detail: string): Finding {
+  const victims = record.victims.map(({ pod }) => pod).join(', ');
+  const message = `${job} preempted ${victims} for room on ${record.agent}, but ${detail}`;
+  return { oracle: 'preemption', kind, message };
+}
+
+function illegalVictims(
+  { cluster, record }: Decision,
+  job: Job,
+  plans: readonly Plan[],
+): Fault | undefined {
+  const victims = victimsIn(cluster, record);
+  const spared = victims.find((pod) => !mayBeVictim(cluster, job, pod));
+  if (spared !== undefined)
+    return ['a victim is not allowed', `${spared.name} may not be a victim`];
+  const doomed = plans.flatMap((plan) => victimsIn(cluster, plan.record));
+  const own = (name: string): boolean =>
+    refusingBudgets(
+      { ...cluster, budgets: cluster.budgets.map((budget) => ({ ...budget, allowed: 0 })) },
+      victims,
+    ).includes(name);
+  const budget = refusingBudgets(cluster, [...new Set([...doomed, ...victims])]).find(own);
+  return budget === undefined ? undefined : ['a budget forbids the victims', `${budget} refuses`];
+}
+
+/** Returns the cluster after the terminating Pods have ended and the plans have been carried out. */
+function afterPlans(cluster: Cluster, plans: readonly Plan[]): Cluster {
+  let state = without(cluster, [
+    ...cluster.pods.filter((pod) => pod.state === 'terminating'),
+    ...plans
+      .flatMap(({ record }) => victimsIn(cluster, record))
+      .filter((pod) => pod.state !== 'stuck'),
+  ]);
+  for (const { job: name, record } of plans) {
+    const job = cluster.jobs.find((candidate) => candidate.name === name);
+    const agent = cluster.agents.find((candidate) => candidate.name === record.agent);
+    const isPlaced = cluster.pods.some(
+      (pod) => pod.state === 'starting' && pod.name.startsWith(`${name}-${record.instance}-`),
+    );
+    if (job && agent && !isPlaced && fits(state, job, agent)) state = withTask(state, job, agent);
+  }
+  return state;
+}
+
+/**
+ * Yields the cluster, and then the cluster after other waiting tasks have taken free room. A task
+ * of a lower tier has a claim to free room only while an update replaces it.
+ */
+function* withRivals(cluster: Cluster, job: Job, depth: number): Generator<Cluster> {
+  yield cluster;
+  if (depth === 0) return;
+  for (const rival of cluster.jobs) {
+    const { update } = rival.status;
+    const isUpdating = update !== undefined && update.finishedAt === undefined;
+    if (job.tier === 'production' && rival.tier !== 'production' && !isUpdating) continue;
+    if (waitingCount(cluster, rival) <= (rival === job ? 1 : 0)) continue;
+    for (const agent of cluster.agents)
+      if (fits(cluster, rival, agent))
+        yield* withRivals(withTask(cluster, rival, agent), job, depth - 1);
+  }
+}
+
+function wrongVictims(cluster: Cluster, job: Job, record: PreemptionRecord): Fault | undefined {
+  const free = freeRoom(cluster, job);
+  if (free !== undefined) return ['there was free room', `the task fits on ${free.name} as it is`];
+  const victims = victimsIn(cluster, record);
+  const agent = cluster.agents.find(({ name }) => name === record.agent);
+  if (agent === undefined) return ['the agent does not exist', 'there is no such agent'];
+  const [fault] = faultsOn(without(cluster, victims), job, agent);
+  if (fault !== undefined)
+    return [`the victims do not suffice: ${fault.split(':')[0]}`, `${fault} remains`];
+  const needless = victims.find((_, index) =>
+    fits(without(cluster, victims.toSpliced(index, 1)), job, agent),
+  );
+  return needless && ['a victim was not needed', `the task fits there beside ${needless.name}`];
+}

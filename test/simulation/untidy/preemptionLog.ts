@@ -1,0 +1,137 @@
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import {
+  ADHOC_JOBS,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../common/schema/mezzoKinds.ts';
+import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { NEVER_STOPS } from '../kubelet.ts';
+import { isLost, isMezzo, placeOf } from '../podFacts.ts';
+import type { Change } from './changes.ts';
+import { type Cluster, type PreemptionRecord, readCluster, waitingCount } from './cluster.ts';
+import type { Finding } from './finding.ts';
+import { type Decision, findingAbout, judgeDecision } from './judgePreemption.ts';
+import { fits, outranks, without } from './reference.ts';
+
+/** Observes the preemptions of one step, and judges them when the cluster has come to rest. */
+export class PreemptionLog {
+  readonly #api: FakeApiServer;
+  /** The latest version of every record, keyed by id and start. */
+  readonly #records = new Map<string, PreemptionRecord>();
+  #decisions: Decision[] = [];
+  #launches: { readonly job: string; readonly node: string; readonly atMs: number }[] = [];
+  #evicted = new Set<string>();
+  /** Whether something happened after the step's changes that may cost a preemptor its room. */
+  #isDisturbed = false;
+  /** Called when a record is first written, and when a victim is evicted. */
+  onProgress: (at: 'record' | 'eviction', record: PreemptionRecord) => void = () => undefined;
+
+  constructor(api: FakeApiServer) {
+    this.#api = api;
+    api.onCommit((commit) => {
+      const { plural } = commit.ref;
+      if (plural === PODS.plural) this.#podChanged(commit);
+      if (plural === SERVICE_JOBS.plural || plural === ADHOC_JOBS.plural)
+        this.#jobChanged(commit.change.object as ServiceJobObject);
+    });
+  }
+
+  disturb(): void {
+    this.#isDisturbed = true;
+  }
+
+  /** Judges the step that began with the cluster `before`, and starts the log of the next step. */
+  close(before: Cluster, changes: readonly Change[], after: Cluster): readonly Finding[] {
+    const decisions = this.#decisions;
+    const findings = [
+      ...decisions.flatMap((decision) => judgeDecision(decision, decisions)),
+      ...(this.#isDisturbed ? [] : decisions.flatMap((decision) => this.#judgeOutcome(decision))),
+      ...changes.flatMap(({ kind, name }) =>
+        kind === 'restart' && !this.#isDisturbed ? this.#judgeUpdate(name, before, after) : [],
+      ),
+    ];
+    this.#decisions = [];
+    this.#launches = [];
+    this.#evicted = new Set();
+    this.#isDisturbed = false;
+    return findings;
+  }
+
+  #jobChanged({ metadata, status }: ServiceJobObject): void {
+    for (const record of status?.preemptions ?? []) {
+      const isNew = !this.#records.has(keyOf(record));
+      this.#records.set(keyOf(record), record);
+      if (!isNew) continue;
+      const [cluster, atMs] = [readCluster(this.#api), this.#api.clock.monotonicMs()];
+      this.#decisions.push({ job: metadata.name, record, cluster, atMs });
+      this.onProgress('record', record);
+    }
+  }
+
+  #podChanged({ change }: Commit): void {
+    const [pod, previous] = [change.object as Pod, change.previous as Pod | undefined];
+    const { uid = '', labels, annotations, deletionTimestamp } = pod.metadata;
+    if (previous === undefined) {
+      const atMs = this.#api.clock.monotonicMs();
+      if (isMezzo(pod))
+        this.#launches.push({ job: labels?.[LABEL.job] ?? '', node: placeOf(pod), atMs });
+      return;
+    }
+    if (isLost(pod) && !isLost(previous) && this.#decisions.length > 0) this.disturb();
+    if (deletionTimestamp === undefined || previous.metadata.deletionTimestamp !== undefined)
+      return;
+    if (annotations?.[NEVER_STOPS] !== undefined) this.disturb();
+    const decision = this.#decisions.findLast(
+      ({ record }) => record.id === annotations?.[ANNOTATION.preemptedBy],
+    );
+    if (decision === undefined) return;
+    this.#evicted.add(uid);
+    this.onProgress('eviction', decision.record);
+  }
+
+  /** Each preemption that stopped a task must be followed by a launch of its own on its agent. */
+  #judgeOutcome(decision: Decision): readonly Finding[] {
+    const { job, record, atMs } = decision;
+    if (!record.victims.some(({ uid }) => this.#evicted.has(uid))) return [];
+    const index = this.#launches.findIndex(
+      (launch) => launch.job === job && launch.node === record.agent && launch.atMs >= atMs,
+    );
+    if (index >= 0) {
+      this.#launches.splice(index, 1);
+      return [];
+    }
+    const { phase, message = '' } = this.#records.get(keyOf(record)) ?? record;
+    const detail = `no task of the job was placed there; the record is ${phase} "${message}"`;
+    return [findingAbout(decision, `the preemptor did not get the room (${phase})`, detail)];
+  }
+
+  /** If each instance could run again where it ran, a restart must keep these places. */
+  #judgeUpdate(name: string, before: Cluster, after: Cluster): readonly Finding[] {
+    const job = before.jobs.find((candidate) => candidate.name === name);
+    if (job === undefined || waitingCount(before, job) > 0) return [];
+    const keepsPlaces = before.pods
+      .filter((pod) => pod.task?.job === name && pod.state !== 'lost')
+      .every((pod) =>
+        before.agents.some(
+          (agent) => agent.name === pod.node && fits(without(before, [pod]), job, agent),
+        ),
+      );
+    // A job that outranks this one may take the place, as it could have by a preemption.
+    const hasRival = before.jobs.some(
+      (other) => outranks(other, job) && waitingCount(before, other) > 0,
+    );
+    if (!keepsPlaces || hasRival) return [];
+    const own = this.#decisions.find(
+      (decision) => decision.job === name && decision.record.victims.length > 0,
+    );
+    if (own !== undefined)
+      return [findingAbout(own, 'an update preempts', 'the update had freed a place itself')];
+    if (waitingCount(after, job) <= 0) return [];
+    const message = `all instances of ${name} ran before its restart, and now some wait`;
+    return [{ oracle: 'preemption', kind: 'an update loses its place', message }];
+  }
+}
+
+const keyOf = ({ id, startedAt }: PreemptionRecord): string => `${id} ${startedAt}`;

@@ -1,0 +1,170 @@
+import { expect, test } from '@jest/globals';
+import type { Agent, Cluster, Job, LivePod, Quota } from './cluster.ts';
+import { freeRoom, legalPreemption } from './reference.ts';
+
+const agent = (name: string, more: Partial<Agent> = {}): Agent => ({
+  name,
+  labels: { host: name, zone: 'a' },
+  allocatable: { cpus: 2 },
+  isReady: true,
+  isCordoned: false,
+  taints: [],
+  ...more,
+});
+
+const job = (name: string, more: Partial<Job> = {}): Job => ({
+  name,
+  role: 'eng/web',
+  tier: 'preemptible',
+  priority: 0,
+  mayPreempt: true,
+  instances: 1,
+  labels: { app: name },
+  amounts: { cpus: 2 },
+  ports: [],
+  tolerates: [],
+  affinity: [],
+  antiAffinity: [],
+  maxPerValue: [],
+  status: {},
+  ...more,
+});
+
+const LOW = job('low');
+const OPS = job('ops', { role: 'ops' });
+
+const pod = (owner: Job, node: string, more: Partial<LivePod> = {}): LivePod => ({
+  ...owner,
+  name: `${owner.name}@${node}`,
+  node,
+  task: { job: owner.name, role: owner.role, tier: owner.tier },
+  reserved: {},
+  state: 'running',
+  ...more,
+});
+
+const quota = (role: string, more: Partial<Quota>): Quota => ({
+  role,
+  guarantees: {},
+  limits: {},
+  tierLimits: {},
+  ...more,
+});
+
+const SMALL = { amounts: { cpus: 1 } };
+const FULL = [pod(LOW, 'n1'), pod(OPS, 'n2')];
+const ENG_LIMIT = [quota('eng', { limits: { cpus: 2 } })];
+
+interface Case {
+  readonly name: string;
+  /** Differences from two empty agents of 2 CPUs. */
+  readonly cluster: Partial<Cluster>;
+  /** Differences from a production job of 2 CPUs in `eng/web`. */
+  readonly waiting?: Partial<Job>;
+  readonly answer: string;
+}
+
+const CASES: readonly Case[] = [
+  { name: 'finds free room', cluster: { pods: [pod(LOW, 'n1')] }, answer: 'n2' },
+  { name: 'lets production preempt a lower tier', cluster: { pods: FULL }, answer: 'n1 low@n1' },
+  {
+    name: 'compares priorities within a role only',
+    cluster: { pods: FULL },
+    waiting: { tier: 'preemptible', priority: 5, role: 'ops' },
+    answer: 'n2 ops@n2',
+  },
+  {
+    name: 'takes another victim when a budget refuses',
+    cluster: { pods: FULL, budgets: [{ name: 'apps/low', labels: { app: 'low' }, allowed: 0 }] },
+    answer: 'n2 ops@n2',
+  },
+  {
+    name: 'needs a budget that allows all victims together',
+    cluster: {
+      agents: [agent('n1')],
+      pods: [pod(LOW, 'n1', SMALL), pod(LOW, 'n1', SMALL)],
+      budgets: [{ name: 'apps/low', labels: { app: 'low' }, allowed: 1 }],
+    },
+    answer: 'none',
+  },
+  {
+    name: 'takes victims on several agents when a limit is in the way',
+    cluster: { pods: [pod(LOW, 'n1', SMALL), pod(LOW, 'n2', SMALL)], quotas: ENG_LIMIT },
+    answer: 'n1 low@n1 low@n2',
+  },
+  {
+    name: "does not charge a task again inside a parent's reservation",
+    cluster: {
+      pods: [pod(LOW, 'n2', { reserved: { cpus: 2 } })],
+      pools: [{ node: 'n2', role: 'eng', amounts: { cpus: 2 } }],
+      quotas: ENG_LIMIT,
+    },
+    answer: 'n2 low@n2',
+  },
+  {
+    name: "keeps a task out of another role's reservation",
+    cluster: { pools: [{ node: 'n1', role: 'ops', amounts: { cpus: 1 } }] },
+    answer: 'n2',
+  },
+  {
+    name: 'charges no quota for a lost task',
+    cluster: {
+      agents: [agent('n1', { isReady: false }), agent('n2')],
+      pods: [pod(LOW, 'n1', { state: 'lost' })],
+      quotas: ENG_LIMIT,
+    },
+    answer: 'n2',
+  },
+  {
+    name: 'charges quota for a stuck Pod',
+    cluster: { pods: [pod(LOW, 'n1', { state: 'stuck' })], quotas: ENG_LIMIT },
+    answer: 'none',
+  },
+  {
+    name: 'frees nothing by a victim within its guarantee',
+    cluster: {
+      agents: [agent('n2')],
+      pods: [pod(OPS, 'n2')],
+      quotas: [quota('ops', { guarantees: { cpus: 2 } })],
+    },
+    answer: 'none',
+  },
+  {
+    name: 'keeps a guarantee on the untainted agents',
+    cluster: {
+      agents: [agent('n1'), agent('n2', { taints: ['gpu'] })],
+      quotas: [quota('ops', { guarantees: { cpus: 1 } })],
+    },
+    waiting: { tolerates: ['gpu'] },
+    answer: 'n2',
+  },
+  {
+    name: 'takes a victim on another agent against anti-affinity in a zone',
+    cluster: { agents: [agent('n1', { isCordoned: true }), agent('n2')], pods: [pod(LOW, 'n1')] },
+    waiting: { antiAffinity: [{ topologyKey: 'zone', labels: { app: 'low' } }] },
+    answer: 'n2 low@n1',
+  },
+  {
+    name: 'does not stop the Pod that the affinity of the task requires',
+    cluster: { pods: FULL },
+    waiting: { affinity: [{ topologyKey: 'host', labels: { app: 'low' } }] },
+    answer: 'none',
+  },
+];
+
+test.each(CASES)('the reference $name', ({ cluster: differences, waiting, answer }) => {
+  const urgent = job('urgent', { tier: 'production', ...waiting });
+  const cluster: Cluster = {
+    agents: [agent('n1'), agent('n2')],
+    jobs: [LOW, OPS, urgent],
+    pods: [],
+    quotas: [],
+    pools: [],
+    budgets: [],
+    ...differences,
+  };
+  const free = freeRoom(cluster, urgent);
+  const witness = free ? { agent: free, victims: [] } : legalPreemption(cluster, urgent);
+  const found = witness && [witness.agent, ...witness.victims].map(({ name }) => name).join(' ');
+  expect(found ?? 'none').toBe(answer);
+});

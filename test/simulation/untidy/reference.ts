@@ -1,0 +1,235 @@
+import { childrenOf, consumed, freeOn, heldByTier, spareBeside, unmet } from './books.ts';
+import {
+  type Agent,
+  type Cluster,
+  isWithin,
+  type Job,
+  type LivePod,
+  matches,
+  perResource,
+  RESOURCES,
+  type Resource,
+  sum,
+  type Term,
+} from './cluster.ts';
+
+// A slow, plain answer to "where may one more task of this job run, and at whose cost?". It shares
+// no decision code with the operator, and tries every set of victims.
+// Source: docs/concepts/{preemption,roles-and-quotas,reservations}.md.
+
+/** A place for a task, and the tasks that must end first. */
+export interface Witness {
+  readonly agent: Agent;
+  readonly victims: readonly LivePod[];
+}
+
+/** Returns all reasons against the agent, with the codes of `status.pending.heldBack[].check`. */
+type Rule = (cluster: Cluster, job: Job, agent: Agent) => readonly string[];
+
+const when = (isTrue: boolean, code: string): readonly string[] => (isTrue ? [code] : []);
+const requested = (job: Job): readonly Resource[] => RESOURCES.filter((name) => job.amounts[name]);
+
+/** Returns the Pods on all nodes that have the same value of a label as the agent. */
+function podsNear({ agents, pods }: Cluster, agent: Agent, label: string): readonly LivePod[] {
+  const near = agents.filter((other) => other.labels[label] === agent.labels[label]);
+  return pods.filter((pod) => near.some(({ name }) => name === pod.node));
+}
+
+const hasMatchNear = (cluster: Cluster, agent: Agent, term: Term): boolean =>
+  podsNear(cluster, agent, term.topologyKey).some((pod) => matches(term.labels, pod.labels));
+
+/** Reasons that no preemption removes. */
+const nodeFaults = (job: Job, agent: Agent): readonly string[] => [
+  ...when(!agent.isReady, 'NodeNotReady'),
+  ...when(agent.isCordoned, 'NodeCordoned'),
+  ...agent.taints.flatMap((key) => when(!job.tolerates.includes(key), `NodeTainted:${key}`)),
+];
+
+const AGENT_RULES: readonly Rule[] = [
+  (_cluster, job, agent) => nodeFaults(job, agent),
+  (cluster, job, agent) =>
+    requested(job).flatMap((name) => {
+      const { reserved, unreserved } = freeOn(cluster, agent, name, job.role);
+      return when((job.amounts[name] ?? 0) > reserved + unreserved, `Insufficient:${name}`);
+    }),
+  (cluster, job, agent) =>
+    job.maxPerValue.flatMap(({ attribute, limit }) => {
+      const own = podsNear(cluster, agent, attribute).filter(
+        (pod) => pod.task?.job === job.name && pod.state !== 'lost',
+      );
+      return when(own.length >= limit, `Constraint:${attribute}`);
+    }),
+  ({ pods }, job, agent) =>
+    job.ports.flatMap((port) =>
+      when(
+        pods.some((pod) => pod.node === agent.name && pod.ports.includes(port)),
+        `HostPort:${port}`,
+      ),
+    ),
+  (cluster, job, agent) =>
+    job.affinity.flatMap((term) => {
+      // As in Kubernetes, the first Pod of a group that requires itself may start anywhere.
+      const isFirst =
+        matches(term.labels, job.labels) &&
+        !cluster.pods.some((pod) => matches(term.labels, pod.labels));
+      const isBroken = !isFirst && !hasMatchNear(cluster, agent, term);
+      return when(isBroken, `PodAffinity:${term.topologyKey}`);
+    }),
+  (cluster, job, agent) =>
+    job.antiAffinity.flatMap((term) =>
+      when(hasMatchNear(cluster, agent, term), `PodAntiAffinity:${term.topologyKey}`),
+    ),
+  (cluster, job, agent) =>
+    cluster.pods.flatMap((pod) =>
+      pod.antiAffinity.flatMap(({ labels, topologyKey }) =>
+        when(
+          matches(labels, job.labels) && podsNear(cluster, agent, topologyKey).includes(pod),
+          `AvoidedByPods:${topologyKey}`,
+        ),
+      ),
+    ),
+];
+
+/** The part of the task that the reservations of the agent do not cover. */
+const unreservedPart = (cluster: Cluster, job: Job, agent: Agent, name: Resource): number =>
+  Math.max(0, (job.amounts[name] ?? 0) - freeOn(cluster, agent, name, job.role).reserved);
+
+const limitFaults: Rule = (cluster, job, agent) =>
+  cluster.quotas
+    .filter(({ role }) => isWithin(job.role, role))
+    .flatMap(({ role, limits, tierLimits }) =>
+      requested(job).flatMap((name) => {
+        const extra = unreservedPart(cluster, job, agent, name);
+        const inTier = heldByTier(cluster, role, job.tier, name) + (job.amounts[name] ?? 0);
+        const isOver =
+          extra > 0 && consumed(cluster, role, name) + extra > (limits[name] ?? Infinity);
+        return [
+          ...when(isOver, `RoleLimit:${role}`),
+          ...when(inTier > (tierLimits[job.tier]?.[name] ?? Infinity), `TierLimit:${role}`),
+        ];
+      }),
+    );
+
+/**
+ * A task may go beyond the guarantees of its role and its ancestors only if the unmet guarantees of
+ * other roles still fit: on the agents, and below each limit that they share with the task's role.
+ */
+const guaranteeFaults: Rule = (cluster, job, agent) =>
+  requested(job).flatMap((name) => {
+    if (!cluster.quotas.some(({ guarantees }) => guarantees[name])) return [];
+    const extra = unreservedPart(cluster, job, agent, name);
+    const lineage = job.role.split('/').map((_, last, parts) => parts.slice(0, last + 1).join('/'));
+    const others = [undefined, ...lineage]
+      .flatMap((parent) => childrenOf(cluster, parent))
+      .filter((role) => !lineage.includes(role) && unmet(cluster, role, name) > 0);
+    const lackingIn = (roles: readonly string[]): number =>
+      sum(roles, (role) => unmet(cluster, role, name));
+    const levels = cluster.quotas
+      .filter(({ role }) => lineage.includes(role))
+      .map(({ role, guarantees, limits }) => {
+        const lacking = lackingIn(others.filter((other) => isWithin(other, role)));
+        const taken = consumed(cluster, role, name) + lacking + extra;
+        return {
+          isCovered: taken <= (guarantees[name] ?? 0),
+          isCrowded: lacking > 0 && taken > (limits[name] ?? Infinity),
+        };
+      });
+    if (extra === 0 || others.length === 0 || levels.some(({ isCovered }) => isCovered)) return [];
+    const isSpare = extra <= spareBeside(cluster, agent, name, lackingIn(others));
+    if (isSpare && !levels.some(({ isCrowded }) => isCrowded)) return [];
+    return cluster.quotas
+      .filter(({ role }) => others.some((other) => isWithin(role, other)))
+      .filter(({ role }) => unmet(cluster, role, name) > 0)
+      .map(({ role }) => `HeldForGuarantee:${role}`);
+  });
+
+const RULES: readonly Rule[] = [...AGENT_RULES, limitFaults, guaranteeFaults];
+
+/** Returns every reason why one more task of the job may not start on the agent. */
+export const faultsOn: Rule = (cluster, job, agent) =>
+  RULES.flatMap((rule) => rule(cluster, job, agent));
+
+export const fits = (cluster: Cluster, job: Job, agent: Agent): boolean =>
+  RULES.every((rule) => rule(cluster, job, agent).length === 0);
+
+export const freeRoom = (cluster: Cluster, job: Job): Agent | undefined =>
+  cluster.agents.find((agent) => fits(cluster, job, agent));
+
+/** Returns the cluster with one more task of the job. The task uses reservations first. */
+export function withTask(cluster: Cluster, job: Job, agent: Agent): Cluster {
+  const { name, role, tier, labels, amounts, ports, antiAffinity } = job;
+  const reserved = perResource(
+    (resource) => (amounts[resource] ?? 0) - unreservedPart(cluster, job, agent, resource),
+  );
+  const pod: LivePod = {
+    name: `${name}-next`,
+    node: agent.name,
+    task: { job: name, role, tier },
+    state: 'starting',
+    labels,
+    amounts,
+    ports,
+    antiAffinity,
+    reserved,
+  };
+  return { ...cluster, pods: [...cluster.pods, pod] };
+}
+
+export const without = (cluster: Cluster, gone: readonly LivePod[]): Cluster => ({
+  ...cluster,
+  pods: cluster.pods.filter((pod) => !gone.includes(pod)),
+});
+
+/** Production preempts lower tiers; a higher priority preempts within its role and tier. */
+export function outranks(job: Job, other: Job): boolean {
+  if (job.tier !== other.tier) return job.tier === 'production';
+  return job.role === other.role && job.priority > other.priority;
+}
+
+export function mayBeVictim({ jobs }: Cluster, job: Job, pod: LivePod): boolean {
+  const owner = jobs.find(({ name }) => name === pod.task?.job);
+  const isActive = pod.state === 'starting' || pod.state === 'running';
+  return job.mayPreempt && isActive && owner !== undefined && outranks(job, owner);
+}
+
+/**
+ * Returns the budgets that refuse the eviction of all victims together. Kubernetes refuses to evict
+ * a Pod that has several budgets, and ignores budgets for a Pod that does not run yet.
+ */
+export function refusingBudgets({ budgets }: Cluster, victims: readonly LivePod[]): string[] {
+  const running = victims.filter(({ state }) => state === 'running');
+  const hasSeveral = (pod: LivePod): boolean =>
+    budgets.filter(({ labels }) => matches(labels, pod.labels)).length > 1;
+  return budgets
+    .filter(({ labels, allowed }) => {
+      const covered = running.filter((pod) => matches(labels, pod.labels));
+      return covered.length > allowed || covered.some(hasSeveral);
+    })
+    .map(({ name }) => name);
+}
+
+export function subsets<T>(items: readonly T[]): readonly (readonly T[])[] {
+  let sets: (readonly T[])[] = [[]];
+  for (const item of items) sets = [...sets, ...sets.map((set) => [...set, item])];
+  return sets.toSorted((left, right) => left.length - right.length);
+}
+
+/** Yields every set of victims that makes room, the smallest first. Budgets are ignored. */
+export function* waysToMakeRoom(cluster: Cluster, job: Job): Generator<Witness> {
+  const agents = cluster.agents.filter((agent) => nodeFaults(job, agent).length === 0);
+  const candidates = cluster.pods.filter((pod) => mayBeVictim(cluster, job, pod));
+  for (const victims of subsets(candidates).slice(1)) {
+    const after = without(cluster, victims);
+    const agent = agents.find((candidate) => fits(after, job, candidate));
+    if (agent !== undefined) yield { agent, victims };
+  }
+}
+
+export function legalPreemption(cluster: Cluster, job: Job): Witness | undefined {
+  for (const witness of waysToMakeRoom(cluster, job))
+    if (refusingBudgets(cluster, witness.victims).length === 0) return witness;
+  return undefined;
+}
+
+export const describeWitness = ({ agent, victims }: Witness): string =>
+  `on ${agent.name} after stopping ${victims.map((pod) => `${pod.name} (${pod.node})`).join(', ')}`;
