@@ -61,7 +61,6 @@ export class ScenarioCluster {
       minAllocatable: options.minAllocatable.map((one) => one.scalars),
       fairnessExclude: options.fairnessExclude,
       sorter: options.sorter,
-      offers: options.offers,
       agentOrder: options.agentOrder,
       allocationIntervalMs: Math.round(options.allocationIntervalSeconds * 1000),
       ...(options.region === undefined ? {} : { region: options.region }),

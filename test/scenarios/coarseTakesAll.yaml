@@ -1,4 +1,4 @@
-# Offers are coarse unless asked otherwise: the first in order gets the whole agent.
+# Offers are coarse: the first in order gets the whole agent.
 name: CoarseTakesAll
 options: {mode: mezzo}
 steps:

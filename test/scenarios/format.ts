@@ -10,7 +10,6 @@ const Options = z.strictObject({
   seed: z.int().default(1),
   mode: z.enum(['mesos', 'mezzo']).default('mezzo'),
   fairnessExclude: z.array(z.string()).default([]),
-  offers: z.enum(['coarse', 'fairShare']).default('coarse'),
   agentOrder: z.enum(['random', 'bestFit']).default('random'),
   /** The masters' own region. This option and the next two go beyond the common format. */
   region: z.string().optional(),

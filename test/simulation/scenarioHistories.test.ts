@@ -10,7 +10,6 @@ const OPTIONS: MasterOptions = {
   minAllocatable: [],
   fairnessExclude: [],
   sorter: 'drf',
-  offers: 'coarse',
   agentOrder: 'random',
   allocationIntervalMs: 1000,
 };
@@ -65,7 +64,6 @@ describe('long random allocator histories', () => {
   test.each<Partial<MasterOptions>>([
     {},
     { sorter: 'random' },
-    { offers: 'fairShare' },
     { agentOrder: 'bestFit' },
   ])(
     'never exceed capacity or limits, meet guarantees, and neither leak nor duplicate resources: %j',

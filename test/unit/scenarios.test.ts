@@ -368,7 +368,6 @@ describe('the scenario runner', () => {
           seed: 1,
           mode: 'mezzo',
           fairnessExclude: ['gpus'],
-          offers: 'coarse',
           agentOrder: 'random',
         },
       }),

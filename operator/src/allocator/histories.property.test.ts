@@ -21,7 +21,6 @@ const OPTIONS: MasterOptions = {
   minAllocatable: [{ cpus: 1 }, { mem: 1 }],
   fairnessExclude: [],
   sorter: 'drf',
-  offers: 'coarse',
   agentOrder: 'random',
   allocationIntervalMs: 1000,
   offerTimeoutMs: 20_000,
@@ -225,7 +224,6 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 const histories = fc.array(step, { minLength: 5, maxLength: 40 });
 const variants = fc.record({
   mode: fc.constantFrom('mezzo' as const, 'mesos' as const),
-  offers: fc.constantFrom('coarse' as const, 'fairShare' as const),
   agentOrder: fc.constantFrom('random' as const, 'bestFit' as const),
   sorter: fc.constantFrom('drf' as const, 'random' as const),
 });

@@ -16,6 +16,7 @@ import { dropFramework, enterFilter, putFramework } from './engine/enterFramewor
 import { admitRole, dropRole, putRole } from './engine/enterRole.ts';
 import { engineOptionsOf } from './engine/options.ts';
 import { Run } from './engine/run.ts';
+import { type ShareTree, shareTreeOf } from './shareTree.ts';
 import type {
   AgentFacts,
   AllocateOptions,
@@ -257,6 +258,11 @@ export class IncrementalAllocator {
       if (Object.keys(over).length > 0) found.push({ path: roles.paths[role] as RolePath, over });
     }
     return found;
+  }
+
+  /** Returns a view of the sorter's role tree. It may be read while a run is paused. */
+  shareTree(): ShareTree {
+    return shareTreeOf(this.#core.ledger);
   }
 
   /** Starts a run over the agents that are due; nothing may be changed until it is complete. */

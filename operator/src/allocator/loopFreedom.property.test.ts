@@ -44,7 +44,6 @@ interface Setting {
     readonly guarantee: number;
     readonly limit: number;
   }[];
-  readonly offers: 'coarse' | 'fairShare';
 }
 
 const rankOf = (want: Pick<Want, 'tier' | 'priority'>): number =>
@@ -79,7 +78,6 @@ const settings: fc.Arbitrary<Setting> = fc.record({
     }),
     { selector: (entry) => entry.role, maxLength: 3 },
   ),
-  offers: fc.constantFrom('coarse' as const, 'fairShare' as const),
 });
 
 class Cluster {
@@ -101,7 +99,6 @@ class Cluster {
       minAllocatable: [],
       fairnessExclude: [],
       sorter: 'drf',
-      offers: setting.offers,
       agentOrder: 'random',
       allocationIntervalMs: 0,
     });
@@ -300,7 +297,6 @@ describe('guarantees', () => {
           minAllocatable: [],
           fairnessExclude: [],
           sorter: 'drf',
-          offers: 'coarse',
           agentOrder: 'random',
           allocationIntervalMs: 0,
         });

@@ -1,6 +1,7 @@
 import { type AgentId, agentId, type FrameworkId } from '../../../common/model/ids.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { InverseAnswerRow } from '../allocator/inverseOfferBook.ts';
+import type { ShareTree } from '../allocator/shareTree.ts';
 import type { AllocationPlan } from '../allocator/types.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { PodPlaces } from '../capacity/podPlaces.ts';
@@ -67,6 +68,11 @@ export class AllocationState {
   unspent(holds: readonly CapacityHold[]): readonly CapacityHold[] {
     const { world, launcher } = this.#parts.options;
     return holds.length === 0 ? holds : openHoldsNow(world, launcher.assumed(), holds);
+  }
+
+  /** The shares by which the last cycle ordered the roles, including the offers that it made. */
+  shareTree(): ShareTree {
+    return this.#parts.updater.shareTree();
   }
 
   /** The plan of the last cycle; undefined before the first. */

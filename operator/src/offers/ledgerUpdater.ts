@@ -6,6 +6,7 @@ import {
   type OverLimit,
 } from '../allocator/incrementalAllocator.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { ShareTree } from '../allocator/shareTree.ts';
 import type {
   AgentFacts,
   AgentReservation,
@@ -205,6 +206,10 @@ export class LedgerUpdater {
   /** Returns the wall-clock time at which a framework's last filter in a role expires. */
   lastExpiryMs(framework: FrameworkId, role: RolePath): number | undefined {
     return this.#allocator.lastExpiryMs(framework, role);
+  }
+
+  shareTree(): ShareTree {
+    return this.#allocator.shareTree();
   }
 
   overLimits(): readonly OverLimit[] {

@@ -34,6 +34,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     starts,
     // A hold whose instance was placed is used up, even if its record has not been updated yet.
     holds: () => allocation.unspent(holds()),
+    shareTree: () => allocation.shareTree(),
     kept: () => {
       const kept = keptForUpdates(world);
       return kept.length === 0

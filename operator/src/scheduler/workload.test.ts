@@ -150,6 +150,7 @@ function startLeader() {
     allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
   });
   const scheduler = createWorkloadScheduler({
+    shareTree: () => ({ total: {}, nodesOf: () => [] }),
     ...shared,
     scheduling: loop.scheduling,
     holds,

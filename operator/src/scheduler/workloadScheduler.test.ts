@@ -60,6 +60,7 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
     log: silentLog,
     starts,
     holds: () => holds,
+    shareTree: () => ({ total: {}, nodesOf: () => [] }),
     ...more,
   });
 

@@ -13,11 +13,13 @@ import { parseJobKey } from '../../../common/model/keys.ts';
 import { isEmpty, subtract } from '../../../common/model/resources.ts';
 import type { CancelTimer } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
+import type { ShareTree } from '../allocator/shareTree.ts';
 import type { RoleToleration } from '../allocator/types.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
-import { byUrgency, decideMatch, type Placement } from '../placement/decideMatch.ts';
+import { byUrgency, decideMatch, type MatchInput, type Placement } from '../placement/decideMatch.ts';
+import { decideWithheld } from '../placement/decideWithheld.ts';
 import { isKeptForRollback, type QuotaUse } from '../placement/quotaChecks.ts';
 import { refusalsOf } from '../placement/refusals.ts';
 import type { World } from '../runtime/world.ts';
@@ -76,6 +78,7 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions {
   readonly log: Logger;
   readonly starts: StartTimes;
   readonly holds: () => readonly CapacityHold[];
+  readonly shareTree: () => ShareTree;
   /**
    * Returns the capacity that updates have set aside for a rollback, or undefined if there is none.
    */
@@ -281,35 +284,50 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     this.#inbox = [];
     if (offers.length === 0) return;
     this.#pace.answered(offers.length);
-    const placed = Map.groupBy(this.#place(offers), (placement) => placement.offer);
-    const unused = offers.filter((offer) => !this.#accept(offer, placed.get(offer.id) ?? []));
-    if (unused.length > 0) {
-      const ids = unused.map((offer) => offer.id);
-      this.#options.scheduling.decline(JOBS_FRAMEWORK, ids, REFUSE_MS);
+    const { placements, withheld } = this.#place(offers);
+    const placed = Map.groupBy(placements, (placement) => placement.offer);
+    // Resources that a role leaves to other roles get no filter, so that the role is offered them
+    // again if the others do not use them.
+    const wanted = new Set(withheld.map(({ task }) => task.group.role));
+    const shared = new Set([...placements, ...withheld].map(({ offer }) => offer));
+    const refuseMsOf = ({ id, role }: Offer) => (wanted.has(role) && shared.has(id) ? 0 : REFUSE_MS);
+    const unused = offers.filter(
+      (offer) => !this.#accept(offer, placed.get(offer.id) ?? [], refuseMsOf(offer)),
+    );
+    for (const [refuseMs, declined] of Map.groupBy(unused, refuseMsOf)) {
+      const ids = declined.map((offer) => offer.id);
+      this.#options.scheduling.decline(JOBS_FRAMEWORK, ids, refuseMs);
     }
     this.#suppressIdle();
   }
 
   /** Evaluates the cluster only if tasks are pending and more may be launched. */
-  #place(offers: readonly Offer[]): readonly Placement[] {
+  #place(offers: readonly Offer[]): Record<'placements' | 'withheld', readonly Placement[]> {
     const most = MAX_LAUNCHING - this.#launching.size;
     const pending = most > 0 ? this.#ready().map((demand) => demand.task) : [];
-    if (pending.length === 0) return [];
-    const placements = this.#match(offers, pending, most);
+    if (pending.length === 0) return { placements: [], withheld: [] };
+    const holds = this.#options.holds();
+    const placements = this.#match({ offers, pending, most, holds });
     this.#untriedFrom = placements.length === most ? placements.at(-1)?.task : undefined;
-    return placements;
-  }
-
-  #match(
-    offers: readonly Offer[],
-    pending: readonly PendingTask[],
-    most: number,
-  ): readonly Placement[] {
-    return decideMatch({
+    // So many tasks span many agents, which the allocator has already divided among the roles.
+    if (placements.length === most) return { placements, withheld: [] };
+    const withheld = decideWithheld({
       offers,
       pending,
-      most,
-      holds: this.#options.holds(),
+      holds,
+      placements,
+      shares: this.#options.shareTree(),
+      places: this.#options.scheduling.podPlaces(),
+    });
+    if (withheld.length === 0) return { placements, withheld };
+    // Match again, because a task may have been placed by its affinity to a withheld task.
+    const starting = [...new Set(placements).difference(new Set(withheld))].map(({ task }) => task);
+    return { placements: this.#match({ offers, pending: starting, holds }), withheld };
+  }
+
+  #match(input: Pick<MatchInput, 'offers' | 'pending' | 'most' | 'holds'>): readonly Placement[] {
+    return decideMatch({
+      ...input,
       attributesOf: (agent) => this.#attributes(agent),
       agentsOfJob: (jobUid) => this.#agentsOf(jobUid),
       tiers: this.#options.scheduling.tierMeter(),
@@ -324,14 +342,14 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
    * Accepts an offer for the placed tasks. Returns false if no task uses the offer; the caller must
    * then decline it.
    */
-  #accept(offer: Offer, placements: readonly Placement[]): boolean {
+  #accept(offer: Offer, placements: readonly Placement[], refuseMs: number): boolean {
     const launches = placements.flatMap((placement) => this.#launchRequest(placement));
     if (launches.length === 0) return false;
     const outcome = this.#options.scheduling.perform(
       JOBS_FRAMEWORK,
       [offer.id],
       launches.map((launch) => ({ kind: 'launch', launch })),
-      REFUSE_MS,
+      refuseMs,
     );
     if (outcome.kind === 'invalidOffers') return true;
     const tasks = new Map(placements.map(({ task }) => [taskKey(task), task]));

@@ -3,7 +3,6 @@ import { Openness } from './agentTable.ts';
 import { hasAny, type VectorColumn } from './columns.ts';
 import type { ConstraintTable } from './constraintTable.ts';
 import { Draft } from './draft.ts';
-import { FairShares } from './fairShares.ts';
 import type { Ledger } from './ledger.ts';
 import { PlanBook } from './planBook.ts';
 import { childrenOf, drawNext, randomOrder } from './randomOrder.ts';
@@ -11,10 +10,9 @@ import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
 /**
  * The passes that a run makes over the agents, in order. `guarantees` serves roles with unmet
- * guarantees. `rest` serves all roles. `uncapped` runs only if offers are capped at fair shares,
- * and offers the resources that the caps left over.
+ * guarantees. `rest` serves all roles.
  */
-export type Stage = 'guarantees' | 'rest' | 'uncapped';
+export type Stage = 'guarantees' | 'rest';
 
 /**
  * Visits agents one by one and offers their free resources to clients in sorter order.
@@ -26,7 +24,6 @@ export type Stage = 'guarantees' | 'rest' | 'uncapped';
 export class Cycle {
   readonly book: PlanBook;
   readonly draft: Draft;
-  readonly fairShares: FairShares;
   readonly #ledger: Ledger;
   readonly #constraints: ConstraintTable;
   readonly #free: VectorColumn;
@@ -45,7 +42,6 @@ export class Cycle {
     this.#constraints = constraints;
     this.book = new PlanBook(ledger);
     this.draft = new Draft(ledger);
-    this.fairShares = new FairShares(ledger);
     this.#free = ledger.space.column();
     this.#room = ledger.space.column();
     this.#held = ledger.space.column();
@@ -58,7 +54,6 @@ export class Cycle {
   start(rng: { next(): number }): void {
     this.#rng = rng;
     this.book.clear();
-    this.fairShares.clear();
   }
 
   visit(agent: number, stage: Stage): void {
@@ -225,10 +220,6 @@ export class Cycle {
     if (quota.limited.size > 0) this.capToRoom(role);
     this.capToTiers(client);
     if (quota.guaranteed.size > 0) this.capToHeadroom(role, this.#agent);
-    if (this.#ledger.options.offers === 'fairShare' && this.#stage === 'rest') {
-      if (!draft.isHolder && !this.fairShares.due(client, this.#room.data)) return false;
-      if (!draft.isHolder) draft.cap(this.#room.data);
-    }
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
   }
 

@@ -11,8 +11,6 @@ export interface EngineOptions
    * ignores per-role settings.
    */
   readonly sorter: 'drf' | 'random';
-  /** `fairShare` caps an offer at the unused part of its client's fair share. */
-  readonly offers: 'coarse' | 'fairShare';
   /** `bestFit`: fullest agent first. */
   readonly agentOrder: 'random' | 'bestFit';
 }
@@ -24,7 +22,6 @@ export function engineOptionsOf(options: Omit<AllocateOptions, 'nowMs' | 'seed'>
     minAllocatable: options.minAllocatable,
     fairnessExclude: options.fairnessExclude,
     sorter: 'drf',
-    offers: 'coarse',
     agentOrder: 'random',
   };
 }

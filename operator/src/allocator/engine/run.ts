@@ -16,8 +16,7 @@ const NEXT_PHASE = {
   names: 'order',
   order: 'guarantees',
   guarantees: 'rest',
-  rest: 'uncapped',
-  uncapped: 'offers',
+  rest: 'offers',
   offers: 'done',
   done: 'done',
 } as const satisfies Record<Phase, Phase>;
@@ -111,8 +110,6 @@ export class Run {
 
   #endPhase(): void {
     this.#phase = NEXT_PHASE[this.#phase];
-    if (this.#phase === 'uncapped' && this.#core.options.offers !== 'fairShare')
-      this.#phase = 'offers';
     this.#at = 0;
     if (this.#phase === 'rest') this.#order = this.#inSeededOrder();
   }
