@@ -103,6 +103,8 @@ export const ANNOTATION = {
   killedAt: 'mezzo.dev/killed-at',
   /** Why the task is being killed; written before its deletion. */
   killReason: 'mezzo.dev/kill-reason',
+  /** The agent and the resources of the task that replaces this task in an update, as JSON. */
+  successor: 'mezzo.dev/successor',
   /**
    * When a revocable task's CPU was first limited in favour of the tasks that own that CPU. The
    * limit may make the revocable task's health check fail.

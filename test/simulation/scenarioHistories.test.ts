@@ -61,11 +61,7 @@ function shownBy(
 }
 
 describe('long random allocator histories', () => {
-  test.each<Partial<MasterOptions>>([
-    {},
-    { sorter: 'random' },
-    { agentOrder: 'bestFit' },
-  ])(
+  test.each<Partial<MasterOptions>>([{}, { sorter: 'random' }, { agentOrder: 'bestFit' }])(
     'never exceed capacity or limits, meet guarantees, and neither leak nor duplicate resources: %j',
     (options) => {
       fc.assert(

@@ -104,12 +104,14 @@ function joinHolds(allocations: readonly Allocation[]): readonly Allocation[] {
     });
   }
   for (const allocation of rest) {
-    const hold = allocation.fromHold === undefined ? undefined : holds.get(keyOf(allocation));
-    if (hold === undefined || allocation.fromHold === undefined) continue;
-    const reservedPart = min(allocation.fromHold, allocation.reserved ?? {});
+    const hold = allocation.kind === 'offer' ? holds.get(keyOf(allocation)) : undefined;
+    if (hold === undefined) continue;
+    const { fromHold = {} } = allocation;
+    const reservedPart = min(fromHold, allocation.reserved ?? {});
     holds.set(keyOf(allocation), {
       ...hold,
-      resources: subtract(hold.resources, allocation.fromHold),
+      resources: subtract(hold.resources, fromHold),
+      revocable: subtract(hold.revocable, allocation.revocable),
       reserved: subtract(hold.reserved ?? {}, reservedPart),
     });
   }

@@ -1,11 +1,15 @@
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
+import type { Tier } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 
-/** Capacity that a preemption freed. It is held for the instance that triggered the preemption. */
+/** Capacity that a preemption or an update freed, and that is held for one instance. */
 export interface CapacityHold {
   readonly agent: AgentId;
   readonly role: RolePath;
   readonly jobKey: string;
   readonly instance: number;
   readonly resources: Resources;
+  readonly revocable?: Resources;
+  /** If set, other jobs cannot use the held amounts of this tier's limit either. */
+  readonly tier?: Tier;
 }

@@ -84,14 +84,15 @@ function agentOf(input: SnapshotInput, node: Node, ledger: Ledger): AllocatorAge
 
 /**
  * Returns the holds whose instance has no task yet. Once the instance has a task, the task's Pod
- * counts instead of the hold.
+ * counts instead of the hold. A task that an update is stopping does not use up a hold.
  */
 export function openHolds(
   holds: readonly CapacityHold[],
   tasks: readonly TaskView[],
 ): readonly CapacityHold[] {
   if (holds.length === 0) return holds;
-  const running = new Set(tasks.map((task) => `${task.jobKey ?? ''}#${task.instance}`));
+  const staying = tasks.filter((task) => task.state.state !== 'RESTARTING');
+  const running = new Set(staying.map((task) => `${task.jobKey ?? ''}#${task.instance}`));
   return holds.filter((hold) => !running.has(`${hold.jobKey}#${hold.instance}`));
 }
 
@@ -178,7 +179,7 @@ export function holdAllocation(hold: CapacityHold): Allocation {
     framework: JOBS_FRAMEWORK,
     role: hold.role,
     resources: hold.resources,
-    revocable: NO_RESOURCES,
+    revocable: hold.revocable ?? NO_RESOURCES,
     reserved: hold.resources,
     kind: 'hold',
     heldFor: hold.jobKey,

@@ -33,6 +33,7 @@ import { Channel, type Controller } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
 import { type Claim, holdsOf } from '../scheduler/claims.ts';
+import { KeptPlaces } from '../scheduler/keptPlaces.ts';
 import {
   createPreemptionController,
   type PreemptionController,
@@ -102,10 +103,11 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     options;
   const jobChanges = new Channel();
   const workloads = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
-  const { loop, launcher, suspects, holds, transientHolds } = createAllocation(options, workloads);
+  const { loop, launcher, suspects, scheduler, transientHolds } = createAllocation(
+    options,
+    workloads,
+  );
   const { scheduling, state: allocation } = loop;
-  const { priorityClasses } = config;
-  const scheduler = wireScheduler({ ...options, loop, workloads, holds, priorityClasses });
   const preemption = createPreemptionController({
     world,
     kube,
@@ -174,7 +176,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   };
 }
 
-/** Builds the allocation cycle, and the components that report which capacity is not free. */
+/** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
 function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads) {
   const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
   const launcher = createLauncher({
@@ -189,8 +191,15 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
   });
   const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
   const transientHolds = new TransientHolds(clock);
+  const keptPlaces: KeptPlaces = new KeptPlaces({
+    world,
+    workloads,
+    clock,
+    allocation: () => loop.state,
+  });
   const claims = (): readonly Claim[] => [
     ...claimsOf(world, workloads),
+    ...keptPlaces.claims(),
     ...transientHolds.list().map((hold) => ({ hold, victims: [] })),
   ];
   const holds = () => holdsOf(claims());
@@ -218,7 +227,15 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
     allocate: { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo', fairnessExclude: [] },
   });
   suspects.changes.subscribe(() => loop.trigger());
-  return { loop, launcher, suspects, holds, transientHolds };
+  const scheduler = wireScheduler({
+    ...options,
+    loop,
+    workloads,
+    holds,
+    priorityClasses: config.priorityClasses,
+    onUnusable: (hold) => keptPlaces.release(hold),
+  });
+  return { loop, launcher, suspects, scheduler, transientHolds };
 }
 
 function platformControllers(

@@ -5,7 +5,8 @@ import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { Host } from './fitChecks.ts';
 import { JobPlaces } from './jobPlaces.ts';
-import { CHECKS_AFTER_OFFER, type QuotaUse, quotaVeto } from './quotaChecks.ts';
+import { CHECKS_AFTER_OFFER, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
+import { servedHolds } from './servedHolds.ts';
 import { Simulation, type SimulationInput } from './simulation.ts';
 
 export interface MatchOffer {
@@ -35,9 +36,9 @@ export interface Placement {
 }
 
 /**
- * Places pending tasks on offers, ordered by priority and then by waiting time. Each task prefers
- * the agents where its job has the fewest instances (`TaskGroup.spread`), and among them the offer
- * that it fills best.
+ * Places pending tasks on offers: first the tasks whose hold is offered, then the others by priority
+ * and waiting time. Each task prefers the agents where its job has the fewest instances
+ * (`TaskGroup.spread`), and among them the offer that it fills best.
  * Guarantees: capacity held for one instance is given to that instance only; no tier exceeds its
  * limit; no task takes capacity that another job's update has set aside for a rollback.
  * Does not: consider agents without an offer; tasks that do not fit wait for further offers.
@@ -51,10 +52,11 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
     resources,
     revocable,
   }));
-  const simulation = new Simulation({ ...input, hosts, quota: quotaOf(input) });
+  const served = servedHolds(input);
+  const simulation = new Simulation({ ...input, hosts, quota: quotaOf(input, served) });
   const placements: Placement[] = [];
   let places: JobPlaces<(typeof hosts)[number]> | undefined;
-  for (const task of input.pending.toSorted(byUrgency)) {
+  for (const task of new Set([...served.values(), ...input.pending.toSorted(byUrgency)])) {
     if (placements.length === input.most) break;
     if (quotaVeto(simulation.quota, task.group, CHECKS_AFTER_OFFER) !== undefined) continue;
     // Tasks of one group are adjacent and share the ranking of the offers.
@@ -65,9 +67,21 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   return placements;
 }
 
-function quotaOf({ tiers, kept }: MatchInput): QuotaUse | undefined {
+function quotaOf(
+  { tiers, kept, holds }: MatchInput,
+  served: ReadonlyMap<CapacityHold, PendingTask>,
+): QuotaUse | undefined {
   if (tiers === undefined) return kept;
-  return { roles: tiers.roles, consumed: new Map(), kept: [], ...kept, tierUse: tiers.use };
+  const use = { roles: tiers.roles, consumed: new Map(), kept: [], ...kept, tierUse: tiers.use };
+  // The allocator charges holds to role limits, but not to tier limits.
+  const { tierUse = tiers.use } = holds
+    .filter((hold) => !served.has(hold))
+    .reduce<QuotaUse>(
+      (sum, { role, tier, resources, revocable = {} }) =>
+        tier ? withTask(sum, { role, tier, resources, revocable, jobUid: undefined }, 1) : sum,
+      use,
+    );
+  return { ...use, tierUse };
 }
 
 /**

@@ -278,12 +278,12 @@ function decide(given: Case) {
     leaving,
     owed: given.owed ?? 0,
   });
-  return { ...found, tasks: found.tasks.map((task) => candidates.indexOf(task)) };
+  return { held: found.held, tasks: found.tasks.map((task) => candidates.indexOf(task)) };
 }
 
 describe('decideReplaceable', () => {
   test.each(CASES)('$name', (given) => {
     const { replaced, held } = given;
-    expect(decide(given)).toEqual({ tasks: replaced, ...(held === undefined ? {} : { held }) });
+    expect(decide(given)).toEqual({ tasks: replaced, held });
   });
 });

@@ -1,3 +1,4 @@
+import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
 import { type AgentHost, failedCheck } from './fitChecks.ts';
@@ -20,6 +21,8 @@ export interface ReplaceableInput<Task extends ExistingTask> {
 export interface Replaceable<Task> {
   /** Up to `count` candidates whose successors all fit at the same time. */
   readonly tasks: readonly Task[];
+  /** The agent on which the successor of each of `tasks` fits. */
+  readonly agents?: ReadonlyMap<Task, AgentId>;
   /** Why fewer than `count` tasks were chosen although candidates remain. */
   readonly held?: string;
 }
@@ -27,7 +30,7 @@ export interface Replaceable<Task> {
 /**
  * Decides which old tasks may be stopped. A task qualifies if its successor, a task of `group`,
  * fits somewhere, counting the capacity that the old tasks free.
- * Does not: consider other jobs that may take this capacity first.
+ * Does not: keep this capacity from other jobs; `KeptPlaces` does that.
  */
 export function decideReplaceable<Task extends ExistingTask>(
   simulation: Simulation,
@@ -39,24 +42,29 @@ export function decideReplaceable<Task extends ExistingTask>(
   const placeSuccessor = successorPlacer(simulation, group);
   for (const old of leaving) {
     simulation.remove(old);
-    if (!placeSuccessor(old)) simulation.undo();
+    if (placeSuccessor(old) === undefined) simulation.undo();
   }
   for (let successor = 0; successor < owed; successor++) placeSuccessor();
-  const tasks: Task[] = [];
+  const agents = new Map<Task, AgentId>();
   let held: string | undefined;
   for (const old of candidates) {
-    if (tasks.length >= count) break;
+    if (agents.size >= count) break;
     simulation.remove(old);
-    if (placeSuccessor(old)) tasks.push(old);
+    const agent = placeSuccessor(old);
+    if (agent !== undefined) agents.set(old, agent);
     else {
       held ??= decidePendingReport(simulation, group).summary;
       simulation.undo();
     }
   }
-  return tasks.length >= count || held === undefined ? { tasks } : { tasks, held };
+  const found = { tasks: [...agents.keys()], agents };
+  return agents.size >= count || held === undefined ? found : { ...found, held };
 }
 
-/** Returns a function that places one successor if it fits, preferably on its old task's agent. */
+/**
+ * Returns a function that places one successor if it fits, preferably on its old task's agent. The
+ * function returns the chosen agent.
+ */
 function successorPlacer(simulation: Simulation, group: TaskGroup) {
   const context = simulation.contextOf(group);
   const fits = (host: AgentHost): boolean =>
@@ -65,13 +73,13 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
   const hasMaxPerValue = group.constraints.some(({ operator }) => operator === 'MaxPerValue');
   // Remembers a failed search, so that an update in a full cluster searches only once.
   let isFull = false;
-  return (old?: ExistingTask): boolean => {
+  return (old?: ExistingTask): AgentId | undefined => {
     const own = old && simulation.hostOn(old.agent);
     // If a placement rule counts tasks, removing one task may allow a successor on any agent.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
     const host = own && fits(own) ? own : maySearch ? simulation.hosts.find(fits) : undefined;
     isFull = host === undefined && quotaVeto(simulation.quota, group) === undefined;
     if (host !== undefined) simulation.place(group, host);
-    return host !== undefined;
+    return host?.agent.id;
   };
 }

@@ -125,10 +125,16 @@ export class JobPlaces<H extends Host> {
 
 /** Returns the host without the capacity that is held for other tasks. */
 function withoutHolds(host: Host, holds: readonly CapacityHold[], task: PendingTask): Host {
-  const resources = holds
+  return holds
     .filter((hold) => hold.jobKey !== task.group.jobKey || hold.instance !== task.instance)
-    .reduce((rest, hold) => subtract(rest, hold.resources), host.resources);
-  return { ...host, resources };
+    .reduce(
+      (rest, hold) => ({
+        ...rest,
+        resources: subtract(rest.resources, hold.resources),
+        revocable: subtract(rest.revocable, hold.revocable ?? {}),
+      }),
+      host,
+    );
 }
 
 /**

@@ -18,5 +18,8 @@ export const holdsOf = (claims: readonly Claim[]): readonly CapacityHold[] =>
   claims.map(({ hold, victims }) => {
     const here = victims.filter(({ agent }) => agent === hold.agent);
     const used = sumOf(here.map(({ resources }) => resources));
-    return { ...hold, resources: subtract(hold.resources, used) };
+    const held = { ...hold, resources: subtract(hold.resources, used) };
+    if (hold.revocable === undefined) return held;
+    const borrowed = sumOf(here.map(({ revocable }) => revocable));
+    return { ...held, revocable: subtract(hold.revocable, borrowed) };
   });

@@ -12,7 +12,7 @@ import {
 interface Options
   extends Pick<
     WorkloadSchedulerOptions,
-    'world' | 'clock' | 'log' | 'workloads' | 'holds' | 'kube' | 'priorityClasses'
+    'world' | 'clock' | 'log' | 'workloads' | 'holds' | 'kube' | 'priorityClasses' | 'onUnusable'
   > {
   readonly metrics: Metrics;
   readonly loop: Pick<AllocationLoop, 'scheduling' | 'state'>;
@@ -22,7 +22,8 @@ interface Options
  * Connects the scheduler to the allocation cycle, and measures how long its tasks take to start.
  */
 export function wireScheduler(options: Options): WorkloadScheduler {
-  const { world, clock, log, metrics, workloads, holds, kube, priorityClasses } = options;
+  const { world, clock, log, metrics, workloads, holds, kube, priorityClasses, onUnusable } =
+    options;
   const { scheduling, state: allocation } = options.loop;
   const starts = new StartTimes({ clock, metrics });
   world.pods.subscribe((event) => starts.see(event));
@@ -34,6 +35,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     starts,
     // A hold whose instance was placed is used up, even if its record has not been updated yet.
     holds: () => allocation.unspent(holds()),
+    onUnusable,
     shareTree: () => allocation.shareTree(),
     kept: () => {
       const kept = keptForUpdates(world);

@@ -18,8 +18,8 @@ import type { RoleToleration } from '../allocator/types.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
-import { byUrgency, decideMatch, type MatchInput, type Placement } from '../placement/decideMatch.ts';
-import { decideWithheld } from '../placement/decideWithheld.ts';
+import { type Answer, decideAnswer } from '../placement/decideAnswer.ts';
+import { byUrgency, type Placement } from '../placement/decideMatch.ts';
 import { isKeptForRollback, type QuotaUse } from '../placement/quotaChecks.ts';
 import { refusalsOf } from '../placement/refusals.ts';
 import type { World } from '../runtime/world.ts';
@@ -78,6 +78,8 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions {
   readonly log: Logger;
   readonly starts: StartTimes;
   readonly holds: () => readonly CapacityHold[];
+  /** Called with a hold whose task was offered the held room, and cannot run there. */
+  readonly onUnusable?: ((hold: CapacityHold) => void) | undefined;
   readonly shareTree: () => ShareTree;
   /**
    * Returns the capacity that updates have set aside for a rollback, or undefined if there is none.
@@ -284,13 +286,10 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     this.#inbox = [];
     if (offers.length === 0) return;
     this.#pace.answered(offers.length);
-    const { placements, withheld } = this.#place(offers);
+    const { placements, shared, unusable = [] } = this.#place(offers);
+    for (const hold of unusable) this.#options.onUnusable?.(hold);
     const placed = Map.groupBy(placements, (placement) => placement.offer);
-    // Resources that a role leaves to other roles get no filter, so that the role is offered them
-    // again if the others do not use them.
-    const wanted = new Set(withheld.map(({ task }) => task.group.role));
-    const shared = new Set([...placements, ...withheld].map(({ offer }) => offer));
-    const refuseMsOf = ({ id, role }: Offer) => (wanted.has(role) && shared.has(id) ? 0 : REFUSE_MS);
+    const refuseMsOf = ({ id }: Offer): number => (shared?.has(id) === true ? 0 : REFUSE_MS);
     const unused = offers.filter(
       (offer) => !this.#accept(offer, placed.get(offer.id) ?? [], refuseMsOf(offer)),
     );
@@ -302,32 +301,16 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /** Evaluates the cluster only if tasks are pending and more may be launched. */
-  #place(offers: readonly Offer[]): Record<'placements' | 'withheld', readonly Placement[]> {
+  #place(offers: readonly Offer[]): Answer {
     const most = MAX_LAUNCHING - this.#launching.size;
     const pending = most > 0 ? this.#ready().map((demand) => demand.task) : [];
-    if (pending.length === 0) return { placements: [], withheld: [] };
-    const holds = this.#options.holds();
-    const placements = this.#match({ offers, pending, most, holds });
-    this.#untriedFrom = placements.length === most ? placements.at(-1)?.task : undefined;
-    // So many tasks span many agents, which the allocator has already divided among the roles.
-    if (placements.length === most) return { placements, withheld: [] };
-    const withheld = decideWithheld({
+    if (pending.length === 0) return { placements: [] };
+    const answer = decideAnswer({
       offers,
       pending,
-      holds,
-      placements,
+      most,
+      holds: this.#options.holds(),
       shares: this.#options.shareTree(),
-      places: this.#options.scheduling.podPlaces(),
-    });
-    if (withheld.length === 0) return { placements, withheld };
-    // Match again, because a task may have been placed by its affinity to a withheld task.
-    const starting = [...new Set(placements).difference(new Set(withheld))].map(({ task }) => task);
-    return { placements: this.#match({ offers, pending: starting, holds }), withheld };
-  }
-
-  #match(input: Pick<MatchInput, 'offers' | 'pending' | 'most' | 'holds'>): readonly Placement[] {
-    return decideMatch({
-      ...input,
       attributesOf: (agent) => this.#attributes(agent),
       agentsOfJob: (jobUid) => this.#agentsOf(jobUid),
       tiers: this.#options.scheduling.tierMeter(),
@@ -336,6 +319,9 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       cluster: this.#options.scheduling.cluster(),
       refusedBy: (jobUid) => refusalsOf(this.#tasksOf(jobUid), this.#options.clock.nowMs()),
     });
+    const { placements } = answer;
+    this.#untriedFrom = placements.length === most ? placements.at(-1)?.task : undefined;
+    return answer;
   }
 
   /**

@@ -260,9 +260,7 @@ function enterAllocation(core: Core, agent: number, allocation: ChargedAllocatio
   for (const { reservation, amount } of allocation.reservedParts)
     enter(core, agent, poolOf(core, agent, reservation), allocation, amount);
   if (isEmpty(allocation.revocable)) return;
-  // A hold cannot cover revocable capacity, so the revocable part of a hold counts as used.
-  const taken = allocation.kind === 'hold' ? { ...allocation, kind: 'task' as const } : allocation;
-  enter(core, agent, core.revocablePool(agent), taken, allocation.revocable);
+  enter(core, agent, core.revocablePool(agent), allocation, allocation.revocable);
 }
 
 /**

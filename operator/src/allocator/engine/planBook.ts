@@ -110,7 +110,7 @@ export class PlanBook {
       else if (isShared)
         shared.unshift({ role, resources, reservationId, volume: { shared: true } });
       else reservedBy.unshift({ role: this.#ownerOf(pool), resources, reservationId });
-      if ((agents.holds[agent] as number) > 0)
+      if ((agents.holds[agent] as number) > 0 && pools.kind[pool] !== PoolKind.revocable)
         fromHold = joined(fromHold, this.#amountsOf(this.#fromHold, row));
       row = this.#nextPiece[row] as number;
     }

@@ -12,6 +12,8 @@ import { type StepEnd, stepEnd } from './updateSteps.ts';
 
 export interface RollingPlan {
   readonly restart: readonly TaskView[];
+  /** The agents of the successors. Without an entry, a successor takes its old task's agent. */
+  readonly agents?: UpdateProgress['agents'];
   readonly status: UpdateStatus | undefined;
   readonly nextWakeMs: number | undefined;
   /** The reason why the instances that are next to be replaced are not being stopped. */
@@ -152,7 +154,7 @@ interface UpdateAssessment {
 function proceed(
   facts: ServiceJobFacts,
   { live, behind }: JobInstances,
-  { progress: { decision, held }, end, judged }: UpdateAssessment,
+  { progress: { decision, held, agents }, end, judged }: UpdateAssessment,
 ): RollingPlan {
   const stop = missedPulse(facts, judged) ?? (end?.kind === 'Waits' ? end.status : undefined);
   if (stop !== undefined) return idle({ ...judged, ...stop });
@@ -160,7 +162,7 @@ function proceed(
     return idle({ ...judged, step: (judged.step ?? 0) + 1 }, { nextWakeMs: facts.nowMs });
   const plan = replaceNext(facts, live, { decision, held, behind, judged });
   const dueMs = judged.state === 'ROLLING_FORWARD' ? pulseDueMs(facts, judged.pulsedAt) : undefined;
-  return { ...plan, nextWakeMs: earliest([plan.nextWakeMs, dueMs]) };
+  return { ...plan, agents, nextWakeMs: earliest([plan.nextWakeMs, dueMs]) };
 }
 
 function earliest(times: readonly (number | undefined)[]): number | undefined {

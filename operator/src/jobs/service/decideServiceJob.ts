@@ -1,13 +1,14 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
+import { successorAnnotations } from '../../tasks/successor.ts';
 import { countStates, decideCommon } from '../shared/decideCommon.ts';
 import { firstNumbers } from '../shared/rules/slots.ts';
 import type { JobPlan, KillOrder } from '../shared/types.ts';
 import { isQueued, type WaitingInstances } from '../shared/whyWaiting.ts';
 import { askedHashOf, isStopped } from './currentUpdate.ts';
 import { decideReadyCondition } from './decideReadyCondition.ts';
-import { decideRolling } from './decideRolling.ts';
+import { decideRolling, type RollingPlan } from './decideRolling.ts';
 import { extraForDrain } from './extraInstances.ts';
 import { decideInstanceNumbers } from './rules/instanceNumbers.ts';
 import { statusOf } from './serviceJobStatus.ts';
@@ -39,11 +40,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     behind,
   });
   const cause = rolling.status && configCause(facts, rolling.status);
-  const restarts: readonly KillOrder[] = rolling.restart.map((task) => ({
-    task,
-    intent: 'restart',
-    why: cause ?? 'its template changed',
-  }));
+  const restarts = restartsOf(facts, rolling, cause);
   const waiting: WaitingInstances = { slots: common.slots.pending };
   const throttled = waiting.slots.filter((slot) => slot.notBeforeMs !== undefined).length;
   const updatedHash = facts.refusal === undefined ? facts.templateHash : askedHashOf(facts);
@@ -92,6 +89,19 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     isQueued: isQueued(facts, waiting),
     wakeAtMs: wakes.length === 0 ? undefined : Math.min(...wakes),
   };
+}
+
+function restartsOf(
+  { group }: ServiceJobFacts,
+  { restart, agents }: RollingPlan,
+  why = 'its template changed',
+): readonly KillOrder[] {
+  return restart.map((task) => ({
+    task,
+    intent: 'restart',
+    why,
+    annotations: successorAnnotations({ ...group, agent: agents?.get(task) ?? task.agent }),
+  }));
 }
 
 /** Removes an instance from its Services before it is stopped, so that clients notice in time. */

@@ -1,3 +1,4 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../../../common/model/job.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -22,6 +23,8 @@ export interface UpdateProgress {
   readonly decision: UpdateDecision;
   /** Reason why instances that are next in line are not being replaced. */
   readonly held: string | undefined;
+  /** Where the successors of the tasks that are replaced next have room. */
+  readonly agents: ReadonlyMap<TaskView, AgentId> | undefined;
 }
 
 /** Decides which instances to replace next, and why no more can be replaced. */
@@ -42,6 +45,7 @@ export function updateProgressOf(
   );
   const disruptionsAllowed = working.length - neededOf(facts, pending, lost.length);
   let held: string | undefined;
+  let agents: UpdateProgress['agents'];
   const decision = decideJobUpdate({
     wanted: instances,
     instances: live.map((task) => ({
@@ -70,6 +74,7 @@ export function updateProgressOf(
       const leaving = liveAmong(stopped);
       const owed = stopped.length - leaving.length;
       const found = facts.replaceable({ candidates: liveAmong(inTurn), count, leaving, owed });
+      agents = found.agents;
       held =
         found.held === undefined
           ? undefined
@@ -83,7 +88,11 @@ export function updateProgressOf(
     disruptionsAllowed <= 0 &&
     decision.kind === 'Rolling' &&
     [...decision.waitingFor, ...decision.restart, ...decision.catchUp].length === 0;
-  return { decision, held: held ?? (isBound ? whyBound(facts, working.length) : undefined) };
+  return {
+    decision,
+    agents,
+    held: held ?? (isBound ? whyBound(facts, working.length) : undefined),
+  };
 }
 
 /**

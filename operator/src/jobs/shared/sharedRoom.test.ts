@@ -64,12 +64,12 @@ test.each<Row>([
   },
   {
     name: 'without the roles that cannot use it',
-    nodes: [9],
+    nodes: [37],
     teams: [
-      { path: 'a', starts: 4 },
+      { path: 'a', starts: 18 },
       { path: 'b', weight: 100, job: NOWHERE, starts: 0 },
       { path: 'c', weight: 100, quota: { limits: { cpus: '1' } }, starts: 1 },
-      { path: 'd', starts: 4 },
+      { path: 'd', starts: 18 },
     ],
   },
   {
@@ -113,7 +113,9 @@ test.each<Row>([
     all.node(`node-${index}`, { cpu: String(cpus), memory: '64Gi', pods: String(pods) });
   operator.set.loop.trigger();
   await clock.advance(200);
-  const jobs = ([...all.api.all(PODS)] as Pod[]).map((pod) => pod.metadata.labels?.['mezzo.dev/job']);
+  const jobs = ([...all.api.all(PODS)] as Pod[]).map(
+    (pod) => pod.metadata.labels?.['mezzo.dev/job'],
+  );
   const started = teams.map((_, index) => jobs.filter((job) => job === `team-${index}`).length);
   expect(started).toEqual(teams.map(({ starts }) => starts));
 });

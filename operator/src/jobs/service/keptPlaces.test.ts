@@ -1,0 +1,164 @@
+import { beforeEach, expect, test } from '@jest/globals';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { AGENTS, QUOTAS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
+import { REVOCABLE_CPU, taskViewOf } from '../../tasks/taskView.ts';
+
+let clock: FakeClock;
+let all: OperatorWorld;
+let operator: ControllersByHand;
+
+beforeEach(() => {
+  clock = new FakeClock();
+  all = new OperatorWorld(clock);
+  operator = new ControllersByHand(all, clock);
+  for (const path of ['web', 'other']) all.make(ROLES, path, { path });
+});
+
+const node = (name: string, cpu: number, more = {}) =>
+  all.node(name, { cpu: String(cpu), memory: '8Gi', pods: '20', ...more });
+const template = (cpus: number, image = 'app:1') => ({
+  image,
+  resources: { cpus: String(cpus), mem: '64Mi' },
+});
+const livePods = (job: string): Pod[] =>
+  ([...all.api.all(PODS)] as Pod[]).filter(
+    (pod) => pod.metadata.labels?.['mezzo.dev/job'] === job && !taskViewOf(pod).terminal,
+  );
+const agentsOf = (job: string) => livePods(job).map((pod) => pod.spec.nodeName);
+
+/** Reconciles the jobs, lets the allocator run, and marks every new Pod as running. */
+async function run(...jobs: readonly string[]): Promise<void> {
+  for (const name of jobs) await operator.reconcile('serviceJob', `apps/${name}`);
+  operator.set.loop.trigger();
+  await clock.advance(40);
+  for (const pod of [...all.api.all(PODS)] as Pod[])
+    if (pod.status?.phase === 'Pending') all.report(pod.metadata.name, RUNNING);
+}
+
+async function start(name: string, spec: object = {}): Promise<void> {
+  all.make(SERVICE_JOBS, name, { role: 'web', instances: 1, template: template(2), ...spec });
+  await run(name);
+}
+
+/** Changes the job `shop`, which stops its task. */
+async function update(spec: object = { template: template(2, 'app:2') }): Promise<void> {
+  await all.kube.patch(SERVICE_JOBS, { name: 'shop', namespace: 'apps' }, 'merge', { spec });
+  await run('shop');
+  expect(livePods('shop')[0]?.metadata.deletionTimestamp).toBeDefined();
+}
+
+const startFiller = (spec: object = {}) =>
+  start('filler', { role: 'other', instances: 4, template: template(1), ...spec });
+
+/** Ends and releases the old task. The allocator runs before `shop` asks for the successor. */
+async function endOldTask(): Promise<void> {
+  const terminated = { exitCode: 143, finishedAt: isoTime(clock.nowMs()) };
+  all.report(livePods('shop')[0]?.metadata.name ?? '', {
+    phase: 'Failed',
+    containerStatuses: [{ name: 'task', state: { terminated } }],
+  });
+  await run('shop', 'filler');
+}
+
+test.each([
+  { name: 'a production service', cpus: 2, shop: { tier: 'production' }, fillers: 0 },
+  { name: 'a service whose own role waits', cpus: 2, filler: { role: 'web' }, fillers: 0 },
+  { name: 'a smaller successor, and frees the rest', cpus: 2, next: 1, fillers: 1 },
+  { name: 'a larger successor', cpus: 3, next: 3, fillers: 0 },
+])('an update keeps the room of $name', async ({ cpus, shop, filler, next = 2, fillers }) => {
+  node('node-1', cpus);
+  await start('shop', shop);
+  await update({ template: template(next, 'app:2') });
+  await startFiller(filler);
+  await endOldTask();
+  await run('shop');
+  expect([agentsOf('shop').length, agentsOf('filler').length]).toEqual([1, fillers]);
+});
+
+test('an update keeps the revocable capacity of a revocable service', async () => {
+  node('node-1', 4, { [REVOCABLE_CPU]: '2000' });
+  const revocable = { cpuMillis: 2000, memoryBytes: 0, observedAt: isoTime(clock.nowMs()) };
+  const agent = { ...all.make(AGENTS, 'node-1', {}), status: { revocable } };
+  all.api.update(AGENTS, agent, { subresource: 'status' });
+  await start('shop', { tier: 'revocable' });
+  await update();
+  await startFiller({ tier: 'revocable' });
+  await endOldTask();
+  await run('shop');
+  expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-1'], []]);
+});
+
+test('an update keeps its part of a tier limit', async () => {
+  const tierLimits = [{ tier: 'preemptible', limits: { cpus: '2' } }];
+  node('node-1', 8);
+  all.make(QUOTAS, 'web', { role: 'web', tierLimits });
+  await start('shop');
+  await startFiller({ role: 'web' });
+  await update();
+  await endOldTask();
+  await run('shop');
+  expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-1'], []]);
+});
+
+test('an update keeps room on the agent to which the successor must move', async () => {
+  node('node-1', 2);
+  await start('shop');
+  node('node-2', 3);
+  await clock.advance(2_000);
+  await update({ template: template(3) });
+  await startFiller({ instances: 0 });
+  await endOldTask();
+  await all.kube.patch(SERVICE_JOBS, { name: 'filler', namespace: 'apps' }, 'merge', {
+    spec: { instances: 4 },
+  });
+  await run('filler');
+  await run('shop');
+  expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-2'], ['node-1', 'node-1']]);
+});
+
+test('a new leader keeps the place', async () => {
+  node('node-1', 2);
+  await start('shop');
+  await startFiller();
+  await update();
+  operator.kill();
+  operator = new ControllersByHand(all, clock);
+  await endOldTask();
+  await run('shop');
+  expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-1'], []]);
+});
+
+test('the place is free again if no successor comes within 15 s', async () => {
+  node('node-1', 2);
+  await start('shop');
+  await startFiller();
+  await update();
+  await endOldTask();
+  await clock.advance(9_000);
+  expect(agentsOf('filler')).toEqual([]);
+  await clock.advance(6_000);
+  expect(agentsOf('filler')).toHaveLength(2);
+});
+
+test.each([
+  { name: 'cordoned', spec: { unschedulable: true } },
+  { name: 'forbidden by a newer template', spec: {}, attribute: 'hostname' },
+])('a successor at its limit moves at once if its agent is $name', async ({ spec, attribute }) => {
+  node('node-1', 2);
+  all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
+  await start('shop');
+  await update();
+  node('node-2', 2);
+  await all.kube.patch(NODES, { name: 'node-1' }, 'merge', { spec });
+  if (attribute !== undefined)
+    await update({ constraints: [{ attribute, operator: 'NotIn', values: ['node-1'] }] });
+  await endOldTask();
+  await run('shop');
+  await run('shop');
+  expect(agentsOf('shop')).toEqual(['node-2']);
+});

@@ -1,0 +1,144 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { fits } from '../../../common/model/resources.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { roomFor } from '../capacity/roomFor.ts';
+import { allocationsOn } from '../capacity/snapshot.ts';
+import type { AllocationState } from '../offers/allocationState.ts';
+import type { World } from '../runtime/world.ts';
+import { type Successor, successorOf } from '../tasks/successor.ts';
+import { isCreatedByMezzo, type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import type { Claim } from './claims.ts';
+import type { Workload, Workloads } from './workload.ts';
+
+/** Maximum time for which a place waits for the successor after the old task has ended. */
+const MAX_VACANT_MS = 10_000;
+/**
+ * Maximum time for which a task that is slow to stop has a claim. After that, the additional room
+ * of a larger successor is free again until the task has ended.
+ */
+const MAX_STOPPING_MS = 60_000;
+const MAX_PLACES = 10_000;
+
+interface KeptPlacesOptions {
+  readonly world: Pick<World, 'pods' | 'nodes'>;
+  readonly workloads: Pick<Workloads, 'get'>;
+  readonly clock: Clock;
+  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
+}
+
+interface Place {
+  readonly jobKey: string;
+  /** The old task when it was first seen stopping. */
+  readonly old: TaskView;
+  readonly successor: Successor;
+  /** Monotonic times at which the old task was first seen stopping, and first seen ended. */
+  readonly stoppedMs: number;
+  endedMs?: number;
+}
+
+const slotKey = (jobKey: string, instance: number): string => `${jobKey}#${instance}`;
+const isReplaced = ({ metadata }: Pod): boolean =>
+  metadata.annotations?.[ANNOTATION.intent] === 'restart';
+
+/**
+ * Keeps the room and the quota of each task that an update stops for the task's successor.
+ *
+ * The places are read from the annotations of the old Pods, so a new leader finds them too. They
+ * are then remembered, because an old Pod may be gone before its successor is placed.
+ */
+export class KeptPlaces {
+  readonly #options: KeptPlacesOptions;
+  readonly #places = new BoundedMap<string, Place>(MAX_PLACES);
+
+  constructor(options: KeptPlacesOptions) {
+    this.#options = options;
+    const { pods } = options.world;
+    for (const pod of pods.list()) this.#see(pod);
+    pods.subscribe((event) => {
+      const isNews =
+        event.kind === 'added' ||
+        (event.kind === 'modified' && isReplaced(event.object) && !isReplaced(event.previous));
+      if (isNews) this.#see(event.object);
+    });
+  }
+
+  /** Returns the claims of the successors. The cost depends only on the updates in progress. */
+  claims(): readonly Claim[] {
+    const claims: Claim[] = [];
+    for (const [jobKey, places] of Map.groupBy(this.#places.values(), (place) => place.jobKey)) {
+      const workload = this.#options.workloads.get(jobKey);
+      const pending = new Map(workload?.pending.map(({ task }) => [task.instance, task.group]));
+      for (const place of places) {
+        const { instance } = place.old;
+        const live = this.#liveTask(place);
+        if (live === undefined) place.endedMs ??= this.#options.clock.monotonicMs();
+        if (workload === undefined || this.#isOver(place, workload, pending.has(instance))) {
+          this.release({ jobKey, instance });
+          continue;
+        }
+        // The template may have changed again since the task was stopped.
+        const { resources, revocable } = pending.get(instance) ?? place.successor;
+        const { role, tier } = workload;
+        const { agent } = place.successor;
+        const hold = { agent, role, tier, jobKey, instance, resources, revocable };
+        if ((live === undefined || this.#mayHoldBeside(live, place)) && this.#hasRoom(hold))
+          claims.push({ hold, victims: live === undefined ? [] : [live] });
+      }
+    }
+    return claims;
+  }
+
+  /** Stops keeping the place of an instance. */
+  release({ jobKey, instance }: Pick<CapacityHold, 'jobKey' | 'instance'>): void {
+    this.#places.delete(slotKey(jobKey, instance));
+  }
+
+  /** Opens a place for a Pod that an update stops, and closes the place that a new Pod fills. */
+  #see(pod: Pod): void {
+    const task = isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
+    if (task?.jobKey === undefined) return;
+    const { jobKey } = task;
+    const key = slotKey(jobKey, task.instance);
+    if (isReplaced(pod)) {
+      const stoppedMs = this.#options.clock.monotonicMs();
+      this.#places.set(key, { jobKey, old: task, successor: successorOf(task), stoppedMs });
+    } else if (!task.terminal) this.#places.delete(key);
+  }
+
+  #liveTask({ old }: Place): TaskView | undefined {
+    const pod = this.#options.world.pods.get(old.pod.metadata);
+    if (pod === undefined || pod.metadata.uid !== old.pod.metadata.uid) return undefined;
+    const task = taskViewOf(pod);
+    return task.terminal ? undefined : task;
+  }
+
+  #isOver({ old, endedMs }: Place, workload: Workload, isPending: boolean): boolean {
+    if (workload.object.metadata.uid !== old.jobUid) return true;
+    if (endedMs === undefined) return false;
+    const vacantMs = this.#options.clock.monotonicMs() - endedMs;
+    return vacantMs >= MAX_VACANT_MS || !(isPending || workload.needs(old.instance));
+  }
+
+  /** A hold on another agent waits for the old task's end, or the role would be charged twice. */
+  #mayHoldBeside(live: TaskView, { successor, stoppedMs }: Place): boolean {
+    const stoppingMs = this.#options.clock.monotonicMs() - stoppedMs;
+    return successor.agent === live.agent && stoppingMs < MAX_STOPPING_MS;
+  }
+
+  /** False if the successor cannot start on the agent. Its hold would only take up its quota. */
+  #hasRoom({ agent, role, jobKey, instance, resources }: CapacityHold): boolean {
+    const allocation = this.#options.allocation();
+    const node = this.#options.world.nodes.get({ name: agent });
+    // Before its first cycle, a new leader has no figures.
+    const figures = node && (allocation.lastFigures(agent) ?? allocation.agent(node));
+    if (figures?.agent.schedulable !== true) return false;
+    const tasks = figures.ledger.tasks.filter(
+      (task) => task.jobKey !== jobKey || task.instance !== instance,
+    );
+    const others = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
+    return fits(resources, roomFor(figures.agent, role, others).resources);
+  }
+}

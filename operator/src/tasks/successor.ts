@@ -1,0 +1,40 @@
+import { z } from 'zod';
+import { type AgentId, agentId } from '../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
+import type { TaskView } from './taskView.ts';
+
+/** Where an update found room for the task that replaces a stopped task, and what it needs. */
+export interface Successor {
+  readonly agent: AgentId;
+  readonly resources: Resources;
+  readonly revocable: Resources;
+}
+
+const Amounts = z.record(z.string(), z.string());
+const Stored = z.object({ agent: z.string(), resources: Amounts, revocable: Amounts });
+
+/** Returns the annotations that record a successor on the Pod that it replaces. */
+export const successorAnnotations = ({ agent, resources, revocable }: Successor) => ({
+  [ANNOTATION.successor]: JSON.stringify({
+    agent,
+    resources: formatResources(resources),
+    revocable: formatResources(revocable),
+  }),
+});
+
+/** Reads a task's successor. Without a valid annotation, it has the task's own agent and size. */
+export function successorOf(task: TaskView): Successor {
+  try {
+    const text = task.pod.metadata.annotations?.[ANNOTATION.successor] ?? '';
+    const { agent, resources, revocable } = Stored.parse(JSON.parse(text));
+    return {
+      agent: agentId(agent),
+      resources: parseResources(resources),
+      revocable: parseResources(revocable),
+    };
+  } catch {
+    return { agent: task.agent, resources: task.resources, revocable: task.revocable };
+  }
+}
