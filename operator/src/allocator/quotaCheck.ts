@@ -4,7 +4,7 @@ import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.
 import { chargeReservations } from './chargeReservations.ts';
 import { RoleSums } from './roleSums.ts';
 import { hasTierLimits, type TierUse, tierUseOf } from './tierCheck.ts';
-import type { AllocatorSnapshot, RoleSpec } from './types.ts';
+import type { Allocation, AllocatorSnapshot, RoleSpec } from './types.ts';
 
 /** The role policies, and each role's consumption including its sub-roles. */
 export interface RoleConsumption {
@@ -35,13 +35,15 @@ export function consumptionOf(snapshot: AllocatorSnapshot): RoleConsumption {
   const sums = new RoleSums();
   const onAgent = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   for (const agent of snapshot.agents) {
+    // Most agents need no charging, and their allocations are added up below.
+    if (agent.reservations.length === 0 && onAgent.get(agent.id)?.every(isNoHold) !== false)
+      continue;
     for (const reservation of agent.reservations) sums.add(reservation.role, reservation.resources);
     for (const charged of chargeReservations(agent, onAgent.get(agent.id) ?? []))
       sums.add(charged.role, charged.unreserved);
     onAgent.delete(agent.id);
   }
-  // The remaining allocations are on removed agents. They count as unreserved until their Pods are
-  // deleted.
+  // Allocations on removed agents count as unreserved too, until their Pods are deleted.
   for (const allocations of onAgent.values())
     for (const allocation of allocations) sums.add(allocation.role, allocation.resources);
   const consumed = sums.withSubRoles();
@@ -53,11 +55,21 @@ export function consumptionOf(snapshot: AllocatorSnapshot): RoleConsumption {
   return { roles: snapshot.roles, consumed, tierUse };
 }
 
+const isNoHold = ({ kind }: Allocation): boolean => kind !== 'hold';
+
 /** Like `consumptionOf`, but ignores outstanding offers, because they can be rescinded. */
 export function consumptionWithoutOffers(snapshot: AllocatorSnapshot): RoleConsumption {
-  const allocations = snapshot.allocations.filter((allocation) => allocation.kind !== 'offer');
-  return consumptionOf({ ...snapshot, allocations });
+  const known =
+    withoutOffers.get(snapshot) ??
+    consumptionOf({
+      ...snapshot,
+      allocations: snapshot.allocations.filter((allocation) => allocation.kind !== 'offer'),
+    });
+  withoutOffers.set(snapshot, known);
+  return known;
 }
+
+const withoutOffers = new WeakMap<AllocatorSnapshot, RoleConsumption>();
 
 /**
  * Returns the first limit that a role would exceed by consuming `extra`, or null if it fits.

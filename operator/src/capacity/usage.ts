@@ -42,21 +42,29 @@ export function createUsageBoard(
 ): UsageBoard {
   const nodes = new Map<string, NodeReport>();
   const nodeOf = new Map<string, string>();
-  const forget = (node: string): void => {
-    for (const uid of nodes.get(node)?.pods.keys() ?? [])
-      if (nodeOf.get(uid) === node) nodeOf.delete(uid);
-    nodes.delete(node);
+  const forget = (node: string, uids: Iterable<string>): void => {
+    for (const uid of uids) if (nodeOf.get(uid) === node) nodeOf.delete(uid);
   };
   return {
     report(node, pods, nodeMillis) {
-      forget(node);
-      const oldest = nodes.keys().next().value;
-      if (nodes.size >= MAX_NODES && oldest !== undefined) forget(oldest);
-      const used = new Map(
-        pods.map((pod) => [pod.uid, resources({ cpus: pod.cpuMillis, mem: pod.memoryBytes })]),
-      );
+      const before = nodes.get(node)?.pods;
+      // Deleted first, so that the nodes stay ordered by the time of their last report.
+      nodes.delete(node);
+      const oldest = nodes.size >= MAX_NODES ? nodes.keys().next().value : undefined;
+      if (oldest !== undefined) {
+        forget(oldest, nodes.get(oldest)?.pods.keys() ?? []);
+        nodes.delete(oldest);
+      }
+      const used = new Map<string, Resources>();
+      for (const pod of pods)
+        used.set(pod.uid, resources({ cpus: pod.cpuMillis, mem: pod.memoryBytes }));
       nodes.set(node, { atMs: clock.monotonicMs(), pods: used });
-      for (const uid of used.keys()) nodeOf.set(uid, node);
+      // Most reports list the same Pods as the last one, so only the differences are indexed.
+      forget(
+        node,
+        [...(before?.keys() ?? [])].filter((uid) => !used.has(uid)),
+      );
+      for (const uid of used.keys()) if (nodeOf.get(uid) !== node) nodeOf.set(uid, node);
       onReport(node, pods, nodeMillis);
     },
     usedBy(podUid) {

@@ -153,13 +153,29 @@ describe('pending tasks', () => {
     expect(waiting()).toEqual([]);
     expect(waits).toEqual([3_000]);
   });
-  test('declines all offers in one call, with a filter, when no task fits', async () => {
+  test('refuses an offer only briefly if it is large enough for one of the tasks', async () => {
+    const constraints: PlacementConstraint[] = [{ attribute: 'zone', operator: 'Exists' }];
+    setPending('Batch/apps/shop', [demand(0, { cpus: 9000 }), demand(1, { constraints })]);
+    await offer();
+    expect(scheduling.log.at(-1)).toBe('decline 1-1 5000');
+  });
+
+  test('asks for offers again when a task shrinks without a new template', () => {
+    setPending('Batch/apps/shop', [demand(0, { cpus: 9000 })]);
+    const calls = scheduling.log.length;
+    setPending('Batch/apps/shop', [demand(0, { cpus: 9000 })]);
+    expect(scheduling.log.slice(calls)).toEqual([]);
+    setPending('Batch/apps/shop', [demand(0, { cpus: 1000 })]);
+    expect(scheduling.log.slice(calls)).toEqual([expect.stringContaining('revive')]);
+  });
+
+  test('declines offers that are too small in one call, with a long filter', async () => {
     setPending(SHOP, [demand(0, { cpus: 9000 })]);
     for (const agent of ['node-1', 'node-2'])
       scheduling.offer(JOBS_FRAMEWORK, { agent, resources: SIZE });
     await clock.settle();
     expect(pods()).toEqual([]);
-    expect(scheduling.log.at(-1)).toBe('decline 1-1,1-2 5000');
+    expect(scheduling.log.at(-1)).toBe('decline 1-1,1-2 600000');
   });
   test('does not evaluate the cluster when no task is waiting', async () => {
     let reads = 0;

@@ -29,6 +29,7 @@ import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
 import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
+import { refuseMsFor, smallerGroups } from './refuseMs.ts';
 import type { StartTimes } from './startTimes.ts';
 import type { Demand, Workload } from './workload.ts';
 
@@ -87,11 +88,6 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions {
   readonly kept?: () => QuotaUse | undefined;
 }
 
-/**
- * Duration of the filter for declined offers. It is short, because new demand revives the role
- * anyway.
- */
-const REFUSE_MS = 5_000;
 /**
  * Maximum number of tasks being created concurrently. With a higher limit, workloads would start
  * slowly and update their statuses many times, and an urgent task would have to wait for all the
@@ -170,6 +166,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const workload = this.#options.workloads.get(key);
     const demand = workload?.pending ?? [];
     if (demand === before || (before === undefined && demand.length === 0)) return;
+    const formerGroups = [...(this.#groupsByWorkload.get(key) ?? [])];
     if (workload === undefined || demand.length === 0) {
       this.#queued.delete(key);
       this.#groupsByWorkload.delete(key);
@@ -179,7 +176,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     }
     this.#options.starts.want(key, demand);
     this.#forgetRejections(key, before ?? [], demand);
-    const added = addedTo(demand, before ?? []);
+    const smaller = new Set(smallerGroups(this.#groupsByWorkload.get(key) ?? [], formerGroups));
+    const added = addedTo(demand, before ?? [], smaller);
     if (added.length > 0 || demand.length !== before?.length) this.#announce(added);
     this.#planWake(demand);
   }
@@ -289,7 +287,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const { placements, shared, unusable = [] } = this.#place(offers);
     for (const hold of unusable) this.#options.onUnusable?.(hold);
     const placed = Map.groupBy(placements, (placement) => placement.offer);
-    const refuseMsOf = ({ id }: Offer): number => (shared?.has(id) === true ? 0 : REFUSE_MS);
+    const usualMsOf = refuseMsFor(this.#groups());
+    const refuseMsOf = (offer: Offer): number => (shared?.has(offer.id) ? 0 : usualMsOf(offer));
     const unused = offers.filter(
       (offer) => !this.#accept(offer, placed.get(offer.id) ?? [], refuseMsOf(offer)),
     );
@@ -517,10 +516,14 @@ interface LaunchingTask {
 const namespaceOf = (key: string): string => parseJobKey(key).namespace;
 const taskKey = (task: PendingTask): string => `${task.group.jobKey}#${task.podName}`;
 
-/** Tasks that are new or changed since `before`. */
-function addedTo(demand: readonly Demand[], before: readonly Demand[]): readonly Demand[] {
+/** Tasks that are new or changed since `before`. The tasks of `resized` groups count as changed. */
+function addedTo(
+  demand: readonly Demand[],
+  before: readonly Demand[],
+  resized: ReadonlySet<TaskGroup>,
+): readonly Demand[] {
   const textOf = (entry: Demand): string =>
     `${entry.task.podName} ${entry.notBeforeMs ?? 0} ${entry.templateHash}`;
   const known = new Set(before.map(textOf));
-  return demand.filter((entry) => !known.has(textOf(entry)));
+  return demand.filter((entry) => resized.has(entry.task.group) || !known.has(textOf(entry)));
 }

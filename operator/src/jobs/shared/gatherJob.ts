@@ -8,7 +8,7 @@ import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
 import type { World } from '../../runtime/world.ts';
-import { explainWaiting } from '../../scheduler/explainWaiting.ts';
+import { recentReport } from '../../scheduler/recentReports.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import {
@@ -120,7 +120,7 @@ export function gatherJob<T extends JobObject>(
       ? undefined
       : claimHolds !== undefined
         ? { fits: false, summary: claimHolds, heldBack: [] }
-        : explainWaiting(cluster, waiting),
+        : recentReport(cluster, waiting),
     pendingSinceMs,
     nowMs: options.nowMs,
     retentionMs: options.retentionMs,

@@ -278,7 +278,7 @@ async function reconcileJob<T extends JobObject>(
       'forbidden',
       forbidden?.message ?? 'missing permission to read an object',
     );
-  const checkMs = plan.demand.length === 0 ? undefined : pendingReportMs(facts);
+  const checkMs = plan.demand.length === 0 ? undefined : pendingReportMs(facts, options.world);
   const retryMs = (facts.fault ?? prepared.refusal)?.retryAtMs;
   const wakes = [plan.wakeAtMs, statusMs, checkMs, retryMs, binding.wakeAtMs];
   return { ...nextCheck(options, wakes.reduce(earliest, undefined)), restMs };
@@ -352,17 +352,21 @@ async function executeKill<T extends JobObject>(
 }
 
 const PENDING_REPORT_MS = 10_000;
+/** A report evaluates every agent, so in a large cluster the interval grows by this per agent. */
+const PENDING_REPORT_MS_PER_AGENT = 12;
 
 /**
  * Returns when to refresh the pending report, which depends on the whole cluster. The first refresh
  * is after a second, because "waiting for an offer" may no longer be true. Each later delay equals
- * the time that the instances have waited so far, up to `PENDING_REPORT_MS`.
+ * the time that the instances have waited so far, up to a maximum.
  */
-const pendingReportMs = ({
-  nowMs,
-  pendingSinceMs,
-}: Pick<JobFacts<unknown, unknown>, 'nowMs' | 'pendingSinceMs'>): number =>
-  nowMs + Math.min(Math.max(nowMs - pendingSinceMs, FIRST_PENDING_REPORT_MS), PENDING_REPORT_MS);
+function pendingReportMs(
+  { nowMs, pendingSinceMs }: Pick<JobFacts<unknown, unknown>, 'nowMs' | 'pendingSinceMs'>,
+  { nodes }: World,
+): number {
+  const maxMs = Math.max(PENDING_REPORT_MS, nodes.size * PENDING_REPORT_MS_PER_AGENT);
+  return nowMs + Math.min(Math.max(nowMs - pendingSinceMs, FIRST_PENDING_REPORT_MS), maxMs);
+}
 
 function earliest(left: number | undefined, right: number | undefined): number | undefined {
   return left === undefined || right === undefined ? (left ?? right) : Math.min(left, right);

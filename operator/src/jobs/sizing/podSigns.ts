@@ -49,9 +49,18 @@ const bytesOf = (amounts: Parameters<typeof resourcesFromKube>[0]): number | und
 const THROTTLE_THRESHOLD = 0.95;
 
 /** True when a CPU limit of the Pod or of a container may have throttled it. */
-export function mayBeThrottled({ spec }: Pod, usedMillis: number): boolean {
-  const limits = [spec, ...spec.containers]
-    .map(({ resources }) => resourcesFromKube(resources?.limits)['cpus'])
-    .filter((cpus) => cpus !== undefined);
-  return limits.length > 0 && usedMillis >= THROTTLE_THRESHOLD * Math.min(...limits);
+export function mayBeThrottled(pod: Pod, usedMillis: number): boolean {
+  let limit = lowestLimits.get(pod);
+  if (limit === undefined) lowestLimits.set(pod, (limit = lowestCpuLimit(pod)));
+  return usedMillis >= THROTTLE_THRESHOLD * limit;
 }
+
+/** Cached, because every usage report asks again. Objects are immutable. */
+const lowestLimits = new WeakMap<Pod, number>();
+
+const lowestCpuLimit = ({ spec }: Pod): number =>
+  Math.min(
+    ...[spec, ...spec.containers].map(
+      ({ resources }) => resourcesFromKube(resources?.limits)['cpus'] ?? Number.POSITIVE_INFINITY,
+    ),
+  );

@@ -79,7 +79,11 @@ export class AgentCache {
       if (event.kind === 'modified') this.#invalidateName(agentOfPod(event.previous));
     });
     nodes.subscribe(({ object }) => this.#invalidateName(object.metadata.name));
-    agents.subscribe(({ object }) => this.#invalidateName(object.metadata.name));
+    agents.subscribe((event) => {
+      const { name } = event.object.metadata;
+      if (this.#isRenewal(event)) this.#noteEstimate(agentId(name), event.object);
+      else this.#invalidateName(name);
+    });
   }
 
   /** Increases whenever a record changes. */
@@ -155,7 +159,8 @@ export class AgentCache {
     const allocations = [...record.facts.allocations, ...offers];
     const facts = { ...record.facts, allocations };
     this.#records.set(agent, { ...record, facts });
-    this.#noteChange(agent);
+    this.#version += 1;
+    this.#notify(agent);
     return facts;
   }
 
@@ -226,20 +231,23 @@ export class AgentCache {
     this.#noteEstimate(agent, this.#sources.world.agents.get({ name: agent }));
     const before = this.#records.get(agent);
     const now = this.#readNow(agent);
-    this.#noteChange(agent);
+    this.#notify(agent);
     const isGone = now.facts.agent === undefined && now.facts.allocations.length === 0;
     if (isGone && now.ledger.podCount.size === 0) {
       if (this.#records.delete(agent)) this.#changed.add(agent);
+      this.#version += 1;
       return;
     }
     const facts = before === undefined ? now.facts : withFormer(before.facts, now.facts);
+    // A heartbeat changes nothing, and must not invalidate what was computed from the snapshot.
+    if (facts === before?.facts && isSameLedger(before.ledger, now.ledger)) return;
+    this.#version += 1;
     this.#records.set(agent, { ...now, facts });
     if (facts !== before?.facts) this.#changed.add(agent);
   }
 
   /** Notifies the followers. They must read the record later, because it is not complete yet. */
-  #noteChange(agent: AgentId): void {
-    this.#version += 1;
+  #notify(agent: AgentId): void {
     for (const follower of this.#followers) follower(agent);
   }
 
@@ -305,6 +313,18 @@ export class AgentCache {
     for (const name of before.keys()) if (!now.has(name)) this.#invalidateName(name);
   }
 
+  /** True for a heartbeat that only renews a valid estimate. It leaves the record as it is. */
+  #isRenewal(event: CacheEvent<AgentObject>): boolean {
+    if (event.kind !== 'modified') return false;
+    const versions = [event.previous, event.object];
+    const times = [this.#checkedAtMs, this.#sources.clock.nowMs()];
+    const isValid = ({ status }: AgentObject): boolean =>
+      times.every((atMs) => isRecent(timeOf(status?.revocable?.observedAt) ?? 0, atMs));
+    return (
+      versions.every(isValid) && equalJson(withoutTimes(event.previous), withoutTimes(event.object))
+    );
+  }
+
   #noteEstimate(agent: AgentId, object: AgentObject | undefined): void {
     const observedMs = timeOf(object?.status?.revocable?.observedAt);
     if (observedMs === undefined) {
@@ -335,6 +355,11 @@ export class AgentCache {
   }
 }
 
+const withoutTimes = ({ spec, status }: AgentObject): object => ({
+  spec,
+  status: { ...status, agentHeartbeat: '', revocable: { ...status?.revocable, observedAt: '' } },
+});
+
 /** Returns the next time at which an estimate becomes valid or expires. */
 function changeAfter(observedMs: number, nowMs: number): number {
   const startMs = observedMs - REVOCABLE_MAX_AGE_MS;
@@ -360,6 +385,17 @@ function isAfterPodEnd(event: CacheEvent<Pod>): boolean {
 function withFormer(before: AgentFacts, now: AgentFacts): AgentFacts {
   if (!equalJson(before.agent, now.agent)) return now;
   return equalJson(before.allocations, now.allocations) ? before : { ...now, agent: before.agent };
+}
+
+/** Compares two ledgers of one agent. A task's view stays the same object until its Pod changes. */
+function isSameLedger(before: Ledger, now: Ledger): boolean {
+  const tasksOf = ({ tasks, lost }: Ledger) => tasks.concat(...lost.values());
+  const [former, tasks] = [tasksOf(before), tasksOf(now)];
+  return (
+    former.length === tasks.length &&
+    former.every((task, index) => task === tasks[index]) &&
+    equalJson([...before.foreign, ...before.podCount], [...now.foreign, ...now.podCount])
+  );
 }
 
 const NO_AGENTS: ReadonlySet<string> = new Set();

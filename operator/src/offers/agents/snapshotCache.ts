@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent, AllocatorFramework, RoleSpec } from '../../allocator/types.ts';
@@ -8,7 +9,7 @@ import type { AgentCache } from './agentCache.ts';
 /** A snapshot of all agents, built again only after the agent cache changed. */
 export class SnapshotCache {
   readonly #cache: AgentCache;
-  #known: { readonly version: number; readonly of: Omit<GatheredSnapshot, 'roles'> } | undefined;
+  #known: { readonly version: number; readonly of: GatheredSnapshot } | undefined;
 
   constructor(cache: AgentCache) {
     this.#cache = cache;
@@ -16,16 +17,20 @@ export class SnapshotCache {
 
   /**
    * Returns the current snapshot. It has no filters or allocation counts, because only the
-   * allocator knows them.
+   * allocator knows them. The result stays the same object until something changes, so readers can
+   * cache what they compute from it.
    */
   now(roles: readonly RoleSpec[], frameworks: readonly AllocatorFramework[]): GatheredSnapshot {
     const cache = this.#cache;
     cache.detectChanges();
     for (const _ of cache.refresh());
-    if (this.#known?.version !== cache.version)
-      this.#known = { version: cache.version, of: assemble(cache) };
-    const { ledger, snapshot } = this.#known.of;
-    return { ledger, snapshot: { ...snapshot, roles, frameworks } };
+    const known = this.#known?.version === cache.version ? this.#known.of : undefined;
+    if (known?.snapshot.roles === roles && equalJson(known.snapshot.frameworks, frameworks))
+      return known;
+    const { ledger, snapshot } = known ?? assemble(cache);
+    const of = { ledger, snapshot: { ...snapshot, roles, frameworks } };
+    this.#known = { version: cache.version, of };
+    return of;
   }
 }
 

@@ -30,7 +30,7 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 import { decideNodeLabels } from './decideNodeLabels.ts';
-import { type LostOptions, maybeDeclareLost } from './declareLost.ts';
+import { type LostOptions, maybeDeclareLost, notReadySinceMs } from './declareLost.ts';
 import { lendingCondition } from './lendingCondition.ts';
 import { otherPodsOn } from './otherPods.ts';
 
@@ -53,6 +53,14 @@ export interface AgentControllerOptions extends LostOptions {
 
 /** Interval between status updates. The status is not meant for telemetry. */
 const REFRESH_MS = 15_000;
+/** Maximum number of healthy agents that are refreshed per second. With more, the interval grows. */
+const REFRESHES_PER_SECOND = 100;
+
+/** A node that is not ready keeps the short interval, so that its tasks are declared lost in time. */
+const refreshMs = ({ world }: LostOptions, node: Node): number =>
+  notReadySinceMs(node) === undefined
+    ? Math.max(REFRESH_MS, (world.nodes.size / REFRESHES_PER_SECOND) * 1000)
+    : REFRESH_MS;
 
 /**
  * Creates one Agent object per Node. Updates the Agent's status and the revocable capacity that the
@@ -89,7 +97,7 @@ export function createAgentController(options: AgentControllerOptions): Controll
         agent,
         agentStatus(options, node, agent, silence(options, agent, leadsSinceMs)),
       );
-      return { kind: 'requeueAfter', delayMs: REFRESH_MS };
+      return { kind: 'requeueAfter', delayMs: refreshMs(options, node) };
     },
   };
 }

@@ -51,6 +51,8 @@ interface Context extends RoleControllerOptions {
 const REFRESH_MS = 5_000;
 /** Maximum number of status updates per second. With many roles, the intervals grow. */
 const CHECKS_PER_SECOND = 20;
+/** Maximum number of Pods that are added up per second. With many Pods, the intervals grow too. */
+const PODS_PER_SECOND = 2_000;
 
 /** Maximum age of the cached totals that all statuses share. */
 const FIGURES_MS = 500;
@@ -90,8 +92,12 @@ export function createRoleController(options: RoleControllerOptions): Controller
 const watchSpecs = (kind: string, cache: CacheReader<KubeObject>): Watch =>
   watch(cache, (event) => (isSpecChange(event) ? [`${kind}/${event.object.metadata.name}`] : []));
 
-function refreshMs({ roles, quotas }: World): number {
-  return Math.max(REFRESH_MS, ((roles.size + quotas.size) / CHECKS_PER_SECOND) * 1000);
+function refreshMs({ roles, quotas, pods }: World): number {
+  const seconds = Math.max(
+    (roles.size + quotas.size) / CHECKS_PER_SECOND,
+    pods.size / PODS_PER_SECOND,
+  );
+  return Math.max(REFRESH_MS, seconds * 1000);
 }
 
 async function writeRole(options: Context, role: RoleObject): Promise<void> {
