@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { agentId, rolePath } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
@@ -13,6 +14,7 @@ import { gatherSimulation } from './gather/gatherSimulation.ts';
 import { CachedCluster } from './gather/seenCluster.ts';
 
 const GIB = 2 ** 30;
+const LOST_AT = '2026-01-01T00:00:00Z';
 const JOB = 'ServiceJob/apps/shop';
 
 /** A cluster with the node `a` of 2 CPUs and 4 GiB, and a job of role `web` that needs 1.5 CPUs. */
@@ -108,6 +110,14 @@ test.each<[string, Cluster, string, string]>([
     { pods: [foreign('apps', 'db', '200m'), task('800m')] },
     'Insufficient:cpus',
     `${ONLY} has too little cpus free ${NEAREST}`,
+  ],
+  [
+    'no foreign Pods where a lost task takes the room',
+    {
+      pods: [taskPod({ agent: 'a', status: RUNNING, annotations: { [ANNOTATION.lost]: LOST_AT } })],
+    },
+    'Insufficient:cpus',
+    'too little cpus free',
   ],
   [
     'the role for which the room is reserved',

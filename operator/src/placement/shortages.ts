@@ -7,6 +7,7 @@ import {
   isEmpty,
   type Resources,
   shortfall,
+  subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
@@ -30,6 +31,8 @@ export interface Occupancy {
   heldOn(agent: AllocatorAgent, jobKey: string): { own: Resources; all: Resources };
   /** Returns the Pods that still exist although their grace period is over. */
   stuckOn(agent: AllocatorAgent): readonly Occupant[];
+  /** Returns the sum of the requests of `foreignOn`, without reading the Pods again. */
+  foreignRequestsOn(agent: AllocatorAgent): Resources;
   /** Returns the Pods that Mezzo does not manage. */
   foreignOn(agent: AllocatorAgent): readonly Occupant[];
 }
@@ -77,7 +80,8 @@ export function shortageOn(
   occupancy: Occupancy,
 ): Shortage | undefined {
   const { resources: needed, jobKey } = group;
-  if (!fits(needed, occupancy.capacityOf(agent))) return undefined;
+  const capacity = occupancy.capacityOf(agent);
+  if (!fits(needed, capacity)) return undefined;
   const isShort = (room: Resources): boolean => !fits(needed, room);
   let room = free;
   for (const [role, reserved] of occupancy.reservedOn(agent)) {
@@ -95,7 +99,9 @@ export function shortageOn(
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   if (stuck.length > 0 && !isShort(add(room, sumOf(stuck.map((pod) => pod.resources)))))
     return { ...shortage('StuckTerminating'), details: () => describe(stuck, 'stuck') };
-  if (!isShort(agent.total)) return undefined;
+  // Lost tasks reduce the agent's total too.
+  if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
+    return undefined;
   room = agent.total;
   return {
     ...shortage('ForeignPods'),

@@ -1,9 +1,15 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { min, NO_RESOURCES, subtract, sumOf } from '../../../../common/model/resources.ts';
+import {
+  min,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
-import type { Allocation, AllocatorSnapshot } from '../../allocator/types.ts';
+import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
 import { nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
@@ -22,12 +28,17 @@ export interface OccupancySources {
   readonly nowMs: number;
 }
 
+/** An agent is replaced by another object when its total changes. */
+const foreignRequests = new WeakMap<AllocatorAgent, Resources>();
+
 const NOTHING_HELD = { own: NO_RESOURCES, all: NO_RESOURCES };
 
 /** Returns the occupancy of agents as a job of `role` sees it. Everything is read on demand. */
 export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySources): Occupancy {
   const { roomOn } = clusterFigures(snapshot);
   let stuck: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;
+  const foreignOn: Occupancy['foreignOn'] = ({ id }) =>
+    occupantsOf(world.pods.byIndex('node', id).filter((pod) => chargedTaskOf(pod) === undefined));
   return {
     capacityOf(agent) {
       const node = world.nodes.get({ name: agent.id });
@@ -71,10 +82,13 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       );
       return occupantsOf(stuck.get(agent.id) ?? []);
     },
-    foreignOn: (agent) =>
-      occupantsOf(
-        world.pods.byIndex('node', agent.id).filter((pod) => chargedTaskOf(pod) === undefined),
-      ),
+    foreignRequestsOn(agent) {
+      const known =
+        foreignRequests.get(agent) ?? sumOf(foreignOn(agent).map((pod) => pod.resources));
+      foreignRequests.set(agent, known);
+      return known;
+    },
+    foreignOn,
   };
 }
 
