@@ -16,6 +16,7 @@ import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../test/support/operatorWorld.ts';
 import { COUNT, runBenchmark } from '../harness.ts';
 import { median, quantile, round } from '../statistics.ts';
+import { measureBacklog } from './hopelessBacklog.ts';
 import { type JournalLoadResult, startJournalLoad } from './journalLoad.ts';
 import { measureReads, type ReadTimes } from './measureReads.ts';
 
@@ -34,6 +35,12 @@ const FLAGS = {
     type: COUNT,
     help: 'Run the rounds twice more: without a journal, and with one that gets N entries a minute.',
   },
+  hopeless: {
+    type: COUNT,
+    help: 'Instead of the rounds, run the whole operator with N production instances that cannot start.',
+  },
+  'rest-seconds': { type: COUNT, default: 30, help: 'With --hopeless: time measured at rest.' },
+  preemptions: { type: COUNT, default: 7, help: 'With --hopeless: new production tasks.' },
 } as const;
 
 /** Size of every task. An agent's capacity equals the sum of its tasks. */
@@ -103,7 +110,8 @@ interface Result {
 }
 
 async function measure(flags: FlagValues<typeof FLAGS>): Promise<object> {
-  const { rounds, pause, journal } = flags;
+  const { rounds, pause, journal, hopeless } = flags;
+  if (hopeless !== undefined) return await measureBacklog({ ...flags, hopeless });
   const bench = new Bench(flags.agents, flags.tasksPerAgent, flags.frameworks);
   return {
     ...(await bench.measure(rounds, pause)),
