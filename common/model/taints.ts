@@ -3,6 +3,8 @@ export interface Taint {
   readonly key: string;
   readonly value?: string;
   readonly effect: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute';
+  /** Set by Mezzo on a `NoSchedule` taint whose key names a device of the node. */
+  readonly isDevice?: true;
 }
 
 /** Absent fields match anything; an absent `operator` means `Equal`. */
@@ -12,6 +14,12 @@ export interface Toleration {
   readonly value?: string | undefined;
   readonly effect?: Taint['effect'] | undefined;
 }
+
+/**
+ * Tolerates the taints of all devices. It is valid only for offers, never in a Pod, and is
+ * recognised by its key, which no taint can have.
+ */
+export const ANY_DEVICE: Toleration = { key: '*', operator: 'Exists' };
 
 /** True when each taint is tolerated. Source: Kubernetes `Toleration.ToleratesTaint`. */
 export function tolerates(tolerations: readonly Toleration[], taints: readonly Taint[]): boolean {
@@ -47,6 +55,7 @@ export const taintText = ({ key, value, effect }: Taint): string =>
 
 /** Whether a toleration matches a taint. Kubernetes may store absent fields as empty strings. */
 function isMet({ key, operator, value, effect }: Toleration, taint: Taint): boolean {
+  if (key === ANY_DEVICE.key) return taint.isDevice === true;
   if (effect && effect !== taint.effect) return false;
   if (key && key !== taint.key) return false;
   if (operator === 'Exists') return true;

@@ -19,7 +19,7 @@ import type {
   PerformOutcome,
   Scheduling,
 } from '../../operator/src/offers/types.ts';
-import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
+import type { LaunchFailure } from '../../operator/src/tasks/launchFailure.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../support/operatorWorld.ts';
 

@@ -25,7 +25,7 @@ class LateCreate extends OneJobWorld {
       object: T,
       options?: Parameters<KubeApi['create']>[2],
     ): Promise<T> => {
-      if (this.late !== undefined || ref.plural !== PODS.plural)
+      if (this.late !== undefined || ref.plural !== PODS.plural || options?.dryRun === true)
         return create(ref, object, options);
       this.late = object as KubeObject as Pod;
       return new Promise((_resolve, reject) => {

@@ -45,7 +45,7 @@ import { partOf } from '../../operator/src/reservations/planOperation.ts';
 import { volumeNames, volumeObject } from '../../operator/src/reservations/planVolume.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
 import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
-import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
+import type { LaunchFailure } from '../../operator/src/tasks/launchFailure.ts';
 
 /** The caches used to validate launches. */
 type HandWorld = Pick<World, 'nodes' | 'namespaces' | 'pods' | 'roles' | 'quotas'>;

@@ -1,5 +1,6 @@
 import type { Taint } from '../../../common/model/taints.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
+import { isDevice } from '../tasks/deviceTolerations.ts';
 
 /** The taint that Kubernetes adds to a node shortly after the node is cordoned. */
 const CORDONED: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
@@ -8,7 +9,13 @@ const CORDONED: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSc
  * Returns a node's taints, including the cordon taint, which tasks may tolerate.
  * Source: kube-scheduler, `NodeUnschedulable`.
  */
-export function taintsOf({ spec: { taints = [], unschedulable } = {} }: Node): readonly Taint[] {
+export function taintsOf({ spec = {}, status }: Node): readonly Taint[] {
+  const { unschedulable } = spec;
+  const isOfDevice = ({ key, effect }: Taint): boolean =>
+    effect === 'NoSchedule' && isDevice(key) && status?.allocatable?.[key] !== undefined;
+  const taints = (spec.taints ?? []).map(
+    (taint): Taint => (isOfDevice(taint) ? { ...taint, isDevice: true } : taint),
+  );
   const isListed = unschedulable !== true || taints.some((taint) => taint.key === CORDONED.key);
   return isListed ? taints : [...taints, CORDONED];
 }

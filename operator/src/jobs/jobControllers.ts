@@ -1,3 +1,4 @@
+import type { PriorityClasses } from '../../../common/model/job.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
 import type { Controller } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
@@ -11,6 +12,7 @@ import { StatusPace } from './shared/statusPace.ts';
 
 interface Options extends Omit<JobContext, 'snapshot' | 'pace' | 'trials'>, PreparationOptions {
   readonly allocation: Pick<AllocationState, 'snapshot'>;
+  readonly priorityClasses: PriorityClasses;
 }
 
 /** Maximum age of the snapshot that jobs use to explain why their instances are pending. */
@@ -18,13 +20,14 @@ const REPORT_SNAPSHOT_MS = 500;
 
 /** Builds the controllers of ServiceJobs, AdhocJobs and CronJobs. */
 export function createJobControllers(options: Options): readonly Controller[] {
-  const { allocation, log, causes, sizing, webhook, updateWebhooks, ...shared } = options;
+  const { allocation, log, causes, sizing, webhook, updateWebhooks, priorityClasses, ...shared } =
+    options;
   const { world, kube, clock, recorder, jobChanges } = shared;
   const context: JobContext = {
     ...shared,
     snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),
     pace: new StatusPace(clock),
-    trials: new PodTrials({ kube, clock }),
+    trials: new PodTrials({ kube, clock, priorityClasses }),
   };
   return [
     createServiceJobController(context, { log, causes, sizing, webhook, updateWebhooks }),

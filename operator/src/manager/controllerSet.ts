@@ -101,6 +101,7 @@ const MIN_ALLOCATABLE = [resources({ cpus: 10 }), resources({ mem: 32 * 2 ** 20 
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
   const { world, kube, clock, log, metrics, recorder, causes, usage, webhook, config, epoch } =
     options;
+  const { priorityClasses } = config;
   const jobChanges = new Channel();
   const workloads = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
   const { loop, launcher, suspects, scheduler, transientHolds } = createAllocation(
@@ -141,6 +142,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     scheduling,
     controllers: [
       ...createJobControllers({
+        priorityClasses,
         world,
         kube,
         clock,
@@ -172,7 +174,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     }),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, allocation, usage, clock, log, config, epoch }),
-    whatIf: (imagined) => whatIf({ world, kube, clock, allocation, preemption }, imagined),
+    whatIf: (imagined) =>
+      whatIf({ world, kube, clock, allocation, preemption, priorityClasses }, imagined),
   };
 }
 

@@ -1,5 +1,6 @@
 import { type FrameworkId, JOBS_FRAMEWORK, type RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
+import { ANY_DEVICE } from '../../../common/model/taints.ts';
 import type { AllocatorFramework, RoleToleration } from '../allocator/types.ts';
 import type { OfferReasonsInput } from './decideOfferReasons.ts';
 import type { FrameworkCallbacks, FrameworkRegistration } from './types.ts';
@@ -121,7 +122,10 @@ export class ConnectedFrameworks {
   forAllocator(id: FrameworkId, isBackedOff: boolean): AllocatorFramework | undefined {
     const found = this.#connected.get(id);
     if (found === undefined) return undefined;
-    const { registration, suppressed, tolerations } = found;
+    const { registration, suppressed } = found;
+    // Mezzo's own scheduler tolerates only the devices that its pending tasks request.
+    const seesDevices = registration.capabilities.gpu && id !== JOBS_FRAMEWORK;
+    const tolerations = seesDevices ? [...found.tolerations, ANY_DEVICE] : found.tolerations;
     return {
       id,
       roles: rolesOf(found),

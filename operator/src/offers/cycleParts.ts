@@ -3,6 +3,7 @@ import type { AllocatorFramework } from '../allocator/types.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { TierGate } from '../capacity/tierGate.ts';
+import { AdmittedFit } from './admittedFit.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';
 import { ConnectedFrameworks } from './connectedFrameworks.ts';
@@ -44,6 +45,7 @@ export class CycleParts {
       connected,
       priorityClasses: options.priorityClasses,
       tiers: this.tiers,
+      judge: (pod, effect) => admitted.judge(pod, effect),
       onDone: trigger,
     });
     this.outstanding = new OutstandingOffers({
@@ -58,6 +60,13 @@ export class CycleParts {
       clock,
       holds,
       offersOn: (agent) => this.outstanding.onAgent(agent),
+    });
+    const admitted = new AdmittedFit({
+      world,
+      clock,
+      agentCache: this.agentCache,
+      tiers: this.tiers,
+      addFilter: (filter) => this.updater.refuse(filter),
     });
     this.#snapshots = new SnapshotCache(this.agentCache);
     this.updater = new LedgerUpdater({

@@ -1,4 +1,4 @@
-import type { AgentId, FrameworkId } from '../../../common/model/ids.ts';
+import { type AgentId, type FrameworkId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
@@ -15,6 +15,7 @@ import { isGated } from '../tasks/agentOfPod.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import { isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';
 import type { AcceptedPool } from './acceptedPool.ts';
+import type { AdmittedFit } from './admittedFit.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';
 import { LaunchRoom } from './launchRoom.ts';
 import { placedPod } from './placedPod.ts';
@@ -29,6 +30,7 @@ interface OperationsOptions
   readonly world: Pick<World, 'nodes' | 'pods' | 'agents'>;
   readonly tiers: TierGate;
   readonly launcher: Launcher;
+  readonly judge: AdmittedFit['judge'];
   readonly frameworkReservations: FrameworkReservations;
   readonly metrics: Pick<Metrics, 'launch'>;
   readonly connected: ConnectedFrameworks;
@@ -95,7 +97,10 @@ export class Operations {
     const { priorityClasses } = this.#options;
     const pod = placedPod({ ...launch, isOnlyHere }, agent, taken.value, priorityClasses);
     const { task, added, impersonate, instead } = launch;
-    this.#options.launcher.launch({ task, pod, added, impersonate, instead }, (result) => {
+    // Mezzo's own scheduler has placed its tasks as admitted, and a joining task creates no Pod.
+    const isJudged = framework !== JOBS_FRAMEWORK && instead === undefined;
+    const judge = isJudged ? this.#options.judge : undefined;
+    this.#options.launcher.launch({ task, pod, added, judge, impersonate, instead }, (result) => {
       this.#options.metrics.launch(result.kind);
       const callbacks = this.#options.connected.callbacks(framework);
       if (result.kind === 'failed') callbacks?.onLaunchFailed(launch.task, result.failure);

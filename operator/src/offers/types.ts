@@ -12,7 +12,7 @@ import type { SeenCluster } from '../placement/podRules/seen.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservations/planOperation.ts';
 import type { VolumeOperation } from '../reservations/planVolume.ts';
-import type { LaunchFailure } from '../tasks/launcher.ts';
+import type { LaunchFailure } from '../tasks/launchFailure.ts';
 
 /**
  * The interface between the allocation cycle and frameworks: the same for Mezzo's own job scheduler

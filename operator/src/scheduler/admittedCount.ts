@@ -7,7 +7,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { withPriorityClass } from '../offers/placedPod.ts';
 import { dryRunPod } from '../tasks/dryRunPod.ts';
-import type { LaunchFailure } from '../tasks/launcher.ts';
+import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { podRefusal } from '../tasks/podRefusal.ts';
 import { decideQuotaRoom, type ResourceQuota } from './decideQuotaRoom.ts';
 import { isOpen } from './preemption/records.ts';

@@ -12,7 +12,7 @@ import { HandScheduling } from '../../../test/support/handScheduling.ts';
 import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { readPlacement } from '../placement/podRules/placementOf.ts';
-import type { LaunchFailure } from '../tasks/launcher.ts';
+import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { StartTimes } from './startTimes.ts';
 import type { Demand, Workload } from './workload.ts';
 import {

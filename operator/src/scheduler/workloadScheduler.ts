@@ -23,9 +23,10 @@ import { byUrgency, type Placement } from '../placement/decideMatch.ts';
 import { isKeptForRollback, type QuotaUse } from '../placement/quotaChecks.ts';
 import { refusalsOf } from '../placement/refusals.ts';
 import type { World } from '../runtime/world.ts';
-import type { LaunchFailure } from '../tasks/launcher.ts';
+import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { podRefusal } from '../tasks/podRefusal.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { addedTo } from './addedTo.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
 import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
@@ -417,7 +418,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const tolerations = new Map<string, RoleToleration>();
     for (const { placement, role } of this.#groups())
       for (const toleration of placement?.tolerations ?? [])
-        tolerations.set(`${role} ${JSON.stringify(toleration)}`, { ...toleration, role });
+        if (!isDefault(toleration))
+          tolerations.set(`${role} ${JSON.stringify(toleration)}`, { ...toleration, role });
     const tolerated = JSON.stringify([...tolerations.keys()].toSorted());
     if (tolerated === this.#tolerated) return;
     this.#tolerated = tolerated;
@@ -506,6 +508,14 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
 
 const NO_TOLERATIONS = JSON.stringify([]);
 
+/**
+ * True for the tolerations that Kubernetes adds to every Pod. They open no agent, because a node
+ * with these taints is not ready.
+ */
+const isDefault = ({ key, effect }: RoleToleration): boolean =>
+  effect === 'NoExecute' &&
+  (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable');
+
 interface LaunchingTask {
   readonly task: PendingTask;
   readonly agent: AgentId;
@@ -515,15 +525,3 @@ interface LaunchingTask {
 
 const namespaceOf = (key: string): string => parseJobKey(key).namespace;
 const taskKey = (task: PendingTask): string => `${task.group.jobKey}#${task.podName}`;
-
-/** Tasks that are new or changed since `before`. The tasks of `resized` groups count as changed. */
-function addedTo(
-  demand: readonly Demand[],
-  before: readonly Demand[],
-  resized: ReadonlySet<TaskGroup>,
-): readonly Demand[] {
-  const textOf = (entry: Demand): string =>
-    `${entry.task.podName} ${entry.notBeforeMs ?? 0} ${entry.templateHash}`;
-  const known = new Set(before.map(textOf));
-  return demand.filter((entry) => resized.has(entry.task.group) || !known.has(textOf(entry)));
-}

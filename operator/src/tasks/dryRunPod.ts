@@ -1,7 +1,7 @@
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { type LaunchFailure, refusalOfCreate } from './launcher.ts';
+import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
 
 /** A webhook with side effects fails every dry run, but may admit the real Pod. */
 export const NO_DRY_RUN = /does not support dry run/;

@@ -1,23 +1,23 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import type { TaskId } from '../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
-import type { Resources } from '../../../common/model/resources.ts';
+import { add, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import type { Result } from '../../../common/model/result.ts';
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
-import {
-  isKubeError,
-  type KubeApi,
-  type KubeApiError,
-  type KubeErrorCode,
-} from '../../../common/ports/kubeApi.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import { Semaphore } from '../../../common/system/semaphore.ts';
+import { type AdmissionEffect, AdmissionEffects } from './admissionEffects.ts';
 import { AssumedPods } from './assumedPods.ts';
+import { dryRunPod } from './dryRunPod.ts';
 import { isNodeRefused } from './isNodeRefused.ts';
 import { jobOfPod } from './jobOfPod.ts';
+import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
+import { annotatedResources } from './taskView.ts';
 
 export interface Launch {
   readonly task: TaskId;
@@ -28,23 +28,14 @@ export interface Launch {
    * until the Pod exists.
    */
   readonly added?: Resources | undefined;
+  /**
+   * Set if `added` is not known yet. It is called with the effect of admission on the Pod, and
+   * returns the Pod to create or why the task may not start.
+   */
+  readonly judge?: ((pod: Pod, effect: AdmissionEffect) => Result<Pod, LaunchFailure>) | undefined;
   readonly impersonate?: string | undefined;
   /** See `LaunchRequest.instead`. */
   readonly instead?: ((placed: Pod) => Promise<LaunchFailure | undefined>) | undefined;
-}
-
-/** Why the Pod of a launch could not be created. */
-export interface LaunchFailure {
-  readonly reason:
-    | 'Forbidden'
-    | 'Invalid'
-    | 'QuotaExceeded'
-    | 'AgentLost'
-    | 'AlreadyExists'
-    | 'Unavailable';
-  readonly message: string;
-  /** The Pod was rejected only because it sets `nodeName`. */
-  readonly isForNode?: boolean;
 }
 
 export type LaunchResult =
@@ -119,6 +110,7 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
   const assumed = new AssumedPods();
   const unanswered = new UnansweredCreates(options);
   const places = new Semaphore(CONCURRENT_CREATIONS);
+  const queue = { assumed, places, effects: new AdmissionEffects(options.clock) };
   return {
     launch(launch, done) {
       const pod = stamped(launch.pod, options.epoch());
@@ -128,8 +120,7 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
         if (result.kind !== 'stopped') assumed.delete(pod);
         done(result);
       };
-      const starting = { ...launch, pod };
-      started({ ...options, onDoubt: () => unanswered.add(pod) }, starting, places)
+      judged({ ...options, onDoubt: () => unanswered.add(pod) }, { ...launch, pod }, queue)
         .then((result) => withNodeRefusalFlag(options.kube, pod, result))
         .then(finish, (error: unknown) => {
           options.log.error('launch failed with an unexpected error', { pod: key, error });
@@ -160,14 +151,52 @@ async function withNodeRefusalFlag(
 const stamped = (pod: Pod, epoch: number): Pod =>
   annotated(pod, { [ANNOTATION.epoch]: String(epoch) });
 
-const withAdded = (pod: Pod, added: Resources | undefined): Pod =>
-  added === undefined
-    ? pod
-    : annotated(pod, { [ANNOTATION.resources]: JSON.stringify(formatResources(added)) });
+function withAdded(pod: Pod, added: Resources = {}): Pod {
+  if (isEmpty(added)) return pod;
+  const amounts = formatResources(add(annotatedResources(pod), added));
+  return annotated(pod, { [ANNOTATION.resources]: JSON.stringify(amounts) });
+}
 
 function annotated(pod: Pod, more: Readonly<Record<string, string>>): Pod {
   const annotations = { ...pod.metadata.annotations, ...more };
   return { ...pod, metadata: { ...pod.metadata, annotations } };
+}
+
+interface Queue {
+  readonly assumed: AssumedPods;
+  readonly places: Semaphore;
+  readonly effects: AdmissionEffects;
+}
+
+/** Starts the launch if its `judge` accepts the Pod as admission will change it. */
+async function judged(
+  options: AttemptOptions,
+  launch: Launch,
+  { assumed, places, effects }: Queue,
+): Promise<LaunchResult> {
+  const { pod, judge, impersonate } = launch;
+  if (judge === undefined) return await started(options, launch, places);
+  const effect = await effects
+    .of(pod, async () => {
+      const release = await places.acquire();
+      return await dryRunPod(options.kube, pod, impersonate).finally(release);
+    })
+    .catch((error: unknown) => {
+      if (toOperatorError(error).code !== 'notLeader') throw error;
+      return undefined;
+    });
+  if (effect === undefined) return { kind: 'stopped' };
+  if (!effect.ok) return { kind: 'failed', failure: effect.refusal };
+  // The ledger must show this verdict before the next launch is judged, so nothing is awaited here.
+  const verdict = judge(pod, effect.value);
+  if (!verdict.ok) {
+    assumed.delete(pod);
+    return { kind: 'failed', failure: verdict.refusal };
+  }
+  assumed.add(withAdded(verdict.value, effect.value.added));
+  const result = await started(options, { ...launch, pod: verdict.value }, places);
+  if (result.kind === 'created') effects.learn(pod, result.pod);
+  return result;
 }
 
 async function started(
@@ -406,24 +435,4 @@ function verdictOf(error: unknown): Attempt {
   return code === 'unknownOutcome'
     ? { kind: 'again', inDoubt: true, message }
     : { kind: 'again', inDoubt: false, message, retryAfterMs };
-}
-
-/**
- * The errors that end a launch. `undecided` is among them because an immediate retry would have the
- * same result, and other tasks can use the capacity in the meantime. `unauthorized` is not, because
- * it concerns the operator's own token, which is reloaded.
- */
-const REFUSALS: { readonly [Code in KubeErrorCode]?: LaunchFailure['reason'] } = {
-  forbidden: 'Forbidden',
-  invalid: 'Invalid',
-  badRequest: 'Invalid',
-  notFound: 'Invalid',
-  quotaExceeded: 'QuotaExceeded',
-  undecided: 'Unavailable',
-};
-
-/** Returns why the API server refused a Pod, or undefined if the error does not concern the Pod. */
-export function refusalOfCreate({ code, message }: KubeApiError): LaunchFailure | undefined {
-  const reason = REFUSALS[code];
-  return reason === undefined ? undefined : { reason, message };
 }

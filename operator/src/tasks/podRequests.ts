@@ -41,6 +41,10 @@ export function requestsAsked(spec: Pod['spec']): Resources {
   return known;
 }
 
+/** Returns the requests that admission has added to a Pod. */
+export const addedRequests = (written: Pod['spec'], admitted: Pod['spec']): Resources =>
+  subtract(requestsAsked(admitted), requestsAsked(written));
+
 /** How to count a container, or the whole Pod. */
 interface Reading {
   readonly container: (container: Container) => Resources;

@@ -6,6 +6,7 @@ import type { Container, PodTemplateSpec, Probe } from '../../../common/schema/k
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { containerResources, RESTRICTED_CONTAINER, RESTRICTED_POD } from './buildTaskPod.ts';
 import { TASK_CONTAINER } from './containerFacts.ts';
+import { withDeviceTolerations } from './deviceTolerations.ts';
 import { literal } from './literal.ts';
 import { envSource, envVar, fileGroupOf, podVolume, volumeMount } from './taskInputs.ts';
 
@@ -20,7 +21,7 @@ const DEFAULT_GRACE_SECONDS = 30;
 export function podOfShortTemplate(template: Template, tier: Tier | undefined): PodTemplateSpec {
   return {
     ...(template.labels === undefined ? {} : { metadata: { labels: template.labels } }),
-    spec: {
+    spec: withDeviceTolerations({
       ...RESTRICTED_POD,
       securityContext: {
         ...RESTRICTED_POD.securityContext,
@@ -36,7 +37,7 @@ export function podOfShortTemplate(template: Template, tier: Tier | undefined): 
         : { imagePullSecrets: template.imagePullSecrets }),
       containers: [container(template, tier)],
       ...(template.volumes === undefined ? {} : { volumes: template.volumes.map(podVolume) }),
-    },
+    }),
   };
 }
 

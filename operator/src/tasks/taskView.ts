@@ -147,6 +147,10 @@ function taskAmounts(pod: Pod): { resources: Resources; revocable: Resources } {
   return { ...requested, resources: add(requested.resources, parseAnnotation(annotated)) };
 }
 
+/** Returns the resources that a task holds beyond the requests of its Pod. */
+export const annotatedResources = ({ metadata }: Pod): Resources =>
+  parseAnnotation(metadata.annotations?.[ANNOTATION.resources]);
+
 /** An invalid annotation counts as empty; the requests of the Pod still count. */
 function parseAnnotation(text: string | undefined): Resources {
   if (text === undefined) return {};

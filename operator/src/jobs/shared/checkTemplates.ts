@@ -3,7 +3,6 @@ import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
-import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { ClaimsVerdict } from '../claims/decideClaims.ts';
 import { gatherClaims } from '../claims/gatherClaims.ts';
 import { decideJobFault } from './decideJobFault.ts';
@@ -110,9 +109,7 @@ async function checkUpdate(
     const group = groupOf(kind, updated, { hash: template.hash, trial: checks.trial });
     const fault = decideJobFault(updated, group, roles);
     if (fault !== undefined) return fault;
-    // A `spec.template` needs a dry run too, because the update stops an instance before it creates
-    // the first new Pod.
-    const trial = checks.trial ?? (await tryTemplate(options, job, asPodTemplate(template)));
+    const { trial } = checks;
     return (trial?.kind === 'admitted' ? undefined : trial?.fault) ?? checks;
   } catch (error) {
     // The CRD has types for only some fields of a podTemplate, so the others may hold anything.
@@ -126,8 +123,3 @@ const WRONG_TYPE: JobFault = {
   message:
     'a field of spec.podTemplate has the wrong type, such as a map in place of a list; compare it with kubectl explain pod.spec',
 };
-
-const asPodTemplate = ({ hash, spec }: Template): Template => ({
-  hash,
-  spec: { podTemplate: podTemplateOf(spec) as object, tier: spec.tier } as Template['spec'],
-});

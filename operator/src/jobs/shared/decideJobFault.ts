@@ -2,7 +2,7 @@ import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { formatResources } from '../../../../common/schema/quantity.ts';
+import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { templateFault } from './templateFault.ts';
 
@@ -73,9 +73,12 @@ function instanceExceedsLimit({ spec }: JobObject, group: TaskGroup, roles: Role
         spec.template === undefined
           ? `requests of ${name} in spec.podTemplate`
           : `spec.template.resources.${name}`;
+      const written = amountOf(parseResources(spec.template?.resources), name);
+      const isRaised = spec.template !== undefined && needed > written;
+      const added = isRaised ? ` (admission adds ${text(needed - written)})` : '';
       return {
         reason: 'QuotaExceeded',
-        message: `${field}: one instance needs ${text(needed)}, the limit of role \`${path}\` is ${text(limit)}; lower it or raise the Quota`,
+        message: `${field}: one instance needs ${text(needed)}${added}, the limit of role \`${path}\` is ${text(limit)}; lower it or raise the Quota`,
       };
     }
   }

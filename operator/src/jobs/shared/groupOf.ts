@@ -1,12 +1,14 @@
 import { rolePath } from '../../../../common/model/ids.ts';
 import { type JobKind, jobKeyOf, type TaskGroup } from '../../../../common/model/job.ts';
+import { add } from '../../../../common/model/resources.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { placementOf } from '../../placement/podRules/placementOf.ts';
-import { requestsAsked } from '../../tasks/podRequests.ts';
+import { addedRequests, requestsAsked } from '../../tasks/podRequests.ts';
 import { hashedTemplateOf, podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { needsOf } from '../../tasks/shortTemplate.ts';
-import type { Trial } from './podTrials.ts';
+import { admittedPodOf, type Trial } from './podTrials.ts';
 import { templateHashOf } from './revision.ts';
 
 type JobSpec = (ServiceJobObject | AdhocJobObject)['spec'];
@@ -15,7 +17,7 @@ type JobSpec = (ServiceJobObject | AdhocJobObject)['spec'];
 interface KnownTemplate {
   /** Set when the job has several templates. */
   readonly hash?: string;
-  /** Dry-run result of a podTemplate. If unset, the template is used as written. */
+  /** Dry-run result of the template. If unset, the template is used as written. */
   readonly trial?: Trial | undefined;
 }
 
@@ -25,8 +27,8 @@ export function groupOf(
   { metadata, spec }: KubeObject & { readonly spec: JobSpec },
   { hash = templateHashOf({ spec }), trial }: KnownTemplate = {},
 ): TaskGroup {
-  const { template, tier = 'preemptible' } = spec;
-  const admitted = trial?.kind === 'admitted' ? trial.pod.spec : undefined;
+  const { tier = 'preemptible' } = spec;
+  const admitted = admittedPodOf(trial)?.spec;
   const namespace = metadata.namespace ?? '';
   const group = {
     jobKey: jobKeyOf(kind, namespace, metadata.name),
@@ -34,16 +36,25 @@ export function groupOf(
     role: rolePath(spec.role),
     tier,
     priority: spec.priority ?? 0,
-    ...(template === undefined
-      ? { resources: requestsAsked(admitted ?? podTemplateOf(spec).spec), revocable: {} }
-      : needsOf(template, tier)),
+    ...amountsOf(spec, admitted),
     constraints: spec.constraints ?? [],
     ...(kind === 'ServiceJob' && !('spread' in spec && spec.spread === false)
       ? { spread: true }
       : {}),
   };
-  if (template !== undefined) return group;
   const pod = hashedTemplateOf(spec, hash);
   const placement = placementOf({ ...pod, spec: admitted ?? pod.spec }, namespace);
   return placement === undefined ? group : { ...group, placement };
+}
+
+function amountsOf(
+  spec: JobSpec,
+  admitted: Pod['spec'] | undefined,
+): Pick<TaskGroup, 'resources' | 'revocable'> {
+  const written = podTemplateOf(spec).spec;
+  if (spec.template === undefined || spec.tier !== 'revocable')
+    return { resources: requestsAsked(admitted ?? written), revocable: {} };
+  // The Pod of a revocable task does not request the resources that the task owns.
+  const { resources, revocable } = needsOf(spec.template, spec.tier);
+  return { resources: add(resources, addedRequests(written, admitted ?? written)), revocable };
 }

@@ -1,6 +1,6 @@
 import type { Pod, PodVolume } from '../../../../common/schema/kubeObjects.ts';
 import { type JobTemplateFields, podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import type { Trial } from './podTrials.ts';
+import { admittedPodOf, type Trial } from './podTrials.ts';
 
 /**
  * Whether the template's Pods need a feature that only kube-scheduler provides or checks.
@@ -8,8 +8,9 @@ import type { Trial } from './podTrials.ts';
  * agent that Mezzo chose if that agent qualifies.
  */
 export function isLeftToScheduler(template: JobTemplateFields, trial: Trial | undefined): boolean {
-  if (trial?.kind === 'undecided' && trial.isSizeUnknown) return true;
-  const spec = trial?.kind === 'admitted' ? trial.pod.spec : podTemplateOf(template).spec;
+  const admitted = admittedPodOf(trial);
+  if (admitted === undefined && trial?.kind === 'undecided' && trial.isSizeUnknown) return true;
+  const { spec } = admitted ?? podTemplateOf(template);
   // A Pod with a scheduling gate may not set nodeName.
   const isGated = (spec.schedulingGates ?? []).length > 0;
   const hasDevices = (spec.resourceClaims ?? []).length > 0;

@@ -1,4 +1,4 @@
-import type { JobFault } from '../../../../common/model/job.ts';
+import type { JobFault, PriorityClasses } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeApiError } from '../../../../common/ports/kubeApi.ts';
@@ -6,6 +6,7 @@ import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { withPriorityClass } from '../../offers/placedPod.ts';
 import { NO_DRY_RUN } from '../../tasks/dryRunPod.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 
@@ -14,7 +15,7 @@ export type Trial =
   /** The admitted Pod, with namespace defaults, runtime overhead and webhook changes applied. */
   | { readonly kind: 'admitted'; readonly pod: Pod }
   | { readonly kind: 'refused'; readonly fault: JobFault }
-  /** The API server cannot answer at the moment, so the Pod is used as written. */
+  /** The API server cannot answer now, so the Pod counts as last admitted, or as written. */
   | {
       readonly kind: 'undecided';
       /** True if a webhook that may add resources to the Pod did not respond. */
@@ -24,9 +25,17 @@ export type Trial =
        * update then waits.
        */
       readonly fault?: JobFault;
+      /** The Pod of the last dry run that was admitted, if any. */
+      readonly lastAdmitted?: Pod;
     };
 
-const MAX_TRIALS = 2_000;
+/** Returns the best knowledge of how admission changes a template's Pods. */
+export function admittedPodOf(trial: Trial | undefined): Pod | undefined {
+  if (trial?.kind === 'undecided') return trial.lastAdmitted;
+  return trial?.kind === 'admitted' ? trial.pod : undefined;
+}
+
+const MAX_TRIALS = 5_000;
 /**
  * How long an admitted dry run is cached. The time can be long: defaults and webhooks rarely
  * change, and once a Pod exists, its real values are counted.
@@ -38,6 +47,10 @@ const ADMITTED_MS = 10 * 60_000;
  */
 const REFUSED_MS = 15_000;
 const UNDECIDED_MS = 30_000;
+/** How long an admitted Pod stands in for dry runs that get no answer. */
+const LAST_ADMITTED_MS = 24 * 60 * 60_000;
+/** How long a job waits for a dry run if an earlier one was admitted. */
+const MAX_RENEWAL_WAIT_MS = 1_000;
 
 /**
  * The QoS class whose Pods get only otherwise idle CPU. Pods of any other class would compete with
@@ -51,13 +64,24 @@ const NOT_BEST_EFFORT =
 const NO_GROUPS =
   'spec.podTemplate.spec.schedulingGroup does not work in a job, as Mezzo places its Pods; leave it out, or use a Deployment';
 
+interface PodTrialsOptions {
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly priorityClasses?: PriorityClasses | undefined;
+}
+
 /** Creates Pods as dry runs, one for each template in a namespace. */
 export class PodTrials {
   readonly #kube: KubeApi;
   readonly #clock: Clock;
   readonly #known: ExpiringCache<Trial>;
+  readonly #lastAdmitted: ExpiringCache<Pod>;
+  readonly #running = new Map<string, Promise<Trial>>();
+  readonly #priorityClasses: PriorityClasses | undefined;
 
-  constructor({ kube, clock }: { readonly kube: KubeApi; readonly clock: Clock }) {
+  constructor({ kube, clock, priorityClasses }: PodTrialsOptions) {
+    this.#priorityClasses = priorityClasses;
+    this.#lastAdmitted = new ExpiringCache(clock, MAX_TRIALS);
     this.#kube = kube;
     this.#clock = clock;
     this.#known = new ExpiringCache(clock, MAX_TRIALS);
@@ -65,14 +89,33 @@ export class PodTrials {
 
   /**
    * Returns the dry-run result for a template. `build` must return a Pod of the template that has
-   * no node and an unused name.
+   * no node and an unused name. Jobs with the same template share only an admitted result, because
+   * a policy may refuse a Pod for the name of its job.
    */
-  async of(namespace: string, templateHash: string, build: () => Pod): Promise<Trial> {
-    const key = `${namespace}/${templateHash}`;
-    const known = this.#known.get(key);
+  async of(namespace: string, template: string, build: () => Pod, job = ''): Promise<Trial> {
+    const shared = `${namespace}/${template}`;
+    const own = `${shared}/${job}`;
+    const known = this.#known.get(own) ?? this.#known.get(shared);
     if (known !== undefined) return known;
-    const trial = await this.#try(build());
-    this.#known.set(key, trial, TTL_MS[trial.kind]);
+    const running =
+      this.#running.get(own) ??
+      this.#renew(build(), { shared, own }).finally(() => this.#running.delete(own));
+    this.#running.set(own, running);
+    const lastAdmitted = this.#lastAdmitted.get(shared);
+    if (lastAdmitted === undefined) return await running;
+    const late = Promise.withResolvers<Trial>();
+    const cancel = this.#clock.setTimer(MAX_RENEWAL_WAIT_MS, () =>
+      late.resolve({ kind: 'undecided', isSizeUnknown: false, lastAdmitted }),
+    );
+    return await Promise.race([running, late.promise]).finally(cancel);
+  }
+
+  async #renew(pod: Pod, { shared, own }: Record<'shared' | 'own', string>): Promise<Trial> {
+    const answer = await this.#try(withPriorityClass(pod, this.#priorityClasses));
+    if (answer.kind === 'admitted') this.#lastAdmitted.set(shared, answer.pod, LAST_ADMITTED_MS);
+    const lastAdmitted = answer.kind === 'undecided' ? this.#lastAdmitted.get(shared) : undefined;
+    const trial = lastAdmitted === undefined ? answer : { ...answer, lastAdmitted };
+    this.#known.set(trial.kind === 'admitted' ? shared : own, trial, TTL_MS[trial.kind]);
     return trial;
   }
 

@@ -18,36 +18,44 @@ interface TryOptions {
 }
 
 /**
- * Returns the dry-run result for a podTemplate or a revocable template. Returns undefined for other
- * templates, and while the job starts no instances. If the cluster drops fields from a job's Pods,
- * dry runs continue until the job ends, so that Mezzo never assumes that the template applies as
- * written.
+ * Returns the dry-run result for a template, or undefined while the job starts no instances. If the
+ * cluster drops fields from a job's Pods, dry runs continue until the job ends, so that Mezzo never
+ * assumes that the template applies as written.
  */
 export async function tryTemplate(
-  { kind, world, trials }: TryOptions,
+  options: TryOptions,
   stored: ServiceJobObject | AdhocJobObject,
-  { hash, spec }: Pick<Revision, 'hash' | 'spec'>,
+  template: Pick<Revision, 'hash' | 'spec'>,
 ): Promise<Trial | undefined> {
-  const { name, namespace = '' } = stored.metadata;
-  const isTried = spec.podTemplate !== undefined || spec.tier === 'revocable';
-  if (!isTried) return undefined;
-  const starts = isStarting(world, stored, hash);
+  const starts = isStarting(options.world, stored, template.hash);
   if (!starts && (hasEnded(stored) || droppedCondition(stored.status) === undefined))
     return undefined;
-  const trial = await trials.of(namespace, hash, () => {
-    const group = groupOf(kind, withTemplate(stored, spec), { hash });
+  const trial = await trialOf(options, stored, template);
+  // A refusal is not a fault if the job needs no new Pod.
+  return starts || trial.kind === 'admitted' ? trial : undefined;
+}
+
+/** Returns the dry-run result for a Pod of the job with this template. */
+export function trialOf(
+  { kind, trials }: Pick<TryOptions, 'kind' | 'trials'>,
+  job: ServiceJobObject | AdhocJobObject,
+  { hash, spec }: Pick<Revision, 'hash' | 'spec'>,
+): Promise<Trial> {
+  const { name, namespace = '' } = job.metadata;
+  const build = () => {
+    const group = groupOf(kind, withTemplate(job, spec), { hash });
     return buildTaskPod({
       task: { group, instance: 0, generation: 0, podName: `${name}-${hash}`, sinceMs: 0 },
       namespace,
       jobName: name,
       jobKind: kind,
-      owner: jobOwner(kind, stored.metadata),
+      owner: jobOwner(kind, job.metadata),
       template: hashedTemplateOf(spec, hash),
       templateHash: hash,
       flaps: 0,
       failures: 0,
     });
-  });
-  // A refusal is not a fault if the job needs no new Pod.
-  return starts || trial.kind === 'admitted' ? trial : undefined;
+  };
+  // The role and the kind are labels of the Pod, by which a webhook may select it.
+  return trials.of(namespace, `${kind}/${job.spec.role}/${hash}`, build, name);
 }

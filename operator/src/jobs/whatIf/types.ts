@@ -8,7 +8,7 @@ export interface ImaginedJob {
   readonly job: ServiceJobObject | AdhocJobObject;
   /**
    * Whether the caller may read claims in the job's namespace. Without this check, the answer would
-   * reveal which claims exist.
+   * reveal which claims exist. Only such a caller is shown why the namespace refuses a Pod.
    */
   readonly mayReadClaims: boolean;
   /**

@@ -1,5 +1,10 @@
 import { type AgentId, JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
-import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import type {
+  JobFault,
+  PendingTask,
+  PriorityClasses,
+  TaskGroup,
+} from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Allocation } from '../../allocator/types.ts';
@@ -20,15 +25,17 @@ import { decideJobFault } from '../shared/decideJobFault.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
 import { groupOf } from '../shared/groupOf.ts';
 import { hostnameOf } from '../shared/hostnameOf.ts';
+import { refusalText, tryImagined } from './tryImagined.ts';
 import type { ImaginedJob, WhatIf } from './types.ts';
 
 export interface WhatIfOptions {
   readonly world: World;
-  /** Reads the claims that the template names. */
+  /** Reads the claims that the template names, and makes the dry run of its Pod. */
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly allocation: Pick<AllocationState, 'snapshot' | 'podPlaces' | 'cluster'>;
   readonly preemption: Pick<PreemptionController, 'propose'>;
+  readonly priorityClasses: PriorityClasses;
 }
 
 /**
@@ -44,7 +51,8 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   const { kind, job, mayReadClaims, hidesOtherNamespaces = false } = imagined;
   const { namespace = '', uid } = job.metadata;
   const claims = mayReadClaims ? await gatherClaims(options, namespace, job.spec) : undefined;
-  const group = withClaims(groupOf(kind, job), claims);
+  const trial = await tryImagined(options, imagined);
+  const group = withClaims(groupOf(kind, job, { trial }), claims);
   // The caller chooses the uid, but was authorized only for this namespace.
   const tasks = tasksOf(world, uid ?? '').filter(({ pod }) => pod.metadata.namespace === namespace);
   const live = tasks.filter((task) => !task.terminal);
@@ -61,9 +69,9 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
         }),
   };
   const roles = roleTableOf(world.roles.list(), world.quotas.list());
-  // Claims in use by the job's own tasks matter only if the job asks for more instances.
-  const busy = asked === 0 ? undefined : claims?.busy;
-  const fault = faultText(decideJobFault(job, group, roles), imagined) ?? claims?.fault ?? busy;
+  // A refusal of new Pods, or claims in use, matter only if the job asks for more instances.
+  const blocked = asked === 0 ? undefined : (refusalText(trial, imagined) ?? claims?.busy);
+  const fault = faultText(decideJobFault(job, group, roles), imagined) ?? claims?.fault ?? blocked;
   if (fault !== undefined) return { ...counts, starts: [], why: fault };
   if (asked === 0) return { ...counts, starts: [] };
   const nowMs = clock.nowMs();

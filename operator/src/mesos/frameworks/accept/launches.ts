@@ -23,7 +23,8 @@ import type {
 import type { OperationResult } from '../../../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../../../reservations/planOperation.ts';
 import type { VolumeOperation } from '../../../reservations/planVolume.ts';
-import type { LaunchFailure } from '../../../tasks/launcher.ts';
+import { withDeviceTolerations } from '../../../tasks/deviceTolerations.ts';
+import type { LaunchFailure } from '../../../tasks/launchFailure.ts';
 import type { ExecutorLaunches } from '../executor/executorLaunches.ts';
 import { taskGroupToPod } from '../pod/groupToPod.ts';
 import type { FetcherConfig } from '../pod/podConfig.ts';
@@ -311,9 +312,10 @@ export class Launches {
     name: string,
     group?: readonly TaskId[],
   ): PreparedOperation {
+    const pod = { ...made.pod, spec: withDeviceTolerations(made.pod.spec) };
     const launch: LaunchRequest = {
       ...made,
-      pod: annotated(made.pod, { [ANNOTATION.launch]: name }),
+      pod: annotated(pod, { [ANNOTATION.launch]: name }),
       ...(this.#options.impersonate ? { impersonate: principal } : {}),
     };
     return {

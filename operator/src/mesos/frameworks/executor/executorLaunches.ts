@@ -6,7 +6,7 @@ import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { LaunchRequest } from '../../../offers/types.ts';
 import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
-import type { LaunchFailure } from '../../../tasks/launcher.ts';
+import type { LaunchFailure } from '../../../tasks/launchFailure.ts';
 import { taskPodName } from '../names.ts';
 import { persistentVolumesOf } from '../pod/persistentVolumes.ts';
 import type { PodContext } from '../pod/podContext.ts';

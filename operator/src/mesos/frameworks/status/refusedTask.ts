@@ -1,7 +1,7 @@
 import type { TaskId } from '../../../../../common/model/ids.ts';
 import type { MesosReason, MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 import type { LaunchVerdict } from '../../../offers/types.ts';
-import type { LaunchFailure } from '../../../tasks/launcher.ts';
+import type { LaunchFailure } from '../../../tasks/launchFailure.ts';
 import { limitRangeFault } from '../../../tasks/podRefusal.ts';
 
 /** A task that will not run, with the status to send to its framework. */
@@ -51,6 +51,7 @@ const FAILURES = {
   Invalid: { state: 'TASK_ERROR', reason: 'REASON_TASK_INVALID' },
   AlreadyExists: { state: 'TASK_ERROR', reason: 'REASON_TASK_INVALID' },
   QuotaExceeded: { state: 'TASK_DROPPED', reason: 'REASON_RESOURCES_UNKNOWN' },
+  AgentUnfit: { state: 'TASK_DROPPED', reason: 'REASON_RESOURCES_UNKNOWN' },
   AgentLost: { state: 'TASK_DROPPED', reason: 'REASON_AGENT_REMOVED' },
   Unavailable: { state: 'TASK_DROPPED', reason: 'REASON_MASTER_DISCONNECTED' },
 } as const satisfies Record<

@@ -1,0 +1,91 @@
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { add, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import { ok, type Result, refuse } from '../../../common/model/result.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { formatResources } from '../../../common/schema/quantity.ts';
+import { wouldExceed } from '../allocator/quotaCheck.ts';
+import type { OfferFilter } from '../allocator/types.ts';
+import { roleTableOf } from '../capacity/roleTable.ts';
+import { type TierGate, tierExcessSentence } from '../capacity/tierGate.ts';
+import type { World } from '../runtime/world.ts';
+import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
+import type { LaunchFailure } from '../tasks/launchFailure.ts';
+import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import type { AgentCache } from './agents/agentCache.ts';
+import { ConsumptionCache } from './agents/consumptionCache.ts';
+import { additionText, decideAddition, decideNodeFault } from './decideAdmittedFit.ts';
+
+interface AdmittedFitOptions {
+  readonly world: Pick<World, 'nodes' | 'roles' | 'quotas'>;
+  readonly agentCache: AgentCache;
+  readonly tiers: TierGate;
+  readonly clock: Clock;
+  readonly addFilter: (filter: OfferFilter) => void;
+}
+
+/**
+ * How long a framework is not offered an agent on which its task did not fit. Otherwise it could
+ * choose the same agent again at once. Source: Mesos, the default of `Filters.refuse_seconds`.
+ */
+const UNFIT_FILTER_MS = 5_000;
+
+/**
+ * Checks that a task of an external framework still fits its agent and its role's limits after
+ * admission has changed its Pod. The framework chose the agent without knowing these changes.
+ */
+export class AdmittedFit {
+  readonly #options: AdmittedFitOptions;
+  readonly #consumption: ConsumptionCache;
+
+  constructor(options: AdmittedFitOptions) {
+    this.#options = options;
+    this.#consumption = new ConsumptionCache(options.agentCache);
+  }
+
+  /**
+   * Returns the Pod to create, or why the task may not start.
+   * Assumes: the ledger counts the Pod as it was written.
+   */
+  judge(pod: Pod, effect: AdmissionEffect): Result<Pod, LaunchFailure> {
+    const { agentCache, clock, addFilter } = this.#options;
+    const task = taskViewOf(pod);
+    const verdict = this.#verdict(task, effect);
+    if (verdict.ok || verdict.refusal.reason !== 'AgentUnfit') return verdict;
+    const { framework, role, agent } = task;
+    const { total = {}, revocable = {} } = agentCache.record(agent)?.facts.agent ?? {};
+    const untilMs = clock.nowMs() + UNFIT_FILTER_MS;
+    addFilter({ framework, role, agent, refused: total, refusedRevocable: revocable, untilMs });
+    return verdict;
+  }
+
+  #verdict(task: TaskView, effect: AdmissionEffect): Result<Pod, LaunchFailure> {
+    const { pod } = task;
+    const node = this.#options.world.nodes.get({ name: task.agent });
+    const fault = node && decideNodeFault(effect, node);
+    if (fault !== undefined) return refuse(fault);
+    if (isEmpty(effect.added)) return ok(pod);
+    const found = this.#findRoom(task, effect.added);
+    if (!found.ok) return found;
+    if (isEmpty(found.value)) return ok(pod);
+    const reserved = JSON.stringify(formatResources(add(task.reserved, found.value)));
+    const annotations = { ...pod.metadata.annotations, [ANNOTATION.reserved]: reserved };
+    return ok({ ...pod, metadata: { ...pod.metadata, annotations } });
+  }
+
+  #findRoom(task: TaskView, added: Resources): Result<Resources, LaunchFailure> {
+    const { world, agentCache, tiers } = this.#options;
+    const consumed = this.#consumption.now();
+    const { agent, allocations = [] } = agentCache.record(task.agent)?.facts ?? {};
+    if (agent === undefined)
+      return refuse({ reason: 'AgentLost', message: `agent ${task.agent} was removed` });
+    const overTier = tiers.meter(task.role)?.excess({ ...task, resources: added, revocable: {} });
+    if (overTier) {
+      const message = `${additionText(added)}, and ${tierExcessSentence(overTier)}`;
+      return refuse({ reason: 'QuotaExceeded', message });
+    }
+    const { specs: roles } = roleTableOf(world.roles.list(), world.quotas.list());
+    const excessOf = (more: Resources) => wouldExceed({ roles, consumed }, task.role, more);
+    return decideAddition({ task, added, agent, allocations, excessOf });
+  }
+}

@@ -1,0 +1,107 @@
+import {
+  add,
+  isEmpty,
+  min,
+  type Resources,
+  shortfall,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
+import { ok, type Result, refuse } from '../../../common/model/result.ts';
+import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
+import { taintText, untolerated } from '../../../common/model/taints.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
+import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
+import { chargeReservations } from '../allocator/chargeReservations.ts';
+import type { QuotaExcess } from '../allocator/quotaCheck.ts';
+import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
+import { taintsOf } from '../capacity/taintsOf.ts';
+import { selectsNode } from '../placement/podRules/nodeSelector.ts';
+import { readPlacement } from '../placement/podRules/placementOf.ts';
+import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
+import type { LaunchFailure } from '../tasks/launchFailure.ts';
+import type { TaskView } from '../tasks/taskView.ts';
+
+/** Returns why the admitted Pod of a framework's task may not run on the node, if it may not. */
+export function decideNodeFault({ rules }: AdmissionEffect, node: Node): LaunchFailure | undefined {
+  const { name, labels = {} } = node.metadata;
+  const placement = readPlacement({ spec: rules }, '');
+  const ofDevices = taintsOf(node).filter(({ isDevice }) => isDevice === true);
+  const taint = untolerated(placement.tolerations, ofDevices);
+  if (taint !== undefined)
+    return unfit(
+      `${name} has the taint ${taintText(taint)}, which admits only tasks that use this device; launch the task on another agent, or add spec.podTemplate.tolerations to the Framework`,
+    );
+  if (selectsNode(placement, { name, labels })) return undefined;
+  const unmet = Object.entries(placement.nodeSelector).find(([key, text]) => labels[key] !== text);
+  const rule = unmet === undefined ? 'a node affinity' : `the node selector ${unmet.join('=')}`;
+  return unfit(
+    `admission adds ${rule} to the task's Pod, which ${name} does not match; launch the task on an agent that does`,
+  );
+}
+
+export interface AdditionInput {
+  readonly task: Pick<TaskView, 'role' | 'reserved'>;
+  readonly added: Resources;
+  readonly agent: AllocatorAgent;
+  /** The agent's allocations. They include the task as it was written. */
+  readonly allocations: readonly Allocation[];
+  /** Returns the limit that the task's role would exceed with more unreserved resources. */
+  readonly excessOf: (more: Resources) => QuotaExcess | null;
+}
+
+/**
+ * Finds room for the resources that admission adds to a task. Offered resources count as free,
+ * because offers that no longer fit are rescinded. A task that runs in a reservation may use more
+ * of it if unreserved resources do not suffice.
+ * Output: the part of the addition that comes from reservations.
+ */
+export function decideAddition(input: AdditionInput): Result<Resources, LaunchFailure> {
+  const { task, added, agent, allocations } = input;
+  const held = allocations.filter(({ kind }) => kind !== 'offer');
+  const charged = chargeReservations(agent, held);
+  const reserved = agent.reservations.map(({ resources }) => resources);
+  const taken = sumOf([...reserved, ...charged.map(({ unreserved }) => unreserved)]);
+  const free = subtract(agent.total, taken);
+  const own = agent.reservations.filter(
+    ({ role, volume }) => volume === undefined && isAllocatableTo(role, task.role),
+  );
+  const ownUsed = charged
+    .flatMap(({ reservedParts }) => reservedParts)
+    .filter(({ reservation }) => own.includes(reservation))
+    .reduce<Resources>((sum, { amount }) => add(sum, amount), {});
+  const ownFree = subtract(sumOf(own.map(({ resources }) => resources)), ownUsed);
+  if (unreservedFault(input, added, free) === undefined) return ok({});
+  const fromReserved = isEmpty(task.reserved) ? {} : min(added, ownFree);
+  const fault = unreservedFault(input, subtract(added, fromReserved), free);
+  return fault === undefined ? ok(fromReserved) : refuse(fault);
+}
+
+function unreservedFault(
+  { added, agent, excessOf }: AdditionInput,
+  needed: Resources,
+  free: Resources,
+): LaunchFailure | undefined {
+  const lacking = shortfall(needed, free);
+  if (!isEmpty(lacking))
+    return unfit(
+      `${additionText(added)}, and ${agent.id} lacks ${amountsText(lacking)} for it; leave that much of the offer unused for each task`,
+    );
+  const excess = isEmpty(needed) ? null : excessOf(needed);
+  if (excess === null) return undefined;
+  const { role, resource, limit } = excess;
+  return {
+    reason: 'QuotaExceeded',
+    message: `${additionText(added)}, which would exceed the limit of ${formatQuantity(resource, limit)} ${resource} of role ${role}; launch fewer or smaller tasks, or raise the Quota`,
+  };
+}
+
+const unfit = (message: string): LaunchFailure => ({ reason: 'AgentUnfit', message });
+
+const amountsText = (amounts: Resources): string =>
+  Object.entries(formatResources(amounts))
+    .map(([name, text]) => `${text} ${name}`)
+    .join(', ');
+
+export const additionText = (added: Resources): string =>
+  `admission (a webhook or a default of the namespace) adds ${amountsText(added)} to the task's Pod`;

@@ -1,0 +1,36 @@
+import type { KubeApiError, KubeErrorCode } from '../../../common/ports/kubeApi.ts';
+
+/** Why the Pod of a launch could not be created. */
+export interface LaunchFailure {
+  readonly reason:
+    | 'Forbidden'
+    | 'Invalid'
+    | 'QuotaExceeded'
+    | 'AgentLost'
+    | 'AgentUnfit'
+    | 'AlreadyExists'
+    | 'Unavailable';
+  readonly message: string;
+  /** The Pod was rejected only because it sets `nodeName`. */
+  readonly isForNode?: boolean;
+}
+
+/**
+ * The errors that end a launch. `undecided` is among them because an immediate retry would have the
+ * same result, and other tasks can use the capacity in the meantime. `unauthorized` is not, because
+ * it concerns the operator's own token, which is reloaded.
+ */
+const REFUSALS: { readonly [Code in KubeErrorCode]?: LaunchFailure['reason'] } = {
+  forbidden: 'Forbidden',
+  invalid: 'Invalid',
+  badRequest: 'Invalid',
+  notFound: 'Invalid',
+  quotaExceeded: 'QuotaExceeded',
+  undecided: 'Unavailable',
+};
+
+/** Returns why the API server refused a Pod, or undefined if the error does not concern the Pod. */
+export function refusalOfCreate({ code, message }: KubeApiError): LaunchFailure | undefined {
+  const reason = REFUSALS[code];
+  return reason === undefined ? undefined : { reason, message };
+}
