@@ -1,4 +1,4 @@
-import type { NodeSelectorTerm } from '../model/podPlacement.ts';
+import type { LabelSelector, NodeSelectorTerm } from '../model/podPlacement.ts';
 import type { PodRules } from '../model/podRules.ts';
 import type { Taint } from '../model/taints.ts';
 import type { KubeObject } from '../ports/kubeApi.ts';
@@ -369,6 +369,19 @@ export interface ResourceSlice extends KubeObject {
       readonly name: string;
       readonly allowMultipleAllocations?: boolean;
     })[];
+  };
+}
+
+export interface DisruptionBudget extends KubeObject {
+  readonly spec?: {
+    readonly selector?: LabelSelector;
+    readonly unhealthyPodEvictionPolicy?: string;
+  };
+  readonly status?: {
+    readonly observedGeneration?: number;
+    readonly disruptionsAllowed?: number;
+    readonly currentHealthy?: number;
+    readonly desiredHealthy?: number;
   };
 }
 

@@ -1,5 +1,5 @@
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
 import { gatherSnapshot } from '../../operator/src/capacity/snapshot.ts';
 import { createUsageBoard } from '../../operator/src/capacity/usage.ts';
@@ -30,6 +30,7 @@ export function clusterOf(
   const world: World = {
     nodes: reader(NODES),
     namespaces: reader(NAMESPACES),
+    budgets: reader(DISRUPTION_BUDGETS),
     pods: reader(PODS),
     roles: reader(kinds.ROLES),
     quotas: reader(kinds.QUOTAS),

@@ -2,7 +2,7 @@ import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../common/model/labels.ts'
 import type { Clock } from '../../common/ports/clock.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Metrics } from '../../common/ports/metrics.ts';
-import { NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
 import { POD_CACHE } from '../../operator/src/manager/watches.ts';
@@ -29,6 +29,7 @@ export class OperatorWorld {
     this.world = {
       nodes: this.#cache<Node>(NODES),
       namespaces: this.#cache(NAMESPACES),
+      budgets: this.#cache(DISRUPTION_BUDGETS),
       pods: this.#cache<Pod>(PODS, POD_CACHE),
       roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
       quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),

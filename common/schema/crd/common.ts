@@ -284,7 +284,7 @@ export const PreemptionRecord = z.object({
   preemptor: text(512, 'Job the capacity is freed for: kind/namespace/name.'),
   instance: count('Instance of the job that will run on the freed capacity.'),
   rule: text(128, 'Rule that allowed the preemption.'),
-  agent: text(253, 'Agent on which the preemption takes place.'),
+  agent: text(253, 'Agent on which the instance will run.'),
   victims: z
     .array(
       z.object({
@@ -294,8 +294,10 @@ export const PreemptionRecord = z.object({
         role: text(253, 'Role of that job.'),
       }),
     )
-    .max(16)
-    .meta(kube({ description: 'Pods that are evicted.', list: 'atomic' })),
+    .max(128)
+    .meta(
+      kube({ description: 'Pods that are evicted. They may be on other agents.', list: 'atomic' }),
+    ),
   resources: ResourceAmounts.describe('Capacity that is freed and held.'),
   graceDeadline: time('When the grace period of the last victim ends.'),
   startedAt: time('When the preemption was decided.'),
@@ -320,11 +322,12 @@ export const PreemptedRecord = z.object({
  */
 export const Preemptions = z
   .array(PreemptionRecord)
-  .max(10)
+  .max(100)
   .optional()
   .meta(
     kube({
-      description: 'The most recent preemptions that make room for this job.',
+      description:
+        'The open preemptions that make room for this job, and the latest finished ones.',
       list: 'atomic',
     }),
   );

@@ -1,10 +1,9 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import { amountOf, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { keptOnTainted } from './backing.ts';
-import { chargeReservations } from './chargeReservations.ts';
-import { consumptionOf, type RoleConsumption } from './quotaCheck.ts';
-import type { AllocatorSnapshot, Backing } from './types.ts';
+import { type RoleConsumption } from './quotaCheck.ts';
+import type { Backing } from './types.ts';
 import { guaranteedRoles, UnmetResource } from './unmetGuarantees.ts';
 
 /** The consumption of each role, and the free resources that are neither reserved nor held. */
@@ -22,28 +21,6 @@ export interface GuaranteeHold {
   readonly resource: string;
   /** Set if the guarantee needs room below this role's limit, and not free capacity. */
   readonly limitOf?: string;
-}
-
-/**
- * Computes consumption and free resources. Every allocation in the snapshot counts as taken,
- * including any offers.
- */
-export function clusterRoomOf(snapshot: AllocatorSnapshot): ClusterRoom {
-  const taken = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
-  const free = snapshot.agents
-    .filter((agent) => agent.schedulable)
-    .map((agent) =>
-      subtract(
-        agent.total,
-        sumOf([
-          ...agent.reservations.map((reservation) => reservation.resources),
-          ...chargeReservations(agent, taken.get(agent.id) ?? []).map(
-            ({ unreserved }) => unreserved,
-          ),
-        ]),
-      ),
-    );
-  return { consumption: consumptionOf(snapshot), free: sumOf(free) };
 }
 
 /**

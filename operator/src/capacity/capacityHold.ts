@@ -12,4 +12,10 @@ export interface CapacityHold {
   readonly revocable?: Resources;
   /** If set, other jobs cannot use the held amounts of this tier's limit either. */
   readonly tier?: Tier;
+  /** True while the instance would exceed its quota, because other tasks have not ended yet. */
+  readonly isPremature?: boolean;
 }
+
+/** Identifies the instance for which room is held. */
+export const holdKey = ({ jobKey, instance }: Pick<CapacityHold, 'jobKey' | 'instance'>): string =>
+  `${jobKey}#${instance}`;

@@ -130,7 +130,8 @@ export function allocationsOn(of: {
 /** Caches the allocations: most tasks of an agent do not change between two snapshots. */
 const allocationCache = new WeakMap<TaskView, Allocation>();
 
-function taskAllocation(task: TaskView): Allocation {
+/** A task as the allocator counts it. */
+export function taskAllocation(task: TaskView): Allocation {
   const known = allocationCache.get(task);
   if (known !== undefined) return known;
   const read: Allocation = {

@@ -104,26 +104,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const { priorityClasses } = config;
   const jobChanges = new Channel();
   const workloads = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
-  const { loop, launcher, suspects, scheduler, transientHolds } = createAllocation(
-    options,
-    workloads,
-  );
+  const { loop, launcher, suspects, scheduler, preemption } = createAllocation(options, workloads);
   const { scheduling, state: allocation } = loop;
-  const preemption = createPreemptionController({
-    world,
-    kube,
-    clock,
-    log,
-    metrics,
-    recorder,
-    allocation,
-    rescind: (offers) => loop.rescind(offers),
-    scheduler,
-    workloads,
-    transientHolds,
-    watches: watchOpenPreemptions(world),
-    delayMs: config.preemptionDelayMs,
-  });
   const sizing = new SizingBook({
     world,
     clock,
@@ -152,6 +134,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
         webhook,
         allocation,
         scheduler,
+        preemption,
         workloads,
         sizing,
         lateCreates,
@@ -205,7 +188,7 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
     ...keptPlaces.claims(),
     ...transientHolds.list().map((hold) => ({ hold, victims: [] })),
   ];
-  const holds = () => holdsOf(claims());
+  const holds = () => holdsOf(claims(), transientHolds.premature);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop = new AllocationLoop({
     world,
@@ -238,7 +221,18 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
     priorityClasses: config.priorityClasses,
     onUnusable: (hold) => keptPlaces.release(hold),
   });
-  return { loop, launcher, suspects, scheduler, transientHolds };
+  const preemption = createPreemptionController({
+    ...options,
+    allocation: loop.state,
+    rescind: (offers) => loop.rescind(offers),
+    scheduler,
+    workloads,
+    claims,
+    transientHolds,
+    watches: watchOpenPreemptions(world),
+    delayMs: config.preemptionDelayMs,
+  });
+  return { loop, launcher, suspects, scheduler, preemption };
 }
 
 function platformControllers(

@@ -4,8 +4,8 @@ import type { KubeApi, KubeObject, ObjectKey, ResourceRef } from '../../../commo
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
-import { NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { DisruptionBudget, Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import * as kinds from '../../../common/schema/mezzoKinds.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
@@ -55,6 +55,7 @@ export class Watches {
     this.world = {
       nodes: this.#cache<Node>(NODES),
       namespaces: this.#cache(NAMESPACES),
+      budgets: this.#cache<DisruptionBudget>(DISRUPTION_BUDGETS),
       pods: this.#cache<Pod>(PODS, POD_CACHE),
       roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
       quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),
@@ -195,8 +196,9 @@ export class Watches {
   /** Wraps the API to count watch terminations by reason. The reflector restarts the watches. */
   #counted(ref: ResourceRef, cache: Cache<KubeObject>): Pick<KubeApi, 'list' | 'watch'> {
     const { clock, metrics } = this.#options;
-    const api =
-      ref === NAMESPACES ? whereAllowed(this.#options.api, cache, clock) : this.#options.api;
+    const api = MAY_BE_FORBIDDEN.has(ref)
+      ? whereAllowed(this.#options.api, cache, clock)
+      : this.#options.api;
     return {
       list: (...call) => api.list(...call),
       async watch(what, options, onEvent, signal) {
@@ -212,6 +214,9 @@ export class Watches {
     };
   }
 }
+
+/** The kinds that the RBAC roles of an earlier release do not cover. */
+const MAY_BE_FORBIDDEN: ReadonlySet<ResourceRef> = new Set([NAMESPACES, DISRUPTION_BUDGETS]);
 
 const keyOf = (ref: ResourceRef): string => `${ref.group}/${ref.plural}`;
 

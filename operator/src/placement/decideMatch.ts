@@ -2,7 +2,7 @@ import type { AgentId, OfferId, RolePath } from '../../../common/model/ids.ts';
 import { type PendingTask, TIER_RANK } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
 import type { Host } from './fitChecks.ts';
 import { JobPlaces } from './jobPlaces.ts';
 import { CHECKS_AFTER_OFFER, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
@@ -56,15 +56,35 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   const simulation = new Simulation({ ...input, hosts, quota: quotaOf(input, served) });
   const placements: Placement[] = [];
   let places: JobPlaces<(typeof hosts)[number]> | undefined;
+  const nominations = nominationsOf(input);
+  for (const [{ group }, agent] of nominations) simulation.nominate(group, agent, 1);
   for (const task of new Set([...served.values(), ...input.pending.toSorted(byUrgency)])) {
     if (placements.length === input.most) break;
     if (quotaVeto(simulation.quota, task.group, CHECKS_AFTER_OFFER) !== undefined) continue;
     // Tasks of one group are adjacent and share the ranking of the offers.
     if (places?.group !== task.group) places = new JobPlaces(simulation, task.group, input.holds);
+    const nominated = nominations.get(task);
+    if (nominated !== undefined) simulation.nominate(task.group, nominated, -1);
     const host = places.take(task);
+    if (nominated !== undefined && host === undefined)
+      simulation.nominate(task.group, nominated, 1);
     if (host !== undefined) placements.push({ offer: host.offer, agent: host.agent.id, task });
   }
   return placements;
+}
+
+/**
+ * Returns the agent on which room is held for each pending task. No other task may take the host
+ * ports, the Pod slot or the neighbourhood that the task needs there.
+ */
+function nominationsOf({ holds, pending }: MatchInput): ReadonlyMap<PendingTask, AgentId> {
+  const agents = new Map(holds.map((hold) => [holdKey(hold), hold.agent]));
+  const nominations = new Map<PendingTask, AgentId>();
+  for (const task of agents.size === 0 ? [] : pending) {
+    const agent = agents.get(holdKey({ jobKey: task.group.jobKey, instance: task.instance }));
+    if (agent !== undefined) nominations.set(task, agent);
+  }
+  return nominations;
 }
 
 function quotaOf(

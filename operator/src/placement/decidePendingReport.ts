@@ -2,7 +2,7 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { brokenConstraint } from './constraints.ts';
-import { type AgentHost, failedCheck, sentenceOf } from './fitChecks.ts';
+import { type AgentHost, countedSentence, failedCheck, sentenceOf } from './fitChecks.ts';
 import { quotaVeto, requestOn } from './quotaChecks.ts';
 import { type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
@@ -191,9 +191,7 @@ function describeAgents(
 }
 
 function describeRow({ nearest: { veto, sentence, host, lacks }, agents }: Row): string {
-  const [singular, plural = singular] = sentence;
-  const counted = agents === 1 ? `1 agent ${singular}` : `${agents} agents ${plural}`;
-  const text = counted.replace('%', () => veto.slice(veto.indexOf(':') + 1));
+  const text = countedSentence(veto, sentence, agents);
   if (lacks === undefined) return text;
   return `${text} (nearest: ${host.agent.id}, which lacks ${amountsText(lacks)})`;
 }

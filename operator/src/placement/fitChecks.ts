@@ -172,7 +172,7 @@ const FIT_CHECKS: readonly FitCheck[] = [
   },
 ];
 
-const POD_LIMIT = 'PodLimitReached';
+export const POD_LIMIT = 'PodLimitReached';
 
 /**
  * Returns why an agent is closed to a task group. A taint closes an agent only for tasks that do
@@ -216,3 +216,16 @@ export function sentenceOf(veto: string): Sentence {
   const sentence = FIT_CHECKS.find(({ sentences }) => code in sentences)?.sentences[code];
   return sentence ?? [`is excluded by ${veto}`, `are excluded by ${veto}`];
 }
+
+/** Returns a veto's sentence about one agent or several, with the veto's detail in place of `%`. */
+export function sentenceAbout(
+  veto: string,
+  [singular, plural = singular]: Sentence,
+  agents = 1,
+): string {
+  return (agents === 1 ? singular : plural).replace('%', () => veto.slice(veto.indexOf(':') + 1));
+}
+
+/** Like `sentenceAbout`, with the number of agents as its subject. */
+export const countedSentence = (veto: string, sentence: Sentence, agents: number): string =>
+  `${agents} ${agents === 1 ? 'agent' : 'agents'} ${sentenceAbout(veto, sentence, agents)}`;

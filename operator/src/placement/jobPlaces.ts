@@ -123,10 +123,13 @@ export class JobPlaces<H extends Host> {
   }
 }
 
-/** Returns the host without the capacity that is held for other tasks. */
+/** Returns the host without the capacity that is held for other tasks, or for later. */
 function withoutHolds(host: Host, holds: readonly CapacityHold[], task: PendingTask): Host {
   return holds
-    .filter((hold) => hold.jobKey !== task.group.jobKey || hold.instance !== task.instance)
+    .filter(
+      ({ jobKey, instance, isPremature = false }) =>
+        isPremature || jobKey !== task.group.jobKey || instance !== task.instance,
+    )
     .reduce(
       (rest, hold) => ({
         ...rest,

@@ -37,6 +37,8 @@ export type QuotaVeto = {
   readonly code: string;
   /** Whether the end of a task can help to lift the veto. */
   readonly isEasedBy: (task: ChargedTask) => boolean;
+  /** True if the task's room would go straight back to a guarantee, given the current usage. */
+  readonly isFutile?: (task: ChargedTask) => boolean;
 } & ({ readonly summary: string } | { readonly sentence: Sentence });
 
 interface QuotaRequest
@@ -116,7 +118,11 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       const { resource, limitOf } = hold;
       const isEasedBy = (task: ChargedTask): boolean =>
         usesUnreserved(task, resource) && (limitOf === undefined || isWithin(task.role, limitOf));
-      return { code: `HeldForGuarantee:${hold.role}`, sentence: HELD, isEasedBy };
+      // Tainted agents keep only a part of a guarantee, so there every task may help.
+      const isFutile = (task: ChargedTask): boolean =>
+        (backing !== 'tainted' || limitOf !== undefined) &&
+        isGuaranteed(use, task, resource, request.role);
+      return { code: `HeldForGuarantee:${hold.role}`, sentence: HELD, isEasedBy, isFutile };
     },
   },
 ];
@@ -125,6 +131,21 @@ const usesUnreserved = (
   { resources, reserved = NO_RESOURCES }: ChargedTask,
   name: string,
 ): boolean => amountOf(resources, name) > amountOf(reserved, name);
+
+/** Whether the task runs within a guarantee that `outsider` has no part in. */
+const isGuaranteed = (
+  { roles, consumed }: QuotaUse,
+  task: ChargedTask,
+  resource: string,
+  outsider: string,
+): boolean =>
+  roles.some(
+    ({ path, guarantees }) =>
+      resource in guarantees &&
+      isWithin(task.role, path) &&
+      !isWithin(outsider, path) &&
+      amountOf(consumed.get(path) ?? NO_RESOURCES, resource) <= amountOf(guarantees, resource),
+  );
 
 const HELD: Sentence = [
   'has free capacity that is guaranteed to role %',

@@ -20,7 +20,13 @@ export function servedHolds({ offers, pending, holds }: ServedInput) {
     const { jobKey, role, resources, revocable } = task.group;
     const hold = byJob.get(jobKey)?.find(({ instance }) => instance === task.instance);
     const offer = hold && byAgent.get(hold.agent)?.find((offered) => offered.role === role);
-    if (hold && offer && fits(resources, offer.resources) && fits(revocable, offer.revocable))
+    if (
+      hold &&
+      !hold.isPremature &&
+      offer &&
+      fits(resources, offer.resources) &&
+      fits(revocable, offer.revocable)
+    )
       served.set(hold, task);
   }
   return served;

@@ -126,7 +126,31 @@ export class Simulation<H extends Host = AgentHost> {
     this.#apply(task, this.hostOn(agent), { by: -1, agent, pod: pod && seenPodOf(pod) });
   }
 
-  /** Reverts the latest `place` or `remove` that was not reverted yet. */
+  /** Adds a task again that `remove` took out. */
+  putBack(task: ExistingTask): void {
+    const { agent, pod } = task;
+    this.#apply(task, this.hostOn(agent), { by: 1, agent, pod: pod && seenPodOf(pod) });
+  }
+
+  /** Adds (1) or removes (-1) a task that room is held for. Its resources are in the hold. */
+  nominate(group: TaskGroup, agent: AgentId, by: 1 | -1): void {
+    const pod = {
+      node: agent,
+      leaving: false,
+      isNominated: true,
+      placement: groupPlacement(group),
+    };
+    const step = { by, agent, pod, jobUid: group.jobUid, restore: () => undefined };
+    this.#steps.push(step);
+    this.#count(step, by);
+  }
+
+  /** Stops updating the context of a group. */
+  forget(group: TaskGroup): void {
+    this.#contexts.delete(group);
+  }
+
+  /** Reverts the latest step that was not reverted yet. */
   undo(): void {
     const step = this.#steps.pop();
     if (step === undefined) return;

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import type { DisruptionBudget, Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import type {
   AdhocJobObject,
   AgentObject,
@@ -20,6 +20,8 @@ export interface World {
   readonly nodes: CacheReader<Node>;
   /** Empty if the operator lacks permission to read namespaces. */
   readonly namespaces: CacheReader<KubeObject>;
+  /** Empty if the operator lacks permission to read PodDisruptionBudgets. */
+  readonly budgets: CacheReader<DisruptionBudget>;
   /** Indexed by `node` (`agentOfPod`) and `jobUid`. */
   readonly pods: CacheReader<Pod>;
   readonly roles: CacheReader<RoleObject>;

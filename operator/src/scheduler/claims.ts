@@ -1,5 +1,5 @@
 import { subtract, sumOf } from '../../../common/model/resources.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
 /** Room on an agent that is promised to one instance. */
@@ -13,12 +13,17 @@ export interface Claim {
 /**
  * Returns the capacity that is held now. What victims still use on the hold's agent is not held
  * yet: the hold grows as they end, so that nothing is charged twice (ADR 4).
+ * `premature` names the holds that are known to wait for their quota.
  */
-export const holdsOf = (claims: readonly Claim[]): readonly CapacityHold[] =>
+export const holdsOf = (
+  claims: readonly Claim[],
+  premature?: ReadonlySet<string>,
+): readonly CapacityHold[] =>
   claims.map(({ hold, victims }) => {
     const here = victims.filter(({ agent }) => agent === hold.agent);
     const used = sumOf(here.map(({ resources }) => resources));
-    const held = { ...hold, resources: subtract(hold.resources, used) };
+    const isPremature = here.length < victims.length || premature?.has(holdKey(hold)) === true;
+    const held = { ...hold, resources: subtract(hold.resources, used), isPremature };
     if (hold.revocable === undefined) return held;
     const borrowed = sumOf(here.map(({ revocable }) => revocable));
     return { ...held, revocable: subtract(hold.revocable, borrowed) };

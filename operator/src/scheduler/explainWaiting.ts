@@ -1,6 +1,5 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { ruleFor } from '../allocator/preemption/rules.ts';
 import type { AllocatorSnapshot } from '../allocator/types.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { allocationsOn, type GatheredSnapshot } from '../capacity/snapshot.ts';
@@ -8,6 +7,7 @@ import { keptAt, kindsOf, type TaskKind } from '../placement/clusterFigures.ts';
 import { decidePendingReport, type PendingReport } from '../placement/decidePendingReport.ts';
 import { gatherSimulation } from '../placement/gather/gatherSimulation.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
+import { ruleFor } from '../placement/preemption/rules.ts';
 import type { Simulation } from '../placement/simulation.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -29,6 +29,8 @@ export interface WaitingGroup {
   readonly sinceMs: number;
   /** The workload's preemption records. */
   readonly preemptions: readonly Preemption[];
+  /** The answer of `PreemptionController.whyNot`. */
+  readonly whyNoPreemption?: string | undefined;
 }
 
 /**
@@ -38,7 +40,7 @@ export interface WaitingGroup {
  */
 export function explainWaiting(
   sources: ClusterSources,
-  { group, sinceMs, preemptions }: WaitingGroup,
+  { group, sinceMs, preemptions, whyNoPreemption }: WaitingGroup,
 ): PendingReport {
   const { world, nowMs } = sources;
   return decidePendingReport(simulate(sources, group, sources.snapshot().snapshot), group, {
@@ -46,7 +48,7 @@ export function explainWaiting(
     whyNotPreempting: () => {
       const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
       const why = whyNotPreempting(role, { sinceMs, nowMs });
-      if (why === undefined) return undefined;
+      if (why === undefined) return whyNoPreemption;
       return decidePendingReport(simulateWithoutVictims(sources, group), group).fits
         ? why
         : undefined;
@@ -79,13 +81,9 @@ function withoutVictims(
   group: TaskGroup,
   { snapshot, ledger }: GatheredSnapshot,
 ): AllocatorSnapshot {
-  const isVictim = (kind: TaskKind): boolean =>
-    ruleFor(group, { ...kind, jobKey: '', terminating: false }) !== undefined;
+  const isVictim = (kind: TaskKind): boolean => ruleFor(group, kind) !== undefined;
   if (!kindsOf(ledger.tasks).some(isVictim)) return snapshot;
-  const tasks = ledger.tasks.filter(
-    (task) =>
-      ruleFor(group, { ...task, jobKey: task.jobKey ?? '', terminating: false }) === undefined,
-  );
+  const tasks = ledger.tasks.filter((task) => task.jobKey === group.jobKey || !isVictim(task));
   const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
   const holds = snapshot.allocations.filter((allocation) => allocation.kind === 'hold');
   return { ...snapshot, allocations: [...staying, ...holds] };

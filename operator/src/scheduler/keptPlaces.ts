@@ -3,10 +3,11 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import { fits } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
 import { roomFor } from '../capacity/roomFor.ts';
 import { allocationsOn } from '../capacity/snapshot.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
+import { POD_LIMIT } from '../placement/fitChecks.ts';
 import type { World } from '../runtime/world.ts';
 import { type Successor, successorOf } from '../tasks/successor.ts';
 import { isCreatedByMezzo, type TaskView, taskViewOf } from '../tasks/taskView.ts';
@@ -21,6 +22,13 @@ const MAX_VACANT_MS = 10_000;
  */
 const MAX_STOPPING_MS = 60_000;
 const MAX_PLACES = 10_000;
+
+/** The successor inherits the old task's Pod slot, and usually its tolerations. */
+const MAY_TAKE_SUCCESSOR: ReadonlySet<string | undefined> = new Set([
+  undefined,
+  'NodeTainted',
+  POD_LIMIT,
+]);
 
 interface KeptPlacesOptions {
   readonly world: Pick<World, 'pods' | 'nodes'>;
@@ -39,7 +47,6 @@ interface Place {
   endedMs?: number;
 }
 
-const slotKey = (jobKey: string, instance: number): string => `${jobKey}#${instance}`;
 const isReplaced = ({ metadata }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.intent] === 'restart';
 
@@ -93,7 +100,7 @@ export class KeptPlaces {
 
   /** Stops keeping the place of an instance. */
   release({ jobKey, instance }: Pick<CapacityHold, 'jobKey' | 'instance'>): void {
-    this.#places.delete(slotKey(jobKey, instance));
+    this.#places.delete(holdKey({ jobKey, instance }));
   }
 
   /** Opens a place for a Pod that an update stops, and closes the place that a new Pod fills. */
@@ -101,7 +108,7 @@ export class KeptPlaces {
     const task = isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
     if (task?.jobKey === undefined) return;
     const { jobKey } = task;
-    const key = slotKey(jobKey, task.instance);
+    const key = holdKey({ jobKey, instance: task.instance });
     if (isReplaced(pod)) {
       const stoppedMs = this.#options.clock.monotonicMs();
       this.#places.set(key, { jobKey, old: task, successor: successorOf(task), stoppedMs });
@@ -134,7 +141,8 @@ export class KeptPlaces {
     const node = this.#options.world.nodes.get({ name: agent });
     // Before its first cycle, a new leader has no figures.
     const figures = node && (allocation.lastFigures(agent) ?? allocation.agent(node));
-    if (figures?.agent.schedulable !== true) return false;
+    if (figures === undefined || !MAY_TAKE_SUCCESSOR.has(figures.agent.unschedulableReason))
+      return false;
     const tasks = figures.ledger.tasks.filter(
       (task) => task.jobKey !== jobKey || task.instance !== instance,
     );

@@ -108,6 +108,7 @@ class Notebook implements Workload {
 
 const workloads: Workloads = {
   get: (key) => notebooks.get(key),
+  version: 0,
   preempting: () =>
     [...notebooks.values()].filter(({ records }) => records.preemptions.some(isOpen)),
 };
@@ -162,6 +163,7 @@ function startLeader() {
     rescind: (offers) => loop.rescind(offers),
     scheduler,
     recorder: events,
+    claims: () => claimsOf(world, workloads),
     transientHolds: new TransientHolds(clock),
     watches: [],
     delayMs: 0,

@@ -21,6 +21,8 @@ export interface Workload<Task extends Demand = Demand> {
   /** The current tier and priority. They also apply to tasks that are already running. */
   readonly tier: Tier;
   readonly priority: number;
+  /** Preemption prefers victims that leave the workload this many ready tasks. */
+  readonly minAvailable?: number | undefined;
 
   /** The tasks that need an agent. Call `WorkloadScheduler.sync` after they change. */
   readonly pending: readonly Task[];
@@ -54,6 +56,8 @@ export interface Workloads {
   get(key: string): Workload | undefined;
   /** Returns the workloads with an open preemption. Every allocation cycle calls it. */
   preempting(): readonly Workload[];
+  /** Changes whenever the tier, priority or `minAvailable` of a workload may have changed. */
+  readonly version: number;
 }
 
 /** A pending task, and the conditions that decide when its launch is attempted. */

@@ -55,7 +55,7 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
     scheduling,
     world: all.world,
     kube: all.kube,
-    workloads: { get: (key) => workloads.get(key), preempting: () => [] },
+    workloads: { get: (key) => workloads.get(key), version: 0, preempting: () => [] },
     clock,
     log: silentLog,
     starts,

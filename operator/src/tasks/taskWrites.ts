@@ -118,11 +118,29 @@ async function evictTask(
     if (order.leavesFirst !== true) await kube.evict(keyOf(task.pod), deletionOf(marked, order));
     return { kind: 'stopped' };
   } catch (error) {
-    if (!isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided')) throw error;
+    if (!isEvictionRefused(error)) throw error;
     if (marked !== undefined) await clearKillReason(kube, marked);
     return { kind: 'blocked', message: missingRight(error.message) };
   }
 }
+
+/** Tries an eviction in a dry run. Returns the answer of the API server if it is a refusal. */
+export async function evictionRefusal(
+  kube: Pick<KubeApi, 'evict'>,
+  { pod }: TaskView,
+): Promise<string | undefined> {
+  try {
+    await kube.evict(keyOf(pod), { dryRun: true });
+    return undefined;
+  } catch (error) {
+    if (isEvictionRefused(error)) return missingRight(error.message);
+    if (isGoneOrReplaced(error)) return undefined;
+    throw error;
+  }
+}
+
+const isEvictionRefused = (error: unknown): error is Error =>
+  isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided');
 
 function deletionOf({ metadata }: Pod, { graceSeconds }: KillTaskOrder): DeleteOptions {
   const { uid, resourceVersion } = metadata;

@@ -1846,9 +1846,9 @@ spec:
                             maxLength: 512
                       x-kubernetes-list-type: atomic
                 preemptions:
-                  description: The most recent preemptions that make room for this job.
+                  description: The open preemptions that make room for this job, and the latest finished ones.
                   type: array
-                  maxItems: 10
+                  maxItems: 100
                   items:
                     type: object
                     required:
@@ -1892,13 +1892,13 @@ spec:
                         type: string
                         maxLength: 128
                       agent:
-                        description: Agent on which the preemption takes place.
+                        description: Agent on which the instance will run.
                         type: string
                         maxLength: 253
                       victims:
-                        description: Pods that are evicted.
+                        description: Pods that are evicted. They may be on other agents.
                         type: array
-                        maxItems: 16
+                        maxItems: 128
                         items:
                           type: object
                           required:

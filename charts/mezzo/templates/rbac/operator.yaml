@@ -30,6 +30,10 @@ rules:
   - apiGroups: [""]
     resources: [nodes, namespaces]
     verbs: [get, list, watch]
+  # Preemption chooses victims whose budgets allow the eviction.
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [list, watch]
   # Publishes mezzo.dev/revocable-cpu and -memory as extended resources.
   - apiGroups: [""]
     resources: [nodes/status]

@@ -28,6 +28,7 @@ export interface GatherOptions {
   readonly world: World;
   readonly snapshot: () => GatheredSnapshot;
   readonly rejectionOf: (jobKey: string) => JobFault | undefined;
+  readonly whyNoPreemption?: (jobKey: string) => string | undefined;
   readonly nowMs: number;
   /** Time since which instances have been pending. Used until the status records it. */
   readonly pendingSinceMs?: number | undefined;
@@ -91,7 +92,12 @@ export function gatherJob<T extends JobObject>(
   const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
   const { world, snapshot, nowMs } = options;
   const cluster = { world, snapshot, nowMs, coming: options.lateCreates.coming };
-  const waiting = { group, sinceMs: pendingSinceMs, preemptions: status.preemptions ?? [] };
+  const waiting = {
+    group,
+    sinceMs: pendingSinceMs,
+    preemptions: status.preemptions ?? [],
+    whyNoPreemption: options.whyNoPreemption?.(group.jobKey),
+  };
   const late = comingOf(options.lateCreates, group.jobUid);
   const placed = [...tasks, ...late.coming];
   const mayWait = fault === undefined && mayExplain(object, placed, options.nowMs - pendingSinceMs);

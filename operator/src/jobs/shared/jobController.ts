@@ -14,6 +14,7 @@ import { writeStatus } from '../../runtime/statusWriter.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
+import type { PreemptionController } from '../../scheduler/preemption/preemptionController.ts';
 import type { WorkloadScheduler } from '../../scheduler/workloadScheduler.ts';
 import { graceSecondsOf } from '../../tasks/buildTaskPod.ts';
 import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
@@ -50,6 +51,7 @@ export interface JobContext {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly scheduler: WorkloadScheduler;
+  readonly preemption: Pick<PreemptionController, 'whyNot'>;
   readonly workloads: JobWorkloads;
   readonly snapshot: GatherOptions['snapshot'];
   readonly retentionMs: number;
@@ -197,17 +199,15 @@ const REST_FACTOR = 4;
 /** Interval at which a deleted job's Pods are checked. */
 const ORPHAN_CHECK_MS = 30_000;
 
-async function reconcileJob<T extends JobObject>(
-  options: JobControllerOptions<T>,
-  object: T,
+function gatherOptions(
+  options: JobContext,
+  jobKey: string,
   forbidden: JobFault | undefined,
-  kept: string | undefined,
-): Promise<WorkResult> {
-  const prepared = await prepare(options, object, forbidden);
-  const jobKey = jobKeyOf(options.kind, object.metadata.namespace ?? '', object.metadata.name);
-  const gather = {
+): GatherOptions {
+  return {
     world: options.world,
     snapshot: options.snapshot,
+    whyNoPreemption: (key: string) => options.preemption.whyNot(key),
     rejectionOf: (key: string) => options.scheduler.rejectionOf(key) ?? forbidden,
     nowMs: options.clock.nowMs(),
     // The status may be written seconds later.
@@ -216,6 +216,17 @@ async function reconcileJob<T extends JobObject>(
     retentionMs: options.retentionMs,
     lateCreates: options.lateCreates,
   };
+}
+
+async function reconcileJob<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  object: T,
+  forbidden: JobFault | undefined,
+  kept: string | undefined,
+): Promise<WorkResult> {
+  const prepared = await prepare(options, object, forbidden);
+  const jobKey = jobKeyOf(options.kind, object.metadata.namespace ?? '', object.metadata.name);
+  const gather = gatherOptions(options, jobKey, forbidden);
   const fromMs = options.clock.monotonicMs();
   const facts = gatherJob<T>(options.kind, object, gather, prepared);
   const plan = withDropped(

@@ -4,6 +4,8 @@ import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import type { CacheReader } from '../../runtime/cache.ts';
+import { isSpecChange } from '../../runtime/controller.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
 import { isOpen } from '../../scheduler/preemption/records.ts';
@@ -44,9 +46,16 @@ export function findJob(world: World, jobKey: string): JobObject | undefined {
 export class JobWorkloads implements Workloads {
   readonly #options: JobWorkloadsOptions;
   readonly #pending = new Map<string, readonly JobDemand[]>();
+  version = 0;
 
   constructor(options: JobWorkloadsOptions) {
     this.#options = options;
+    for (const kind of JOB_KINDS) {
+      const jobs: CacheReader<JobObject> = options.world[KINDS[kind].cache];
+      jobs.subscribe((event) => {
+        if (isSpecChange(event)) this.version += 1;
+      });
+    }
   }
 
   setPending(jobKey: string, pending: readonly JobDemand[]): void {
@@ -80,6 +89,7 @@ export class JobWorkloads implements Workloads {
       role: rolePath(spec.role),
       tier: spec.tier ?? 'preemptible',
       priority: spec.priority ?? 0,
+      minAvailable: 'sla' in spec ? spec.sla?.minAvailable : undefined,
       // The instances of a deleted job must not start for a new job with the same name.
       pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
       buildPod: ({ podInput }) => buildTaskPod(podInput()),

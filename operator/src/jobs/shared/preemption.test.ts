@@ -12,7 +12,7 @@ import {
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { PodPlaces } from '../../capacity/podPlaces.ts';
+import { Candidates } from '../../placement/preemption/candidates.ts';
 import { holdsOf } from '../../scheduler/claims.ts';
 import { claimsOf } from '../../scheduler/preemption/records.ts';
 import { JobWorkloads } from './jobWorkloads.ts';
@@ -180,8 +180,8 @@ test("evicts no task from an agent where another Pod's anti-affinity excludes th
   await operator.set.preemption.consider();
   expect(records()).toEqual([]);
   await operator.reconcile('serviceJob', 'apps/vip');
-  expect(job('vip').status?.pending?.summary).toBe(
-    `the only agent does not fit; 1 agent has a Pod whose podAntiAffinity excludes this task from its ${hostname}`,
+  expect(job('vip').status?.pending?.summary).toContain(
+    `preemption would not help: even without the tasks that it may preempt, 1 agent has a Pod whose podAntiAffinity excludes this task from its ${hostname}`,
   );
   all.api.delete(PODS, { name: 'shy', namespace: 'apps' }, { gracePeriodSeconds: 0 });
   await operator.set.preemption.consider();
@@ -278,7 +278,7 @@ describe('a preemption', () => {
     const victims = podsOf('batch').filter((pod) => pod.metadata.deletionTimestamp !== undefined);
     expect(victims).toHaveLength(1);
     await die(victims[0] as Pod);
-    await operator.reconcile('preemption', VIP);
+    await operator.set.preemption.consider();
     await runAll('batch', 'vip');
     expect(podsOf('vip')).toHaveLength(1);
   });
@@ -352,16 +352,13 @@ describe('instances that cannot run', () => {
     await runAll('vip');
     await clock.advance(2_000);
   }
-  /**
-   * Runs one pass and counts its agent evaluations. Each evaluation reads the agent's Pod limit
-   * once.
-   */
-  async function verdictsOfPass(): Promise<number> {
-    const left = jest.spyOn(PodPlaces.prototype, 'left');
+  /** Runs one pass and counts its decisions. */
+  async function decisionsOfPass(): Promise<number> {
+    const search = jest.spyOn(Candidates.prototype, 'promisingAgents');
     await operator.set.preemption.consider();
-    const verdicts = left.mock.calls.length;
-    left.mockRestore();
-    return verdicts;
+    const decisions = search.mock.calls.length;
+    search.mockRestore();
+    return decisions;
   }
   const nowhere = { constraints: [{ attribute: 'rack', operator: 'Exists' }] };
 
@@ -379,18 +376,24 @@ describe('instances that cannot run', () => {
       await runAll('first');
       await backlog([stuck]);
       expect(operator.set.scheduler.waiting()).toHaveLength(51);
-      // Two groups on two agents.
-      expect(await verdictsOfPass()).toBeLessThanOrEqual(4);
+      expect(await decisionsOfPass()).toBe(2);
       expect(records()).toHaveLength(1);
     },
   );
 
-  test('are evaluated over several passes when the number of jobs exceeds the budget of one pass', async () => {
-    await backlog(range(120).map((at) => spec(1, 'production', String(100 + at))));
-    expect(await verdictsOfPass()).toBe(100);
-    expect(records()).toEqual([]);
-    expect(await verdictsOfPass()).toBe(100);
-    expect(records()).toHaveLength(1);
+  test('are evaluated again only after a change that could help them', async () => {
+    all.node('node-2', { cpu: '8', memory: '8Gi', pods: '20' });
+    all.make(SERVICE_JOBS, 'first', spec(1, 'production', '8', { priority: 9 }));
+    await runAll('first');
+    await backlog([spec(1, 'production', '100'), spec(1, 'production', '8')]);
+    await operator.set.preemption.consider();
+    await operator.set.preemption.consider();
+    expect(await decisionsOfPass()).toBe(0);
+    all.api.patch(SERVICE_JOBS, { name: 'first', namespace: 'apps' }, 'merge', {
+      spec: { priority: 1 },
+    });
+    expect(await decisionsOfPass()).toBe(1);
+    expect(records('stuck-1')).toHaveLength(1);
   });
 
   test("do not block other jobs when their job's status cannot be written", async () => {
@@ -469,14 +472,17 @@ describe('(describe) an interrupted preemption', () => {
     expect(podsOf('batch').flatMap((pod) => pod.metadata.deletionTimestamp ?? [])).toEqual([]);
     expect(job('batch').status?.preempted ?? []).toEqual([]);
     expect(operator.events.lines.join('\n')).toMatch(
-      /vip: Warning PreemptionBlocked: apps\/batch-.* disruption budget/,
+      /vip: Warning PreemptionBlocked: preemption is blocked by PodDisruptionBudget apps\/batch/,
     );
+    await operator.reconcile('serviceJob', 'apps/vip');
+    expect(job('vip').status?.pending?.summary).toContain('PodDisruptionBudget apps/batch');
     allow(1);
+    await operator.set.preemption.consider();
     await operator.reconcile('preemption', VIP);
     expect(podsOf('batch').flatMap((pod) => pod.metadata.deletionTimestamp ?? [])).toHaveLength(1);
     expect(job('batch').status?.preempted).toHaveLength(1);
   });
-  test('leaves the victim running if the eviction fails with HTTP 500 because two PodDisruptionBudgets cover the victim', async () => {
+  test('leaves the victim running if two PodDisruptionBudgets cover it', async () => {
     await fullNode();
     const both = { selector: { matchLabels: { [LABEL.job]: 'batch' } } };
     for (const name of ['a', 'b'])
@@ -488,7 +494,7 @@ describe('(describe) an interrupted preemption', () => {
     await operator.reconcile('preemption', VIP);
     expect(podsOf('batch').flatMap((pod) => pod.metadata.deletionTimestamp ?? [])).toEqual([]);
     expect(operator.events.lines.join('\n')).toMatch(
-      /vip: Warning PreemptionBlocked: apps\/batch-.*more than one PodDisruptionBudget/,
+      /vip: Warning PreemptionBlocked: .*more than one PodDisruptionBudget/,
     );
   });
   test('keeps its held capacity for the same instance after an operator crash', async () => {
@@ -504,6 +510,18 @@ describe('(describe) an interrupted preemption', () => {
     await operator.reconcile('preemption', VIP);
     expect(records()[0]?.phase).toBe('Completed');
   });
+});
+
+test('forty instances get their victims in one pass and one write', async () => {
+  all.node('node-2', { cpu: '4', memory: '8Gi', pods: '20' });
+  all.make(SERVICE_JOBS, 'batch', spec(40, 'preemptible', '200m'));
+  await runAll('batch');
+  all.make(SERVICE_JOBS, 'vip', spec(40, 'production', '200m'));
+  await runAll('vip');
+  await clock.advance(2_000);
+  await operator.set.preemption.consider();
+  await operator.reconcile('preemption', VIP);
+  expect(podsOf('batch').filter((pod) => pod.metadata.deletionTimestamp)).toHaveLength(40);
 });
 
 describe('a preemption is abandoned', () => {
@@ -524,6 +542,41 @@ describe('a preemption is abandoned', () => {
       [],
     );
     expect(phases).toEqual(['Intended', 'Abandoned']);
+  });
+  test.each<[string, string, () => Promise<unknown>]>([
+    ['its victim does not end', 'has too little cpus free', () => clock.advance(50_000)],
+    [
+      'its agent is cordoned',
+      'is cordoned',
+      async () =>
+        all.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } }),
+    ],
+  ])('when %s, and the instance preempts elsewhere', async (_when, reason, change) => {
+    await begun();
+    await operator.reconcile('preemption', VIP);
+    all.node('node-2', { cpu: '1', memory: '8Gi', pods: '20' });
+    all.pod(taskPod({ job: 'other', agent: 'node-2', status: RUNNING, tier: 'preemptible' }));
+    await change();
+    await operator.set.preemption.consider();
+    expect(records()).toMatchObject([
+      { phase: 'Abandoned', message: `instance 0 cannot start on node-1, which ${reason}` },
+      { phase: 'Intended' },
+    ]);
+  });
+  test('when a budget refuses the eviction after all, and another victim is chosen', async () => {
+    await begun();
+    const [first] = records()[0]?.victims ?? [];
+    const instance = podsOf('batch').find(({ metadata }) => metadata.uid === first?.uid)?.metadata
+      .labels?.[LABEL.instance];
+    const selector = { matchLabels: { [LABEL.instance]: instance } };
+    all.api.create(DISRUPTION_BUDGETS, {
+      metadata: { name: 'late', namespace: 'apps' },
+      spec: { selector },
+    } as KubeObject);
+    await operator.reconcile('preemption', VIP);
+    await operator.set.preemption.consider();
+    expect(records().map(({ phase }) => phase)).toEqual(['Abandoned', 'Intended']);
+    expect(records()[1]?.victims).not.toContainEqual(first);
   });
   test("when the capacity is still unused three minutes after the victims' grace period ends", async () => {
     await begun();

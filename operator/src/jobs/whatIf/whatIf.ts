@@ -1,4 +1,4 @@
-import { type AgentId, JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
 import type {
   JobFault,
   PendingTask,
@@ -7,13 +7,13 @@ import type {
 } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { Allocation } from '../../allocator/types.ts';
 import { type KeptRoom, keptForUpdates } from '../../capacity/keptRoom.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
 import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
+import type { Decision } from '../../placement/preemption/decidePreemption.ts';
 import type { Simulation } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
 import { preemptsFromMs } from '../../scheduler/mayPreempt.ts';
@@ -100,15 +100,23 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   }));
   if (next === undefined) return { ...counts, starts, ...whyNot };
   const fromMs = preemptsFromMs(roles.roleOf.get(group.role), nowMs);
+  if (fromMs === undefined) return { ...counts, starts, ...whyNot };
+  const decision = options.preemption.propose(next.group, agents);
+  const why =
+    hidesOtherNamespaces && decision.noPlan?.isBlocked
+      ? { ...decision, noPlan: { ...decision.noPlan, why: BLOCKED } }
+      : decision;
   return {
     ...counts,
     starts,
     ...whyNot,
-    ...(fromMs === undefined
-      ? {}
-      : preemptionFor(options, { next, agents, delayMs: fromMs - nowMs })),
+    ...withPreemption(whyNot.why, why, (fromMs - nowMs) / 1000),
   };
 }
+
+/** Replaces a reason that may name objects of other namespaces. */
+const BLOCKED =
+  'preemption is blocked, because the tasks that could make room may not be evicted now';
 
 /**
  * Returns the error message to show. The `NamespaceNotAllowed` message lists the role's namespaces,
@@ -207,33 +215,18 @@ function hideOtherNamespaces(kept: readonly KeptRoom[], namespace: string): read
   ];
 }
 
-const allocationOf = (agent: AgentId, group: TaskGroup): Allocation => ({
-  agent,
-  framework: JOBS_FRAMEWORK,
-  role: group.role,
-  resources: group.resources,
-  revocable: group.revocable,
-  tier: group.tier,
-  kind: 'task',
-});
-
-function preemptionFor(
-  { preemption }: WhatIfOptions,
-  of: {
-    readonly next: PendingTask;
-    readonly agents: readonly AgentId[];
-    readonly delayMs: number;
-  },
-): Pick<WhatIf, 'preempts'> {
-  const placed = of.agents.map((agent) => allocationOf(agent, of.next.group));
-  const plan = preemption.propose(of.next, placed);
-  if (plan.kind === 'none') return {};
-  return {
-    preempts: {
-      agent: plan.agent,
-      afterSeconds: of.delayMs / 1000,
-      victims: plan.victims.map(({ podKey, jobKey, role }) => ({ pod: podKey, job: jobKey, role })),
-      offers: plan.rescind.length,
-    },
-  };
+/** Adds the preemption that the next instance would start, or the reason why it would start none. */
+function withPreemption(
+  why: string | undefined,
+  { plans: [plan], noPlan }: Decision,
+  afterSeconds: number,
+): Pick<WhatIf, 'why' | 'preempts'> {
+  if (plan === undefined) return why && noPlan ? { why: `${why}; ${noPlan.why}` } : {};
+  if (plan.victims.length + plan.rescind.length === 0) return {};
+  const victims = plan.victims.map(({ key, jobKey, framework, role }) => ({
+    pod: key,
+    job: jobKey ?? `Framework//${framework}`,
+    role,
+  }));
+  return { preempts: { agent: plan.agent.id, afterSeconds, victims, offers: plan.rescind.length } };
 }

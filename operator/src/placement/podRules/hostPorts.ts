@@ -35,6 +35,10 @@ export class HostPorts {
     );
   }
 
+  conflictsWith({ placement }: SeenPod): boolean {
+    return placement.hostPorts.some((used) => this.#wanted.some((port) => isSamePort(used, port)));
+  }
+
   /** Why the Pod cannot run on a node; undefined when it can. */
   faultOn({ name }: SeenNode): string | undefined {
     const taken = this.#takenOn(name);

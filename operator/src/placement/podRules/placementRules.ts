@@ -86,6 +86,13 @@ export class PlacementRules {
     );
   }
 
+  /** Whether another Pod causes a fault on the nodes near it. */
+  conflictsWith(pod: SeenPod): boolean {
+    return [this.#ports, this.#spreading, this.#affinity].some(
+      (rule) => rule?.conflictsWith(pod) === true,
+    );
+  }
+
   /** Scores a node for the Pod, ignoring other Pods. Higher is better. */
   nodePoints(name: string): number {
     const node = this.#node(name);

@@ -43,12 +43,12 @@ export class PodAffinity {
     this.#changeAverse(pod, by);
   }
 
-  #changeMeant({ node: name, placement: pod }: SeenPod, by: 1 | -1): void {
+  #changeMeant({ node: name, placement: pod, isNominated = false }: SeenPod, by: 1 | -1): void {
     const { podAffinity, podAntiAffinity } = this.#placement;
     if (podAffinity.length + podAntiAffinity.length === 0) return;
     const node = this.#cluster.node(name);
     if (node === undefined) return;
-    if (this.#meansAll(podAffinity, pod))
+    if (!isNominated && this.#meansAll(podAffinity, pod))
       for (const term of podAffinity) this.#wanted.change(term.topologyKey, node, by);
     for (const term of podAntiAffinity)
       if (this.#means(term, pod)) this.#shunned.change(term.topologyKey, node, by);
@@ -60,6 +60,14 @@ export class PodAffinity {
     if (node === undefined) return;
     for (const term of pod.podAntiAffinity)
       if (this.#means(term, this.#placement)) this.#averse.change(term.topologyKey, node, by);
+  }
+
+  /** Whether the anti-affinity of either Pod selects the other. */
+  conflictsWith({ placement: other }: SeenPod): boolean {
+    return (
+      this.#placement.podAntiAffinity.some((term) => this.#means(term, other)) ||
+      other.podAntiAffinity.some((term) => this.#means(term, this.#placement))
+    );
   }
 
   /** Returns why the Pod cannot run on a node; undefined if it can. */

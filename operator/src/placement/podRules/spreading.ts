@@ -29,6 +29,14 @@ export class Spreading {
     for (const rule of this.#rules) rule.change(pod, by);
   }
 
+  /** Whether one of the constraints counts the other Pod. */
+  conflictsWith({ placement: { namespace, labels } }: SeenPod): boolean {
+    const own = this.#placement;
+    return (
+      namespace === own.namespace && own.spread.some(({ selector }) => selects(selector, labels))
+    );
+  }
+
   /** Why the Pod cannot run on a node; undefined when it can. */
   faultOn(node: SeenNode): string | undefined {
     for (const rule of this.#rules)

@@ -29,10 +29,10 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   record: Preemption,
   { nowMs, placedOn, isNeeded, victims }: StepFacts<Victim>,
 ): Step<Victim> {
-  const finish = (phase: 'Completed' | 'Abandoned', outcome: string): Step<Victim> => {
-    const message = `instance ${record.instance} ${outcome}`;
-    return { evict: [], next: { ...record, phase, finishedAt: isoTime(nowMs), message } };
-  };
+  const finish = (phase: 'Completed' | 'Abandoned', outcome: string): Step<Victim> => ({
+    evict: [],
+    next: finished(record, phase, outcome, nowMs),
+  });
   if (placedOn !== undefined) return finish('Completed', `was placed on ${placedOn}`);
   if (!isNeeded) return finish('Abandoned', 'is no longer needed');
   // The time limit for using the freed capacity starts when the victims' grace period ends.
@@ -46,4 +46,15 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
     evict: victims.filter((victim) => !victim.deleting),
     next: { ...record, phase: victims.length === 0 ? 'Held' : 'Evicting' },
   };
+}
+
+/** Ends a preemption. `outcome` completes a sentence about its instance. */
+export function finished(
+  record: Preemption,
+  phase: 'Completed' | 'Abandoned',
+  outcome: string,
+  nowMs: number,
+): Preemption {
+  const message = `instance ${record.instance} ${outcome}`.slice(0, 1024);
+  return { ...record, phase, finishedAt: isoTime(nowMs), message };
 }

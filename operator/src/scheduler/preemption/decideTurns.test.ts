@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { type Contender, decideBudget, decideTurns, queuesOf } from './decideTurns.ts';
+import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
 
-function contender(job: string, more: Partial<TaskGroup> = {}, mayEvict = true): Contender {
+function contender(job: string, more: Partial<TaskGroup> = {}): Contender {
   const group: TaskGroup = {
     jobKey: job,
     jobUid: job,
@@ -16,7 +16,7 @@ function contender(job: string, more: Partial<TaskGroup> = {}, mayEvict = true):
     ...more,
   };
   const task = { group, instance: 0, generation: 0, podName: job, sinceMs: 0 };
-  return { tasks: [task], queues: queuesOf(group, mayEvict) };
+  return { tasks: [task], queues: queuesOf(group) };
 }
 
 /** Returns the jobs that each pass evaluates. */
@@ -45,10 +45,6 @@ test.each<[string, Contender[]]>([
     'of its role with equal requirements',
     backlog((job) => contender(job, { tier: 'preemptible', priority: 9 })),
   ],
-  [
-    'that may evict nothing',
-    backlog((job) => contender(job, { tier: 'preemptible', role: rolePath(job) }, false)),
-  ],
 ])(
   'a job is evaluated in every pass, even when there are 500 more urgent jobs %s',
   (_which, stuck) => {
@@ -67,8 +63,4 @@ test('jobs that were last evaluated in the same pass are evaluated in order of u
     ['high', 'low'],
     ['high', 'low'],
   ]);
-});
-
-test('a pass makes fewer decisions in a larger cluster, but always at least five', () => {
-  expect([0, 250, 1_000, 5_000, 100_000].map(decideBudget)).toEqual([100, 100, 25, 5, 5]);
 });

@@ -16,15 +16,19 @@ export interface Contender {
 /** For each queue, the number of the last pass that evaluated one of the queue's groups. */
 export type LastTurns = ReadonlyMap<string, number>;
 
-/**
- * Returns the nested queues in which a group waits, outermost first: tier, role, requirements, job.
- * For a group that may not evict any task, preemption can only rescind offers. Such groups get
- * separate queues, because a full cluster has many of them.
- */
-export function queuesOf(group: TaskGroup, mayEvict: boolean): readonly string[] {
+const known = new WeakMap<TaskGroup, readonly string[]>();
+
+/** Returns the nested queues in which a group waits, outermost first: tier, role, requirements, job. */
+export function queuesOf(group: TaskGroup): readonly string[] {
+  const queues = known.get(group) ?? readQueues(group);
+  known.set(group, queues);
+  return queues;
+}
+
+function readQueues(group: TaskGroup): readonly string[] {
   const { tier, role, priority, resources, constraints, placement, jobKey } = group;
   const requirements = shortHash(JSON.stringify([priority, resources, constraints, placement]), 8);
-  const path = [`${tier} ${mayEvict}`, role, requirements, jobKey];
+  const path = [tier, role, requirements, jobKey];
   return path.map((_part, depth) => path.slice(0, depth + 1).join(' '));
 }
 
@@ -61,18 +65,4 @@ function alternate<T>(lists: readonly (readonly T[])[]): readonly T[] {
   for (const list of lists)
     for (const [round, item] of list.entries()) (rounds[round] ??= []).push(item);
   return rounds.flat();
-}
-
-/** Budget of agent and task visits for one pass. Each decision visits all agents and tasks. */
-const VISITS_PER_PASS = 25_000;
-const MIN_DECISIONS = 5;
-const MAX_DECISIONS = 100;
-
-/**
- * Returns the maximum number of decisions in one pass. `clusterSize` is the number of agents plus
- * running tasks.
- */
-export function decideBudget(clusterSize: number): number {
-  const affordable = Math.floor(VISITS_PER_PASS / clusterSize);
-  return Math.min(MAX_DECISIONS, Math.max(MIN_DECISIONS, affordable));
 }

@@ -1,224 +1,189 @@
-import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { isEmpty, type Resources, sumOf } from '../../../../common/model/resources.ts';
-import { clusterRoomOf } from '../../allocator/guaranteeCheck.ts';
-import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import { ruleFor } from '../../allocator/preemption/rules.ts';
-import type {
-  PreemptionAgent,
-  PreemptionInput,
-  RunningTask,
-} from '../../allocator/preemption/types.ts';
-import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
-import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
-import type { PodPlaces } from '../../capacity/podPlaces.ts';
-import { roomFor } from '../../capacity/roomFor.ts';
-import {
-  allocationsOn,
-  type GatheredSnapshot,
-  holdAllocation,
-  openHolds,
-} from '../../capacity/snapshot.ts';
-import { attributesIn } from '../../placement/clusterFigures.ts';
-import type { AgentHost } from '../../placement/fitChecks.ts';
-import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
-import { Simulation, type SimulationInput } from '../../placement/simulation.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
+import { podLimitOf } from '../../capacity/podPlaces.ts';
+import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { keptAt } from '../../placement/clusterFigures.ts';
+import { Budgets } from '../../placement/preemption/budgets.ts';
+import { isReachable, type PreemptionState } from '../../placement/preemption/candidates.ts';
+import { expectEnd } from '../../placement/preemption/decidePreemption.ts';
+import { Forecast } from '../../placement/preemption/forecast.ts';
+import { type Obstacle, obstacleOn } from '../../placement/preemption/obstacle.ts';
+import { isServing, type Standing, VictimOrder } from '../../placement/preemption/victimOrder.ts';
+import { type QuotaUse, quotaUseOf } from '../../placement/quotaChecks.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
+import type { World } from '../../runtime/world.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import type { Claim } from '../claims.ts';
+import type { Workloads } from '../workload.ts';
 
-/**
- * Returns a function that checks whether a group may evict at least one running task.
- * The function stores only the lowest priority of each role and tier, so each call takes constant
- * time.
- */
-export function evictionCheck(
-  tasks: readonly TaskView[],
-  rankOf: (task: TaskView) => Rank,
-): (group: TaskGroup) => boolean {
-  const lowest = new Map<string, Parameters<typeof ruleFor>[1]>();
-  for (const task of tasks) {
-    if (task.deleting) continue;
-    const rank = rankOf(task);
-    const key = `${rank.tier} ${task.role}`;
-    if (rank.priority < (lowest.get(key)?.priority ?? Number.POSITIVE_INFINITY))
-      lowest.set(key, { ...rank, role: task.role, jobKey: '', terminating: false });
-  }
-  const belowProduction = [...lowest.values()].find(({ tier }) => tier !== 'production');
-  return (group) =>
-    [belowProduction, lowest.get(`${group.tier} ${group.role}`)].some(
-      (task) => task !== undefined && ruleFor(group, task) !== undefined,
-    );
+export interface PreemptionSources {
+  readonly world: World;
+  readonly clock: Clock;
+  readonly workloads: Workloads;
+  readonly allocation: Pick<AllocationState, 'snapshot' | 'offers' | 'cluster' | 'unspent'>;
+  /** All room that is promised: by preemptions, by updates, and after rescinded offers. */
+  readonly claims: () => readonly Claim[];
+}
+
+export interface GatheredState extends PreemptionState {
+  /** The holds whose instance will not be able to start on their agent, with the reason. */
+  readonly broken: ReadonlyMap<CapacityHold, Pick<Obstacle, 'code' | 'sentence'>>;
+  /** The holds whose instance is within its quota only after the end of other tasks. */
+  readonly premature: readonly CapacityHold[];
 }
 
 /**
- * Builds the input of the preemption decision for one waiting task.
- * Open preemptions count as completed: their victims are gone and their capacity is held. Otherwise
- * two waiting tasks could choose the same victim.
+ * Builds the state from which preemptions are decided. Leaving tasks count as gone, and each claim
+ * that can still be met counts as a running task.
+ * `refused` holds the API server's recent refusals of evictions, by Pod uid.
  */
 export function gatherPreemption(
-  task: PendingTask,
-  gathered: GatheredSnapshot,
-  {
-    offers,
-    claims,
-    places,
-    cluster,
-    refusedBy,
-    rankOf,
-  }: FitSources & {
-    readonly offers: readonly OutstandingOffer[];
-    readonly claims: readonly Claim[];
-    /** The number of additional Pods that each agent accepts. */
-    readonly places: Pick<PodPlaces, 'left'>;
-    /**
-     * Returns the current tier and priority of a running task's job. The task's Pod has only the
-     * values from when it was created.
-     */
-    readonly rankOf: (task: TaskView) => Rank;
-  },
-): PreemptionInput {
-  const { ledger } = gathered;
-  const doomed = new Set(claims.flatMap((claim) => claim.victims.map((victim) => victim.key)));
-  const open = openHolds(
-    claims.map((claim) => claim.hold),
-    ledger.tasks,
-  );
-  const snapshot = {
-    ...gathered.snapshot,
-    allocations: [
-      ...gathered.snapshot.allocations.filter((allocation) => allocation.kind !== 'hold'),
-      ...open.map(holdAllocation),
-    ],
-  };
-  const allocationsOf = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
-  const offersOf = Map.groupBy(offers, (offer) => offer.agent);
-  const eligible = allowedAgents(task.group, gathered, { cluster, refusedBy });
-  const { jobKey, role, tier, priority, resources } = task.group;
-  return {
-    candidate: {
-      jobKey,
-      instance: task.instance,
-      role,
-      tier,
-      priority,
-      resources: withPlace(resources),
-    },
-    agents: eligible.map((agent) =>
-      withPlaces(
-        preemptionAgent(
-          agent,
-          role,
-          allocationsOf.get(agent.id) ?? [],
-          offersOf.get(agent.id) ?? [],
-        ),
-        Math.min(places.left(agent.id), MAX_PLACES),
-        open.filter((hold) => hold.agent === agent.id).length,
-      ),
-    ),
-    tasks: ledger.tasks.map((running) => ({
-      ...runningTask(running, doomed.has(running.key)),
-      ...rankOf(running),
-    })),
-    quota: consumptionWithoutOffers(snapshot),
-    ...roomIn(
-      snapshot,
-      ledger.tasks.filter((running) => !running.deleting && !doomed.has(running.key)),
-      open,
-    ),
-  };
+  sources: PreemptionSources,
+  refused: ReadonlyMap<string, string>,
+): GatheredState {
+  const { world, allocation, clock } = sources;
+  const gathered = allocation.snapshot();
+  const nowMs = clock.nowMs();
+  const forecast = forecastOf(sources, gathered);
+  const order = new VictimOrder(forecast, gathered.snapshot.roles, standingsIn(sources));
+  const state = { forecast, order, budgets: new Budgets(world.budgets.list(), refused) };
+  const all = sources.claims();
+  const unspent = new Set(allocation.unspent(all.map(({ hold }) => hold)));
+  const claims = all.filter(({ hold }) => unspent.has(hold));
+  for (const task of [...leavingTasks(world, nowMs), ...claims.flatMap(({ victims }) => victims)])
+    if (willEnd(forecast, task, nowMs)) expectEnd(state, task);
+  const broken = new Map<CapacityHold, Pick<Obstacle, 'code' | 'sentence'>>();
+  const premature: CapacityHold[] = [];
+  const groups = new Set<TaskGroup>();
+  for (const { hold } of claims) {
+    const agent = forecast.agents.get(hold.agent);
+    const pending = pendingGroupOf(sources.workloads, hold);
+    const obstacle = agent ? pending && obstacleOn(forecast, pending, agent) : AGENT_GONE;
+    if (obstacle !== undefined) broken.set(hold, obstacle);
+    if (agent === undefined || obstacle !== undefined) continue;
+    const group = pending ?? groupOfHold(sources.workloads, hold);
+    if (forecast.awaitsQuota(agent, group)) premature.push(hold);
+    forecast.place(group, agent);
+    groups.add(group);
+  }
+  for (const group of groups) forecast.forget(group);
+  return { ...state, broken, premature };
 }
 
-type FitSources = Required<Pick<SimulationInput<AgentHost>, 'cluster' | 'refusedBy'>>;
+const AGENT_GONE = { code: 'AgentGone', sentence: ['no longer exists'] } as const;
 
-/**
- * The checks that an agent must pass before victims are chosen. Resources and the Pod limit are
- * checked while choosing victims, because evictions free both.
- */
-const CHECKS_BEFORE_EVICTION = checksReading('agent', 'otherPods');
+/** Room that a terminating task frees later than this is not waited for. */
+const MAX_WAIT_MS = 120_000;
 
-/** Returns the agents on which the task could run if they had enough free resources. */
-function allowedAgents(
-  group: TaskGroup,
-  { ledger, snapshot }: GatheredSnapshot,
-  sources: FitSources,
-): readonly AllocatorAgent[] {
-  const context = new Simulation({
-    ...sources,
-    hosts: [],
-    attributesOf: attributesIn(snapshot),
-    agentsOfJob: (uid) =>
-      ledger.tasks.filter((task) => task.jobUid === uid).map((task) => task.agent),
-  }).contextOf(group);
-  return snapshot.agents.filter((agent) => {
-    const host = { agent, role: group.role, resources: agent.total, revocable: agent.revocable };
-    return failedCheck(host, context, CHECKS_BEFORE_EVICTION) === undefined;
+/** Returns the terminating tasks whose room is worth waiting for. */
+export function leavingTasks({ pods }: World, nowMs: number): readonly TaskView[] {
+  return pods.byIndex(TERMINATING, TERMINATING).flatMap((pod) => {
+    const { deletionTimestamp, annotations } = pod.metadata;
+    const isSoon =
+      (timeOf(deletionTimestamp) ?? 0) - nowMs <= MAX_WAIT_MS ||
+      annotations?.[ANNOTATION.preemptedBy] !== undefined;
+    return (isSoon && !isStuckTerminating(pod, nowMs) && chargedTaskOf(pod)) || [];
   });
 }
 
-/** Models the Pod count as an additional resource, because kubelets have a Pod limit. */
-const PLACE = 'pods';
-const MAX_PLACES = 1_000;
-const withPlace = (amounts: Resources): Resources => ({ ...amounts, [PLACE]: 1 });
+const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
+  !isStuckTerminating(task.pod, nowMs) &&
+  isReachable(forecast.agents.get(task.agent)) &&
+  forecast.tasksOn(task.agent).includes(task);
 
-function withPlaces(agent: PreemptionAgent, left: number, held: number): PreemptionAgent {
-  return {
-    ...agent,
-    total: { ...agent.total, [PLACE]: MAX_PLACES },
-    free: { ...agent.free, [PLACE]: Math.max(0, left) },
-    heldForOthers: { ...agent.heldForOthers, [PLACE]: held },
+function forecastOf(
+  { world, allocation, clock }: PreemptionSources,
+  gathered: GatheredSnapshot,
+): Forecast {
+  const { ledger, snapshot } = gathered;
+  const tasksOf = (jobUid: string) => world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
+  let byJob: ReadonlyMap<string | undefined, readonly TaskView[]> | undefined;
+  return new Forecast({
+    agents: snapshot.agents,
+    tasks: ledger.tasks,
+    quota: quotaOf(gathered, world),
+    cluster: allocation.cluster(),
+    agentsOfJob(jobUid) {
+      byJob ??= Map.groupBy(ledger.tasks, (task) => task.jobUid);
+      return byJob.get(jobUid)?.map(({ agent }) => agent) ?? [];
+    },
+    refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
+    places: {
+      left(agent) {
+        const node = world.nodes.get({ name: agent });
+        const limit = node === undefined ? Number.POSITIVE_INFINITY : podLimitOf(node);
+        return limit - (ledger.podCount.get(agent) ?? 0);
+      },
+    },
+    // The job scheduler answers its offers at once, so they need no rescind.
+    offers: allocation
+      .offers()
+      .filter(({ framework }) => framework !== JOBS_FRAMEWORK)
+      .map((offer) => ({ ...offer, kind: 'offer' })),
+  });
+}
+
+const hasQuota = ({ limits, guarantees, tierLimits }: RoleSpec): boolean =>
+  Object.keys(limits).length > 0 || !isEmpty(guarantees) || tierLimits !== undefined;
+
+function quotaOf(gathered: GatheredSnapshot, world: World): QuotaUse | undefined {
+  const { snapshot } = gathered;
+  if (!snapshot.roles.some(hasQuota)) return undefined;
+  const allocations = snapshot.allocations.filter(({ kind }) => kind !== 'hold');
+  const isSame = allocations.length === snapshot.allocations.length;
+  return quotaUseOf(isSame ? snapshot : { ...snapshot, allocations }, keptAt(gathered, world));
+}
+
+/**
+ * A changed tier or priority applies at once, even to running tasks. The exception is whether a
+ * task is revocable, which is fixed when its Pod is created.
+ */
+function standingsIn({ world, workloads }: PreemptionSources): (task: TaskView) => Standing {
+  const byJob = new Map<string, Standing | undefined>();
+  const ofJob = (jobKey: string, jobUid: string): Standing | undefined => {
+    const workload = workloads.get(jobKey);
+    if (workload?.object.metadata.uid !== jobUid) return undefined;
+    const { role, tier, priority, minAvailable = 0 } = workload;
+    const serving = () => world.pods.byIndex('jobUid', jobUid).map(taskViewOf).filter(isServing);
+    const spare = minAvailable > 0 ? serving().length - minAvailable : Number.POSITIVE_INFINITY;
+    return { role, tier, priority, spare };
+  };
+  return ({ jobKey, jobUid, role, tier, priority }) => {
+    let job = jobUid === undefined ? undefined : byJob.get(jobUid);
+    if (job === undefined && jobKey !== undefined && jobUid !== undefined && !byJob.has(jobUid)) {
+      job = ofJob(jobKey, jobUid);
+      byJob.set(jobUid, job);
+    }
+    if (job === undefined) return { role, tier, priority, spare: Number.POSITIVE_INFINITY };
+    const isSame = job.role === role && (job.tier === 'revocable') === (tier === 'revocable');
+    const isLent = tier === 'revocable' || job.tier === 'revocable';
+    return isSame ? job : { ...job, role, tier: isLent ? tier : job.tier };
   };
 }
 
-/** Computes the available capacity of the cluster. It is needed only if a role has guarantees. */
-function roomIn(
-  snapshot: AllocatorSnapshot,
-  staying: readonly TaskView[],
-  holds: readonly CapacityHold[],
-): Pick<PreemptionInput, 'room'> {
-  if (snapshot.roles.every((role) => isEmpty(role.guarantees))) return {};
-  const allocations = allocationsOn({ tasks: staying, offers: [], holds, reservations: new Map() });
-  return {
-    room: { now: clusterRoomOf(snapshot), soon: clusterRoomOf({ ...snapshot, allocations }) },
-  };
-}
+const pendingGroupOf = (workloads: Workloads, { jobKey, instance }: CapacityHold) =>
+  workloads.get(jobKey)?.pending.find(({ task }) => task.instance === instance)?.task.group;
 
-function preemptionAgent(
-  agent: AllocatorAgent,
-  role: string,
-  allocations: readonly Allocation[],
-  offers: readonly OutstandingOffer[],
-): PreemptionAgent {
-  const taken = allocations.filter((allocation) => allocation.kind !== 'hold');
-  const heldForOthers = sumOf(
-    allocations
-      .filter((allocation) => allocation.kind === 'hold')
-      .map((allocation) => allocation.resources),
-  );
+/** Stands in for an instance that is not pending yet, as after a change of the leader. */
+function groupOfHold(workloads: Workloads, { jobKey, role, resources }: CapacityHold): TaskGroup {
+  const { object, tier = 'preemptible', priority = 0 } = workloads.get(jobKey) ?? {};
+  const jobUid = object?.metadata.uid ?? '';
   return {
-    id: agent.id,
-    total: agent.total,
-    free: roomFor(agent, role, taken).resources,
-    heldForOthers,
-    rescindable: offers
-      .filter((offer) => isEmpty(offer.fromHold))
-      .map((offer) => ({ offer: offer.id, role: offer.role, resources: offer.resources })),
-  };
-}
-
-/** Tier and priority, which decide which task may preempt which. */
-export type Rank = Pick<RunningTask, 'tier' | 'priority'>;
-
-function runningTask(task: TaskView, isDoomed: boolean): Omit<RunningTask, keyof Rank> {
-  return {
-    podKey: task.key,
-    uid: task.pod.metadata.uid ?? '',
-    agent: task.agent,
-    role: task.role,
-    resources: withPlace(task.resources),
-    revocable: task.revocable,
-    reserved: task.reserved,
-    startedAtMs: task.startedAtMs ?? task.createdAtMs,
-    jobKey: task.jobKey ?? `Framework//${task.framework}`,
-    terminating: task.deleting || isDoomed,
+    jobKey,
+    jobUid,
+    role,
+    tier,
+    priority,
+    resources,
+    revocable: NO_RESOURCES,
+    constraints: [],
   };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Preemption } from '../workload.ts';
-import { isOpen, withPreempted, withRecord } from './records.ts';
+import { isOpen, withPreempted, withRecords } from './records.ts';
 
 const record = (id: string, phase: Preemption['phase']): Preemption => ({
   id,
@@ -21,26 +21,29 @@ const idsOf = (records: readonly { readonly id: string }[]): string[] =>
 
 describe('the preemption history of a workload', () => {
   test('adds a record, or replaces the record with the same id', () => {
-    expect(idsOf(withRecord(undefined, record('a', 'Intended')))).toEqual(['a']);
-    const changed = withRecord(
+    expect(idsOf(withRecords([], [record('a', 'Intended')]))).toEqual(['a']);
+    const changed = withRecords(
       [record('a', 'Intended'), record('b', 'Held')],
-      record('a', 'Evicting'),
+      [record('a', 'Evicting')],
     );
-    expect(changed.map((entry) => `${entry.id} ${entry.phase}`)).toEqual(['b Held', 'a Evicting']);
+    expect(changed.map((entry) => `${entry.id} ${entry.phase}`)).toEqual(['a Evicting', 'b Held']);
   });
   test('keeps the ten newest records, dropping the oldest finished record', () => {
-    expect(idsOf(withRecord(many(10, 'Completed'), record('new', 'Intended')))).toEqual([
+    expect(idsOf(withRecords(many(10, 'Completed'), [record('new', 'Intended')]))).toEqual([
       ...idsOf(many(10, 'Completed')).slice(1),
       'new',
     ]);
   });
   test('drops finished records before an open record, however old the open record is', () => {
     const full = [record('open', 'Held'), ...many(9, 'Abandoned')];
-    expect(idsOf(withRecord(full, record('new', 'Intended')))).toEqual([
+    expect(idsOf(withRecords(full, [record('new', 'Intended')]))).toEqual([
       'open',
       ...idsOf(many(9, 'Abandoned')).slice(1),
       'new',
     ]);
+  });
+  test('keeps all open records', () => {
+    expect(withRecords([record('done', 'Completed')], many(40, 'Intended'))).toHaveLength(40);
   });
   test.each<[Preemption['phase'], boolean]>([
     ['Intended', true],

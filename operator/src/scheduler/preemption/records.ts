@@ -1,13 +1,21 @@
 import { agentId } from '../../../../common/model/ids.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Metrics } from '../../../../common/ports/metrics.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Claim } from '../claims.ts';
 import type { Preempted, Preemption, Workloads } from '../workload.ts';
+import { finished } from './decideStep.ts';
 
-/** Maximum number of records in a list (the newest are kept), so that the object stays small. */
+/** Maximum number of finished records in a list (the newest are kept), so that the object stays small. */
 const MAX_RECORDS = 10;
+/** Maximum number of open preemptions of a workload. Further instances follow as these end. */
+export const MAX_OPEN = 100;
+/** No further preemption of a workload starts while its open ones have this many victims. */
+export const MAX_OPEN_VICTIMS = 500;
 
 const OPEN: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting', 'Held']);
 
@@ -15,11 +23,12 @@ export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
 
 /** The claims of all open preemptions. They come from stored objects, so they survive a restart. */
 export function claimsOf(world: World, workloads: Workloads): readonly Claim[] {
-  return workloads.preempting().flatMap(({ key, role, records }) =>
+  return workloads.preempting().flatMap(({ key, role, tier, records }) =>
     records.preemptions.filter(isOpen).map((record) => ({
       hold: {
         agent: agentId(record.agent),
         role,
+        tier,
         jobKey: key,
         instance: record.instance,
         resources: parseResources(record.resources),
@@ -45,19 +54,64 @@ export function liveVictims(world: World, record: Preemption): readonly TaskView
 }
 
 /**
- * Adds or replaces `record` by id. If the list gets too long, finished records are dropped before
- * open records.
+ * Adds or replaces records by id. Open records are never dropped; the oldest finished records are
+ * dropped while the list is too long.
  */
-export function withRecord(
-  records: readonly Preemption[] | undefined,
-  record: Preemption,
+export function withRecords(
+  records: readonly Preemption[],
+  changed: readonly Preemption[],
 ): Preemption[] {
-  const others = (records ?? []).filter((existing) => existing.id !== record.id);
-  const all = [...others, record];
-  const surplus = all.length - MAX_RECORDS;
-  if (surplus <= 0) return all;
-  const dropped = new Set(all.filter((entry) => !isOpen(entry)).slice(0, surplus));
-  return all.filter((entry) => !dropped.has(entry)).slice(-MAX_RECORDS);
+  const byId = new Map([...records, ...changed].map((record) => [record.id, record]));
+  const all = [...byId.values()];
+  const dropped = all
+    .filter((record) => !isOpen(record))
+    .slice(0, Math.max(0, all.length - MAX_RECORDS));
+  return all.filter((record) => !dropped.includes(record));
+}
+
+export interface RecordTools {
+  readonly workloads: Workloads;
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+  readonly recorder: Recorder;
+}
+
+/** Stores and reports the records whose phase differs from that of an open stored record. */
+export async function saveChanges(
+  { workloads, metrics, recorder }: RecordTools,
+  key: string,
+  records: readonly Preemption[],
+): Promise<void> {
+  const workload = workloads.get(key);
+  const phases = new Map(openPreemptions(workloads, key).map(({ id, phase }) => [id, phase]));
+  const changed = records.filter(({ id, phase }) => phases.has(id) && phases.get(id) !== phase);
+  if (workload === undefined || changed.length === 0) return;
+  await workload.saveRecords({ preemptions: withRecords(workload.records.preemptions, changed) });
+  for (const { phase, victims, agent, instance, rule, message = '' } of changed) {
+    const pods = victims.slice(0, 8).map(({ pod }) => pod);
+    if (victims.length > pods.length) pods.push(`and ${victims.length - pods.length} more`);
+    if (phase === 'Evicting') {
+      const note = `evicts ${pods.join(', ')} for instance ${instance} on ${agent} (${rule})`;
+      recorder.event(workload.object, 'Normal', 'PreemptionStarted', note);
+    } else if (phase === 'Completed' || phase === 'Abandoned') {
+      metrics.preemption(phase);
+      const type = phase === 'Completed' ? 'Normal' : 'Warning';
+      recorder.event(workload.object, type, `Preemption${phase}`, message);
+    }
+  }
+}
+
+/** Abandons the open preemptions of some instances. `reasons` completes a sentence about each. */
+export async function abandon(
+  tools: RecordTools,
+  key: string,
+  reasons: ReadonlyMap<number, string>,
+): Promise<void> {
+  const records = openPreemptions(tools.workloads, key).flatMap((record) => {
+    const reason = reasons.get(record.instance);
+    return reason === undefined ? [] : finished(record, 'Abandoned', reason, tools.clock.nowMs());
+  });
+  await saveChanges(tools, key, records);
 }
 
 export function withPreempted(

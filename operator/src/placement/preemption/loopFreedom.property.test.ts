@@ -5,15 +5,21 @@ import {
   frameworkId,
   type RolePath,
   rolePath,
-} from '../../../common/model/ids.ts';
-import type { Tier } from '../../../common/model/job.ts';
-import { TIER_RANK } from '../../../common/model/job.ts';
-import { fits, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
-import * as fc from '../../../test/support/fastCheck.ts';
-import type { ClusterEvent } from '../../../test/support/mesosMaster/events.ts';
-import { MesosMaster } from '../../../test/support/mesosMaster/mesosMaster.ts';
-import { decidePreemption } from './preemption/decidePreemption.ts';
-import type { PreemptionPlan, RunningTask } from './preemption/types.ts';
+} from '../../../../common/model/ids.ts';
+import type { Tier } from '../../../../common/model/job.ts';
+import { TIER_RANK } from '../../../../common/model/job.ts';
+import { fits, type Resources, subtract } from '../../../../common/model/resources.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
+import type { ClusterEvent } from '../../../../test/support/mesosMaster/events.ts';
+import { MesosMaster } from '../../../../test/support/mesosMaster/mesosMaster.ts';
+import {
+  agentWith,
+  preemptionState,
+  roleWith,
+  runningTask,
+  waitingGroup,
+} from '../../../../test/support/preemptionState.ts';
+import { decidePreemption, type PreemptionPlan } from './decidePreemption.ts';
 
 /**
  * Executable version of the termination argument in docs/adr/0005. It combines fixed demand in a
@@ -153,12 +159,12 @@ class Cluster {
     for (const want of this.pending()) {
       const plan = this.#decide(want);
       if (plan === undefined) continue;
-      for (const victim of plan.victims) this.#end(victim.podKey);
+      for (const victim of plan.victims) this.#end(victim.key);
       const role = want.role;
-      const holder = { framework: frameworkId(role), role, agent: plan.agent };
+      const holder = { framework: frameworkId(role), role, agent: plan.agent.id };
       this.#apply({ kind: 'hold', ...holder, parts: { resources: want.resources } });
       this.#apply({ kind: 'unhold', ...holder });
-      this.#place(want, plan.agent);
+      this.#place(want, plan.agent.id);
       return plan;
     }
     return undefined;
@@ -169,39 +175,17 @@ class Cluster {
   }
 
   #decide(want: Want): PreemptionPlan | undefined {
-    const tasks = [...this.running.values()].map((placed) => this.#task(placed));
-    const plan = decidePreemption({
-      candidate: { ...want, jobKey: want.key, instance: 0 },
-      agents: this.#setting.agents.map((total, at) => {
-        const id = AGENTS[at] as AgentId;
-        const used = sumOf(tasks.filter((task) => task.agent === id).map((task) => task.resources));
-        return { id, total, free: subtract(total, used), heldForOthers: {}, rescindable: [] };
-      }),
-      tasks,
-      quota: {
-        roles: this.#setting.quotas.map(({ role, guarantee, limit }) => ({
-          path: role,
-          weightMilli: 1000,
-          guarantees: { cpus: guarantee },
-          limits: { cpus: limit },
-        })),
-        consumed: new Map(this.master.view.roles().map((share) => [share.role, share.consumed])),
-      },
+    const state = preemptionState({
+      agents: this.#setting.agents.map((total, at) => agentWith(AGENTS[at] as AgentId, total)),
+      tasks: [...this.running.values()].map(({ want: running, agent }) =>
+        runningTask(running.key, running.resources, { ...running, agent }),
+      ),
+      roles: this.#setting.quotas.map(({ role, guarantee, limit }) =>
+        roleWith(role, { guarantees: { cpus: guarantee }, limits: { cpus: limit } }),
+      ),
     });
-    return plan.kind === 'preempt' && plan.victims.length > 0 ? plan : undefined;
-  }
-
-  #task({ want, agent }: { readonly want: Want; readonly agent: AgentId }): RunningTask {
-    return {
-      ...want,
-      podKey: want.key,
-      uid: want.key,
-      agent,
-      revocable: {},
-      startedAtMs: 0,
-      jobKey: want.key,
-      terminating: false,
-    };
+    const [plan] = decidePreemption(state, waitingGroup(want.resources, want), { tasks: 1 }).plans;
+    return plan?.victims.length ? plan : undefined;
   }
 
   #end(key: string): void {

@@ -1,0 +1,89 @@
+import type { DisruptionBudget, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { selects } from '../podRules/labelSelector.ts';
+
+/** A limit on how many Pods may be evicted. All Pods under one limit share the object. */
+export interface EvictionLimit {
+  /** How many of the Pods may be evicted now. */
+  left: number;
+  /** Completes "preemption is blocked …" with the cause and its remedy. */
+  readonly cause: string;
+}
+
+/**
+ * Predicts which evictions the API server allows, so that no task is stopped for a preemption whose
+ * other victims cannot be evicted.
+ * Source: Kubernetes `pkg/registry/core/pod/storage/eviction.go`.
+ */
+export class Budgets {
+  readonly #byNamespace: ReadonlyMap<string | undefined, readonly DisruptionBudget[]>;
+  readonly #refused: ReadonlyMap<string, string>;
+  readonly #limits = new Map<DisruptionBudget, EvictionLimit>();
+  readonly #byPod = new Map<Pod, EvictionLimit | undefined>();
+
+  /** `refused` holds the API server's recent refusals of evictions, by Pod uid. */
+  constructor(budgets: readonly DisruptionBudget[], refused: ReadonlyMap<string, string>) {
+    this.#byNamespace = Map.groupBy(budgets, ({ metadata }) => metadata.namespace);
+    this.#refused = refused;
+  }
+
+  /** Returns the limit that an eviction of the Pod counts against, if any. */
+  limitOf(pod: Pod): EvictionLimit | undefined {
+    const budgets = this.#byNamespace.get(pod.metadata.namespace);
+    if (budgets === undefined) return this.#refusalOf(pod);
+    if (!this.#byPod.has(pod)) {
+      const limit = this.#budgetOf(pod, budgets);
+      this.#byPod.set(pod, limit?.left === 0 ? limit : (this.#refusalOf(pod) ?? limit));
+    }
+    return this.#byPod.get(pod);
+  }
+
+  #refusalOf({ metadata: { namespace, name, uid = '' } }: Pod): EvictionLimit | undefined {
+    const answer = this.#refused.size === 0 ? undefined : this.#refused.get(uid);
+    if (answer === undefined) return undefined;
+    return {
+      left: 0,
+      cause: `by the API server, which refused to evict ${namespace}/${name}: ${answer}`,
+    };
+  }
+
+  #budgetOf(pod: Pod, budgets: readonly DisruptionBudget[]): EvictionLimit | undefined {
+    if (pod.status?.phase === 'Pending' || pod.metadata.deletionTimestamp !== undefined)
+      return undefined;
+    const labels = pod.metadata.labels ?? {};
+    const [budget, other] = budgets.filter(({ spec }) => selects(spec?.selector, labels));
+    if (budget === undefined) return undefined;
+    if (other !== undefined)
+      return {
+        left: 0,
+        cause: `by ${nameOf(budget)} and ${nameOf(other)}: Kubernetes evicts no Pod that more than one PodDisruptionBudget selects, so correct their selectors`,
+      };
+    if (!isReady(pod) && releasesUnready(budget)) return undefined;
+    const limit = this.#limits.get(budget) ?? limitOfBudget(budget);
+    this.#limits.set(budget, limit);
+    return limit;
+  }
+}
+
+function limitOfBudget(budget: DisruptionBudget): EvictionLimit {
+  const { observedGeneration = 0, disruptionsAllowed = 0 } = budget.status ?? {};
+  const left = observedGeneration < (budget.metadata.generation ?? 0) ? 0 : disruptionsAllowed;
+  const allows = left <= 0 ? 'no eviction' : `only ${left} eviction${left === 1 ? '' : 's'}`;
+  return {
+    left: Math.max(0, left),
+    cause: `by ${nameOf(budget)}, which allows ${allows} now; relax that budget or add capacity`,
+  };
+}
+
+function releasesUnready({ spec, status }: DisruptionBudget): boolean {
+  const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
+  return (
+    spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow' ||
+    (currentHealthy >= desiredHealthy && desiredHealthy > 0)
+  );
+}
+
+const isReady = ({ status }: Pod): boolean =>
+  status?.conditions?.some((it) => it.type === 'Ready' && it.status === 'True') === true;
+
+const nameOf = ({ metadata }: DisruptionBudget): string =>
+  `PodDisruptionBudget ${metadata.namespace}/${metadata.name}`;

@@ -1,0 +1,228 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { fits, isEmpty, shortfall, sumOf } from '../../../../common/model/resources.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { checksReading, type FitContext, failedCheck, sentenceOf } from '../fitChecks.ts';
+import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
+import type { Budgets, EvictionLimit } from './budgets.ts';
+import type { Forecast } from './forecast.ts';
+import type { Obstacle } from './obstacle.ts';
+import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
+import { compareDamage, type Damage, type VictimOrder } from './victimOrder.ts';
+
+/** What all decisions of a pass share. */
+export interface PreemptionState {
+  readonly forecast: Forecast;
+  readonly order: VictimOrder;
+  readonly budgets: Budgets;
+}
+
+type Failure = Pick<Obstacle, 'code' | 'sentence'>;
+
+/** A quick guess at the victims on one agent, from its resources alone. */
+interface Estimate {
+  readonly victims: readonly TaskView[];
+  /** True if a quota or a Pod rule will probably cost a further victim. */
+  readonly needsMore: boolean;
+}
+
+const MAX_SHORTLIST = 2 * MAX_VICTIMS;
+const MIN_PER_GROUP = 16;
+
+const OF_AGENT = checksReading('agent');
+const OF_PODS = checksReading('podCount', 'otherPods');
+
+/** Whether a task on the agent ends when it is told to. */
+export const isReachable = (agent: AllocatorAgent | undefined): boolean =>
+  agent !== undefined &&
+  agent.unschedulableReason !== 'NodeNotReady' &&
+  agent.unschedulableReason !== 'AgentSuspect';
+
+/** The agents and the victims that come into question for the tasks of one group. */
+export class Candidates {
+  readonly group: TaskGroup;
+  readonly forecast: Forecast;
+  /** True once a budget or a refusal applied to a possible victim. */
+  hasMetLimit = false;
+  readonly #state: PreemptionState;
+  readonly #heedsBudgets: boolean;
+  readonly #context: FitContext;
+  /** The agents that could run a task of the group if they had no other tasks. */
+  readonly #agents: readonly AllocatorAgent[];
+  readonly #estimates = new Map<AgentId, Estimate | Failure>();
+  /** The possible victims beyond one agent, by obstacle and topology domain. */
+  readonly #remote = new Map<string, ReadonlyMap<string | undefined, readonly TaskView[]>>();
+
+  constructor(state: PreemptionState, group: TaskGroup, heedsBudgets = true) {
+    this.group = group;
+    this.forecast = state.forecast;
+    this.#state = state;
+    this.#heedsBudgets = heedsBudgets;
+    this.#context = this.forecast.contextOf(group);
+    this.forecast.visits += this.forecast.agents.size;
+    this.#agents = [...this.forecast.agents.values()].filter((agent) => {
+      const empty = { agent, role: group.role, resources: agent.total, revocable: {} };
+      return fits(group.resources, agent.total) && !failedCheck(empty, this.#context, OF_AGENT);
+    });
+  }
+
+  withoutBudgets(): Candidates {
+    return new Candidates(this.#state, this.group, false);
+  }
+
+  /** Forgets what is known about agents whose tasks have changed. */
+  refresh(agents: readonly AgentId[]): void {
+    for (const agent of agents) this.#estimates.delete(agent);
+    this.#remote.clear();
+  }
+
+  limitOf(task: TaskView): EvictionLimit | undefined {
+    const limit = this.#heedsBudgets ? this.#state.budgets.limitOf(task.pod) : undefined;
+    this.hasMetLimit ||= limit !== undefined;
+    return limit;
+  }
+
+  domainOf(agent: AgentId, label: string): string | undefined {
+    return this.forecast.labelsOf(agent)?.[label];
+  }
+
+  /** Without victims, room that is free now is best, then offered room, then room that comes. */
+  damageOn(agent: AllocatorAgent, victims: readonly TaskView[]): Damage {
+    const { forecast, group } = this;
+    if (victims.length > 0) {
+      const crowding = group.spread === true ? forecast.instancesOn(group, agent.id) : 0;
+      return this.#state.order.damageOf(victims, crowding);
+    }
+    const { rescind, awaitsTasks } = forecast.delayOn(agent, group);
+    return this.#state.order.damageOf([], awaitsTasks ? Number.MAX_SAFE_INTEGER : rescind.length);
+  }
+
+  /**
+   * Returns the agents on which victims may free enough resources, the most promising first.
+   * Reports the others to `fail`.
+   */
+  promisingAgents(fail: (failure: Failure) => void): readonly AllocatorAgent[] {
+    const veto = this.#agents.length === 0 ? undefined : quotaVeto(this.forecast.quota, this.group);
+    const ranked: { readonly agent: AllocatorAgent; readonly damage: Damage }[] = [];
+    for (const agent of this.#agents) {
+      const estimate = this.#estimates.get(agent.id) ?? this.#estimate(agent, veto);
+      this.#estimates.set(agent.id, estimate);
+      if ('code' in estimate) fail(estimate);
+      else ranked.push({ agent, damage: this.#guess(agent, estimate) });
+    }
+    this.forecast.visits += this.#agents.length;
+    return ranked
+      .sort(
+        (left, right) =>
+          compareDamage(left.damage, right.damage) || comparePaths(left.agent.id, right.agent.id),
+      )
+      .map(({ agent }) => agent);
+  }
+
+  /** Returns the tasks that the group may preempt and whose end eases the obstacle on the agent. */
+  easing(obstacle: Obstacle, agent: AllocatorAgent): readonly TaskView[] {
+    const here = this.#victimsOn(agent).filter(obstacle.isEasedBy);
+    const { reach } = obstacle;
+    if (reach === 'agent') return here;
+    const byDomain = this.#remote.get(obstacle.code) ?? this.#gatherRemote(obstacle);
+    this.#remote.set(obstacle.code, byDomain);
+    const remote =
+      byDomain.get(reach === 'cluster' ? '' : this.domainOf(agent.id, reach.label)) ?? [];
+    const staying = remote.filter((task) => task.agent !== agent.id && !this.forecast.isGone(task));
+    return [...here, ...staying].filter((task) => obstacle.isFutile?.(task) !== true);
+  }
+
+  #victimsOn({ id }: AllocatorAgent): readonly TaskView[] {
+    return this.forecast
+      .tasksOn(id)
+      .filter((task) => this.#state.order.mayPreempt(this.group, task));
+  }
+
+  #guess(agent: AllocatorAgent, { victims, needsMore }: Estimate): Damage {
+    if (!needsMore) return this.damageOn(agent, victims);
+    return this.#state.order.damageOf(victims).with(COUNT, victims.length + 1);
+  }
+
+  #estimate(agent: AllocatorAgent, veto: QuotaVeto | undefined): Estimate | Failure {
+    const { forecast, group } = this;
+    const host = forecast.hostFor(agent, group);
+    let lacks = shortfall(group.resources, host.resources);
+    let left = isEmpty(lacks)
+      ? []
+      : this.#victimsOn(agent).filter((task) => this.limitOf(task)?.left !== 0);
+    forecast.visits += forecast.tasksOn(agent.id).length;
+    const victims: TaskView[] = [];
+    const [scarce] = Object.keys(shortfall(lacks, sumOf(left.map(({ resources }) => resources))));
+    if (scarce !== undefined)
+      return { code: `Insufficient:${scarce}`, sentence: sentenceOf('Insufficient') };
+    while (!isEmpty(lacks)) {
+      const easing = veto === undefined || victims.length > 0 ? [] : left.filter(veto.isEasedBy);
+      const next = this.#mostPromising(easing.length > 0 ? easing : left, lacks, 1)[0] as TaskView;
+      victims.push(next);
+      lacks = shortfall(lacks, next.resources);
+      if (!isEmpty(lacks)) left = left.filter((task) => task !== next);
+    }
+    // Reservations and taints can exempt an agent from a quota.
+    const isUnderVeto = veto !== undefined && agent.schedulable && agent.reservations.length === 0;
+    const needsMore =
+      (isUnderVeto && !victims.some(veto.isEasedBy)) ||
+      failedCheck(host, this.#context, OF_PODS) !== undefined;
+    return { victims, needsMore };
+  }
+
+  #gatherRemote({
+    reach,
+    isEasedBy,
+    lacks,
+  }: Obstacle): ReadonlyMap<string | undefined, readonly TaskView[]> {
+    const { forecast, group } = this;
+    forecast.visits += forecast.tasks.length;
+    // The search may have removed tasks that it will put back, so `easing` checks what is gone.
+    const tasks = forecast.tasks.filter(
+      (task) =>
+        isEasedBy(task) &&
+        this.#state.order.mayPreempt(group, task) &&
+        isReachable(forecast.agents.get(task.agent)),
+    );
+    const domains = Map.groupBy(tasks, ({ agent }) =>
+      typeof reach === 'object' ? this.domainOf(agent, reach.label) : '',
+    );
+    domains.delete(undefined);
+    for (const [domain, inDomain] of domains) domains.set(domain, this.#shortlist(inDomain, lacks));
+    return domains;
+  }
+
+  /**
+   * Keeps the most promising tasks. No role and no budget may fill the list, because a guarantee or
+   * the budget may protect most of its tasks.
+   */
+  #shortlist(tasks: readonly TaskView[], lacks: Obstacle['lacks']): TaskView[] {
+    if (tasks.length <= MAX_VICTIMS) return [...tasks];
+    const staying = tasks.filter((task) => !this.forecast.isGone(task));
+    const groups = Map.groupBy(staying, (task) => this.limitOf(task) ?? task.role);
+    const perGroup = Math.max(MIN_PER_GROUP, Math.ceil(MAX_SHORTLIST / groups.size));
+    const kept = [...groups].flatMap(([limit, members]) =>
+      this.#mostPromising(
+        members,
+        lacks,
+        Math.min(perGroup, typeof limit === 'string' ? MAX_VICTIMS : 2 * limit.left),
+      ),
+    );
+    return this.#mostPromising(kept, lacks, MAX_SHORTLIST);
+  }
+
+  /** Selects the `count` most promising tasks without sorting all. */
+  #mostPromising(tasks: readonly TaskView[], lacks: Obstacle['lacks'], count: number): TaskView[] {
+    const kept: Option[] = [];
+    for (const task of count === 0 ? [] : tasks) {
+      const option = optionOf(task, lacks, this.#state.order.damageOf([task]));
+      const last = kept[count - 1];
+      if (last !== undefined && byPromise(option, last) >= 0) continue;
+      kept.splice(kept.findLastIndex((other) => byPromise(other, option) < 0) + 1, 0, option);
+      if (kept.length > count) kept.pop();
+    }
+    return kept.map(({ task }) => task);
+  }
+}

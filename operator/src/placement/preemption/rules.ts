@@ -1,0 +1,22 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+
+/** The rule that allows a preemption: a higher tier, or a higher priority within the same role. */
+export type PreemptionRule = 'TierAboveVictims' | 'PriorityWithinRole';
+
+/** The properties that decide which task may preempt which. */
+export type Rank = Pick<TaskGroup, 'role' | 'tier' | 'priority'>;
+
+/**
+ * The rule that allows a waiting task to preempt a running task of another job, if any.
+ *
+ * A production task may preempt any lower tier, in every role. Within one tier a task may preempt
+ * only tasks of the same role with a strictly lower priority. A revocable task preempts nothing.
+ * Guarantees: every victim is strictly lower in (tier, priority), so preemptions cannot form a loop.
+ * Source: Aurora `PreemptionVictimFilter`.
+ */
+export function ruleFor(waiting: Rank, running: Rank): PreemptionRule | undefined {
+  if (waiting.tier === 'revocable') return undefined;
+  if (waiting.tier === 'production' && running.tier !== 'production') return 'TierAboveVictims';
+  if (waiting.tier !== running.tier || waiting.role !== running.role) return undefined;
+  return running.priority < waiting.priority ? 'PriorityWithinRole' : undefined;
+}

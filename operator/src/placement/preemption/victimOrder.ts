@@ -1,0 +1,162 @@
+import { dominantShare } from '../../../../common/model/dominantShare.ts';
+import { type TaskGroup, TIER_RANK } from '../../../../common/model/job.ts';
+import { amountOf, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { RoleSums } from '../../allocator/roleSums.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { Forecast } from './forecast.ts';
+import { type Rank, ruleFor } from './rules.ts';
+
+/** What a task's job says about it now. The task's Pod has only the values of its creation. */
+export interface Standing extends Rank {
+  /** How many ready tasks the job can lose before it falls below `sla.minAvailable`. */
+  readonly spare: number;
+}
+
+/** The cost of a preemption. The first number that differs decides, and less is better. */
+export type Damage = readonly number[];
+
+export function compareDamage(left: Damage, right: Damage): number {
+  for (let at = 0; at < Math.max(left.length, right.length); at++) {
+    const difference = (left[at] ?? 0) - (right[at] ?? 0);
+    if (difference !== 0) return difference;
+  }
+  return 0;
+}
+
+/** Decides which tasks may be victims, and which of them go first. */
+export class VictimOrder {
+  readonly #forecast: Forecast;
+  readonly #roles: ReadonlyMap<string, RoleSpec>;
+  readonly standingOf: (task: TaskView) => Standing;
+  /** The ready tasks that each job loses in the forecast. */
+  readonly #lost = new Map<string | undefined, number>();
+  #held: { readonly byRole: Map<string, Resources>; readonly total: Resources } | undefined;
+  /** The lowest rank in each role and tier. */
+  #lowest: readonly Rank[] | undefined;
+  #places: ReadonlyMap<string, number> | undefined;
+
+  constructor(
+    forecast: Forecast,
+    roles: readonly RoleSpec[],
+    standingOf: (task: TaskView) => Standing,
+  ) {
+    this.#forecast = forecast;
+    this.#roles = new Map(roles.map((role) => [role.path, role]));
+    this.standingOf = standingOf;
+  }
+
+  mayPreempt(group: TaskGroup, task: TaskView): boolean {
+    return (
+      !task.deleting &&
+      task.jobKey !== group.jobKey &&
+      ruleFor(group, this.standingOf(task)) !== undefined
+    );
+  }
+
+  /** Whether any task that stays ranks below the group. */
+  hasVictimsFor(group: TaskGroup): boolean {
+    this.#lowest ??= this.#findLowest();
+    return this.#lowest.some((rank) => ruleFor(group, rank) !== undefined);
+  }
+
+  #findLowest(): readonly Rank[] {
+    const standings = new Set<Standing>();
+    for (const task of this.#forecast.tasks)
+      if (!task.deleting) standings.add(this.standingOf(task));
+    const byPriority = [...standings].sort((left, right) => right.priority - left.priority);
+    return [...new Map(byPriority.map((rank) => [`${rank.tier} ${rank.role}`, rank])).values()];
+  }
+
+  /** Notes that a task will end, which changes its role's share and its job's spare tasks. */
+  noteLoss(task: TaskView): void {
+    if (isServing(task)) this.#lost.set(task.jobUid, (this.#lost.get(task.jobUid) ?? 0) + 1);
+    const byRole = this.#held?.byRole;
+    for (const path of pathAndAncestors(task.role))
+      byRole?.set(path, subtract(byRole.get(path) ?? {}, task.resources));
+    this.#places = undefined;
+  }
+
+  /**
+   * Returns the damage of stopping the victims. The criteria are, in this order:
+   * 1. the fewest production tasks, then the lowest tier;
+   * 2. the fewest tasks that a job needs for its `sla.minAvailable`;
+   * 3. the fewest tasks;
+   * 4. the roles that are furthest above their share;
+   * 5. the lowest priorities. Step 4 never ties two roles, so priorities compare within a role;
+   * 6. `crowding`, which lets the preempting job spread;
+   * 7. the youngest tasks, then the smallest.
+   * Guarantees: adding a victim always increases the damage.
+   */
+  damageOf(victims: readonly TaskView[], crowding = 0): Damage {
+    let [production, tier, roles, priorities, size] = [0, 0, 0, 0, 0];
+    let oldestMs = Number.MAX_SAFE_INTEGER;
+    for (const task of victims) {
+      const standing = this.standingOf(task);
+      if (standing.tier === 'production') production += 1;
+      tier = Math.max(tier, TIER_RANK[standing.tier]);
+      roles += this.#placeOf(task.role);
+      priorities += standing.priority;
+      oldestMs = Math.min(oldestMs, task.startedAtMs ?? task.createdAtMs);
+      size += amountOf(task.resources, 'cpus') * 4 + amountOf(task.resources, 'mem') / 2 ** 20;
+    }
+    const needed = this.#neededAmong(victims);
+    return [production, tier, needed, victims.length, roles, priorities, crowding, -oldestMs, size];
+  }
+
+  #neededAmong(victims: readonly TaskView[]): number {
+    let needed = 0;
+    for (const [at, task] of victims.entries()) {
+      const { spare } = this.standingOf(task);
+      if (spare === Number.POSITIVE_INFINITY || !isServing(task)) continue;
+      const before = victims
+        .slice(0, at)
+        .filter((it) => it.jobUid === task.jobUid && isServing(it));
+      if (before.length + (this.#lost.get(task.jobUid) ?? 0) >= spare) needed += 1;
+    }
+    return needed;
+  }
+
+  /** The position of a role, where 0 is the role furthest above its share. */
+  #placeOf(role: string): number {
+    this.#places ??= this.#orderRoles();
+    return this.#places.get(role) ?? 0;
+  }
+
+  /**
+   * Reverses the allocator's order: siblings compare by weighted share, from the root down. A role
+   * within its guarantee comes after all others.
+   */
+  #orderRoles(): ReadonlyMap<string, number> {
+    this.#held ??= this.#sumTasks();
+    const { byRole, total } = this.#held;
+    const shareOf = (path: string): number => {
+      const { weightMilli = 1000, guarantees = {} } = this.#roles.get(path) ?? {};
+      const held = byRole.get(path) ?? {};
+      const isGuaranteed = Object.keys(guarantees).some(
+        (name) => name in held && amountOf(held, name) <= amountOf(guarantees, name),
+      );
+      return dominantShare(held, total).share / weightMilli - (isGuaranteed ? 1 : 0);
+    };
+    const roles = [...byRole.keys()]
+      .map((role) => ({ role, shares: pathAndAncestors(role).map(shareOf).toReversed() }))
+      .toSorted(
+        (left, right) =>
+          compareDamage(right.shares, left.shares) || comparePaths(left.role, right.role),
+      );
+    return new Map(roles.map(({ role }, place) => [role, place]));
+  }
+
+  #sumTasks() {
+    const sums = new RoleSums();
+    for (const task of this.#forecast.tasks)
+      if (!this.#forecast.isGone(task)) sums.add(task.role, task.resources);
+    const total = sumOf([...this.#forecast.agents.values()].map((agent) => agent.total));
+    return { byRole: new Map(sums.withSubRoles()), total };
+  }
+}
+
+/** Whether a task counts towards its job's `sla.minAvailable`. */
+export const isServing = (task: TaskView): boolean =>
+  task.readySinceMs !== undefined && !task.deleting && !task.terminal;

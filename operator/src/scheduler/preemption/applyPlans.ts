@@ -1,0 +1,146 @@
+import type { OfferId } from '../../../../common/model/ids.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
+import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
+import type { PreemptionState } from '../../placement/preemption/candidates.ts';
+import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { evictionRefusal } from '../../tasks/taskWrites.ts';
+import type { Preemption, Workload } from '../workload.ts';
+import type { WorkloadScheduler } from '../workloadScheduler.ts';
+import type { PreemptionSources } from './gatherPreemption.ts';
+import { type RecordTools, withRecords } from './records.ts';
+import type { RefusedEvictions } from './refusedEvictions.ts';
+import { taskShareOf } from './taskShare.ts';
+import type { TransientHolds } from './transientHolds.ts';
+
+export interface PlanTools extends PreemptionSources, RecordTools {
+  readonly kube: KubeApi;
+  readonly log: Logger;
+  readonly rescind: (offers: readonly OfferId[]) => void;
+  readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'nudge' | 'admittedCount'>;
+  readonly transientHolds: TransientHolds;
+  readonly refusedEvictions: RefusedEvictions;
+  /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
+  readonly delayMs: number;
+}
+
+interface PlannedTask {
+  readonly task: PendingTask;
+  readonly plan: PreemptionPlan;
+}
+
+/**
+ * Carries out the plans for one workload, as far as the API server agrees. The preemptions are
+ * recorded in one write before any Pod is changed; the workload's reconcile continues from there.
+ */
+export async function applyPlans(
+  tools: PlanTools,
+  planned: readonly PlannedTask[],
+  { forecast }: PreemptionState,
+): Promise<void> {
+  const key = planned[0]?.task.group.jobKey ?? '';
+  const evicts = planned.some(({ plan }) => plan.victims.length > 0);
+  const agreed = evicts ? await agreedPart(tools, key, planned) : planned;
+  const workload = tools.workloads.get(key);
+  if (workload === undefined || agreed.length === 0) return;
+  const { transientHolds, clock } = tools;
+  const evicting = agreed.filter(({ plan }) => plan.victims.length > 0);
+  const premature = agreed
+    .filter(({ plan }) => plan.awaitsQuota)
+    .map(holdFor)
+    .map(holdKey);
+  transientHolds.premature = new Set([...transientHolds.premature, ...premature]);
+  if (evicting.length > 0) await record(tools, workload, evicting);
+  const waitMs = Math.max(
+    0,
+    ...forecast.leaving().map((task) => endOf(task, clock.nowMs()) - clock.nowMs()),
+  );
+  for (const entry of agreed)
+    if (entry.plan.victims.length === 0)
+      transientHolds.add(holdFor(entry), entry.plan.awaitsTasks ? waitMs : 0);
+  tools.rescind(agreed.flatMap(({ plan }) => plan.rescind));
+  tools.scheduler.nudge(workload.role);
+}
+
+/**
+ * Returns the plans before the first whose Pod would not be admitted, or whose victims cannot all
+ * be evicted. Later plans may count on the room of that one.
+ */
+async function agreedPart(
+  tools: PlanTools,
+  key: string,
+  planned: readonly PlannedTask[],
+): Promise<readonly PlannedTask[]> {
+  const workload = tools.workloads.get(key);
+  if (workload === undefined) return [];
+  const holds = tools.allocation.unspent(tools.claims().map(({ hold }) => hold));
+  const promised = holds.filter(({ jobKey }) => jobKey === key).length;
+  const tasks = planned.map(({ task }) => task);
+  const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, promised));
+  let agreed = admitted.length;
+  for (const [at, { plan }] of admitted.entries())
+    for (const victim of plan.victims) {
+      const refusal = await evictionRefusal(tools.kube, victim);
+      if (refusal === undefined) continue;
+      tools.refusedEvictions.add(victim, refusal);
+      agreed = Math.min(agreed, at);
+    }
+  return admitted.slice(0, agreed);
+}
+
+function holdFor({ task: { group, instance }, plan }: PlannedTask): CapacityHold {
+  const { role, tier, jobKey, resources } = group;
+  return { agent: plan.agent.id, role, tier, jobKey, instance, resources };
+}
+
+/** Returns when a task will have ended at the latest, if it is evicted now. */
+const endOf = ({ pod }: TaskView, nowMs: number): number =>
+  timeOf(pod.metadata.deletionTimestamp) ??
+  nowMs + (pod.spec.terminationGracePeriodSeconds ?? 30) * 1000;
+
+async function record(tools: PlanTools, workload: Workload, planned: readonly PlannedTask[]) {
+  const { ledger, snapshot } = tools.allocation.snapshot();
+  const shareBefore = taskShareOf(workload.role, ledger.tasks, snapshot.agents);
+  const nowMs = tools.clock.nowMs();
+  const records = planned.map((entry) => ({ ...newRecord(workload, entry, nowMs), shareBefore }));
+  await workload.saveRecords({ preemptions: withRecords(workload.records.preemptions, records) });
+  for (const { id, preemptor, agent, victims } of records) {
+    tools.metrics.preemption('Intended');
+    const pods = victims.map(({ pod }) => pod);
+    tools.log.info('preemption intended', { id, preemptor, agent, victims: pods });
+  }
+}
+
+function newRecord(workload: Workload, { task, plan }: PlannedTask, nowMs: number): Preemption {
+  const { agent, victims, rule = 'TierAboveVictims' } = plan;
+  // Attempt numbers come from the ids, because older attempts may have left the list.
+  const attempts = workload.records.preemptions
+    .filter(({ id }) => id.startsWith(`${task.podName}.`))
+    .map(({ id }) => Number(id.slice(task.podName.length + 1)) || 0);
+  const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to make room on';
+  return {
+    id: `${task.podName}.${Math.max(0, ...attempts) + 1}`,
+    phase: 'Intended',
+    preemptor: task.group.jobKey,
+    instance: task.instance,
+    rule,
+    agent: agent.id,
+    victims: victims
+      .toSorted((left, right) => (left.key < right.key ? -1 : 1))
+      .map(({ key, pod, jobKey, framework, role }) => ({
+        pod: key,
+        uid: pod.metadata.uid ?? '',
+        job: jobKey ?? `Framework//${framework}`,
+        role,
+      })),
+    resources: formatResources(task.group.resources),
+    graceDeadline: isoTime(Math.max(...victims.map((victim) => endOf(victim, nowMs)))),
+    startedAt: isoTime(nowMs),
+    message: `evicts ${victims.length} task(s) ${where} ${agent.id} for instance ${task.instance}`,
+  };
+}

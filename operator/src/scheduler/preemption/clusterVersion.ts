@@ -1,0 +1,46 @@
+import type { PreemptionSources } from './gatherPreemption.ts';
+import { leavingTasks } from './gatherPreemption.ts';
+
+/** Numbers that increase when an input of the preemption decisions changes. */
+export interface ClusterVersion {
+  /** Agents and the labels of namespaces. */
+  readonly agents: number;
+  readonly all: number;
+}
+
+/** Detects changes between passes, so that a cluster at rest costs no decisions. */
+export class VersionWatch {
+  readonly #sources: PreemptionSources;
+  #agents: readonly unknown[] = [];
+  #rest: readonly unknown[] = [];
+  #version: ClusterVersion = { agents: 0, all: 0 };
+
+  constructor(sources: PreemptionSources) {
+    this.#sources = sources;
+  }
+
+  /** `more` are further inputs, compared by identity. */
+  read(more: readonly unknown[]): ClusterVersion {
+    const { world, workloads, allocation, clock, claims } = this.#sources;
+    const { snapshot, ledger } = allocation.snapshot();
+    const agents = [world.namespaces.list(), ...snapshot.agents];
+    const rest = [
+      world.pods.list(),
+      ledger.tasks.length,
+      world.budgets.list(),
+      snapshot.roles,
+      workloads.version,
+      leavingTasks(world, clock.nowMs()).length,
+      ...claims().map(({ hold }) => `${hold.jobKey}#${hold.instance}@${hold.agent}`),
+      ...more,
+    ];
+    const ofAgents = isSame(agents, this.#agents) ? 0 : 1;
+    const ofAll = isSame(rest, this.#rest) ? ofAgents : 1;
+    [this.#agents, this.#rest] = [agents, rest];
+    this.#version = { agents: this.#version.agents + ofAgents, all: this.#version.all + ofAll };
+    return this.#version;
+  }
+}
+
+const isSame = (left: readonly unknown[], right: readonly unknown[]): boolean =>
+  left.length === right.length && left.every((item, at) => item === right[at]);

@@ -1,0 +1,209 @@
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { holdKey } from '../../capacity/capacityHold.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { byUrgency } from '../../placement/decideMatch.ts';
+import { sentenceAbout } from '../../placement/fitChecks.ts';
+import {
+  decidePreemption,
+  NO_HELP,
+  type NoPlan,
+} from '../../placement/preemption/decidePreemption.ts';
+import { preemptsFromMs } from '../mayPreempt.ts';
+import { applyPlans, type PlanTools } from './applyPlans.ts';
+import { type ClusterVersion, VersionWatch } from './clusterVersion.ts';
+import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
+import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import { abandon, MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from './records.ts';
+
+/** How many agents and tasks the decisions of one pass may visit. It bounds the time of a pass. */
+const MAX_VISITS = 250_000;
+/** The part of `MAX_VISITS` after which production work lets the other tiers have their turn. */
+const PRODUCTION_PART = 0.75;
+
+/** The last decision about a group that got no further room. */
+interface Outcome {
+  readonly jobKey: string;
+  /** Undefined if the group is decided again in the next pass, even if nothing changes. */
+  readonly version: ClusterVersion | undefined;
+  readonly noPlan: NoPlan | undefined;
+}
+
+/** Looks for room for the waiting tasks, one pass at a time. */
+export class PreemptionPasses {
+  readonly #tools: PlanTools;
+  readonly #versions: VersionWatch;
+  /** The number of the last pass in which each queue had a turn. */
+  readonly #turns = new Map<string, number>();
+  /** By the innermost queue of each waiting group. */
+  readonly #outcomes = new Map<string, Outcome>();
+  readonly #whyByJob = new Map<string, string>();
+  #pass = 0;
+  #claimsCheckedAt: number | undefined;
+
+  constructor(tools: PlanTools) {
+    this.#tools = tools;
+    this.#versions = new VersionWatch(tools);
+  }
+
+  /** Returns why the last decision found no preemption for the workload, if it found none. */
+  whyNot(key: string): string | undefined {
+    return this.#whyByJob.get(key);
+  }
+
+  async run(): Promise<void> {
+    const { refusedEvictions, allocation, claims } = this.#tools;
+    const waiting = this.#tools.scheduler.waiting();
+    if (waiting.length > 0 || claims().length > 0) {
+      const offers = allocation.offers().at(-1);
+      const version = this.#versions.read([refusedEvictions.current(), offers]);
+      const state = await this.#checkClaims(version);
+      await this.#decide(this.#contenders(waiting), version, state);
+    } else this.#contenders([]);
+    this.#publishOutcomes();
+  }
+
+  #gather(): GatheredState {
+    return gatherPreemption(this.#tools, this.#tools.refusedEvictions.current());
+  }
+
+  /** Gives up the room that will not come. Returns the state if it is still current. */
+  async #checkClaims(version: ClusterVersion): Promise<GatheredState | undefined> {
+    const { transientHolds, claims, scheduler, allocation } = this.#tools;
+    const transient = transientHolds.list();
+    const unspent = new Set(allocation.unspent(transient));
+    for (const hold of transient) if (!unspent.has(hold)) transientHolds.delete(hold);
+    const holds = claims().map(({ hold }) => hold);
+    if (holds.length === 0 || this.#claimsCheckedAt === version.all) return undefined;
+    const state = this.#gather();
+    const before = transientHolds.premature;
+    transientHolds.premature = new Set(state.premature.map(holdKey));
+    for (const hold of holds)
+      if (before.has(holdKey(hold)) || unspent.has(hold)) scheduler.nudge(hold.role);
+    for (const [jobKey, broken] of Map.groupBy(state.broken, ([hold]) => hold.jobKey)) {
+      for (const [hold] of broken) transientHolds.delete(hold);
+      const reasons = broken.map(
+        ([{ instance, agent }, { code, sentence }]) =>
+          [instance, `cannot start on ${agent}, which ${sentenceAbout(code, sentence)}`] as const,
+      );
+      await abandon(this.#tools, jobKey, new Map(reasons));
+    }
+    this.#claimsCheckedAt = version.all;
+    return state.broken.size === 0 ? state : undefined;
+  }
+
+  /** Returns the groups with tasks that may preempt now, and forgets all other groups. */
+  #contenders(waiting: readonly PendingTask[]): readonly Contender[] {
+    const { world, clock, claims, delayMs } = this.#tools;
+    const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+    const underWay = new Set(claims().map(({ hold }) => holdKey(hold)));
+    const nowMs = clock.nowMs();
+    const due = waiting.filter(({ group, instance, sinceMs }) => {
+      const fromMs = preemptsFromMs(roleOf.get(group.role), sinceMs, delayMs);
+      const isUnderWay = underWay.size > 0 && underWay.has(holdKey({ ...group, instance }));
+      return group.tier !== 'revocable' && fromMs !== undefined && nowMs >= fromMs && !isUnderWay;
+    });
+    const contenders = Array.from(
+      Map.groupBy(due, ({ group }) => group),
+      ([group, tasks]) => ({
+        queues: queuesOf(group),
+        tasks: tasks.toSorted(byUrgency) as [PendingTask, ...PendingTask[]],
+      }),
+    );
+    const inUse = new Set(contenders.flatMap(({ queues }) => queues));
+    for (const known of [this.#turns, this.#outcomes])
+      for (const queue of known.keys()) if (!inUse.has(queue)) known.delete(queue);
+    return contenders;
+  }
+
+  /** Lets the groups whose last outcome may be outdated take turns, until the pass is spent. */
+  async #decide(
+    contenders: readonly Contender[],
+    version: ClusterVersion,
+    gathered: GatheredState | undefined,
+  ): Promise<void> {
+    const unsettled = contenders.filter(({ queues }) => {
+      const { version: at, noPlan } = this.#outcomes.get(queues.at(-1) ?? '') ?? {};
+      return noPlan?.dependsOnAgentsOnly ? at?.agents !== version.agents : at?.all !== version.all;
+    });
+    const turns = Object.groupBy(
+      decideTurns(unsettled, this.#turns),
+      ({ tasks }) => tasks[0].group.tier,
+    );
+    const { production = [], preemptible = [] } = turns;
+    this.#pass += 1;
+    let state = gathered;
+    let spent = 0;
+    for (const [inTurn, part] of [
+      [production, PRODUCTION_PART],
+      [preemptible, 1 - PRODUCTION_PART],
+    ] as const) {
+      const maxSpent = spent + part * MAX_VISITS;
+      for (const contender of inTurn) {
+        if (spent >= maxSpent) break;
+        const before = state?.forecast.visits ?? 0;
+        state ??= this.#gather();
+        // The turn counts before any write, so a workload whose writes fail does not stay first.
+        for (const queue of contender.queues) this.#turns.set(queue, this.#pass);
+        const isCurrent = await this.#serve(contender, version, state);
+        spent += state.forecast.visits - before;
+        if (!isCurrent) state = undefined;
+      }
+    }
+  }
+
+  /** Decides about one group, and applies the plans. Returns false if `state` is outdated then. */
+  async #serve(
+    { queues, tasks }: Contender,
+    version: ClusterVersion,
+    state: GatheredState,
+  ): Promise<boolean> {
+    const { group } = tasks[0];
+    const { jobKey } = group;
+    const mayEvict = state.order.hasVictimsFor(group);
+    const open = openPreemptions(this.#tools.workloads, jobKey);
+    const { plans, noPlan } =
+      mayEvict || state.forecast.hasOffers
+        ? decidePreemption(state, group, {
+            tasks: Math.min(tasks.length, MAX_OPEN - open.length),
+            maxVictims: MAX_OPEN_VICTIMS - open.flatMap(({ victims }) => victims).length,
+            maxVisits: state.forecast.visits + MAX_VISITS,
+          })
+        : { plans: [], noPlan: undefined };
+    // An agent's refusal of a task ends by time alone.
+    const isSettled = plans.length === 0 && !state.forecast.isRefusedSomewhere(group);
+    const told = mayEvict ? noPlan : withoutVictims(group);
+    const queue = queues.at(-1) ?? '';
+    this.#outcomes.set(queue, { jobKey, version: isSettled ? version : undefined, noPlan: told });
+    const planned = plans.map((plan, at) => ({ plan, task: tasks[at] as PendingTask }));
+    const due = planned.filter(
+      ({ plan }) =>
+        plan.victims.length > 0 ||
+        (plan.awaitsTasks ? mayEvict || group.tier === 'production' : plan.rescind.length > 0),
+    );
+    if (due.length > 0) await applyPlans(this.#tools, due, state);
+    return due.length === 0;
+  }
+
+  /** Asks the workloads to report a reason that has changed. */
+  #publishOutcomes(): void {
+    const { workloads, recorder } = this.#tools;
+    const now = new Map<string, NoPlan>();
+    for (const { jobKey, noPlan } of this.#outcomes.values()) if (noPlan) now.set(jobKey, noPlan);
+    for (const key of new Set([...this.#whyByJob.keys(), ...now.keys()])) {
+      const noPlan = now.get(key);
+      if (noPlan?.why === this.#whyByJob.get(key)) continue;
+      if (noPlan === undefined) this.#whyByJob.delete(key);
+      else this.#whyByJob.set(key, noPlan.why);
+      const workload = workloads.get(key);
+      workload?.requestReport();
+      if (workload !== undefined && noPlan?.isBlocked === true)
+        recorder.event(workload.object, 'Warning', 'PreemptionBlocked', noPlan.why);
+    }
+  }
+}
+
+/** Only production work expects to preempt, so only it is told that there is nothing to preempt. */
+function withoutVictims({ tier, role }: TaskGroup): NoPlan | undefined {
+  const why = `${NO_HELP}: no running task has a lower tier, or a lower priority in role ${role}`;
+  return tier === 'production' ? { why, isBlocked: false, dependsOnAgentsOnly: false } : undefined;
+}
