@@ -370,6 +370,10 @@ export const PendingExplanation = z
       .array(
         z.object({
           check: text(64, 'Check that failed.'),
+          cause: text(
+            64,
+            'What takes the missing resources, unless running tasks do: ForeignPods, ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or StuckTerminating.',
+          ).optional(),
           agents: count('Number of agents that failed this check.'),
           nearestAgent: text(253, 'Agent with the smallest shortfall.').optional(),
           shortfall: ResourceAmounts.optional().describe('Resources that this agent lacks.'),
@@ -380,7 +384,7 @@ export const PendingExplanation = z
       .meta(
         kube({
           description:
-            'Agents that cannot run an instance, grouped by the first check that failed.',
+            'Agents that cannot run an instance, grouped by the first check that failed and its cause.',
           list: 'atomic',
         }),
       ),

@@ -25,6 +25,7 @@ export interface PendingReport {
    */
   readonly heldBack: readonly {
     readonly check: string;
+    readonly cause?: string;
     readonly agents: number;
     readonly nearestAgent?: string;
     readonly shortfall?: { readonly [name: string]: string };
@@ -45,6 +46,8 @@ export interface PreemptionNotes {
 /** The first reason why one agent does not take the task. */
 interface Verdict extends Shortage {
   readonly host: AgentHost;
+  /** The veto of the fit check, if `veto` is the cause of a shortage. */
+  readonly check?: string;
   /** The missing amounts, if resources are the reason. */
   readonly lacks?: Resources | undefined;
 }
@@ -91,9 +94,10 @@ export function decidePendingReport(
       .slice(0, MAX_SUMMARY),
     heldBack: rowsOf(verdicts)
       .slice(0, 16)
-      .map(({ nearest: { veto, host, lacks }, agents }) => ({
+      .map(({ nearest: { veto, check, host, lacks }, agents }) => ({
         // Names of extended resources may be longer than the field.
-        check: veto.slice(0, 64),
+        check: (check ?? veto).slice(0, 64),
+        ...(check && { cause: veto.slice(0, 64) }),
         agents,
         ...(lacks && { nearestAgent: host.agent.id, shortfall: formatResources(lacks) }),
       })),
@@ -137,7 +141,7 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
       check?.name === 'Resources' ? occupancy && shortageOn(host, group, occupancy) : undefined;
     const sentence = sentences.get(veto) ?? sentenceOf(veto);
     sentences.set(veto, sentence);
-    verdicts.push({ host, lacks, veto, sentence, ...shortage });
+    verdicts.push({ host, lacks, veto, sentence, ...(shortage && { ...shortage, check: veto }) });
   }
   return verdicts;
 }

@@ -186,7 +186,8 @@ test.each<[string, Cluster, string, string]>([
 ])('the report names %s', (_what, cluster, check, text) => {
   const { summary, heldBack } = reportOn(cluster);
   expect(summary).toContain(text);
-  expect(heldBack.map((row) => row.check)).toContain(check);
+  expect(heldBack.map((row) => row.cause ?? row.check)).toContain(check);
+  for (const row of heldBack) if (row.cause) expect(row.check).toMatch(/^Insufficient:/);
 });
 
 test('a role at its limit waits only for an offer if its reservation has room', () => {

@@ -17,6 +17,8 @@ const MOVES: readonly RegExp[] = [
   /^Agent \S+: status\.conditions\.Ready\.reason: "Offering" became "NodeAgentSilent"$/,
   /^Agent \S+: status\.conditions\.Ready\.message: .* became "the node agent has not reported /,
   /^Role \S+: status\.(used|dominantShare): /,
+  // The reason for waiting now names the reservation that has the missing CPU.
+  /^ServiceJob wide: status\.(conditions\.Ready\.message|pending\.summary|pending\.heldBack): .*(is reserved for role|"cause":"ReservedForRole)/,
   /^MaintenanceWindow \S+: status\.agents\.0\.tasksLeft: /,
 ];
 

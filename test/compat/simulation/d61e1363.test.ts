@@ -86,6 +86,8 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   /^Framework mezzo-1-0000: status\.subscribedAt: /,
   /^Agent \S+: status\.(conditions\.(Ready|Lending)\.\w+|revocablePublished\.cpus): /,
   /^Role \S+: status\.(used|dominantShare): /,
+  // The reason for waiting now names the reservation that has the missing CPU.
+  /^ServiceJob filler: status\.(conditions\.Ready\.message|pending\.summary): .*(is reserved for role|"cause":"ReservedForRole)/,
   /^MaintenanceWindow \S+: status\.agents\.0\.(tasksLeft|answers): /,
   // A new leader watches the updated instances for `watchSeconds` again, and records that.
   /^ServiceJob canary: status\.update\.events: /,

@@ -125,8 +125,8 @@ function faultsOfReport(cluster: Cluster, job: Job): readonly string[] {
     const found = pattern.exec(pending.summary);
     return found !== null && !isTrue(cluster, job, ...found.slice(1));
   }).map(({ name }) => `"${name}" is false`);
-  const checks = (pending.heldBack ?? []).flatMap(({ check, agents }) =>
-    Array.from({ length: agents }, () => check),
+  const checks = (pending.heldBack ?? []).flatMap(({ check, cause, agents }) =>
+    Array.from({ length: agents }, () => cause ?? check),
   );
   const isTrueOf = (check: string, agent: Agent): boolean =>
     isCheckTrue(cluster, job, agent, check);

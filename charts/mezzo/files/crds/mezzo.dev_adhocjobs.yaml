@@ -1717,7 +1717,9 @@ spec:
                       type: string
                       maxLength: 2048
                     heldBack:
-                      description: Agents that cannot run an instance, grouped by the first check that failed.
+                      description: >-
+                        Agents that cannot run an instance, grouped by the first check that failed and its
+                        cause.
                       type: array
                       maxItems: 16
                       items:
@@ -1728,6 +1730,12 @@ spec:
                         properties:
                           check:
                             description: Check that failed.
+                            type: string
+                            maxLength: 64
+                          cause:
+                            description: >-
+                              What takes the missing resources, unless running tasks do: ForeignPods,
+                              ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or StuckTerminating.
                             type: string
                             maxLength: 64
                           agents:

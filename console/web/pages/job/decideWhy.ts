@@ -10,6 +10,7 @@ export interface Pending {
   readonly heldBack?:
     | readonly {
         readonly check: string;
+        readonly cause?: string | undefined;
         readonly agents: number;
         readonly nearestAgent?: string | undefined;
         readonly shortfall?: { readonly [name: string]: string | number } | undefined;
@@ -40,7 +41,7 @@ export interface Why {
   readonly rows: readonly WhyRow[];
 }
 
-/** Texts for the checks of `status.pending.heldBack`; `%` is the part after the colon. */
+/** Texts for the checks and causes in `status.pending.heldBack`; `%` is the part after the colon. */
 const CHECKS: { readonly [check: string]: string } = {
   Insufficient: 'Too little % free',
   InsufficientRevocable: 'Too little % to lend',
@@ -110,8 +111,8 @@ export function decideWhy(pending: Pending, agents: number, needs: Needs = {}): 
     ),
     ...(limit === null ? {} : { limit: { role: limit[1] ?? '', resource: limit[2] ?? '' } }),
     rows: [
-      ...heldBack.map(({ check, agents: count, nearestAgent, shortfall }) => ({
-        text: checkText(check),
+      ...heldBack.map(({ check, cause, agents: count, nearestAgent, shortfall }) => ({
+        text: checkText(cause ?? check),
         agents: count,
         nearest: nearestAgent,
         lacks: Object.entries(shortfall ?? {})

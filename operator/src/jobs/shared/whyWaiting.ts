@@ -74,6 +74,7 @@ export function pendingStatus(
 
 interface PendingStatusRow {
   check: string;
+  cause?: string;
   agents: number;
   nearestAgent?: string;
   shortfall?: { readonly [name: string]: string };
