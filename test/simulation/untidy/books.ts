@@ -49,9 +49,16 @@ export function freeOn(cluster: Cluster, agent: Agent, name: Resource, role = ''
 const tasksOf = ({ pods }: Cluster, role: string): readonly LivePod[] =>
   pods.filter((pod) => pod.task && pod.state !== 'lost' && isWithin(pod.task.role, role));
 
-/** The amount that a limit is compared with: reservations, and tasks outside of reservations. */
+/**
+ * The amount that a limit is compared with: reservations on nodes that are ready, and tasks outside
+ * of reservations.
+ */
 export function consumed(cluster: Cluster, role: string, name: Resource): number {
-  const pools = cluster.pools.filter((pool) => isWithin(pool.role, role));
+  const pools = cluster.pools.filter(
+    (pool) =>
+      isWithin(pool.role, role) &&
+      cluster.agents.some((agent) => agent.name === pool.node && agent.isReady),
+  );
   const reservedPart = (pod: LivePod): number =>
     pod.reserved[name] ? (charge(cluster, pod.node, name).charged.get(pod) ?? 0) : 0;
   return (

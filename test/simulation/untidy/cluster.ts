@@ -60,6 +60,9 @@ export interface Job extends Shape {
 /** A Pod that has not ended. */
 export interface LivePod extends Shape {
   readonly name: string;
+  /** The replacement of a preempted task may have the same name. */
+  readonly uid?: string;
+  readonly instance?: number;
   readonly node: string;
   /** Undefined for a foreign Pod. */
   readonly task?: { readonly job: string; readonly role: string; readonly tier: string };
@@ -197,12 +200,14 @@ function readShape(labels: Labels | undefined, spec: Pod['spec'] | undefined): S
 }
 
 function readPod(pod: Pod, nowMs: number): LivePod {
-  const { name, labels = {}, annotations = {} } = pod.metadata;
+  const { name, uid = '', labels = {}, annotations = {} } = pod.metadata;
   const job = labels[LABEL.job];
   const role = annotations[ANNOTATION.rolePath] ?? '';
   return {
     ...readShape(labels, pod.spec),
     name,
+    uid,
+    instance: Number(labels[LABEL.instance]),
     node: placeOf(pod),
     ...(job !== undefined && { task: { job, role, tier: labels[LABEL.tier] ?? '' } }),
     reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Labels),

@@ -33,7 +33,7 @@ const SAME_PASS_MS = 100;
 const MAX_RIVALS = 4;
 
 const victimsIn = ({ pods }: Cluster, { victims }: PreemptionRecord): readonly LivePod[] =>
-  pods.filter(({ name }) => victims.some(({ pod }) => pod.endsWith(`/${name}`)));
+  pods.filter((pod) => victims.some(({ uid }) => uid === pod.uid));
 
 /**
  * Judges whether a preemption was legal and needed. The operator may count on terminating Pods, on
@@ -60,11 +60,44 @@ export function judgeDecision(decision: Decision, all: readonly Decision[]): rea
     first ??= illegal;
     for (const state of states) {
       const fault = wrongVictims(state, job, record);
-      if (fault === undefined) return [];
+      if (fault === undefined) return judgeTogether(decision, job, [...earlier, ...peers]);
       first ??= fault;
     }
   }
   return first === undefined ? [] : [findingAbout(decision, ...first)];
+}
+
+/**
+ * Judges the open preemptions of one job together: a victim is needless if as many instances fit
+ * without its end, because the victim of a later instance frees room for both.
+ */
+function judgeTogether(decision: Decision, job: Job, others: readonly Plan[]): readonly Finding[] {
+  const { cluster, record } = decision;
+  const own = others.filter((plan) => plan.job === job.name);
+  if (own.length === 0) return [];
+  const doomed = [decision, ...own].flatMap((plan) => victimsIn(cluster, plan.record));
+  const settled = afterPlans(
+    cluster,
+    others.filter((plan) => plan.job !== job.name),
+  );
+  const needless = victimsIn(cluster, record).find((spared) => {
+    const rest = doomed.filter((pod) => pod !== spared && pod.state !== 'stuck');
+    return [...withRivals(without(settled, rest), job, MAX_RIVALS)].every(
+      (state) => placeable(state, job) >= placeable(without(state, [spared]), job),
+    );
+  });
+  if (needless === undefined) return [];
+  const detail = `as many instances fit beside ${needless.name} once the job's other victims have ended`;
+  return [findingAbout(decision, 'the victims of other instances would have sufficed', detail)];
+}
+
+/** Returns the maximum number of waiting instances that fit into free room together. */
+function placeable(cluster: Cluster, job: Job): number {
+  if (waitingCount(cluster, job) <= 0) return 0;
+  const counts = cluster.agents
+    .filter((agent) => fits(cluster, job, agent))
+    .map((agent) => 1 + placeable(withTask(cluster, job, agent), job));
+  return Math.max(0, ...counts);
 }
 
 type Fault = readonly [kind: string, detail: string];
@@ -106,7 +139,10 @@ function afterPlans(cluster: Cluster, plans: readonly Plan[]): Cluster {
     const job = cluster.jobs.find((candidate) => candidate.name === name);
     const agent = cluster.agents.find((candidate) => candidate.name === record.agent);
     const isPlaced = cluster.pods.some(
-      (pod) => pod.state === 'starting' && pod.name.startsWith(`${name}-${record.instance}-`),
+      (pod) =>
+        pod.task?.job === name &&
+        pod.instance === record.instance &&
+        (pod.state === 'starting' || pod.state === 'running'),
     );
     if (job && agent && !isPlaced && fits(state, job, agent)) state = withTask(state, job, agent);
   }

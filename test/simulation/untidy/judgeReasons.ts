@@ -13,8 +13,10 @@ import {
   faultsOn,
   freeRoom,
   legalPreemption,
+  mayBeVictim,
   refusingBudgets,
   waysToMakeRoom,
+  without,
 } from './reference.ts';
 
 /** A statement that a summary may contain. `isTrue` receives the groups of the pattern. */
@@ -32,6 +34,32 @@ const blockingBudgets = (cluster: Cluster, job: Job): readonly string[] =>
   [...waysToMakeRoom(cluster, job)].flatMap(({ victims }) => refusingBudgets(cluster, victims));
 
 const BLOCKED = /preemption is blocked by PodDisruptionBudget ([\w-]+\/[\w-]+)/;
+
+const GUARANTEED: Claim = {
+  name: 'guaranteed to role',
+  pattern: /guaranteed to role ([\w/]+)/,
+  isTrue: (cluster, job, role) => hasFault(cluster, job, `HeldForGuarantee:${role}`),
+};
+
+/** The text after these words describes the cluster without the possible victims. */
+const WITHOUT_VICTIMS = 'even without the tasks that it may preempt';
+
+const CLAIMS_WITHOUT_VICTIMS: readonly Claim[] = [
+  GUARANTEED,
+  {
+    name: 'too little free',
+    pattern: /too little (\w+) free/,
+    isTrue: (cluster, job, name) => hasFault(cluster, job, `Insufficient:${name}`),
+  },
+  {
+    name: 'beyond the limit',
+    pattern: /beyond the limit/,
+    isTrue: (cluster, job) =>
+      cluster.agents.some((agent) =>
+        faultsOn(cluster, job, agent).some((code) => /^(Role|Tier)Limit/.test(code)),
+      ),
+  },
+];
 
 const CLAIMS: readonly Claim[] = [
   {
@@ -76,15 +104,9 @@ const CLAIMS: readonly Claim[] = [
       (job.status.preemptions ?? [])
         .filter(isOpen)
         .flatMap(({ victims }) => victims)
-        .some(({ pod }) =>
-          pods.some(({ name, state }) => pod.endsWith(`/${name}`) && state === 'terminating'),
-        ),
+        .some(({ uid }) => pods.some((pod) => pod.uid === uid && pod.state === 'terminating')),
   },
-  {
-    name: 'guaranteed to role',
-    pattern: /guaranteed to role ([\w/]+)/,
-    isTrue: (cluster, job, role) => hasFault(cluster, job, `HeldForGuarantee:${role}`),
-  },
+  GUARANTEED,
   {
     name: 'preemption would not help',
     pattern: /preemption would not help/,
@@ -121,22 +143,45 @@ export function judgeReasons(cluster: Cluster): readonly Finding[] {
 function faultsOfReport(cluster: Cluster, job: Job): readonly string[] {
   const { pending } = job.status;
   if (pending === undefined) return ['no reason is given'];
-  const faults = CLAIMS.filter(({ pattern, isTrue }) => {
-    const found = pattern.exec(pending.summary);
-    return found !== null && !isTrue(cluster, job, ...found.slice(1));
-  }).map(({ name }) => `"${name}" is false`);
+  const [present = '', hypothetical = ''] = pending.summary.split(WITHOUT_VICTIMS);
+  const victims = cluster.pods.filter((pod) => mayBeVictim(cluster, job, pod));
+  const faults = [
+    ...falseClaims(CLAIMS, present, cluster, job),
+    ...falseClaims(CLAIMS_WITHOUT_VICTIMS, hypothetical, without(cluster, victims), job).map(
+      (fault) => `${fault} without the victims`,
+    ),
+  ];
   const checks = (pending.heldBack ?? []).flatMap(({ check, cause, agents }) =>
-    Array.from({ length: agents }, () => cause ?? check),
+    Array.from({ length: agents }, () => codesOf(check, cause)),
   );
-  const isTrueOf = (check: string, agent: Agent): boolean =>
-    isCheckTrue(cluster, job, agent, check);
+  const isTrueOf = (codes: readonly string[], agent: Agent): boolean =>
+    codes.every((code) => isCheckTrue(cluster, job, agent, code));
   if (!canAssign(checks, cluster.agents, isTrueOf)) {
-    const wrong = checks.find((check) => !cluster.agents.some((agent) => isTrueOf(check, agent)));
-    faults.push(`heldBack is false: ${wrong?.split(':')[0] ?? 'the counts'}`);
+    const wrong = checks.find((codes) => !cluster.agents.some((agent) => isTrueOf(codes, agent)));
+    faults.push(`heldBack is false: ${wrong?.[0]?.split(':')[0] ?? 'the counts'}`);
   }
   if (job.tier === 'production' && !BLOCKED.test(pending.summary) && waitsForBudget(cluster, job))
     faults.push('the budget is not named');
   return faults;
+}
+
+const falseClaims = (
+  claims: readonly Claim[],
+  text: string,
+  cluster: Cluster,
+  job: Job,
+): string[] =>
+  claims
+    .filter(({ pattern, isTrue }) => {
+      const found = pattern.exec(text);
+      return found !== null && !isTrue(cluster, job, ...found.slice(1));
+    })
+    .map(({ name }) => `"${name}" is false`);
+
+/** The reference does not subtract holds from free room, so it judges only the cause of a hold. */
+function codesOf(check: string, cause: string | undefined): readonly string[] {
+  if (cause === undefined) return [check];
+  return cause.startsWith('HeldFor') ? [cause] : [cause, check];
 }
 
 const waitsForBudget = (cluster: Cluster, job: Job): boolean =>
@@ -150,9 +195,9 @@ const waitsForBudget = (cluster: Cluster, job: Job): boolean =>
  * several checks, and the report may count it under any of them.
  */
 function canAssign(
-  [check, ...rest]: readonly string[],
+  [check, ...rest]: readonly (readonly string[])[],
   agents: readonly Agent[],
-  isTrueOf: (check: string, agent: Agent) => boolean,
+  isTrueOf: (codes: readonly string[], agent: Agent) => boolean,
 ): boolean {
   if (check === undefined) return true;
   return agents.some(

@@ -4,6 +4,12 @@ import { UNTIDY_PLANTS } from './plants.ts';
 import { runStory } from './runStory.ts';
 
 const ROLE: Change = { kind: 'create', of: 'role', name: 'eng', spec: { path: 'eng' } };
+const BUDGET: Change = {
+  kind: 'create',
+  of: 'budget',
+  name: 'low',
+  spec: { selector: { matchLabels: { app: 'low' } }, minAvailable: 1 },
+};
 const node = (name: string, more: object = {}): Change => ({
   kind: 'node',
   name,
@@ -54,6 +60,11 @@ const CASES: readonly Case[] = [
     plant: 'smallNodes',
     steps: [[ROLE, node('n1'), job('low', { cpus: 1 })], [urgent({ cpus: 1.5 })]],
     kinds: ['waiting: no preemption against Insufficient', 'reason: "even when empty" is false'],
+  },
+  {
+    plant: 'blindToBudgets',
+    steps: [[ROLE, node('n1'), job('low'), BUDGET], [urgent()]],
+    kinds: ['reason: the budget is not named'],
   },
 ];
 

@@ -8,7 +8,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { NEVER_STOPS } from '../kubelet.ts';
-import { isLost, isMezzo, placeOf } from '../podFacts.ts';
+import { isLost, isMezzo } from '../podFacts.ts';
 import type { Change } from './changes.ts';
 import { type Cluster, type PreemptionRecord, readCluster, waitingCount } from './cluster.ts';
 import type { Finding } from './finding.ts';
@@ -21,7 +21,7 @@ export class PreemptionLog {
   /** The latest version of every record, keyed by id and start. */
   readonly #records = new Map<string, PreemptionRecord>();
   #decisions: Decision[] = [];
-  #launches: { readonly job: string; readonly node: string; readonly atMs: number }[] = [];
+  #launches: { readonly job: string; readonly atMs: number }[] = [];
   #evicted = new Set<string>();
   /** Whether something happened after the step's changes that may cost a preemptor its room. */
   #isDisturbed = false;
@@ -45,9 +45,16 @@ export class PreemptionLog {
   /** Judges the step that began with the cluster `before`, and starts the log of the next step. */
   close(before: Cluster, changes: readonly Change[], after: Cluster): readonly Finding[] {
     const decisions = this.#decisions;
+    const isCompleted = ({ record }: Decision): number =>
+      Number(this.#records.get(keyOf(record))?.phase === 'Completed');
+    const completedFirst = decisions
+      .toReversed()
+      .toSorted((left, right) => isCompleted(right) - isCompleted(left));
     const findings = [
       ...decisions.flatMap((decision) => judgeDecision(decision, decisions)),
-      ...(this.#isDisturbed ? [] : decisions.flatMap((decision) => this.#judgeOutcome(decision))),
+      ...(this.#isDisturbed
+        ? []
+        : completedFirst.flatMap((decision) => this.#judgeOutcome(decision))),
       ...changes.flatMap(({ kind, name }) =>
         kind === 'restart' && !this.#isDisturbed ? this.#judgeUpdate(name, before, after) : [],
       ),
@@ -75,8 +82,7 @@ export class PreemptionLog {
     const { uid = '', labels, annotations, deletionTimestamp } = pod.metadata;
     if (previous === undefined) {
       const atMs = this.#api.clock.monotonicMs();
-      if (isMezzo(pod))
-        this.#launches.push({ job: labels?.[LABEL.job] ?? '', node: placeOf(pod), atMs });
+      if (isMezzo(pod)) this.#launches.push({ job: labels?.[LABEL.job] ?? '', atMs });
       return;
     }
     if (isLost(pod) && !isLost(previous) && this.#decisions.length > 0) this.disturb();
@@ -91,19 +97,22 @@ export class PreemptionLog {
     this.onProgress('eviction', decision.record);
   }
 
-  /** Each preemption that stopped a task must be followed by a launch of its own on its agent. */
+  /**
+   * Each preemption that stopped a task must be followed by a launch of its own. The launch may be
+   * on another agent, for example if the victims freed quota.
+   */
   #judgeOutcome(decision: Decision): readonly Finding[] {
     const { job, record, atMs } = decision;
     if (!record.victims.some(({ uid }) => this.#evicted.has(uid))) return [];
-    const index = this.#launches.findIndex(
-      (launch) => launch.job === job && launch.node === record.agent && launch.atMs >= atMs,
+    const index = this.#launches.findLastIndex(
+      (launch) => launch.job === job && launch.atMs >= atMs,
     );
     if (index >= 0) {
       this.#launches.splice(index, 1);
       return [];
     }
     const { phase, message = '' } = this.#records.get(keyOf(record)) ?? record;
-    const detail = `no task of the job was placed there; the record is ${phase} "${message}"`;
+    const detail = `no task of the job was placed; the record is ${phase} "${message}"`;
     return [findingAbout(decision, `the preemptor did not get the room (${phase})`, detail)];
   }
 

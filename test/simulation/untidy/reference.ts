@@ -29,10 +29,13 @@ type Rule = (cluster: Cluster, job: Job, agent: Agent) => readonly string[];
 const when = (isTrue: boolean, code: string): readonly string[] => (isTrue ? [code] : []);
 const requested = (job: Job): readonly Resource[] => RESOURCES.filter((name) => job.amounts[name]);
 
-/** Returns the Pods on all nodes that have the same value of a label as the agent. */
+/**
+ * Returns the Pods on all nodes that have the same value of a label as the agent. Lost tasks do not
+ * count, because they would keep their own replacements away.
+ */
 function podsNear({ agents, pods }: Cluster, agent: Agent, label: string): readonly LivePod[] {
   const near = agents.filter((other) => other.labels[label] === agent.labels[label]);
-  return pods.filter((pod) => near.some(({ name }) => name === pod.node));
+  return pods.filter((pod) => pod.state !== 'lost' && near.some(({ name }) => name === pod.node));
 }
 
 const hasMatchNear = (cluster: Cluster, agent: Agent, term: Term): boolean =>
@@ -54,9 +57,7 @@ const AGENT_RULES: readonly Rule[] = [
     }),
   (cluster, job, agent) =>
     job.maxPerValue.flatMap(({ attribute, limit }) => {
-      const own = podsNear(cluster, agent, attribute).filter(
-        (pod) => pod.task?.job === job.name && pod.state !== 'lost',
-      );
+      const own = podsNear(cluster, agent, attribute).filter((pod) => pod.task?.job === job.name);
       return when(own.length >= limit, `Constraint:${attribute}`);
     }),
   ({ pods }, job, agent) =>
@@ -71,7 +72,7 @@ const AGENT_RULES: readonly Rule[] = [
       // As in Kubernetes, the first Pod of a group that requires itself may start anywhere.
       const isFirst =
         matches(term.labels, job.labels) &&
-        !cluster.pods.some((pod) => matches(term.labels, pod.labels));
+        !cluster.pods.some((pod) => pod.state !== 'lost' && matches(term.labels, pod.labels));
       const isBroken = !isFirst && !hasMatchNear(cluster, agent, term);
       return when(isBroken, `PodAffinity:${term.topologyKey}`);
     }),
