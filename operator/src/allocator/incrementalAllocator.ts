@@ -60,8 +60,8 @@ const NOTHING: AgentFacts = { agent: undefined, allocations: [] };
  * Outside this folder, only `test/support` may import the engine.
  *
  * A run normally visits only the agents that changed. It visits all agents after a change to a
- * framework, role or filter. It also visits all agents while any quota is set, because every agent
- * counts against quotas.
+ * framework, role or filter. While any quota is set, it visits all agents after any change,
+ * because every agent counts against quotas.
  * Guarantees: after a run, `allocate` would offer nothing more for a snapshot of the same facts.
  * The same facts, order and seeds give the same plans.
  * Assumes: a run's offers stay outstanding until `setAgent` replaces them; nothing is changed
@@ -76,6 +76,8 @@ export class IncrementalAllocator {
   #running: Run | undefined;
   #plan: AllocationPlan | undefined;
   #revision = 0;
+  /** True if the last run made no offer, and no agent, framework or filter has changed since. */
+  #isSettled = false;
 
   /** Tests pass `core` in order to inspect the engine's state. */
   constructor(
@@ -89,6 +91,7 @@ export class IncrementalAllocator {
   setAgent(id: AgentId, facts: AgentFacts): void {
     this.#assertNotRunning();
     this.#revision += 1;
+    this.#isSettled = false;
     const core = this.#core;
     const { agent, allocations } = facts;
     const before = this.#agents.get(id) ?? NOTHING;
@@ -180,6 +183,7 @@ export class IncrementalAllocator {
 
   setFramework(framework: AllocatorFramework): void {
     this.#assertNotRunning();
+    this.#isSettled = false;
     const before = this.#frameworks.get(framework.id);
     this.#frameworks.set(framework.id, framework);
     putFramework(this.#core, framework);
@@ -188,6 +192,7 @@ export class IncrementalAllocator {
 
   removeFramework(id: FrameworkId): void {
     this.#assertNotRunning();
+    this.#isSettled = false;
     this.#frameworks.delete(id);
     dropFramework(this.#core, id);
   }
@@ -198,6 +203,7 @@ export class IncrementalAllocator {
    */
   refuse(filter: OfferFilter): void {
     this.#assertNotRunning();
+    this.#isSettled = false;
     enterFilter(this.#core, filter);
   }
 
@@ -270,10 +276,15 @@ export class IncrementalAllocator {
     this.#assertNotRunning();
     this.#revision += 1;
     const core = this.#core;
-    if (core.isBoundByQuotas) core.dueAll();
+    const hasExpiry = (this.nextExpiryMs() ?? Number.POSITIVE_INFINITY) <= options.nowMs;
+    if (core.isBoundByQuotas && (!this.#isSettled || hasExpiry)) core.dueAll();
+    this.#isSettled = true;
     const fresh: PlannedOffer[] = [];
     const all: PlannedOffer[] = [];
-    const run = new Run(core, options, (offer) => fresh.push(offer));
+    const run = new Run(core, options, (offer) => {
+      this.#isSettled = false;
+      fresh.push(offer);
+    });
     this.#running = run;
     return {
       step: (steps) => {
