@@ -41,9 +41,9 @@ const NODE_STATUS_MS = 300_000;
 const TICK_MS = 10;
 /** Time for every agent's first heartbeat, and for the compiler to warm up. */
 const SETTLE_MS = HEARTBEAT_MS + 5_000;
-/** The start is over when no offer was made for this long. */
-const QUIET_MS = 6_000;
-const PATIENCE_MS = 120_000;
+/** The start is over when no offer was made and no job was written for this long. */
+const QUIET_MS = 15_000;
+const PATIENCE_MS = 240_000;
 
 export async function measureBacklog(options: BacklogOptions): Promise<object> {
   const bench = new BacklogBench(options);
@@ -110,7 +110,8 @@ class BacklogBench {
   readonly #operator: Operator;
   /** When the operator's latest timer fired. A preemption pass starts with a timer. */
   #firedMs = 0;
-  #offeredMs = 0;
+  /** When the operator last made an offer or wrote a job. */
+  #activeMs = 0;
   readonly #usage = new CpuMeter();
   readonly #counts = { cycles: 0, offers: 0, writes: 0 };
   #onRecord: ((job: string) => void) | undefined;
@@ -123,6 +124,7 @@ class BacklogBench {
     api.onCommit(({ ref, change, by }) => {
       if (by === 'operator') this.#counts.writes += 1;
       if (ref.kind !== SERVICE_JOBS.kind) return;
+      this.#activeMs = performance.now();
       const { metadata, status } = change.object as ServiceJobObject;
       if ((status?.preemptions?.length ?? 0) > 0) this.#onRecord?.(metadata.name);
     });
@@ -146,7 +148,7 @@ class BacklogBench {
         allocationCycle: (_ms, offers) => {
           this.#counts.cycles += 1;
           this.#counts.offers += offers;
-          if (offers > 0) this.#offeredMs = performance.now();
+          if (offers > 0) this.#activeMs = performance.now();
         },
       },
     });
@@ -158,9 +160,9 @@ class BacklogBench {
     await until('every job has a status', () => jobs().every((job) => job.status !== undefined));
     this.#sendHeartbeats();
     await sleep(SETTLE_MS);
-    // Offers that never end are part of the result, so they are not waited for beyond this time.
+    // Activity that never ends is part of the result, so it is not waited for beyond this time.
     const endMs = performance.now() + PATIENCE_MS;
-    while (performance.now() < Math.min(endMs, this.#offeredMs + QUIET_MS)) await sleep(500);
+    while (performance.now() < Math.min(endMs, this.#activeMs + QUIET_MS)) await sleep(500);
     const waiting = jobs().reduce((sum, job) => sum + (job.status?.pending?.instances ?? 0), 0);
     if (waiting !== this.#size.hopeless)
       throw new Error(`${waiting} instances wait instead of ${this.#size.hopeless}`);
