@@ -43,6 +43,8 @@ const TICK_MS = 10;
 const SETTLE_MS = HEARTBEAT_MS + 5_000;
 /** The start is over when no offer was made and no job was written for this long. */
 const QUIET_MS = 15_000;
+/** The server sends no periodic bookmarks, so a quiet watch would cause a list of all Pods. */
+const QUIET_WATCH_MS = 3_600_000;
 const PATIENCE_MS = 240_000;
 
 export async function measureBacklog(options: BacklogOptions): Promise<object> {
@@ -142,7 +144,11 @@ class BacklogBench {
       kube: directClient(api, 'operator'),
       clock,
       // The server shares the operator's thread, and its first lists outlast an ordinary lease.
-      config: leaseOf(PATIENCE_MS),
+      config: {
+        ...leaseOf(PATIENCE_MS),
+        watchSilentMs: QUIET_WATCH_MS,
+        watchStaleMs: QUIET_WATCH_MS,
+      },
       metrics: {
         ...NO_METRICS,
         allocationCycle: (_ms, offers) => {
