@@ -38,7 +38,8 @@ export interface BacklogOptions extends FullClusterSize {
 const USAGE_MS = 5_000;
 const HEARTBEAT_MS = 30_000;
 const NODE_STATUS_MS = 300_000;
-const TICK_MS = 10;
+/** Reports are sent in batches, because a faster timer would itself add to the measured CPU time. */
+const TICK_MS = 97;
 /** Time for every agent's first heartbeat, and for the compiler to warm up. */
 const SETTLE_MS = HEARTBEAT_MS + 5_000;
 /** The start is over when no offer was made and no job was written for this long. */
