@@ -1594,7 +1594,7 @@ spec:
                           type: string
                           maxLength: 32
                       graceDeadline:
-                        description: When the grace period of the last victim ends.
+                        description: When the grace period ends of the last task that the instance waits for.
                         type: string
                         maxLength: 64
                       startedAt:

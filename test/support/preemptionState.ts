@@ -7,11 +7,11 @@ import { taskAllocation } from '../../operator/src/capacity/snapshot.ts';
 import type { SeenCluster } from '../../operator/src/placement/podRules/seen.ts';
 import { Budgets } from '../../operator/src/placement/preemption/budgets.ts';
 import type { PreemptionState } from '../../operator/src/placement/preemption/candidates.ts';
-import { expectEnd } from '../../operator/src/placement/preemption/decidePreemption.ts';
 import {
   Forecast,
   type RescindableOffer,
 } from '../../operator/src/placement/preemption/forecast.ts';
+import { expectEnd } from '../../operator/src/placement/preemption/spareVictims.ts';
 import { VictimOrder } from '../../operator/src/placement/preemption/victimOrder.ts';
 import { quotaUseOf } from '../../operator/src/placement/quotaChecks.ts';
 import { seenPodOf } from '../../operator/src/placement/seenPod.ts';
@@ -100,6 +100,7 @@ export interface ClusterSetting {
   readonly offers?: readonly RescindableOffer[];
   readonly budgets?: readonly DisruptionBudget[];
   readonly refused?: ReadonlyMap<string, string>;
+  readonly refusedBefore?: readonly string[];
   /** How many tasks each job can lose. */
   readonly spare?: Readonly<Record<string, number>>;
 }
@@ -116,10 +117,15 @@ export function preemptionState(cluster: ClusterSetting): PreemptionState {
     cluster: seenCluster(cluster),
     agentsOfJob: (uid) => tasks.filter(({ jobUid }) => jobUid === uid).map(({ agent }) => agent),
   });
-  const order = new VictimOrder(forecast, roles, (task) => ({
-    ...task,
-    spare: cluster.spare?.[task.jobUid ?? ''] ?? Number.POSITIVE_INFINITY,
-  }));
+  const order = new VictimOrder(
+    forecast,
+    roles,
+    (task) => ({
+      ...task,
+      spare: cluster.spare?.[task.jobUid ?? ''] ?? Number.POSITIVE_INFINITY,
+    }),
+    (uid) => cluster.refusedBefore?.includes(uid) === true,
+  );
   const state = { forecast, order, budgets: new Budgets(budgets, refused) };
   for (const task of tasks) if (task.deleting) expectEnd(state, task);
   return state;

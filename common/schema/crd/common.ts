@@ -299,7 +299,7 @@ export const PreemptionRecord = z.object({
       kube({ description: 'Pods that are evicted. They may be on other agents.', list: 'atomic' }),
     ),
   resources: ResourceAmounts.describe('Capacity that is freed and held.'),
-  graceDeadline: time('When the grace period of the last victim ends.'),
+  graceDeadline: time('When the grace period ends of the last task that the instance waits for.'),
   startedAt: time('When the preemption was decided.'),
   finishedAt: time('When the preemption was completed or abandoned.').optional(),
   shareBefore: text(32, "Dominant share of the preemptor's role before the preemption.").optional(),

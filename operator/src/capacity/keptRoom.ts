@@ -1,4 +1,5 @@
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
+import type { Tier } from '../../../common/model/job.ts';
 import {
   add,
   isEmpty,
@@ -22,6 +23,8 @@ export interface KeptRoom {
   /** `namespace/name`. */
   readonly job: string;
   readonly role: RolePath;
+  readonly tier: Tier;
+  readonly priority: number;
   readonly resources: Resources;
 }
 
@@ -44,12 +47,22 @@ export function keptForUpdates(world: KeptRoomSources): readonly KeptRoom[] {
     if (held === undefined || !pathAndAncestors(job.spec.role).some((path) => bound.has(path)))
       return [];
     const { uid = '', namespace = '', name } = job.metadata;
+    const { tier = 'preemptible', priority = 0 } = job.spec;
     const tasks = world.pods.byIndex('jobUid', uid).map(taskViewOf);
     const now = sumOf(tasks.filter((task) => !task.terminal).map((task) => task.resources));
     const resources = shortfall(held, now);
     return isEmpty(resources)
       ? []
-      : [{ jobUid: uid, job: `${namespace}/${name}`, role: rolePath(job.spec.role), resources }];
+      : [
+          {
+            jobUid: uid,
+            job: `${namespace}/${name}`,
+            role: rolePath(job.spec.role),
+            tier,
+            priority,
+            resources,
+          },
+        ];
   });
 }
 
@@ -64,18 +77,11 @@ function heldBefore({ metadata, status }: ServiceJobObject): Resources | undefin
     : parseResources(held);
 }
 
-/**
- * Returns the consumption as one job sees it: headroom set aside for other jobs counts as consumed.
- */
-export function withKeptRoom(
-  tree: RoleConsumption,
-  kept: readonly KeptRoom[],
-  jobUid: string,
-): RoleConsumption {
-  const others = kept.filter((room) => room.jobUid !== jobUid);
-  if (others.length === 0) return tree;
+/** Returns the consumption with the headroom counted as consumed. */
+export function withKeptRoom(tree: RoleConsumption, kept: readonly KeptRoom[]): RoleConsumption {
+  if (kept.length === 0) return tree;
   const consumed = new Map(tree.consumed);
-  for (const { role, resources } of others)
+  for (const { role, resources } of kept)
     for (const path of pathAndAncestors(role))
       consumed.set(path, add(consumed.get(path) ?? NO_RESOURCES, resources));
   return { ...tree, consumed };

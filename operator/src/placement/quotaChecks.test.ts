@@ -19,7 +19,16 @@ const initialUse = (): QuotaUse => {
     { path: web, weightMilli: 1_000, guarantees: {}, limits: {} },
   ];
   const consumed = new Map<string, Resources>([['eng', { cpus: 6 }]]);
-  const kept = [{ jobUid: 'a', job: 'apps/a', role: web, resources: { cpus: 3 } }];
+  const kept = [
+    {
+      jobUid: 'a',
+      job: 'apps/a',
+      role: web,
+      tier: 'production' as const,
+      priority: 0,
+      resources: { cpus: 3 },
+    },
+  ];
   return { roles, consumed, kept };
 };
 const vetoOnOffer = (use: QuotaUse, jobUid: string, cpus: number) =>
@@ -44,4 +53,10 @@ test('a role limit does not block a task on an offer, because the offer may be c
   const full = withTask(initialUse(), task('a', 4), 1);
   expect(quotaVeto(full, task('a', 1))?.code).toBe('RoleLimit');
   expect(vetoOnOffer(full, 'a', 1)).toBeUndefined();
+});
+
+test('an update keeps no headroom from a task that may preempt its job', () => {
+  const urgent = { ...task('b', 2), role: web, tier: 'production', priority: 1 } as const;
+  expect(quotaVeto(initialUse(), urgent)).toBeUndefined();
+  expect(quotaVeto(initialUse(), { ...urgent, priority: 0 })?.code).toBe('KeptForRollback');
 });

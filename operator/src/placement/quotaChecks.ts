@@ -22,6 +22,7 @@ import { tierExcessSentence } from '../capacity/tierGate.ts';
 import { clusterFigures } from './clusterFigures.ts';
 import type { AgentHost, Sentence } from './fitChecks.ts';
 import { type FreeRoom, freeAfter, freeRoomOf } from './freeRoom.ts';
+import { ruleFor } from './preemption/rules.ts';
 
 /** The inputs of the quota checks. Only the guarantee check needs the free resources. */
 export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
@@ -35,6 +36,9 @@ export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
  */
 export type QuotaVeto = {
   readonly code: string;
+  /** The resource that is short, and the role whose limit it exceeds, if any. */
+  readonly resource: string;
+  readonly limitOf?: string | undefined;
   /** Whether the end of a task can help to lift the veto. */
   readonly isEasedBy: (task: ChargedTask) => boolean;
   /** True if the task's room would go straight back to a guarantee, given the current usage. */
@@ -43,6 +47,7 @@ export type QuotaVeto = {
 
 interface QuotaRequest
   extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable'> {
+  readonly priority?: number;
   /** Where the task would run. If unset, only the vetoes that apply on every agent are found. */
   readonly agent?: AllocatorAgent;
   /** The part of `resources` that would come from reservations. */
@@ -55,6 +60,18 @@ const unreserved = ({
   reserved,
 }: Pick<ChargedTask, 'resources' | 'reserved'>): Resources =>
   reserved === undefined ? resources : subtract(resources, reserved);
+
+/**
+ * Returns the headroom that a task must leave alone. An update keeps none from a task that may
+ * preempt its job, because the quota of each victim would go straight back to that headroom.
+ */
+const keptFrom = (
+  { kept }: QuotaUse,
+  { jobUid, priority = 0, ...request }: QuotaRequest,
+): readonly KeptRoom[] =>
+  kept.filter(
+    (room) => room.jobUid !== jobUid && ruleFor({ ...request, priority }, room) === undefined,
+  );
 
 /** The request of one more task of a group on a host. A task uses reserved resources first. */
 export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup): QuotaRequest => ({
@@ -103,7 +120,13 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
         task.tier === excess.tier &&
         isWithin(task.role, excess.role) &&
         amountOf(task.resources, excess.resource) + amountOf(task.revocable, excess.resource) > 0;
-      return { code: 'TierLimit', summary: tierExcessSentence(excess), isEasedBy };
+      return {
+        code: 'TierLimit',
+        resource: excess.resource,
+        limitOf: excess.role,
+        summary: tierExcessSentence(excess),
+        isEasedBy,
+      };
     },
   },
   {
@@ -111,7 +134,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     isAppliedToOffers: true,
     veto: (use, request) => {
       const { free = NO_RESOURCES, tainted, anywhere } = use;
-      const room = { consumption: withKeptRoom(use, use.kept, request.jobUid), free, tainted };
+      const room = { consumption: withKeptRoom(use, keptFrom(use, request)), free, tainted };
       const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
       const hold = blockingGuarantee(room, request.role, unreserved(request), backing);
       if (hold === null) return undefined;
@@ -122,7 +145,14 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       const isFutile = (task: ChargedTask): boolean =>
         (backing !== 'tainted' || limitOf !== undefined) &&
         isGuaranteed(use, task, resource, request.role);
-      return { code: `HeldForGuarantee:${hold.role}`, sentence: HELD, isEasedBy, isFutile };
+      return {
+        code: `HeldForGuarantee:${hold.role}`,
+        resource,
+        limitOf,
+        sentence: HELD,
+        isEasedBy,
+        isFutile,
+      };
     },
   },
 ];
@@ -175,21 +205,21 @@ export function quotaVeto(
  * held for that task.
  */
 export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean {
-  const { jobUid, role } = request;
+  const { role } = request;
   const resources = unreserved(request);
   return (
     use.kept.length > 0 &&
-    wouldExceed(withKeptRoom(use, use.kept, jobUid), role, resources) !== null &&
+    wouldExceed(withKeptRoom(use, keptFrom(use, request)), role, resources) !== null &&
     wouldExceed(use, role, resources) === null
   );
 }
 
 function limitVeto(code: string, use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
-  const { jobUid, role } = request;
-  const excess = wouldExceed(withKeptRoom(use, use.kept, jobUid), role, unreserved(request));
+  const { role } = request;
+  const excess = wouldExceed(withKeptRoom(use, keptFrom(use, request)), role, unreserved(request));
   if (excess === null) return undefined;
   const text = (amount: number): string => formatQuantity(excess.resource, amount);
-  const jobs = new Set(use.kept.filter((room) => room.jobUid !== jobUid).map((room) => room.job));
+  const jobs = new Set(keptFrom(use, request).map((room) => room.job));
   const kept =
     jobs.size === 0
       ? ''
@@ -197,7 +227,7 @@ function limitVeto(code: string, use: QuotaUse, request: QuotaRequest): QuotaVet
   const summary = `role ${excess.role} is at its limit: ${excess.resource} limit ${text(excess.limit)}, consumed ${text(excess.consumed)}, one instance needs ${text(excess.requested)}; raise the Quota or stop other work of the role${kept}`;
   const isEasedBy = (task: ChargedTask): boolean =>
     isWithin(task.role, excess.role) && usesUnreserved(task, excess.resource);
-  return { code, summary, isEasedBy };
+  return { code, resource: excess.resource, limitOf: excess.role, summary, isEasedBy };
 }
 
 /** A task as quotas count it. */

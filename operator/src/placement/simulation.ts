@@ -132,17 +132,22 @@ export class Simulation<H extends Host = AgentHost> {
     this.#apply(task, this.hostOn(agent), { by: 1, agent, pod: pod && seenPodOf(pod) });
   }
 
-  /** Adds (1) or removes (-1) a task that room is held for. Its resources are in the hold. */
-  nominate(group: TaskGroup, agent: AgentId, by: 1 | -1): void {
+  /**
+   * Adds (1) or removes (-1) a task that room is held for. It changes no host, and the quota only
+   * by `charged`.
+   */
+  nominate(group: TaskGroup, agent: AgentId, by: 1 | -1, charged?: ChargedTask): void {
     const pod = {
       node: agent,
       leaving: false,
       isNominated: true,
       placement: groupPlacement(group),
     };
-    const step = { by, agent, pod, jobUid: group.jobUid, restore: () => undefined };
-    this.#steps.push(step);
-    this.#count(step, by);
+    this.#apply(charged ?? { ...group, resources: {}, revocable: {} }, undefined, {
+      by,
+      agent,
+      pod,
+    });
   }
 
   /** Stops updating the context of a group. */

@@ -12,6 +12,7 @@ import type { Simulation } from '../placement/simulation.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { whyNotPreempting } from './mayPreempt.ts';
+import type { PreemptionController } from './preemption/preemptionController.ts';
 import { roomBeingMade } from './roomBeingMade.ts';
 import type { Preemption } from './workload.ts';
 
@@ -29,8 +30,7 @@ export interface WaitingGroup {
   readonly sinceMs: number;
   /** The workload's preemption records. */
   readonly preemptions: readonly Preemption[];
-  /** The answer of `PreemptionController.whyNot`. */
-  readonly whyNoPreemption?: string | undefined;
+  readonly preemption?: Pick<PreemptionController, 'whyNot' | 'propose'> | undefined;
 }
 
 /**
@@ -40,7 +40,7 @@ export interface WaitingGroup {
  */
 export function explainWaiting(
   sources: ClusterSources,
-  { group, sinceMs, preemptions, whyNoPreemption }: WaitingGroup,
+  { group, sinceMs, preemptions, preemption }: WaitingGroup,
 ): PendingReport {
   const { world, nowMs } = sources;
   return decidePendingReport(simulate(sources, group, sources.snapshot().snapshot), group, {
@@ -48,10 +48,8 @@ export function explainWaiting(
     whyNotPreempting: () => {
       const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
       const why = whyNotPreempting(role, { sinceMs, nowMs });
-      if (why === undefined) return whyNoPreemption;
-      return decidePendingReport(simulateWithoutVictims(sources, group), group).fits
-        ? why
-        : undefined;
+      if (why === undefined) return preemption?.whyNot(group.jobKey);
+      return preemption?.propose(group, []).plans[0]?.victims.length ? why : undefined;
     },
   });
 }

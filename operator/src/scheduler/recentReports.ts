@@ -12,7 +12,7 @@ const MAX_AGE_MS_PER_AGENT = 60;
 const MIN_AGENTS = 200;
 
 interface Entry {
-  readonly waiting: WaitingGroup;
+  readonly input: object;
   readonly report: PendingReport;
   readonly atMs: number;
 }
@@ -28,10 +28,11 @@ export function recentReport(sources: ClusterSources, waiting: WaitingGroup): Pe
   const byJob = reports.get(gathered) ?? new Map<string, Entry>();
   reports.set(gathered, byJob);
   const known = byJob.get(waiting.group.jobUid);
+  const input = { ...waiting, preemption: waiting.preemption?.whyNot(waiting.group.jobKey) };
   const maxAgeMs = world.nodes.size * MAX_AGE_MS_PER_AGENT;
-  if (known && Math.abs(nowMs - known.atMs) < maxAgeMs && equalJson(known.waiting, waiting))
+  if (known && Math.abs(nowMs - known.atMs) < maxAgeMs && equalJson(known.input, input))
     return known.report;
   const report = explainWaiting(sources, waiting);
-  byJob.set(waiting.group.jobUid, { waiting, report, atMs: nowMs });
+  byJob.set(waiting.group.jobUid, { input, report, atMs: nowMs });
   return report;
 }

@@ -8,6 +8,7 @@ import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
 import type { World } from '../../runtime/world.ts';
+import type { WaitingGroup } from '../../scheduler/explainWaiting.ts';
 import { recentReport } from '../../scheduler/recentReports.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
@@ -28,7 +29,7 @@ export interface GatherOptions {
   readonly world: World;
   readonly snapshot: () => GatheredSnapshot;
   readonly rejectionOf: (jobKey: string) => JobFault | undefined;
-  readonly whyNoPreemption?: (jobKey: string) => string | undefined;
+  readonly preemption?: WaitingGroup['preemption'];
   readonly nowMs: number;
   /** Time since which instances have been pending. Used until the status records it. */
   readonly pendingSinceMs?: number | undefined;
@@ -96,7 +97,7 @@ export function gatherJob<T extends JobObject>(
     group,
     sinceMs: pendingSinceMs,
     preemptions: status.preemptions ?? [],
-    whyNoPreemption: options.whyNoPreemption?.(group.jobKey),
+    preemption: options.preemption,
   };
   const late = comingOf(options.lateCreates, group.jobUid);
   const placed = [...tasks, ...late.coming];

@@ -51,7 +51,7 @@ export interface JobContext {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly scheduler: WorkloadScheduler;
-  readonly preemption: Pick<PreemptionController, 'whyNot'>;
+  readonly preemption: Pick<PreemptionController, 'whyNot' | 'propose'>;
   readonly workloads: JobWorkloads;
   readonly snapshot: GatherOptions['snapshot'];
   readonly retentionMs: number;
@@ -207,7 +207,7 @@ function gatherOptions(
   return {
     world: options.world,
     snapshot: options.snapshot,
-    whyNoPreemption: (key: string) => options.preemption.whyNot(key),
+    preemption: options.preemption,
     rejectionOf: (key: string) => options.scheduler.rejectionOf(key) ?? forbidden,
     nowMs: options.clock.nowMs(),
     // The status may be written seconds later.

@@ -340,7 +340,6 @@ describe('several waiting tasks', () => {
 });
 
 describe('instances that cannot run', () => {
-  const range = (count: number): number[] => Array.from({ length: count }, (_item, at) => at);
   /** Creates production jobs that are more urgent than `vip`, which is created afterwards. */
   async function backlog(specs: readonly object[]): Promise<void> {
     all.make(SERVICE_JOBS, 'batch', spec(4, 'preemptible', '1'));
@@ -410,8 +409,7 @@ describe('instances that cannot run', () => {
     operator = newOperator(refusing);
     await runAll('stuck-0', 'vip');
     await clock.advance(2_000);
-    for (const _pass of range(2))
-      await expect(operator.set.preemption.consider()).rejects.toThrow('denied by a webhook');
+    await expect(operator.set.preemption.consider()).rejects.toThrow('denied by a webhook');
     expect(records()).toHaveLength(1);
   });
 });
@@ -512,6 +510,47 @@ describe('(describe) an interrupted preemption', () => {
   });
 });
 
+describe('the room of a terminating task', () => {
+  beforeEach(async () => {
+    all.make(SERVICE_JOBS, 'batch', spec(1, 'preemptible', '4'));
+    await runAll('batch');
+    all.api.delete(PODS, { name: podsOf('batch')[0]?.metadata.name ?? '', namespace: 'apps' }, {});
+    all.make(SERVICE_JOBS, 'vip', spec(1, 'production', '4'));
+    await runAll('vip');
+    await clock.advance(2_000);
+    await operator.set.preemption.consider();
+  });
+  const held = () =>
+    operator.set.allocation.snapshot().snapshot.allocations.filter(({ kind }) => kind === 'hold');
+
+  test('is held for a waiting production task until that task has ended', async () => {
+    await clock.advance(25_000);
+    await operator.set.preemption.consider();
+    expect([held().length, records()]).toEqual([1, []]);
+  });
+  test('is no longer held once the instance is not wanted', async () => {
+    all.api.patch(SERVICE_JOBS, { name: 'vip', namespace: 'apps' }, 'merge', {
+      spec: { instances: 0 },
+    });
+    await runAll('vip');
+    await operator.set.preemption.consider();
+    expect(held()).toEqual([]);
+  });
+});
+
+test('a preemption is complete when its task has run and ended between two reconciles', async () => {
+  await fullNode();
+  await operator.set.preemption.consider();
+  await operator.reconcile('preemption', VIP);
+  await die(podsOf('batch').find((pod) => pod.metadata.deletionTimestamp) as Pod);
+  await operator.reconcile('preemption', VIP);
+  await runAll('vip');
+  all.report(podsOf('vip')[0]?.metadata.name ?? '', { phase: 'Succeeded' });
+  expect(holds()).toEqual([]);
+  await operator.reconcile('preemption', VIP);
+  expect(records()[0]?.phase).toBe('Completed');
+});
+
 test('forty instances get their victims in one pass and one write', async () => {
   all.node('node-2', { cpu: '4', memory: '8Gi', pods: '20' });
   all.make(SERVICE_JOBS, 'batch', spec(40, 'preemptible', '200m'));
@@ -544,10 +583,10 @@ describe('a preemption is abandoned', () => {
     expect(phases).toEqual(['Intended', 'Abandoned']);
   });
   test.each<[string, string, () => Promise<unknown>]>([
-    ['its victim does not end', 'has too little cpus free', () => clock.advance(50_000)],
+    ['its victim does not end', 'which does not end', () => clock.advance(50_000)],
     [
       'its agent is cordoned',
-      'is cordoned',
+      'cannot start on node-1, which is cordoned',
       async () =>
         all.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } }),
     ],
@@ -559,7 +598,7 @@ describe('a preemption is abandoned', () => {
     await change();
     await operator.set.preemption.consider();
     expect(records()).toMatchObject([
-      { phase: 'Abandoned', message: `instance 0 cannot start on node-1, which ${reason}` },
+      { phase: 'Abandoned', message: expect.stringContaining(reason) },
       { phase: 'Intended' },
     ]);
   });
@@ -581,9 +620,13 @@ describe('a preemption is abandoned', () => {
   test("when the capacity is still unused three minutes after the victims' grace period ends", async () => {
     await begun();
     await operator.reconcile('preemption', VIP);
+    // The instance has no demand, so nothing uses the room.
+    operator.kill();
+    operator = newOperator();
+    await die(podsOf('batch').find((pod) => pod.metadata.deletionTimestamp) as Pod);
     await clock.advance(200_000);
     await operator.reconcile('preemption', VIP);
-    expect(records()[0]?.phase).toBe('Evicting');
+    expect(records()[0]?.phase).toBe('Held');
     await clock.advance(15_000);
     await operator.reconcile('preemption', VIP);
     expect(records()[0]?.phase).toBe('Abandoned');

@@ -48,7 +48,7 @@ export class PodAffinity {
     if (podAffinity.length + podAntiAffinity.length === 0) return;
     const node = this.#cluster.node(name);
     if (node === undefined) return;
-    if (!isNominated && this.#meansAll(podAffinity, pod))
+    if ((!isNominated || pod === this.#placement) && this.#meansAll(podAffinity, pod))
       for (const term of podAffinity) this.#wanted.change(term.topologyKey, node, by);
     for (const term of podAntiAffinity)
       if (this.#means(term, pod)) this.#shunned.change(term.topologyKey, node, by);

@@ -13,7 +13,7 @@ export interface SeenPod {
   readonly node: string;
   /** True if the Pod is being deleted. It still counts until it is gone. */
   readonly leaving: boolean;
-  /** True if room is only held for the Pod. It then satisfies no other Pod's affinity. */
+  /** True if room is only held for the Pod. It then satisfies the affinity only of its own group. */
   readonly isNominated?: boolean;
   readonly placement: PodPlacement;
 }

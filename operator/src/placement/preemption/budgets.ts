@@ -9,6 +9,17 @@ export interface EvictionLimit {
   readonly cause: string;
 }
 
+/** The API server's refusals of evictions, by Pod uid. */
+export interface Refusals {
+  /** The answers that are recent enough to be taken as final. */
+  readonly answers: ReadonlyMap<string, string>;
+  readonly wasRefused: (uid: string) => boolean;
+}
+
+/** Completes "preemption is blocked …" for a refused eviction. */
+export const refusalCause = ({ metadata }: Pod, answer: string): string =>
+  `by the API server, which refused to evict ${metadata.namespace}/${metadata.name}: ${answer}`;
+
 /**
  * Predicts which evictions the API server allows, so that no task is stopped for a preemption whose
  * other victims cannot be evicted.
@@ -20,7 +31,7 @@ export class Budgets {
   readonly #limits = new Map<DisruptionBudget, EvictionLimit>();
   readonly #byPod = new Map<Pod, EvictionLimit | undefined>();
 
-  /** `refused` holds the API server's recent refusals of evictions, by Pod uid. */
+  /** `refused` are the `answers` of `Refusals`. */
   constructor(budgets: readonly DisruptionBudget[], refused: ReadonlyMap<string, string>) {
     this.#byNamespace = Map.groupBy(budgets, ({ metadata }) => metadata.namespace);
     this.#refused = refused;
@@ -37,13 +48,9 @@ export class Budgets {
     return this.#byPod.get(pod);
   }
 
-  #refusalOf({ metadata: { namespace, name, uid = '' } }: Pod): EvictionLimit | undefined {
-    const answer = this.#refused.size === 0 ? undefined : this.#refused.get(uid);
-    if (answer === undefined) return undefined;
-    return {
-      left: 0,
-      cause: `by the API server, which refused to evict ${namespace}/${name}: ${answer}`,
-    };
+  #refusalOf(pod: Pod): EvictionLimit | undefined {
+    const answer = this.#refused.size === 0 ? undefined : this.#refused.get(pod.metadata.uid ?? '');
+    return answer === undefined ? undefined : { left: 0, cause: refusalCause(pod, answer) };
   }
 
   #budgetOf(pod: Pod, budgets: readonly DisruptionBudget[]): EvictionLimit | undefined {

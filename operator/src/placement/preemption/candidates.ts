@@ -7,6 +7,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { checksReading, type FitContext, failedCheck, sentenceOf } from '../fitChecks.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
 import type { Budgets, EvictionLimit } from './budgets.ts';
+import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import type { Obstacle } from './obstacle.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
@@ -95,7 +96,7 @@ export class Candidates {
       const crowding = group.spread === true ? forecast.instancesOn(group, agent.id) : 0;
       return this.#state.order.damageOf(victims, crowding);
     }
-    const { rescind, awaitsTasks } = forecast.delayOn(agent, group);
+    const { rescind, awaitsTasks } = delayOn(forecast, group, agent);
     return this.#state.order.damageOf([], awaitsTasks ? Number.MAX_SAFE_INTEGER : rescind.length);
   }
 
@@ -126,8 +127,8 @@ export class Candidates {
     const here = this.#victimsOn(agent).filter(obstacle.isEasedBy);
     const { reach } = obstacle;
     if (reach === 'agent') return here;
-    const byDomain = this.#remote.get(obstacle.code) ?? this.#gatherRemote(obstacle);
-    this.#remote.set(obstacle.code, byDomain);
+    const byDomain = this.#remote.get(obstacle.id) ?? this.#gatherRemote(obstacle);
+    this.#remote.set(obstacle.id, byDomain);
     const remote =
       byDomain.get(reach === 'cluster' ? '' : this.domainOf(agent.id, reach.label)) ?? [];
     const staying = remote.filter((task) => task.agent !== agent.id && !this.forecast.isGone(task));

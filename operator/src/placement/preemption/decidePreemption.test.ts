@@ -93,6 +93,16 @@ describe('no task is stopped', () => {
     const cluster = { ...full, tasks: [task('t', 2), task('u', 2, { agent: 'B' })] };
     expect(decide(vip(1), cluster, 2)).toEqual(['A: t', 'A: later']);
   });
+  test('for an instance that also fits into what the victim of a later instance frees', () => {
+    const running = [task('small', 1), task('large', 2, { agent: 'B' })];
+    const cluster = { agents: [agent('A', 1), agent('B', 2)], tasks: running };
+    expect(decide(vip(1), cluster, 2)).toEqual(['B: later', 'B: large']);
+  });
+  test("if rescinding an offer on another agent frees the role's limit", () => {
+    const offers = [{ ...(offer('o1', 2) as object), role: 'web' } as never];
+    const roles = [roleWith('web', { limits: { cpus: 2 } })];
+    expect(decide(vip(2), { ...full, tasks: [], offers, roles })).toEqual(['A: o1']);
+  });
   test('whose CPU is only borrowed', () => {
     const borrower = runningTask('r', {}, { tier: 'revocable', revocable: { cpus: 2 } });
     const cluster = {
@@ -120,6 +130,13 @@ describe('the choice of victims', () => {
   test('takes two preemptible tasks before one production task', () => {
     const own = task('own', 2, { tier: 'production', role: 'web' });
     expect(decide(vip(2, { priority: 1 }), on(4, [...tasks('s', 2), own]))).toEqual(['A: s0 s1']);
+  });
+  test('avoids a task that may take an hour to stop', () => {
+    const slow = task('slow', 2, { spec: { terminationGracePeriodSeconds: 3600 } });
+    expect(decide(vip(2), on(4, [slow, ...tasks('s', 2)]))).toEqual(['A: s0 s1']);
+  });
+  test('tries a task whose eviction was refused before only after the others', () => {
+    expect(decide(vip(1), on(2, tasks('t', 2), { refusedBefore: ['t0'] }))).toEqual(['A: t1']);
   });
   test('takes the youngest of equal tasks', () => {
     const aged = [1, 3, 2].map((createdAtMs) => task(`t${createdAtMs}`, 1, { createdAtMs }));
@@ -159,6 +176,19 @@ describe('limits and guarantees', () => {
   test('a role at its limit stops its own tasks on several agents', () => {
     const cluster = { agents, roles: limited, tasks: [own('a', 'A'), own('b', 'B'), task('x', 1)] };
     expect(decide(vip(2), cluster)).toEqual(['A: a b']);
+  });
+  test('the limits of a role and of its parent each get their own victims', () => {
+    const roles = [
+      roleWith('eng', { limits: { cpus: 4 } }),
+      roleWith('eng/web', { limits: { cpus: 2 } }),
+    ];
+    const running = [
+      task('own', 1, { role: 'eng/web', agent: 'B' }),
+      task('other', 3, { role: 'eng/batch', agent: 'B' }),
+    ];
+    const closed = agent('B', 4, { schedulable: false, unschedulableReason: 'AgentFrozen' });
+    const cluster = { agents: [agent('A', 4), closed], roles, tasks: running };
+    expect(decide(vip(2, { role: rolePath('eng/web') }), cluster)).toEqual(['A: other own']);
   });
   test('a task on a node that is down is no victim, because it would never end', () => {
     const down = agent('B', 4, { schedulable: false, unschedulableReason: 'NodeNotReady' });
@@ -209,6 +239,11 @@ describe('reservations', () => {
     expect(decide(vip(1), { agents: reservedFor('web'), roles, tasks: inside('web') })).toEqual([
       'A: t0',
     ]);
+  });
+  test('a role at its limit preempts in its reservation although the agent has other room', () => {
+    const agents = reservedFor('web').map((reserved) => ({ ...reserved, total: { cpus: 8 } }));
+    const roles = [roleWith('web', { limits: { cpus: 2 } })];
+    expect(decide(vip(1), { agents, roles, tasks: inside('web') })).toEqual(['A: t0']);
   });
   test('a task whose reservation is gone counts against the limit again', () => {
     const roles = [roleWith('web', { limits: { cpus: 2 } })];

@@ -4,10 +4,11 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { countedSentence, type Sentence } from '../fitChecks.ts';
 import { Candidates, type PreemptionState } from './candidates.ts';
-import type { Delay } from './forecast.ts';
+import { type Delay, delayOn, offersUnderQuota } from './delay.ts';
 import { type Obstacle, obstacleOn } from './obstacle.ts';
 import { type PreemptionRule, ruleFor } from './rules.ts';
 import { isAllowed, searchVictims } from './searchVictims.ts';
+import { type Draft, expectEnd, spareVictims } from './spareVictims.ts';
 import { type Damage } from './victimOrder.ts';
 
 /** Where one task can run, and what must happen first. */
@@ -56,32 +57,28 @@ export function decidePreemption(
     maxVictims = Number.POSITIVE_INFINITY,
     maxVisits = Number.POSITIVE_INFINITY,
   } = wanted;
+  if (tasks <= 0) return { plans: [], noPlan: undefined };
   const candidates = new Candidates(state, group);
-  const plans: PreemptionPlan[] = [];
+  const drafts: Draft[] = [];
   let noPlan: NoPlan | undefined;
-  for (let victims = 0; plans.length < tasks && victims < maxVictims; ) {
+  for (let victims = 0; drafts.length < tasks && victims < maxVictims; ) {
     const found = searchAgents(candidates);
     if (found instanceof Map) {
       noPlan = explain(candidates, found);
       break;
     }
-    const plan = promise(state, group, found);
-    plans.push(plan);
-    victims += plan.victims.length;
-    candidates.refresh([plan.agent.id, ...plan.victims.map(({ agent }) => agent)]);
+    for (const task of found.victims) expectEnd(state, task);
+    drafts.push({ placed: forecast.place(group, found.agent), victims: found.victims });
+    victims += found.victims.length;
+    candidates.refresh([found.agent.id, ...found.victims.map(({ agent }) => agent)]);
     if (forecast.visits >= maxVisits) break;
   }
+  spareVictims(state, group, drafts);
+  // The delay of a task is judged before it is placed, and after all victims are known.
+  for (const { placed } of drafts) forecast.unplace(placed);
+  const plans = drafts.map((draft) => planOf(state, group, draft));
   forecast.forget(group);
   return { plans, noPlan };
-}
-
-/** Enters a task that will end into the state. */
-export function expectEnd({ forecast, order, budgets }: PreemptionState, task: TaskView): void {
-  if (forecast.isGone(task)) return;
-  forecast.toggle(task);
-  order.noteLoss(task);
-  const limit = budgets.limitOf(task.pod);
-  if (limit !== undefined) limit.left = Math.max(0, limit.left - 1);
 }
 
 interface Found {
@@ -90,21 +87,18 @@ interface Found {
   readonly damage: Damage;
 }
 
-function promise(
-  state: PreemptionState,
+function planOf(
+  { forecast, order }: PreemptionState,
   group: TaskGroup,
-  { agent, victims }: Found,
+  { placed: { agent }, victims }: Draft,
 ): PreemptionPlan {
-  const rules = victims.map((task) => ruleFor(group, state.order.standingOf(task)));
-  for (const task of victims) expectEnd(state, task);
-  const delay = state.forecast.delayOn(agent, group);
-  state.forecast.place(group, agent, delay.rescind);
-  return {
-    agent,
-    victims,
-    rule: rules.includes('PriorityWithinRole') ? 'PriorityWithinRole' : rules[0],
-    ...delay,
-  };
+  const rules = victims.map((task) => ruleFor(group, order.standingOf(task)));
+  const rule = rules.includes('PriorityWithinRole') ? 'PriorityWithinRole' : rules[0];
+  const delay = delayOn(forecast, group, agent);
+  const rescind = [...delay.rescind, ...offersUnderQuota(forecast, group, agent, delay.rescind)];
+  forecast.rescind(rescind);
+  forecast.place(group, agent);
+  return { ...delay, agent, victims, rule, rescind };
 }
 
 /** The number of agents at each obstacle that no victim removes. */
@@ -155,7 +149,7 @@ class Walls {
   note(obstacle: Obstacle, agent: AllocatorAgent): void {
     if (obstacle.reach === 'agent') return;
     const key = this.#keyOf(obstacle, agent);
-    this.#obstacles.set(obstacle.code, obstacle);
+    this.#obstacles.set(obstacle.id, obstacle);
     this.#failures.set(key, (this.#failures.get(key) ?? 0) + 1);
   }
 
@@ -167,10 +161,10 @@ class Walls {
   }
 
   /** A quota treats agents alike unless they differ in reservations or taints. */
-  #keyOf({ code, reach }: Obstacle, agent: AllocatorAgent): string {
+  #keyOf({ id, reach }: Obstacle, agent: AllocatorAgent): string {
     if (typeof reach === 'object')
-      return `${code} ${this.#candidates.domainOf(agent.id, reach.label)}`;
-    return `${code} ${agent.reservations.length > 0 ? agent.id : JSON.stringify(agent.taints)}`;
+      return `${id} ${this.#candidates.domainOf(agent.id, reach.label)}`;
+    return `${id} ${agent.reservations.length > 0 ? agent.id : JSON.stringify(agent.taints)}`;
   }
 }
 

@@ -1,13 +1,6 @@
 import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import {
-  fits,
-  isEmpty,
-  min,
-  NO_RESOURCES,
-  subtract,
-  sumOf,
-} from '../../../../common/model/resources.ts';
+import { isEmpty, min, NO_RESOURCES, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
@@ -31,13 +24,11 @@ export interface RescindableOffer extends Allocation {
   readonly id: OfferId;
 }
 
-/** What must happen before a task can use the room that a forecast shows for it. */
-export interface Delay {
-  readonly rescind: readonly OfferId[];
-  /** True if the task must wait for the end of other tasks. */
-  readonly awaitsTasks: boolean;
-  /** True if it would exceed a quota until then. */
-  readonly awaitsQuota: boolean;
+/** A task to which room is promised. */
+export interface Placed {
+  readonly group: TaskGroup;
+  readonly agent: AllocatorAgent;
+  readonly allocation: Allocation;
 }
 
 /**
@@ -53,7 +44,7 @@ export class Forecast {
   readonly #input: ForecastInput;
   readonly #simulation: Simulation;
   readonly #tasksOn: ReadonlyMap<AgentId, readonly TaskView[]>;
-  readonly #offersOn: Map<AgentId, readonly RescindableOffer[]>;
+  #offersOn: ReadonlyMap<AgentId, readonly RescindableOffer[]>;
   readonly #placedOn = new Map<AgentId, readonly Allocation[]>();
   readonly #gone = new Set<TaskView>();
   readonly #steps: TaskView[] = [];
@@ -101,6 +92,10 @@ export class Forecast {
     return [...(this.#input.refusedBy?.(jobUid).values() ?? [])].some(({ isFresh }) => isFresh);
   }
 
+  get hasLeaving(): boolean {
+    return this.#gone.size > 0;
+  }
+
   /** Returns the tasks that will end. */
   leaving(): readonly TaskView[] {
     return [...this.#gone];
@@ -116,8 +111,16 @@ export class Forecast {
     return this.#gone.size === 0 ? tasks : tasks.filter((task) => !this.#gone.has(task));
   }
 
-  hostFor(agent: AllocatorAgent, { role }: TaskGroup): AgentHost {
-    const room = roomFor(agent, role, this.#allocations(agent.id, this.tasksOn(agent.id)));
+  leavingFrom(agent: AgentId): readonly TaskView[] {
+    return this.#gone.size === 0
+      ? []
+      : (this.#tasksOn.get(agent) ?? []).filter((task) => this.#gone.has(task));
+  }
+
+  /** Returns what is free for the group on an agent, beside the given offers. */
+  hostFor(agent: AllocatorAgent, { role }: TaskGroup, offers?: readonly Allocation[]): AgentHost {
+    const taken = this.#allocations(agent.id, this.tasksOn(agent.id));
+    const room = roomFor(agent, role, offers === undefined ? taken : [...taken, ...offers]);
     return { agent, role, revocable: NO_RESOURCES, ...room };
   }
 
@@ -145,7 +148,7 @@ export class Forecast {
     else this.#simulation.putBack(this.charged(task));
   }
 
-  /** Reverts the latest `toggle`. A `place` in between cannot be reverted. */
+  /** Reverts the latest `toggle`. No task may have been placed since. */
   undo(): void {
     const task = this.#steps.pop();
     if (task === undefined) return;
@@ -154,34 +157,46 @@ export class Forecast {
   }
 
   /** Promises room to one task of the group, without checking that it fits. */
-  place(group: TaskGroup, agent: AllocatorAgent, rescind: readonly OfferId[] = []): void {
-    const { id } = agent;
+  place(group: TaskGroup, agent: AllocatorAgent): Placed {
     const { role, resources, revocable } = group;
-    const host = this.hostFor(agent, group);
-    const reserved = min(resources, host.reserved ?? NO_RESOURCES);
-    const placed = { agent: id, framework: JOBS_FRAMEWORK, role, resources, revocable, reserved };
-    this.#placedOn.set(id, [...(this.#placedOn.get(id) ?? []), { ...placed, kind: 'task' }]);
-    const offers = this.#offersOn.get(id)?.filter((offer) => !rescind.includes(offer.id));
-    if (offers !== undefined) this.#offersOn.set(id, offers);
-    this.#quotaNow &&= withTask(this.#quotaNow, { ...group, ...placed }, 1);
-    this.#simulation.place(group, host);
+    const reserved = min(resources, this.hostFor(agent, group).reserved ?? NO_RESOURCES);
+    const holder = { agent: agent.id, framework: JOBS_FRAMEWORK, role, kind: 'task' } as const;
+    const placed = { group, agent, allocation: { ...holder, resources, revocable, reserved } };
+    this.#placedOn.set(agent.id, [...(this.#placedOn.get(agent.id) ?? []), placed.allocation]);
+    this.#charge(placed, 1);
+    return placed;
   }
 
-  /** Returns the delay of a task that fits on the agent in this forecast. */
-  delayOn(agent: AllocatorAgent, group: TaskGroup): Delay {
-    const fitsBeside = (tasks: readonly TaskView[], offers: readonly Allocation[]): boolean => {
-      const allocations = [...this.#allocations(agent.id, tasks), ...offers];
-      return fits(group.resources, roomFor(agent, group.role, allocations).resources);
+  unplace(placed: Placed): void {
+    const { id } = placed.agent;
+    this.#placedOn.set(id, this.#placedOn.get(id)?.filter((it) => it !== placed.allocation) ?? []);
+    this.#charge(placed, -1);
+  }
+
+  #charge({ group, allocation }: Placed, by: 1 | -1): void {
+    const task = {
+      ...group,
+      agent: allocation.agent,
+      reserved: allocation.reserved ?? NO_RESOURCES,
     };
-    const [all, staying] = [this.#tasksOn.get(agent.id) ?? [], this.tasksOn(agent.id)];
-    const awaitsRoom = all.length > staying.length && !fitsBeside(all, []);
-    const spared: RescindableOffer[] = [];
-    const rescind: OfferId[] = [];
-    for (const offer of this.#offersOn.get(agent.id) ?? [])
-      if (fitsBeside(awaitsRoom ? staying : all, [...spared, offer])) spared.push(offer);
-      else rescind.push(offer.id);
-    const awaitsQuota = this.awaitsQuota(agent, group);
-    return { rescind, awaitsTasks: awaitsRoom || awaitsQuota, awaitsQuota };
+    this.#quotaNow &&= withTask(this.#quotaNow, task, by);
+    this.#simulation.nominate(group, task.agent, by, task);
+  }
+
+  offers(): readonly RescindableOffer[] {
+    return [...this.#offersOn.values()].flat();
+  }
+
+  offersOn(agent: AgentId): readonly RescindableOffer[] {
+    return this.#offersOn.get(agent) ?? [];
+  }
+
+  rescind(ids: readonly OfferId[]): void {
+    if (ids.length > 0)
+      this.#offersOn = Map.groupBy(
+        this.offers().filter(({ id }) => !ids.includes(id)),
+        ({ agent }) => agent,
+      );
   }
 
   /** Whether a task that fits in this forecast would exceed a quota while leaving tasks count. */

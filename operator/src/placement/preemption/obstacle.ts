@@ -11,6 +11,8 @@ import type { Forecast } from './forecast.ts';
 export interface Obstacle {
   /** The veto of the check. */
   readonly code: string;
+  /** Obstacles with the same id are eased by the same tasks on other agents. */
+  readonly id: string;
   readonly sentence: Sentence;
   readonly isEasedBy: (task: TaskView) => boolean;
   readonly isFutile?: (task: TaskView) => boolean;
@@ -43,8 +45,18 @@ export function obstacleOn(
     const veto = quotaVeto(forecast.quota, requestOn(host, group));
     if (veto === undefined) return undefined;
     const sentence = 'sentence' in veto ? veto.sentence : AT_LIMIT;
-    const isEasedBy = (task: TaskView): boolean => veto.isEasedBy(forecast.charged(task));
-    return { ...veto, isEasedBy, sentence, lacks: group.resources, reach: 'cluster' };
+    // A task that leaves a reservation here lets the new task use it, which no quota is charged for.
+    const freesReserved = (task: TaskView): boolean =>
+      task.agent === agent.id && amountOf(task.reserved, veto.resource) > 0;
+    return {
+      code: veto.code,
+      id: `${veto.code} ${veto.limitOf} ${veto.resource}`,
+      sentence,
+      isEasedBy: (task) => freesReserved(task) || veto.isEasedBy(forecast.charged(task)),
+      isFutile: (task) => !freesReserved(task) && veto.isFutile?.(task) === true,
+      lacks: { [veto.resource]: amountOf(group.resources, veto.resource) },
+      reach: 'cluster',
+    };
   }
   const [name = '', detail = ''] = code.split(':');
   const lacks = check.lacks?.(host, group) ?? {};
@@ -57,7 +69,7 @@ export function obstacleOn(
       context.rules?.conflictsWith(seenPodOf(task.pod)) === true,
   }[check.reads];
   const reach = IN_DOMAIN.has(name) ? { label: detail } : 'agent';
-  return { code, sentence: sentenceOf(code), isEasedBy: easing, lacks, reach };
+  return { code, id: code, sentence: sentenceOf(code), isEasedBy: easing, lacks, reach };
 }
 
 const AT_LIMIT: Sentence = [

@@ -121,7 +121,7 @@ function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly T
 }
 
 /** The position of the number of victims in a `Damage`. */
-export const COUNT = 3;
+export const COUNT = 5;
 
 /** A task as the next victim. */
 export interface Option {

@@ -1,6 +1,12 @@
 import { dominantShare } from '../../../../common/model/dominantShare.ts';
 import { type TaskGroup, TIER_RANK } from '../../../../common/model/job.ts';
-import { amountOf, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
+import {
+  add,
+  amountOf,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { RoleSums } from '../../allocator/roleSums.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
@@ -13,6 +19,9 @@ export interface Standing extends Rank {
   /** How many ready tasks the job can lose before it falls below `sla.minAvailable`. */
   readonly spare: number;
 }
+
+/** A waiting task gets other room, if there is any, rather than wait longer for a task to end. */
+export const MAX_WAIT_MS = 120_000;
 
 /** The cost of a preemption. The first number that differs decides, and less is better. */
 export type Damage = readonly number[];
@@ -29,6 +38,7 @@ export function compareDamage(left: Damage, right: Damage): number {
 export class VictimOrder {
   readonly #forecast: Forecast;
   readonly #roles: ReadonlyMap<string, RoleSpec>;
+  readonly #wasRefused: (uid: string) => boolean;
   readonly standingOf: (task: TaskView) => Standing;
   /** The ready tasks that each job loses in the forecast. */
   readonly #lost = new Map<string | undefined, number>();
@@ -41,7 +51,9 @@ export class VictimOrder {
     forecast: Forecast,
     roles: readonly RoleSpec[],
     standingOf: (task: TaskView) => Standing,
+    wasRefused: (uid: string) => boolean,
   ) {
+    this.#wasRefused = wasRefused;
     this.#forecast = forecast;
     this.#roles = new Map(roles.map((role) => [role.path, role]));
     this.standingOf = standingOf;
@@ -69,32 +81,37 @@ export class VictimOrder {
     return [...new Map(byPriority.map((rank) => [`${rank.tier} ${rank.role}`, rank])).values()];
   }
 
-  /** Notes that a task will end, which changes its role's share and its job's spare tasks. */
-  noteLoss(task: TaskView): void {
-    if (isServing(task)) this.#lost.set(task.jobUid, (this.#lost.get(task.jobUid) ?? 0) + 1);
+  /** Notes that a task will end (1) or stay after all (-1), for its role's share and its job. */
+  noteLoss(task: TaskView, by: 1 | -1): void {
+    if (isServing(task)) this.#lost.set(task.jobUid, (this.#lost.get(task.jobUid) ?? 0) + by);
     const byRole = this.#held?.byRole;
     for (const path of pathAndAncestors(task.role))
-      byRole?.set(path, subtract(byRole.get(path) ?? {}, task.resources));
+      byRole?.set(path, (by === 1 ? subtract : add)(byRole.get(path) ?? {}, task.resources));
     this.#places = undefined;
   }
 
   /**
    * Returns the damage of stopping the victims. The criteria are, in this order:
-   * 1. the fewest production tasks, then the lowest tier;
-   * 2. the fewest tasks that a job needs for its `sla.minAvailable`;
-   * 3. the fewest tasks;
-   * 4. the roles that are furthest above their share;
-   * 5. the lowest priorities. Step 4 never ties two roles, so priorities compare within a role;
-   * 6. `crowding`, which lets the preempting job spread;
-   * 7. the youngest tasks, then the smallest.
+   * 1. the fewest production tasks;
+   * 2. the fewest tasks whose eviction was refused before, so that all others are tried first;
+   * 3. the lowest tier;
+   * 4. the fewest tasks that a job needs for its `sla.minAvailable`;
+   * 5. no task that may take longer than `MAX_WAIT_MS` to stop;
+   * 6. the fewest tasks;
+   * 7. the roles that are furthest above their share;
+   * 8. the lowest priorities. Step 7 never ties two roles, so priorities compare within a role;
+   * 9. `crowding`, which lets the preempting job spread;
+   * 10. the youngest tasks, then the smallest.
    * Guarantees: adding a victim always increases the damage.
    */
   damageOf(victims: readonly TaskView[], crowding = 0): Damage {
-    let [production, tier, roles, priorities, size] = [0, 0, 0, 0, 0];
+    let [production, refused, tier, slow, roles, priorities, size] = [0, 0, 0, 0, 0, 0, 0];
     let oldestMs = Number.MAX_SAFE_INTEGER;
     for (const task of victims) {
       const standing = this.standingOf(task);
       if (standing.tier === 'production') production += 1;
+      if (this.#wasRefused(task.pod.metadata.uid ?? '')) refused += 1;
+      if ((task.pod.spec.terminationGracePeriodSeconds ?? 0) * 1000 > MAX_WAIT_MS) slow = 1;
       tier = Math.max(tier, TIER_RANK[standing.tier]);
       roles += this.#placeOf(task.role);
       priorities += standing.priority;
@@ -102,7 +119,20 @@ export class VictimOrder {
       size += amountOf(task.resources, 'cpus') * 4 + amountOf(task.resources, 'mem') / 2 ** 20;
     }
     const needed = this.#neededAmong(victims);
-    return [production, tier, needed, victims.length, roles, priorities, crowding, -oldestMs, size];
+    const count = victims.length;
+    return [
+      production,
+      refused,
+      tier,
+      needed,
+      slow,
+      count,
+      roles,
+      priorities,
+      crowding,
+      -oldestMs,
+      size,
+    ];
   }
 
   #neededAmong(victims: readonly TaskView[]): number {

@@ -5,13 +5,16 @@ import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
+import { refusalCause } from '../../placement/preemption/budgets.ts';
 import type { PreemptionState } from '../../placement/preemption/candidates.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
+import type { Forecast } from '../../placement/preemption/forecast.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { evictionRefusal } from '../../tasks/taskWrites.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import type { WorkloadScheduler } from '../workloadScheduler.ts';
+import { attemptOf, podNameOf } from './decidePause.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
 import { type RecordTools, withRecords } from './records.ts';
 import type { RefusedEvictions } from './refusedEvictions.ts';
@@ -22,7 +25,10 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly kube: KubeApi;
   readonly log: Logger;
   readonly rescind: (offers: readonly OfferId[]) => void;
-  readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'nudge' | 'admittedCount'>;
+  readonly scheduler: Pick<
+    WorkloadScheduler,
+    'waiting' | 'nudge' | 'admittedCount' | 'rejectionOf'
+  >;
   readonly transientHolds: TransientHolds;
   readonly refusedEvictions: RefusedEvictions;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
@@ -37,60 +43,56 @@ interface PlannedTask {
 /**
  * Carries out the plans for one workload, as far as the API server agrees. The preemptions are
  * recorded in one write before any Pod is changed; the workload's reconcile continues from there.
+ * Output: the cause, if the API server has refused an eviction.
  */
 export async function applyPlans(
   tools: PlanTools,
   planned: readonly PlannedTask[],
   { forecast }: PreemptionState,
-): Promise<void> {
+): Promise<string | undefined> {
   const key = planned[0]?.task.group.jobKey ?? '';
   const evicts = planned.some(({ plan }) => plan.victims.length > 0);
-  const agreed = evicts ? await agreedPart(tools, key, planned) : planned;
+  const { agreed, refusal } = evicts ? await askServer(tools, key, planned) : { agreed: planned };
   const workload = tools.workloads.get(key);
-  if (workload === undefined || agreed.length === 0) return;
-  const { transientHolds, clock } = tools;
+  if (workload === undefined || agreed.length === 0) return refusal;
+  const { transientHolds } = tools;
   const evicting = agreed.filter(({ plan }) => plan.victims.length > 0);
-  const premature = agreed
-    .filter(({ plan }) => plan.awaitsQuota)
-    .map(holdFor)
-    .map(holdKey);
-  transientHolds.premature = new Set([...transientHolds.premature, ...premature]);
-  if (evicting.length > 0) await record(tools, workload, evicting);
-  const waitMs = Math.max(
-    0,
-    ...forecast.leaving().map((task) => endOf(task, clock.nowMs()) - clock.nowMs()),
-  );
+  const premature = agreed.filter(({ plan }) => plan.awaitsQuota).map(holdFor);
+  transientHolds.premature = new Set([...transientHolds.premature, ...premature.map(holdKey)]);
+  if (evicting.length > 0) await record(tools, workload, evicting, forecast);
   for (const entry of agreed)
-    if (entry.plan.victims.length === 0)
-      transientHolds.add(holdFor(entry), entry.plan.awaitsTasks ? waitMs : 0);
+    if (entry.plan.victims.length === 0) transientHolds.add(holdFor(entry));
   tools.rescind(agreed.flatMap(({ plan }) => plan.rescind));
   tools.scheduler.nudge(workload.role);
+  return refusal;
 }
 
 /**
- * Returns the plans before the first whose Pod would not be admitted, or whose victims cannot all
+ * Agrees to the plans before the first whose Pod would not be admitted, or whose victims cannot all
  * be evicted. Later plans may count on the room of that one.
  */
-async function agreedPart(
+async function askServer(
   tools: PlanTools,
   key: string,
   planned: readonly PlannedTask[],
-): Promise<readonly PlannedTask[]> {
+): Promise<{ readonly agreed: readonly PlannedTask[]; readonly refusal?: string | undefined }> {
   const workload = tools.workloads.get(key);
-  if (workload === undefined) return [];
+  if (workload === undefined) return { agreed: [] };
   const holds = tools.allocation.unspent(tools.claims().map(({ hold }) => hold));
   const promised = holds.filter(({ jobKey }) => jobKey === key).length;
   const tasks = planned.map(({ task }) => task);
   const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, promised));
-  let agreed = admitted.length;
+  let count = admitted.length;
+  let refusal: string | undefined;
   for (const [at, { plan }] of admitted.entries())
     for (const victim of plan.victims) {
-      const refusal = await evictionRefusal(tools.kube, victim);
-      if (refusal === undefined) continue;
-      tools.refusedEvictions.add(victim, refusal);
-      agreed = Math.min(agreed, at);
+      const answer = await evictionRefusal(tools.kube, victim);
+      if (answer === undefined) continue;
+      tools.refusedEvictions.add(victim, answer);
+      refusal ??= refusalCause(victim.pod, answer);
+      count = Math.min(count, at);
     }
-  return admitted.slice(0, agreed);
+  return { agreed: admitted.slice(0, count), refusal };
 }
 
 function holdFor({ task: { group, instance }, plan }: PlannedTask): CapacityHold {
@@ -103,11 +105,19 @@ const endOf = ({ pod }: TaskView, nowMs: number): number =>
   timeOf(pod.metadata.deletionTimestamp) ??
   nowMs + (pod.spec.terminationGracePeriodSeconds ?? 30) * 1000;
 
-async function record(tools: PlanTools, workload: Workload, planned: readonly PlannedTask[]) {
+async function record(
+  tools: PlanTools,
+  workload: Workload,
+  planned: readonly PlannedTask[],
+  forecast: Forecast,
+) {
   const { ledger, snapshot } = tools.allocation.snapshot();
   const shareBefore = taskShareOf(workload.role, ledger.tasks, snapshot.agents);
   const nowMs = tools.clock.nowMs();
-  const records = planned.map((entry) => ({ ...newRecord(workload, entry, nowMs), shareBefore }));
+  const records = planned.map((entry) => ({
+    ...newRecord(workload, entry, forecast, nowMs),
+    shareBefore,
+  }));
   await workload.saveRecords({ preemptions: withRecords(workload.records.preemptions, records) });
   for (const { id, preemptor, agent, victims } of records) {
     tools.metrics.preemption('Intended');
@@ -116,12 +126,20 @@ async function record(tools: PlanTools, workload: Workload, planned: readonly Pl
   }
 }
 
-function newRecord(workload: Workload, { task, plan }: PlannedTask, nowMs: number): Preemption {
+function newRecord(
+  workload: Workload,
+  { task, plan }: PlannedTask,
+  forecast: Forecast,
+  nowMs: number,
+): Preemption {
   const { agent, victims, rule = 'TierAboveVictims' } = plan;
   // Attempt numbers come from the ids, because older attempts may have left the list.
   const attempts = workload.records.preemptions
-    .filter(({ id }) => id.startsWith(`${task.podName}.`))
-    .map(({ id }) => Number(id.slice(task.podName.length + 1)) || 0);
+    .filter((former) => podNameOf(former) === task.podName)
+    .map(attemptOf);
+  const awaited = plan.awaitsQuota
+    ? forecast.leaving()
+    : [...victims, ...forecast.leavingFrom(agent.id)];
   const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to make room on';
   return {
     id: `${task.podName}.${Math.max(0, ...attempts) + 1}`,
@@ -139,7 +157,9 @@ function newRecord(workload: Workload, { task, plan }: PlannedTask, nowMs: numbe
         role,
       })),
     resources: formatResources(task.group.resources),
-    graceDeadline: isoTime(Math.max(...victims.map((victim) => endOf(victim, nowMs)))),
+    graceDeadline: isoTime(
+      awaited.reduce((latest, other) => Math.max(latest, endOf(other, nowMs)), nowMs),
+    ),
     startedAt: isoTime(nowMs),
     message: `evicts ${victims.length} task(s) ${where} ${agent.id} for instance ${task.instance}`,
   };

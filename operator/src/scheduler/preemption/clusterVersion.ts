@@ -1,3 +1,5 @@
+import { keptForUpdates } from '../../capacity/keptRoom.ts';
+import type { Refusals } from '../../placement/preemption/budgets.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
 import { leavingTasks } from './gatherPreemption.ts';
 
@@ -19,8 +21,7 @@ export class VersionWatch {
     this.#sources = sources;
   }
 
-  /** `more` are further inputs, compared by identity. */
-  read(more: readonly unknown[]): ClusterVersion {
+  read(refusedEvictions: Refusals): ClusterVersion {
     const { world, workloads, allocation, clock, claims } = this.#sources;
     const { snapshot, ledger } = allocation.snapshot();
     const agents = [world.namespaces.list(), ...snapshot.agents];
@@ -30,9 +31,10 @@ export class VersionWatch {
       world.budgets.list(),
       snapshot.roles,
       workloads.version,
+      JSON.stringify(keptForUpdates(world)),
       leavingTasks(world, clock.nowMs()).length,
       ...claims().map(({ hold }) => `${hold.jobKey}#${hold.instance}@${hold.agent}`),
-      ...more,
+      refusedEvictions,
     ];
     const ofAgents = isSame(agents, this.#agents) ? 0 : 1;
     const ofAll = isSame(rest, this.#rest) ? ofAgents : 1;

@@ -27,6 +27,12 @@ interface Row {
 
 const ROWS: readonly Row[] = [
   {
+    sentence: 'evicts victims only when they are due',
+    facts: { victims: [RUNNING, { ...RUNNING }], isDue: (victim) => victim === RUNNING },
+    next: { phase: 'Evicting' },
+    evict: [RUNNING],
+  },
+  {
     sentence: 'evicts the victims that are not terminating yet',
     facts: { victims: [TERMINATING, RUNNING] },
     next: { phase: 'Evicting' },
@@ -60,7 +66,13 @@ const ROWS: readonly Row[] = [
 ];
 
 test.each(ROWS)('a preemption in any open phase $sentence', ({ facts, next, evict = [] }) => {
-  const usual = { nowMs: HOLD_END_MS, placedOn: undefined, isNeeded: true, victims: [RUNNING] };
+  const usual = {
+    nowMs: HOLD_END_MS,
+    placedOn: undefined,
+    isNeeded: true,
+    victims: [RUNNING],
+    isDue: () => true,
+  };
   for (const phase of ['Intended', 'Evicting', 'Held'] as const)
     expect(decideStep({ ...RECORD, phase }, { ...usual, ...facts })).toMatchObject({ next, evict });
 });

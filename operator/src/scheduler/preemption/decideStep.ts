@@ -10,6 +10,8 @@ export interface StepFacts<Victim> {
   readonly isNeeded: boolean;
   /** The victims that still hold resources. */
   readonly victims: readonly Victim[];
+  /** False while the victim must wait for the end of other victims. */
+  readonly isDue: (victim: Victim) => boolean;
 }
 
 export interface Step<Victim> {
@@ -27,7 +29,7 @@ const HOLD_MS = 180_000;
  */
 export function decideStep<Victim extends { readonly deleting: boolean }>(
   record: Preemption,
-  { nowMs, placedOn, isNeeded, victims }: StepFacts<Victim>,
+  { nowMs, placedOn, isNeeded, victims, isDue }: StepFacts<Victim>,
 ): Step<Victim> {
   const finish = (phase: 'Completed' | 'Abandoned', outcome: string): Step<Victim> => ({
     evict: [],
@@ -37,13 +39,14 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   if (!isNeeded) return finish('Abandoned', 'is no longer needed');
   // The time limit for using the freed capacity starts when the victims' grace period ends.
   const freeAtMs = Math.max(timeOf(record.startedAt) ?? 0, timeOf(record.graceDeadline) ?? 0);
-  if (nowMs - freeAtMs > HOLD_MS)
+  // A victim that is stuck in Terminating ends the preemption in the next pass.
+  if (nowMs - freeAtMs > HOLD_MS && !victims.some((victim) => victim.deleting))
     return finish(
       'Abandoned',
       `was not placed within ${HOLD_MS / 1000} s after the victims' grace period; the capacity is offered to all roles again`,
     );
   return {
-    evict: victims.filter((victim) => !victim.deleting),
+    evict: victims.filter((victim) => !victim.deleting && isDue(victim)),
     next: { ...record, phase: victims.length === 0 ? 'Held' : 'Evicting' },
   };
 }

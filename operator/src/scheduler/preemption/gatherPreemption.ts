@@ -9,12 +9,19 @@ import { podLimitOf } from '../../capacity/podPlaces.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { keptAt } from '../../placement/clusterFigures.ts';
-import { Budgets } from '../../placement/preemption/budgets.ts';
+import { sentenceAbout } from '../../placement/fitChecks.ts';
+import { Budgets, type Refusals } from '../../placement/preemption/budgets.ts';
 import { isReachable, type PreemptionState } from '../../placement/preemption/candidates.ts';
-import { expectEnd } from '../../placement/preemption/decidePreemption.ts';
+import { delayOn } from '../../placement/preemption/delay.ts';
 import { Forecast } from '../../placement/preemption/forecast.ts';
-import { type Obstacle, obstacleOn } from '../../placement/preemption/obstacle.ts';
-import { isServing, type Standing, VictimOrder } from '../../placement/preemption/victimOrder.ts';
+import { obstacleOn } from '../../placement/preemption/obstacle.ts';
+import { expectEnd } from '../../placement/preemption/spareVictims.ts';
+import {
+  isServing,
+  MAX_WAIT_MS,
+  type Standing,
+  VictimOrder,
+} from '../../placement/preemption/victimOrder.ts';
 import { type QuotaUse, quotaUseOf } from '../../placement/quotaChecks.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
@@ -23,6 +30,7 @@ import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.t
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import type { Claim } from '../claims.ts';
 import type { Workloads } from '../workload.ts';
+import { STUCK } from './decidePause.ts';
 
 export interface PreemptionSources {
   readonly world: World;
@@ -33,55 +41,69 @@ export interface PreemptionSources {
   readonly claims: () => readonly Claim[];
 }
 
+/** The state of a claim: it cannot be met, it waits for tasks to end, or its room is free. */
+export type ClaimState =
+  | {
+      readonly kind: 'broken' /** Completes a sentence about the instance. */;
+      readonly why: string;
+    }
+  | { readonly kind: 'awaitsQuota' | 'awaitsRoom' | 'free' };
+
 export interface GatheredState extends PreemptionState {
-  /** The holds whose instance will not be able to start on their agent, with the reason. */
-  readonly broken: ReadonlyMap<CapacityHold, Pick<Obstacle, 'code' | 'sentence'>>;
-  /** The holds whose instance is within its quota only after the end of other tasks. */
-  readonly premature: readonly CapacityHold[];
+  /** The claims whose instance has no task yet. */
+  readonly claims: ReadonlyMap<CapacityHold, ClaimState>;
 }
 
 /**
  * Builds the state from which preemptions are decided. Leaving tasks count as gone, and each claim
  * that can still be met counts as a running task.
- * `refused` holds the API server's recent refusals of evictions, by Pod uid.
  */
-export function gatherPreemption(
-  sources: PreemptionSources,
-  refused: ReadonlyMap<string, string>,
-): GatheredState {
+export function gatherPreemption(sources: PreemptionSources, refusals: Refusals): GatheredState {
   const { world, allocation, clock } = sources;
   const gathered = allocation.snapshot();
   const nowMs = clock.nowMs();
   const forecast = forecastOf(sources, gathered);
-  const order = new VictimOrder(forecast, gathered.snapshot.roles, standingsIn(sources));
-  const state = { forecast, order, budgets: new Budgets(world.budgets.list(), refused) };
+  const { roles } = gathered.snapshot;
+  const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
+  const state = { forecast, order, budgets: new Budgets(world.budgets.list(), refusals.answers) };
   const all = sources.claims();
   const unspent = new Set(allocation.unspent(all.map(({ hold }) => hold)));
-  const claims = all.filter(({ hold }) => unspent.has(hold));
-  for (const task of [...leavingTasks(world, nowMs), ...claims.flatMap(({ victims }) => victims)])
+  const open = all.filter(({ hold }) => unspent.has(hold));
+  for (const task of [...leavingTasks(world, nowMs), ...open.flatMap(({ victims }) => victims)])
     if (willEnd(forecast, task, nowMs)) expectEnd(state, task);
-  const broken = new Map<CapacityHold, Pick<Obstacle, 'code' | 'sentence'>>();
-  const premature: CapacityHold[] = [];
+  const claims = new Map<CapacityHold, ClaimState>();
   const groups = new Set<TaskGroup>();
-  for (const { hold } of claims) {
-    const agent = forecast.agents.get(hold.agent);
-    const pending = pendingGroupOf(sources.workloads, hold);
-    const obstacle = agent ? pending && obstacleOn(forecast, pending, agent) : AGENT_GONE;
-    if (obstacle !== undefined) broken.set(hold, obstacle);
-    if (agent === undefined || obstacle !== undefined) continue;
-    const group = pending ?? groupOfHold(sources.workloads, hold);
-    if (forecast.awaitsQuota(agent, group)) premature.push(hold);
-    forecast.place(group, agent);
+  for (const claim of open) {
+    const pending = pendingGroupOf(sources.workloads, claim.hold);
+    const group = pending ?? groupOfHold(sources.workloads, claim.hold);
+    claims.set(claim.hold, enterClaim(forecast, claim, group, pending !== undefined));
     groups.add(group);
   }
   for (const group of groups) forecast.forget(group);
-  return { ...state, broken, premature };
+  return { ...state, claims };
 }
 
-const AGENT_GONE = { code: 'AgentGone', sentence: ['no longer exists'] } as const;
-
-/** Room that a terminating task frees later than this is not waited for. */
-const MAX_WAIT_MS = 120_000;
+/** Places the instance of a claim if it can be met. `isKnown` is false if `group` is a stand-in. */
+function enterClaim(
+  forecast: Forecast,
+  { hold, victims }: Claim,
+  group: TaskGroup,
+  isKnown: boolean,
+): ClaimState {
+  const broken = (why: string): ClaimState => ({ kind: 'broken', why });
+  const agent = forecast.agents.get(hold.agent);
+  if (agent === undefined) return broken(`cannot start on ${hold.agent}, which no longer exists`);
+  const staying = victims.find((task) => !forecast.isGone(task));
+  if (staying !== undefined) return broken(`cannot wait for ${staying.key}, ${STUCK}`);
+  const obstacle = isKnown ? obstacleOn(forecast, group, agent) : undefined;
+  if (obstacle !== undefined)
+    return broken(
+      `cannot start on ${hold.agent}, which ${sentenceAbout(obstacle.code, obstacle.sentence)}`,
+    );
+  const { awaitsQuota, awaitsTasks } = delayOn(forecast, group, agent);
+  forecast.place(group, agent);
+  return { kind: awaitsQuota ? 'awaitsQuota' : awaitsTasks ? 'awaitsRoom' : 'free' };
+}
 
 /** Returns the terminating tasks whose room is worth waiting for. */
 export function leavingTasks({ pods }: World, nowMs: number): readonly TaskView[] {
@@ -123,13 +145,13 @@ function forecastOf(
         return limit - (ledger.podCount.get(agent) ?? 0);
       },
     },
-    // The job scheduler answers its offers at once, so they need no rescind.
-    offers: allocation
-      .offers()
-      .filter(({ framework }) => framework !== JOBS_FRAMEWORK)
-      .map((offer) => ({ ...offer, kind: 'offer' })),
+    offers: rescindableOffers({ allocation }).map((offer) => ({ ...offer, kind: 'offer' })),
   });
 }
+
+/** The job scheduler answers its offers at once, so only those of other frameworks are rescinded. */
+export const rescindableOffers = ({ allocation }: Pick<PreemptionSources, 'allocation'>) =>
+  allocation.offers().filter(({ framework }) => framework !== JOBS_FRAMEWORK);
 
 const hasQuota = ({ limits, guarantees, tierLimits }: RoleSpec): boolean =>
   Object.keys(limits).length > 0 || !isEmpty(guarantees) || tierLimits !== undefined;
@@ -169,7 +191,8 @@ function standingsIn({ world, workloads }: PreemptionSources): (task: TaskView) 
   };
 }
 
-const pendingGroupOf = (workloads: Workloads, { jobKey, instance }: CapacityHold) =>
+/** Returns the group of the instance for which room is held, if the instance is pending. */
+export const pendingGroupOf = (workloads: Workloads, { jobKey, instance }: CapacityHold) =>
   workloads.get(jobKey)?.pending.find(({ task }) => task.instance === instance)?.task.group;
 
 /** Stands in for an instance that is not pending yet, as after a change of the leader. */

@@ -2,6 +2,8 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { clusterFigures } from '../../placement/clusterFigures.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
@@ -10,11 +12,12 @@ import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
+import { decideFirstVictims } from './decideFirstVictims.ts';
 import { decideStep, finished } from './decideStep.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
 import { recordLoss } from './recordLoss.ts';
-import { isOpen, liveVictims, saveChanges } from './records.ts';
+import { isOpen, liveVictims, ranOn, saveChanges } from './records.ts';
 import { RefusedEvictions } from './refusedEvictions.ts';
 import { taskShareOf } from './taskShare.ts';
 
@@ -60,9 +63,8 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       const state = gatherPreemption(tools, tools.refusedEvictions.current());
       for (const agent of besides.flatMap((id) => state.forecast.agents.get(id) ?? []))
         state.forecast.place(group, agent);
-      return state.order.hasVictimsFor(group) || state.forecast.hasOffers
-        ? decidePreemption(state, group, { tasks: 1 })
-        : { plans: [], noPlan: undefined };
+      const isWorthIt = state.order.hasVictimsFor(group) || state.forecast.hasOffers;
+      return decidePreemption(state, group, { tasks: isWorthIt ? 1 : 0 });
     },
   };
 }
@@ -77,6 +79,16 @@ async function drive(tools: PlanTools, key: string): Promise<WorkResult> {
   const agents = new Map(
     tasks.filter((task) => !task.terminal).map((task) => [task.instance, task.agent]),
   );
+  const first = decideFirstVictims(
+    open.flatMap((record) => liveVictims(world, record)),
+    {
+      roles: roleTableOf(world.roles.list(), world.quotas.list()).specs,
+      preemptor: workload.role,
+      consumedBy: (role) =>
+        clusterFigures(tools.allocation.snapshot().snapshot).consumption.consumed.get(role) ?? {},
+    },
+  );
+  const firstKeys = new Set([...first].map((task) => task.key));
   const steps: Preemption[] = [];
   try {
     await tryEach(open, async (record) => {
@@ -85,7 +97,8 @@ async function drive(tools: PlanTools, key: string): Promise<WorkResult> {
       if (stored === undefined || !isOpen(stored)) return;
       const { evict, next } = decideStep(record, {
         nowMs: clock.nowMs(),
-        placedOn: agents.get(record.instance),
+        placedOn: agents.get(record.instance) ?? ranOn(world, record),
+        isDue: (task) => first.size === 0 || firstKeys.has(task.key),
         isNeeded: workload.needs(record.instance),
         victims: liveVictims(world, record),
       });

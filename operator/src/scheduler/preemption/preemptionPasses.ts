@@ -2,7 +2,6 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { holdKey } from '../../capacity/capacityHold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
-import { sentenceAbout } from '../../placement/fitChecks.ts';
 import {
   decidePreemption,
   NO_HELP,
@@ -11,8 +10,14 @@ import {
 import { preemptsFromMs } from '../mayPreempt.ts';
 import { applyPlans, type PlanTools } from './applyPlans.ts';
 import { type ClusterVersion, VersionWatch } from './clusterVersion.ts';
+import { decidePause } from './decidePause.ts';
 import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
-import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import {
+  type GatheredState,
+  gatherPreemption,
+  pendingGroupOf,
+  rescindableOffers,
+} from './gatherPreemption.ts';
 import { abandon, MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from './records.ts';
 
 /** How many agents and tasks the decisions of one pass may visit. It bounds the time of a pass. */
@@ -26,6 +31,8 @@ interface Outcome {
   /** Undefined if the group is decided again in the next pass, even if nothing changes. */
   readonly version: ClusterVersion | undefined;
   readonly noPlan: NoPlan | undefined;
+  /** True if the group was not examined, because there was no victim and no offer to rescind. */
+  readonly awaitsOffers: boolean;
 }
 
 /** Looks for room for the waiting tasks, one pass at a time. */
@@ -37,6 +44,7 @@ export class PreemptionPasses {
   /** By the innermost queue of each waiting group. */
   readonly #outcomes = new Map<string, Outcome>();
   readonly #whyByJob = new Map<string, string>();
+  readonly #errors: unknown[] = [];
   #pass = 0;
   #claimsCheckedAt: number | undefined;
 
@@ -50,16 +58,23 @@ export class PreemptionPasses {
     return this.#whyByJob.get(key);
   }
 
+  /** Errors: the first failed write, after all other workloads have had their turn. */
   async run(): Promise<void> {
-    const { refusedEvictions, allocation, claims } = this.#tools;
-    const waiting = this.#tools.scheduler.waiting();
+    const { refusedEvictions, scheduler, claims } = this.#tools;
+    const waiting = scheduler.waiting();
     if (waiting.length > 0 || claims().length > 0) {
-      const offers = allocation.offers().at(-1);
-      const version = this.#versions.read([refusedEvictions.current(), offers]);
+      const version = this.#versions.read(refusedEvictions.current());
       const state = await this.#checkClaims(version);
       await this.#decide(this.#contenders(waiting), version, state);
     } else this.#contenders([]);
     this.#publishOutcomes();
+    const errors = this.#errors.splice(0);
+    if (errors.length > 0) throw errors[0];
+  }
+
+  /** Keeps one workload's failure from delaying the others. */
+  async #tolerate<T>(write: Promise<T>): Promise<T | undefined> {
+    return await write.catch((error: unknown) => void this.#errors.push(error));
   }
 
   #gather(): GatheredState {
@@ -68,27 +83,31 @@ export class PreemptionPasses {
 
   /** Gives up the room that will not come. Returns the state if it is still current. */
   async #checkClaims(version: ClusterVersion): Promise<GatheredState | undefined> {
-    const { transientHolds, claims, scheduler, allocation } = this.#tools;
+    const { transientHolds, claims, scheduler, allocation, workloads } = this.#tools;
     const transient = transientHolds.list();
     const unspent = new Set(allocation.unspent(transient));
-    for (const hold of transient) if (!unspent.has(hold)) transientHolds.delete(hold);
-    const holds = claims().map(({ hold }) => hold);
-    if (holds.length === 0 || this.#claimsCheckedAt === version.all) return undefined;
+    for (const hold of transient)
+      if (!unspent.has(hold) || pendingGroupOf(workloads, hold) === undefined)
+        transientHolds.delete(hold);
+    if (this.#claimsCheckedAt === version.all || claims().length === 0) return undefined;
     const state = this.#gather();
-    const before = transientHolds.premature;
-    transientHolds.premature = new Set(state.premature.map(holdKey));
-    for (const hold of holds)
-      if (before.has(holdKey(hold)) || unspent.has(hold)) scheduler.nudge(hold.role);
-    for (const [jobKey, broken] of Map.groupBy(state.broken, ([hold]) => hold.jobKey)) {
-      for (const [hold] of broken) transientHolds.delete(hold);
-      const reasons = broken.map(
-        ([{ instance, agent }, { code, sentence }]) =>
-          [instance, `cannot start on ${agent}, which ${sentenceAbout(code, sentence)}`] as const,
+    const [premature, broken] = [new Set<string>(), new Map<string, Map<number, string>>()];
+    for (const [hold, claim] of state.claims) {
+      if (claim.kind === 'awaitsQuota') premature.add(holdKey(hold));
+      else if (transientHolds.premature.has(holdKey(hold))) scheduler.nudge(hold.role);
+      if (claim.kind === 'free') transientHolds.noteFree(hold);
+      if (claim.kind !== 'broken') continue;
+      transientHolds.delete(hold);
+      broken.set(
+        hold.jobKey,
+        (broken.get(hold.jobKey) ?? new Map<number, string>()).set(hold.instance, claim.why),
       );
-      await abandon(this.#tools, jobKey, new Map(reasons));
     }
-    this.#claimsCheckedAt = version.all;
-    return state.broken.size === 0 ? state : undefined;
+    transientHolds.premature = premature;
+    for (const [jobKey, reasons] of broken)
+      await this.#tolerate(abandon(this.#tools, jobKey, reasons));
+    this.#claimsCheckedAt = this.#errors.length === 0 ? version.all : undefined;
+    return broken.size === 0 ? state : undefined;
   }
 
   /** Returns the groups with tasks that may preempt now, and forgets all other groups. */
@@ -121,10 +140,8 @@ export class PreemptionPasses {
     version: ClusterVersion,
     gathered: GatheredState | undefined,
   ): Promise<void> {
-    const unsettled = contenders.filter(({ queues }) => {
-      const { version: at, noPlan } = this.#outcomes.get(queues.at(-1) ?? '') ?? {};
-      return noPlan?.dependsOnAgentsOnly ? at?.agents !== version.agents : at?.all !== version.all;
-    });
+    const hasOffers = rescindableOffers(this.#tools).length > 0;
+    const unsettled = contenders.filter((contender) => this.#isDue(contender, version, hasOffers));
     const turns = Object.groupBy(
       decideTurns(unsettled, this.#turns),
       ({ tasks }) => tasks[0].group.tier,
@@ -140,6 +157,7 @@ export class PreemptionPasses {
       const maxSpent = spent + part * MAX_VISITS;
       for (const contender of inTurn) {
         if (spent >= maxSpent) break;
+        if (this.#isPaused(contender)) continue;
         const before = state?.forecast.visits ?? 0;
         state ??= this.#gather();
         // The turn counts before any write, so a workload whose writes fail does not stay first.
@@ -151,37 +169,63 @@ export class PreemptionPasses {
     }
   }
 
+  #isDue({ queues, tasks }: Contender, now: ClusterVersion, hasOffers: boolean): boolean {
+    const { scheduler, clock } = this.#tools;
+    const { version, noPlan, awaitsOffers } = this.#outcomes.get(queues.at(-1) ?? '') ?? {};
+    const isSame = noPlan?.dependsOnAgentsOnly
+      ? version?.agents === now.agents
+      : version?.all === now.all;
+    if (isSame && !(awaitsOffers && hasOffers)) return false;
+    return (scheduler.rejectionOf(tasks[0].group.jobKey)?.retryAtMs ?? 0) <= clock.nowMs();
+  }
+
+  #isPaused({ queues, tasks: [{ group }] }: Contender): boolean {
+    const { workloads, clock } = this.#tools;
+    const why = decidePause(workloads.get(group.jobKey)?.records.preemptions ?? [], clock.nowMs());
+    if (why !== undefined) this.#outcomes.set(queues.at(-1) ?? '', blocked(group, why));
+    return why !== undefined;
+  }
+
   /** Decides about one group, and applies the plans. Returns false if `state` is outdated then. */
   async #serve(
     { queues, tasks }: Contender,
     version: ClusterVersion,
     state: GatheredState,
   ): Promise<boolean> {
+    const { forecast, order } = state;
     const { group } = tasks[0];
     const { jobKey } = group;
-    const mayEvict = state.order.hasVictimsFor(group);
+    const hasVictims = order.hasVictimsFor(group);
+    // Room that comes is held only for work that would otherwise preempt whoever takes it.
+    const mayHold = hasVictims || group.tier === 'production';
+    const awaitsOffers = !hasVictims && !(mayHold && forecast.hasLeaving) && !forecast.hasOffers;
     const open = openPreemptions(this.#tools.workloads, jobKey);
-    const { plans, noPlan } =
-      mayEvict || state.forecast.hasOffers
-        ? decidePreemption(state, group, {
-            tasks: Math.min(tasks.length, MAX_OPEN - open.length),
-            maxVictims: MAX_OPEN_VICTIMS - open.flatMap(({ victims }) => victims).length,
-            maxVisits: state.forecast.visits + MAX_VISITS,
-          })
-        : { plans: [], noPlan: undefined };
+    const { plans, noPlan } = decidePreemption(state, group, {
+      tasks: awaitsOffers ? 0 : Math.min(tasks.length, MAX_OPEN - open.length),
+      maxVictims: MAX_OPEN_VICTIMS - open.flatMap(({ victims }) => victims).length,
+      maxVisits: forecast.visits + MAX_VISITS,
+    });
     // An agent's refusal of a task ends by time alone.
-    const isSettled = plans.length === 0 && !state.forecast.isRefusedSomewhere(group);
-    const told = mayEvict ? noPlan : withoutVictims(group);
+    const isSettled = plans.length === 0 && !forecast.isRefusedSomewhere(group);
+    const told = hasVictims || plans.length === tasks.length ? noPlan : withoutVictims(group);
     const queue = queues.at(-1) ?? '';
-    this.#outcomes.set(queue, { jobKey, version: isSettled ? version : undefined, noPlan: told });
-    const planned = plans.map((plan, at) => ({ plan, task: tasks[at] as PendingTask }));
-    const due = planned.filter(
-      ({ plan }) =>
-        plan.victims.length > 0 ||
-        (plan.awaitsTasks ? mayEvict || group.tier === 'production' : plan.rescind.length > 0),
-    );
-    if (due.length > 0) await applyPlans(this.#tools, due, state);
-    return due.length === 0;
+    this.#outcomes.set(queue, {
+      jobKey,
+      version: isSettled ? version : undefined,
+      noPlan: told,
+      awaitsOffers,
+    });
+    const due = plans
+      .map((plan, at) => ({ plan, task: tasks[at] as PendingTask }))
+      .filter(
+        ({ plan }) =>
+          plan.victims.length > 0 || (plan.awaitsTasks ? mayHold : plan.rescind.length > 0),
+      );
+    if (due.length === 0) return true;
+    const refusal = await this.#tolerate(applyPlans(this.#tools, due, state));
+    if (refusal !== undefined)
+      this.#outcomes.set(queue, blocked(group, `preemption is blocked ${refusal}`));
+    return false;
   }
 
   /** Asks the workloads to report a reason that has changed. */
@@ -207,3 +251,10 @@ function withoutVictims({ tier, role }: TaskGroup): NoPlan | undefined {
   const why = `${NO_HELP}: no running task has a lower tier, or a lower priority in role ${role}`;
   return tier === 'production' ? { why, isBlocked: false, dependsOnAgentsOnly: false } : undefined;
 }
+
+const blocked = ({ jobKey }: TaskGroup, why: string): Outcome => ({
+  jobKey,
+  version: undefined,
+  noPlan: { why, isBlocked: true, dependsOnAgentsOnly: false },
+  awaitsOffers: false,
+});

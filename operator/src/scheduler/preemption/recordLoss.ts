@@ -1,3 +1,4 @@
+import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Preempted, Workloads } from '../workload.ts';
@@ -22,7 +23,12 @@ export async function recordLoss(
   if (workload === undefined) return;
   const { preempted } = workload.records;
   if (preempted.some(({ id, pod }) => id === record.id && pod === task.key)) return;
-  await workload.saveRecords({ preempted: withPreempted(preempted, { ...record, pod: task.key }) });
+  await workload
+    .saveRecords({ preempted: withPreempted(preempted, { ...record, pod: task.key }) })
+    .catch((error: unknown) => {
+      // A workload whose status cannot be written must not be immune to preemption.
+      if (!isKubeError(error, 'invalid')) throw error;
+    });
   const note = `instance ${task.instance} on ${task.agent} was ${event.why}`;
   recorder.event(workload.object, 'Warning', event.reason, note);
 }

@@ -1,5 +1,5 @@
 import { agentId } from '../../../../common/model/ids.ts';
-import { parseKey } from '../../../../common/model/keys.ts';
+import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
@@ -8,6 +8,7 @@ import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Claim } from '../claims.ts';
 import type { Preempted, Preemption, Workloads } from '../workload.ts';
+import { podNameOf } from './decidePause.ts';
 import { finished } from './decideStep.ts';
 
 /** Maximum number of finished records in a list (the newest are kept), so that the object stays small. */
@@ -24,23 +25,34 @@ export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
 /** The claims of all open preemptions. They come from stored objects, so they survive a restart. */
 export function claimsOf(world: World, workloads: Workloads): readonly Claim[] {
   return workloads.preempting().flatMap(({ key, role, tier, records }) =>
-    records.preemptions.filter(isOpen).map((record) => ({
-      hold: {
-        agent: agentId(record.agent),
-        role,
-        tier,
-        jobKey: key,
-        instance: record.instance,
-        resources: parseResources(record.resources),
-      },
-      victims: liveVictims(world, record),
-    })),
+    records.preemptions
+      .filter((record) => isOpen(record) && ranOn(world, record) === undefined)
+      .map((record) => ({
+        hold: {
+          agent: agentId(record.agent),
+          role,
+          tier,
+          jobKey: key,
+          instance: record.instance,
+          resources: parseResources(record.resources),
+        },
+        victims: liveVictims(world, record),
+      })),
   );
 }
 
 /** Returns the open preemptions of a workload, or none if the workload no longer exists. */
 export const openPreemptions = (workloads: Workloads, key: string): readonly Preemption[] =>
   workloads.get(key)?.records.preemptions.filter(isOpen) ?? [];
+
+/** Returns the agent of the task for which room was made, if that task has run and ended. */
+export function ranOn(world: World, record: Preemption): string | undefined {
+  const { namespace } = parseJobKey(record.preemptor);
+  const pod = world.pods.get({ namespace, name: podNameOf(record) });
+  const task = pod && taskViewOf(pod);
+  const hasRun = task?.startedAtMs !== undefined || pod?.status?.phase === 'Succeeded';
+  return hasRun && task?.terminal === true ? task.agent : undefined;
+}
 
 /** Returns the record's victims that still hold resources. */
 export function liveVictims(world: World, record: Preemption): readonly TaskView[] {

@@ -1,14 +1,18 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Refusals } from '../../placement/preemption/budgets.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** A task whose eviction was refused is not chosen again for this long. */
 const REFUSAL_MS = 15_000;
+const MAX_REMEMBERED = 10_000;
 
-/** The evictions that the API server has just refused, for example because of a webhook. */
+/** The evictions that the API server has refused, for example because of a webhook. */
 export class RefusedEvictions {
   readonly #clock: Clock;
   readonly #untilMs = new Map<string, number>();
-  #answers: ReadonlyMap<string, string> = new Map();
+  readonly #ever = new BoundedMap<string, true>(MAX_REMEMBERED);
+  #current: Refusals = { answers: new Map(), wasRefused: (uid) => this.#ever.has(uid) };
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -17,15 +21,20 @@ export class RefusedEvictions {
   add({ pod }: TaskView, answer: string): void {
     const { uid = '' } = pod.metadata;
     this.#untilMs.set(uid, this.#clock.monotonicMs() + REFUSAL_MS);
-    this.#answers = new Map(this.#answers).set(uid, answer);
+    this.#ever.set(uid, true);
+    this.#current = { ...this.#current, answers: new Map(this.#current.answers).set(uid, answer) };
   }
 
-  /** Returns the answers by Pod uid. The map is replaced whenever it changes. */
-  current(): ReadonlyMap<string, string> {
+  /** The result is replaced whenever it changes. */
+  current(): Refusals {
     const nowMs = this.#clock.monotonicMs();
     for (const [uid, untilMs] of this.#untilMs) if (untilMs <= nowMs) this.#untilMs.delete(uid);
-    if (this.#untilMs.size < this.#answers.size)
-      this.#answers = new Map([...this.#answers].filter(([uid]) => this.#untilMs.has(uid)));
-    return this.#answers;
+    const { answers } = this.#current;
+    if (this.#untilMs.size < answers.size)
+      this.#current = {
+        ...this.#current,
+        answers: new Map([...answers].filter(([uid]) => this.#untilMs.has(uid))),
+      };
+    return this.#current;
   }
 }

@@ -10,7 +10,7 @@ const HOLD_MS = 10_000;
  */
 export class TransientHolds {
   readonly #clock: Clock;
-  readonly #kept = new Map<string, { readonly hold: CapacityHold; readonly untilMs: number }>();
+  readonly #kept = new Map<string, { readonly hold: CapacityHold; untilMs: number }>();
   /** The holds of any kind, by `holdKey`, whose instance must wait for its quota. */
   premature: ReadonlySet<string> = new Set();
 
@@ -18,9 +18,15 @@ export class TransientHolds {
     this.#clock = clock;
   }
 
-  /** `waitMs` is the time until the room is expected to be free. */
-  add(hold: CapacityHold, waitMs: number): void {
-    this.#kept.set(holdKey(hold), { hold, untilMs: this.#clock.monotonicMs() + waitMs + HOLD_MS });
+  /** The hold lasts until `noteFree` is called for it, and a few seconds more. */
+  add(hold: CapacityHold): void {
+    this.#kept.set(holdKey(hold), { hold, untilMs: Number.POSITIVE_INFINITY });
+  }
+
+  /** Notes that the room of a hold no longer waits for any task to end. */
+  noteFree(hold: CapacityHold): void {
+    const kept = this.#kept.get(holdKey(hold));
+    if (kept) kept.untilMs = Math.min(kept.untilMs, this.#clock.monotonicMs() + HOLD_MS);
   }
 
   delete(hold: CapacityHold): void {

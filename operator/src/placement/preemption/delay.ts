@@ -1,0 +1,84 @@
+import type { OfferId } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import {
+  amountOf,
+  fits,
+  type Resources,
+  shortfall,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import { type ChargedTask, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
+import type { Forecast, RescindableOffer } from './forecast.ts';
+import { obstacleOn } from './obstacle.ts';
+
+/** What must happen before a task can use the room that a forecast shows for it. */
+export interface Delay {
+  readonly rescind: readonly OfferId[];
+  /** True if the task must wait for the end of other tasks. */
+  readonly awaitsTasks: boolean;
+  /** True if it would exceed a quota until then. */
+  readonly awaitsQuota: boolean;
+}
+
+/** Returns the delay of a task that fits on the agent in the forecast. */
+export function delayOn(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent): Delay {
+  const leaving = forecast.leavingFrom(agent.id);
+  for (const task of leaving) forecast.toggle(task);
+  const awaitsRoom = leaving.length > 0 && obstacleOn(forecast, group, agent) !== undefined;
+  const whileLeaving = awaitsRoom ? undefined : offersInTheWay(forecast, group, agent);
+  for (const _task of leaving) forecast.undo();
+  const rescind = whileLeaving ?? offersInTheWay(forecast, group, agent);
+  const awaitsQuota = forecast.awaitsQuota(agent, group);
+  return { rescind, awaitsTasks: awaitsRoom || awaitsQuota, awaitsQuota };
+}
+
+function offersInTheWay(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent): OfferId[] {
+  const spared: RescindableOffer[] = [];
+  const rescind: OfferId[] = [];
+  for (const offer of forecast.offersOn(agent.id))
+    if (fits(group.resources, forecast.hostFor(agent, group, [...spared, offer]).resources))
+      spared.push(offer);
+    else rescind.push(offer.id);
+  return rescind;
+}
+
+/** Returns offers, on any agents, that use up the quota which the task needs. */
+export function offersUnderQuota(
+  forecast: Forecast,
+  group: TaskGroup,
+  agent: AllocatorAgent,
+  rescinded: readonly OfferId[],
+): readonly OfferId[] {
+  if (forecast.quota === undefined || !forecast.hasOffers) return [];
+  const offers = forecast.offers().filter(({ id }) => !rescinded.includes(id));
+  const use = [...Map.groupBy(offers, ({ role }) => role)].reduce(
+    (sum, [role, ofRole]) => withTask(sum, chargeOf(role, sumOf(ofRole.map(unreservedOf))), 1),
+    forecast.quota,
+  );
+  const veto = quotaVeto(use, requestOn(forecast.hostFor(agent, group), group));
+  if (veto === undefined || veto.code === 'TierLimit') return [];
+  const rescind: OfferId[] = [];
+  let lacks = group.resources;
+  for (const offer of offers) {
+    const resources = unreservedOf(offer);
+    if (amountOf(lacks, veto.resource) === 0) break;
+    if (!veto.isEasedBy(chargeOf(offer.role, resources))) continue;
+    rescind.push(offer.id);
+    lacks = shortfall(lacks, resources);
+  }
+  return rescind;
+}
+
+const unreservedOf = ({ resources, reserved = {} }: RescindableOffer): Resources =>
+  subtract(resources, reserved);
+
+/** Offers have no tier. They are charged to one that never preempts, so that no tier limit sees them. */
+const chargeOf = (role: string, resources: Resources): ChargedTask => ({
+  role,
+  tier: 'revocable',
+  resources,
+  revocable: {},
+  jobUid: undefined,
+});

@@ -1,0 +1,30 @@
+import { backOffMs } from '../../../../common/model/backOff.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import type { Preemption } from '../workload.ts';
+
+/** The number of attempts for one task after which further attempts are delayed. */
+const FREE_ATTEMPTS = 3;
+/** Ends the message about a stuck victim. That victim is never chosen again, so no loop follows. */
+export const STUCK = 'which does not end';
+const PAUSE = { firstMs: 30_000, longestMs: 600_000 };
+
+/** A record's id is the name of the waiting Pod, a dot, and the number of the attempt. */
+export const attemptOf = ({ id }: Preemption): number =>
+  Number(id.slice(id.lastIndexOf('.') + 1)) || 0;
+export const podNameOf = ({ id }: Preemption): string => id.slice(0, id.lastIndexOf('.'));
+
+/**
+ * Returns why a workload must not preempt now, if its preemptions keep being abandoned. Whatever
+ * the cause is, each further attempt might stop tasks for nothing.
+ */
+export function decidePause(records: readonly Preemption[], nowMs: number): string | undefined {
+  const last = records.at(-1);
+  if (last?.phase !== 'Abandoned' || attemptOf(last) < FREE_ATTEMPTS) return undefined;
+  if (last.message?.endsWith(STUCK) === true) return undefined;
+  const untilMs =
+    (timeOf(last.finishedAt) ?? 0) + backOffMs(PAUSE, attemptOf(last) - FREE_ATTEMPTS + 1);
+  return nowMs >= untilMs
+    ? undefined
+    : `preemption pauses until ${isoTime(untilMs)} after ${attemptOf(last)} attempts; the last one ended because ${last.message}`;
+}
