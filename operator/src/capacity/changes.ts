@@ -1,5 +1,9 @@
 import { stableJson } from '../../../common/model/hash.ts';
-import type { AgentObject, QuotaObject } from '../../../common/schema/mezzoKinds.ts';
+import type {
+  AgentObject,
+  QuotaObject,
+  ReservationObject,
+} from '../../../common/schema/mezzoKinds.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -23,6 +27,10 @@ const observedMs = ({ status }: AgentObject): number => timeOf(status?.revocable
  */
 export const isQuotaChange = (event: CacheEvent<QuotaObject>): boolean =>
   isSpecChange(event) || isFieldChange(event, (quota) => quota.status?.inEffect);
+
+/** True if a Reservation's spec changed, or what it has bound. */
+export const isReservationChange = (event: CacheEvent<ReservationObject>): boolean =>
+  isSpecChange(event) || isFieldChange(event, ({ status }) => [status?.agents, status?.resources]);
 
 const isFieldChange = <T>(event: CacheEvent<T>, field: (object: T) => unknown): boolean =>
   event.kind === 'modified' &&

@@ -35,6 +35,15 @@ export function reservedByAgent(
   return byAgent;
 }
 
+const byList = new WeakMap<readonly ReservationObject[], ReturnType<typeof reservedByAgent>>();
+
+/** Like `reservedByAgent`, but computed once for each list of an object cache. */
+export function reservedIn(list: readonly ReservationObject[]): ReturnType<typeof reservedByAgent> {
+  const reserved = byList.get(list) ?? reservedByAgent(list);
+  byList.set(list, reserved);
+  return reserved;
+}
+
 /**
  * Returns a function that computes `reservedByAgent` for the current reservations. The result is
  * cached until they change.

@@ -11,7 +11,6 @@ import {
   type CronJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type Controller, ownKey, type Source, watch } from '../../runtime/controller.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
@@ -20,6 +19,7 @@ import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
+import { gatherJobPolicy } from '../shared/gatherJobPolicy.ts';
 import { groupOf } from '../shared/groupOf.ts';
 import { watchJobKeys, watchRoles } from '../shared/jobWatches.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
@@ -76,7 +76,7 @@ export function createCronJobController(options: CronJobOptions): Controller {
     watches: [
       watch(world.cronJobs, ownKey),
       watch(world.adhocJobs, ({ object }) => cronJobOfRun(object)),
-      ...watchRoles(world, world.cronJobs),
+      ...watchRoles(world, world.cronJobs, ({ spec }) => spec.jobTemplate.spec.role),
       watchJobKeys(options.jobChanges, 'CronJob'),
     ],
     async reconcile(key) {
@@ -133,7 +133,7 @@ async function reportForbidden(
 /** Returns the reason why no run of this template can start, such as an unknown role. */
 function templateFault(world: World, cron: CronJobObject, nowMs: number): JobFault | undefined {
   const run = runObject(cron, nowMs);
-  const roles = roleTableOf(world.roles.list(), world.quotas.list());
+  const roles = gatherJobPolicy(world);
   return decideJobFault(run, groupOf('AdhocJob', run), roles);
 }
 

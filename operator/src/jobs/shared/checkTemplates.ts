@@ -1,12 +1,12 @@
 import type { JobFault, JobKind } from '../../../../common/model/job.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 import type { ClaimsVerdict } from '../claims/decideClaims.ts';
 import { gatherClaims } from '../claims/gatherClaims.ts';
 import { decideJobFault } from './decideJobFault.ts';
 import { type Prepared, tasksOf, withTemplate } from './gatherJob.ts';
+import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
 import { isStarting } from './isStarting.ts';
 import type { PodTrials, Trial } from './podTrials.ts';
@@ -103,7 +103,7 @@ async function checkUpdate(
 ): Promise<Checks | JobFault> {
   const { kind, world } = options;
   const updated = withTemplate(job, template.spec);
-  const roles = roleTableOf(world.roles.list(), world.quotas.list());
+  const roles = gatherJobPolicy(world);
   try {
     const checks = await check(options, job, template);
     const group = groupOf(kind, updated, { hash: template.hash, trial: checks.trial });

@@ -1,12 +1,19 @@
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
-import { amountOf } from '../../../../common/model/resources.ts';
-import { isWithin } from '../../../../common/model/rolePaths.ts';
+import { amountOf, sumOf } from '../../../../common/model/resources.ts';
+import { isAllocatableTo, isWithin } from '../../../../common/model/rolePaths.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
+import type { AgentReservation } from '../../allocator/types.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { templateFault } from './templateFault.ts';
 
-type JobCheck = (job: JobObject, group: TaskGroup, roles: RoleTable) => JobFault | undefined;
+/** What roles allow their jobs. */
+export interface JobPolicy extends RoleTable {
+  /** Returns the reservations by agent. It is called only for an instance above a limit. */
+  readonly reserved: () => ReadonlyMap<string, readonly AgentReservation[]>;
+}
+
+type JobCheck = (job: JobObject, group: TaskGroup, policy: JobPolicy) => JobFault | undefined;
 
 /** The reasons why a job starts nothing, in the order in which they are reported. */
 const JOB_CHECKS: readonly JobCheck[] = [
@@ -21,10 +28,10 @@ const JOB_CHECKS: readonly JobCheck[] = [
 export function decideJobFault(
   job: JobObject,
   group: TaskGroup,
-  roles: RoleTable,
+  policy: JobPolicy,
 ): JobFault | undefined {
   for (const check of JOB_CHECKS) {
-    const fault = check(job, group, roles);
+    const fault = check(job, group, policy);
     if (fault !== undefined) return fault;
   }
   return undefined;
@@ -61,26 +68,61 @@ function tierNotAllowed(_job: JobObject, { role, tier }: TaskGroup, { roleOf }: 
   };
 }
 
-/** A single instance that exceeds a limit of its role or of an ancestor role can never run. */
-function instanceExceedsLimit({ spec }: JobObject, group: TaskGroup, roles: RoleTable) {
-  for (const { path, limits } of roles.specs) {
-    if (!isWithin(group.role, path)) continue;
-    for (const name in limits) {
-      const [needed, limit] = [amountOf(group.resources, name), amountOf(limits, name)];
-      if (needed <= limit) continue;
-      const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '';
-      const field =
-        spec.template === undefined
-          ? `requests of ${name} in spec.podTemplate`
-          : `spec.template.resources.${name}`;
-      const written = amountOf(parseResources(spec.template?.resources), name);
-      const isRaised = spec.template !== undefined && needed > written;
-      const added = isRaised ? ` (admission adds ${text(needed - written)})` : '';
-      return {
-        reason: 'QuotaExceeded',
-        message: `${field}: one instance needs ${text(needed)}${added}, the limit of role \`${path}\` is ${text(limit)}; lower it or raise the Quota`,
-      };
-    }
+/**
+ * A single instance that exceeds a limit of its role or of an ancestor role can never run, unless
+ * the reservations of one agent make up for all such limits.
+ */
+function instanceExceedsLimit({ spec }: JobObject, group: TaskGroup, policy: JobPolicy) {
+  const excesses = policy.specs
+    .filter(({ path }) => isWithin(group.role, path))
+    .flatMap(({ path, limits }) =>
+      Object.entries(limits).map(([name, limit]) => ({
+        path,
+        name,
+        limit,
+        needed: amountOf(group.resources, name),
+      })),
+    )
+    .filter(({ needed, limit }) => needed > limit);
+  const [first] = excesses;
+  if (first === undefined) return undefined;
+  for (const onAgent of policy.reserved().values()) {
+    const usable = onAgent.filter(
+      ({ role, volume }) => volume === undefined && isAllocatableTo(role, group.role),
+    );
+    if (excesses.every((excess) => isMadeUpBy(usable, excess))) return undefined;
   }
-  return undefined;
+  const { path, name, needed, limit } = first;
+  const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '';
+  const field =
+    spec.template === undefined
+      ? `requests of ${name} in spec.podTemplate`
+      : `spec.template.resources.${name}`;
+  const written = amountOf(parseResources(spec.template?.resources), name);
+  const isRaised = spec.template !== undefined && needed > written;
+  const added = isRaised ? ` (admission adds ${text(needed - written)})` : '';
+  return {
+    reason: 'QuotaExceeded',
+    message: `${field}: one instance needs ${text(needed)}${added}, the limit of role \`${path}\` is ${text(limit)}; lower it or raise the Quota`,
+  };
+}
+
+/** A resource of which one instance needs more than the limit of the role `path`. */
+interface Excess {
+  readonly path: string;
+  readonly name: string;
+  readonly needed: number;
+  readonly limit: number;
+}
+
+/**
+ * Only the unreserved part of a task is charged. It must fit beside the reservations within the
+ * limited role, which count against the limit already; those of roles above it do not.
+ */
+function isMadeUpBy(usable: readonly AgentReservation[], excess: Excess): boolean {
+  const { path, name, needed, limit } = excess;
+  const sum = (reservations: readonly AgentReservation[]): number =>
+    amountOf(sumOf(reservations.map(({ resources }) => resources)), name);
+  const consumed = sum(usable.filter(({ role }) => isWithin(role, path)));
+  return needed - sum(usable) <= Math.max(0, limit - consumed);
 }

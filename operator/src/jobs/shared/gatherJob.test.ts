@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { rolePath } from '../../../../common/model/ids.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
@@ -9,6 +10,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
+import type { AgentReservation } from '../../allocator/types.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { decideJobFault } from './decideJobFault.ts';
 import { type GatherOptions, gatherJob } from './gatherJob.ts';
@@ -49,7 +51,38 @@ const faultOf = (
   object: ServiceJobObject,
   roles: readonly RoleObject[] = [role('eng'), role('eng/web')],
   quotas: readonly QuotaObject[] = [],
-) => decideJobFault(object, groupOf('ServiceJob', object), roleTableOf(roles, quotas));
+  reserved: readonly (readonly AgentReservation[])[] = [],
+) =>
+  decideJobFault(object, groupOf('ServiceJob', object), {
+    ...roleTableOf(roles, quotas),
+    reserved: () => new Map(reserved.map((onAgent, at) => [`node-${at}`, onAgent])),
+  });
+
+const cpusOf = (path: string, cpus: number): AgentReservation => ({
+  role: rolePath(path),
+  resources: { cpus },
+  reservationId: path,
+});
+
+test.each([
+  { what: 'its own reservation', reserved: [[cpusOf('eng/web', 500)]], runs: true },
+  {
+    what: 'two on one agent',
+    reserved: [[cpusOf('eng/web', 300), cpusOf('eng', 200)]],
+    runs: true,
+  },
+  { what: 'the limit plus one of a role above', reserved: [[cpusOf('eng', 250)]], runs: true },
+  { what: 'a small one that uses up the limit', reserved: [[cpusOf('eng/web', 250)]], runs: false },
+  {
+    what: 'two on two agents',
+    reserved: [[cpusOf('eng', 200)], [cpusOf('eng', 200)]],
+    runs: false,
+  },
+  { what: 'one of a role below', reserved: [[cpusOf('eng/web/a', 500)]], runs: false },
+])('an instance above its limit can run in $what: $runs', ({ reserved, runs }) => {
+  const fault = faultOf(job(), undefined, [quota('eng/web', { cpus: '250m' })], reserved);
+  expect(fault?.reason).toBe(runs ? undefined : 'QuotaExceeded');
+});
 
 interface Row {
   readonly sentence: string;

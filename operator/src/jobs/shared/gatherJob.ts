@@ -4,7 +4,6 @@ import type { JobFault, JobKind } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
 import type { World } from '../../runtime/world.ts';
@@ -19,6 +18,7 @@ import {
   withClaims,
 } from '../claims/decideClaims.ts';
 import { decideJobFault } from './decideJobFault.ts';
+import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
 import type { Trial } from './podTrials.ts';
@@ -85,7 +85,7 @@ export function gatherJob<T extends JobObject>(
   const claimHolds = claims?.fault ?? claims?.busy;
   const tasks = tasksOf(options.world, group.jobUid);
   const status = (object.status ?? {}) as NonNullable<T['status']>;
-  const roles = roleTableOf(options.world.roles.list(), options.world.quotas.list());
+  const roles = gatherJobPolicy(options.world);
   const ownFault = decideJobFault(object, group, roles) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault && { ...ownFault, ...refusal };

@@ -15,6 +15,8 @@ import {
 } from '../../../../common/schema/kubeKinds.ts';
 import type { PersistentVolumeClaim, Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
+  QUOTAS,
+  RESERVATIONS,
   ROLES,
   SERVICE_JOBS,
   type ServiceJobObject,
@@ -359,4 +361,25 @@ test('does not place a task with an unbound claim if the operator lacks permissi
   const key = { name: 'shop', namespace: 'apps' };
   const { status } = all.api.get(SERVICE_JOBS, key) as ServiceJobObject;
   expect(status?.pending?.summary).toContain('Mezzo may not get storageclasses in this cluster');
+});
+
+test('a job above its limit starts once a reservation for it is bound', async () => {
+  const clock = new FakeClock();
+  const all = new OperatorWorld(clock);
+  const operator = new ControllersByHand(all, clock);
+  all.node('node-1', { cpu: '4', memory: '8Gi', pods: '20' });
+  for (const path of ['eng', 'eng/web']) all.make(ROLES, path.replace('/', '-'), { path });
+  all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '1' } });
+  const template = { image: 'app:1', resources: { cpus: '2', mem: '64Mi' } };
+  all.make(SERVICE_JOBS, 'shop', { role: 'eng/web', instances: 1, template });
+  const kept = all.make(RESERVATIONS, 'kept', { role: 'eng', resources: { cpus: '2' } });
+  await operator.reconcile('serviceJob', 'apps/shop');
+  const { keys } = operator.watch();
+  keys.length = 0;
+  const bound = { ...kept, status: { agents: ['node-1'] } };
+  all.api.update(RESERVATIONS, bound, { subresource: 'status' });
+  expect(keys).toContain('serviceJob apps/shop');
+  await operator.reconcile('serviceJob', 'apps/shop');
+  await clock.advance(100);
+  expect([...all.api.all(PODS)]).toHaveLength(1);
 });

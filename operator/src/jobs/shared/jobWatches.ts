@@ -1,10 +1,12 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { isQuotaChange } from '../../capacity/changes.ts';
+import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import { isSpecChange, ownKey, type Source, type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
@@ -23,15 +25,36 @@ export const watchJobs = (world: World, kind: JobKind, jobs: CacheReader<JobObje
       (key) => !isLeaving(event) || jobs.get(parseKey(key)) !== undefined,
     ),
   ),
-  ...watchRoles(world, jobs),
+  ...watchRoles(world, jobs, ({ spec }) => spec.role),
 ];
 
-/** Enqueues every job when a role or a quota changes. */
-export function watchRoles({ roles, quotas }: World, jobs: CacheReader<KubeObject>): Watch[] {
+/**
+ * Enqueues every job when a role or a quota changes. When a reservation changes, enqueues the jobs
+ * that have a limit and the same top-level role: a refinement also takes from its parent.
+ */
+export function watchRoles<Job extends KubeObject>(
+  { roles, quotas, reservations }: World,
+  jobs: CacheReader<Job>,
+  roleOf: (job: Job) => string,
+): Watch[] {
+  const limitedJobsNear = (role: string): readonly string[] => {
+    const [top = role] = role.split('/');
+    const limited = roleTableOf(roles.list(), quotas.list()).specs.filter(
+      ({ path, limits }) => isWithin(path, top) && Object.keys(limits).length > 0,
+    );
+    if (limited.length === 0) return [];
+    return jobs
+      .list()
+      .filter((job) => limited.some(({ path }) => isWithin(roleOf(job), path)))
+      .map((job) => cacheKey(job.metadata));
+  };
   const allJobs = () => jobs.list().map((job) => cacheKey(job.metadata));
   return [
     watch(roles, (event) => (isSpecChange(event) ? allJobs() : [])),
     watch(quotas, (event) => (isQuotaChange(event) ? allJobs() : [])),
+    watch(reservations, (event) =>
+      isReservationChange(event) ? limitedJobsNear(event.object.spec.role) : [],
+    ),
   ];
 }
 

@@ -8,7 +8,6 @@ import type {
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { type KeptRoom, keptForUpdates } from '../../capacity/keptRoom.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
@@ -23,6 +22,7 @@ import { type ClaimsVerdict, withClaims } from '../claims/decideClaims.ts';
 import { gatherClaims } from '../claims/gatherClaims.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
+import { gatherJobPolicy } from '../shared/gatherJobPolicy.ts';
 import { groupOf } from '../shared/groupOf.ts';
 import { hostnameOf } from '../shared/hostnameOf.ts';
 import { refusalText, tryImagined } from './tryImagined.ts';
@@ -68,7 +68,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
           unjudged: `which agents can mount the job's volume claims, because you may not get persistentvolumeclaims in namespace ${namespace}`,
         }),
   };
-  const roles = roleTableOf(world.roles.list(), world.quotas.list());
+  const roles = gatherJobPolicy(world);
   // A refusal of new Pods, or claims in use, matter only if the job asks for more instances.
   const blocked = asked === 0 ? undefined : (refusalText(trial, imagined) ?? claims?.busy);
   const fault = faultText(decideJobFault(job, group, roles), imagined) ?? claims?.fault ?? blocked;
