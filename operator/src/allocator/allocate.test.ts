@@ -128,7 +128,7 @@ describe('holds', () => {
     expect(consumed.consumed.get('a')).toEqual({ cpus: 3000 });
   });
 
-  test("a framework's earlier decline filter does not block offers of capacity held for that framework", () => {
+  test("a framework's decline filter also covers the capacity that is held for it", () => {
     const filter = {
       framework: A.id,
       role: rolePath('a'),
@@ -138,10 +138,8 @@ describe('holds', () => {
       untilMs: 1,
     };
     const given = { agents: [agent('A1', 6000)], frameworks: [A], filters: [filter] };
-    expect(offersOf({ ...given, allocations: held })).toEqual(['A A1 4000']);
-    expect(offersOf(given)).toEqual([]);
-    const notFreeYet = [{ ...taken('hold', 'A', 'A1', 0), resources: { mem: 1 } }];
-    expect(offersOf({ ...given, allocations: notFreeYet })).toEqual([]);
+    expect(offersOf({ ...given, allocations: held })).toEqual([]);
+    expect(offersOf({ ...given, allocations: held, filters: [] })).toEqual(['A A1 4000']);
   });
 
   test('offering held capacity does not count twice towards the share or the limit', () => {

@@ -219,6 +219,16 @@ export class IncrementalAllocator {
     }
   }
 
+  /** Removes a framework's decline filters in one role on one agent. */
+  clearRefusalsOn(where: Pick<OfferFilter, 'framework' | 'role' | 'agent'>): void {
+    this.#assertNotRunning();
+    const core = this.#core;
+    const client = core.findClient(where.framework, where.role);
+    const agent = core.ledger.agents.find(where.agent);
+    if (client === undefined || agent === undefined) return;
+    if (core.ledger.filters.removeOn(client, agent)) core.due(agent);
+  }
+
   /** Returns all current decline filters. */
   refusals(): readonly OfferFilter[] {
     const { agents, clients, roles, filters } = this.#core.ledger;

@@ -4,6 +4,7 @@ import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import { wouldExceed } from '../allocator/quotaCheck.ts';
 import type { OfferFilter } from '../allocator/types.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
@@ -15,6 +16,7 @@ import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import { ConsumptionCache } from './agents/consumptionCache.ts';
 import { additionText, decideAddition, decideNodeFault } from './decideAdmittedFit.ts';
+import { decideOverdrawn, type Rescind } from './decideRescinds.ts';
 
 interface AdmittedFitOptions {
   readonly world: Pick<World, 'nodes' | 'roles' | 'quotas'>;
@@ -22,6 +24,8 @@ interface AdmittedFitOptions {
   readonly tiers: TierGate;
   readonly clock: Clock;
   readonly addFilter: (filter: OfferFilter) => void;
+  /** Called when a task gets more than it took from its offer. */
+  readonly onAddition: () => void;
 }
 
 /**
@@ -37,6 +41,9 @@ const UNFIT_FILTER_MS = 5_000;
 export class AdmittedFit {
   readonly #options: AdmittedFitOptions;
   readonly #consumption: ConsumptionCache;
+  #additions = 0;
+  /** How many of the additions a cycle has compared with all outstanding offers. */
+  #checked = 0;
 
   constructor(options: AdmittedFitOptions) {
     this.#options = options;
@@ -59,6 +66,31 @@ export class AdmittedFit {
     return verdict;
   }
 
+  /**
+   * Call this before a cycle reads the agents. Call the result after that cycle has rescinded the
+   * offers that no longer fit.
+   */
+  beginCheck(): () => void {
+    const additions = this.#additions;
+    return () => {
+      this.#checked = additions;
+    };
+  }
+
+  /**
+   * Returns the offers of one accept call that no longer fit because of an addition that no cycle
+   * has seen yet. A cycle that was under way may even have made them after the addition.
+   */
+  overdrawn(offers: readonly OutstandingOffer[]): readonly Rescind[] {
+    const [first] = offers;
+    if (first === undefined || this.#checked === this.#additions) return [];
+    const { world, agentCache } = this.#options;
+    const consumed = this.#consumption.now();
+    const { specs: roles } = roleTableOf(world.roles.list(), world.quotas.list());
+    const facts = agentCache.record(first.agent)?.facts;
+    return facts === undefined ? [] : decideOverdrawn(offers, facts, { roles, consumed });
+  }
+
   #verdict(task: TaskView, effect: AdmissionEffect): Result<Pod, LaunchFailure> {
     const { pod } = task;
     const node = this.#options.world.nodes.get({ name: task.agent });
@@ -67,6 +99,8 @@ export class AdmittedFit {
     if (isEmpty(effect.added)) return ok(pod);
     const found = this.#findRoom(task, effect.added);
     if (!found.ok) return found;
+    this.#additions += 1;
+    this.#options.onAddition();
     if (isEmpty(found.value)) return ok(pod);
     const reserved = JSON.stringify(formatResources(add(task.reserved, found.value)));
     const annotations = { ...pod.metadata.annotations, [ANNOTATION.reserved]: reserved };

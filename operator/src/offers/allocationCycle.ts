@@ -47,14 +47,16 @@ export class AllocationCycle {
   }
 
   *run(startedMs: number): Generator<void, void> {
-    const { options, outstanding, agentCache, updater, inverse } = this.#parts;
+    const { options, outstanding, agentCache, updater, inverse, admitted } = this.#parts;
     this.#expire(startedMs);
+    const endCheck = admitted.beginCheck();
     agentCache.detectChanges();
     yield* agentCache.refresh();
     const changes: LedgerChanges = { agents: new Map(), formerSpecs: undefined };
     yield* updater.update(changes);
     const unavailable = options.unavailable();
     yield* this.#rescindHarmful(changes, unavailable);
+    endCheck();
     yield* this.#offer(unavailable);
     inverse.refresh(unavailable, () => this.#holdersOn(unavailable.keys()));
     options.metrics.oldestOffer(Math.max(0, startedMs - outstanding.oldestAtMs()));

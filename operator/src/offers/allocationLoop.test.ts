@@ -1,6 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import {
+  agentId,
   frameworkId,
+  JOBS_FRAMEWORK,
   type OfferId,
   offerId,
   type RolePath,
@@ -14,66 +16,23 @@ import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { AGENTS, QUOTAS, type QuotaObject, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
 import { NO_METRICS, nodeOf, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
-import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../allocator/offerBook.ts';
 import type { AgentReservation } from '../allocator/types.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { matchesNode } from '../placement/podRules/nodeSelector.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
-import type { Launch, Launcher, LaunchResult } from '../tasks/launcher.ts';
-import type { LaunchFailure } from '../tasks/launchFailure.ts';
+import type { Launch } from '../tasks/launcher.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { AllocationLoop } from './allocationLoop.ts';
 import type { BackOff } from './offerBackOffs.ts';
-import type { FrameworkCallbacks, LaunchRequest, Offer } from './types.ts';
+import type { LaunchRequest } from './types.ts';
 
 const GIB = 2 ** 30;
 const WEB = rolePath('web');
 const BATCH = rolePath('batch');
 const NONE = { revocable: false, gpu: false };
-
-/** A framework that records all notifications. */
-class Member implements FrameworkCallbacks {
-  readonly offers: Offer[] = [];
-  readonly rescinded: OfferId[] = [];
-  readonly failures: string[] = [];
-  readonly launched: string[] = [];
-  readonly asked: InverseOffer[] = [];
-  readonly unasked: OfferId[] = [];
-  onInverseOffers(offers: readonly InverseOffer[]): void {
-    this.asked.push(...offers);
-  }
-  onRescindInverseOffer(offer: OfferId): void {
-    this.unasked.push(offer);
-  }
-  onOffers(offers: readonly Offer[]): void {
-    this.offers.push(...offers);
-  }
-  onRescind(offer: OfferId): void {
-    this.rescinded.push(offer);
-  }
-  onLaunched(task: string): void {
-    this.launched.push(task);
-  }
-  onLaunchFailed(task: string, failure: LaunchFailure): void {
-    this.failures.push(`${task} ${failure.reason}`);
-  }
-}
-
-/** A launcher whose launches the test completes manually. */
-class HandLauncher implements Launcher {
-  readonly open: { readonly launch: Launch; readonly done: (result: LaunchResult) => void }[] = [];
-  launch(launch: Launch, done: (result: LaunchResult) => void): void {
-    this.open.push({ launch, done });
-  }
-  assumed(): readonly Pod[] {
-    return this.open.map((pending) => pending.launch.pod);
-  }
-  end(result: LaunchResult): void {
-    this.open.shift()?.done(result);
-  }
-}
 
 let clock: FakeClock;
 let all: OperatorWorld;
@@ -775,4 +734,101 @@ test('makes no offers after stop', async () => {
   loop.trigger();
   await clock.advance(60_000);
   expect(f.offers).toEqual([]);
+});
+
+describe('held room that was declined', () => {
+  const hold: CapacityHold = {
+    agent: agentId('node-1'),
+    role: WEB,
+    jobKey: 'ServiceJob/apps/vip',
+    instance: 0,
+    resources: { cpus: 3000 },
+    isPremature: true,
+  };
+  const change = (next: readonly CapacityHold[]) => (): void => {
+    holds = [...next];
+    loop.trigger();
+  };
+
+  test.each([
+    { when: 'a hold appears', first: [], act: change([hold]) },
+    { when: 'it grows', act: change([{ ...hold, resources: { cpus: 3500 } }]) },
+    { when: 'it becomes usable', act: change([{ ...hold, isPremature: false }]) },
+    { when: 'the hold ends', act: change([]) },
+    { when: 'the hold ends without an event', act: () => holds.pop(), withinMs: 1_010 },
+    { when: 'its role is nudged', act: () => loop.offerHolds(WEB) },
+    { when: 'its role is revived', act: () => loop.scheduling.revive(JOBS_FRAMEWORK, [WEB]) },
+    {
+      when: 'a Pod on its agent changes',
+      act: () => {
+        all.pod(taskPod({ cpus: '100m' }));
+        loop.trigger();
+      },
+    },
+  ])('is not offered again until $when', async ({ first = [hold], act, withinMs = 10 }) => {
+    holds = [...first];
+    const jobs = join(JOBS_FRAMEWORK);
+    await clock.advance(10);
+    loop.scheduling.decline(JOBS_FRAMEWORK, idsOf(jobs), 60_000);
+    await clock.advance(2_500);
+    expect(jobs.offers).toHaveLength(1);
+    act();
+    await clock.advance(withinMs);
+    expect(jobs.offers).toHaveLength(2);
+  });
+});
+
+describe('an offer that is accepted between a sidecar and the next cycle', () => {
+  const resize = (cpu: string): void => {
+    all.api.delete(NODES, { name: 'node-1' });
+    all.node('node-1', { cpu, memory: '4Gi', pods: '10' });
+  };
+  const limit = () => all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '4' } });
+  const reserve = (): void => {
+    const kept = (role: RolePath) => ({ role, resources: { cpus: 2000 }, reservationId: role });
+    reservations = new Map([['node-1', [kept(WEB), kept(BATCH)]]]);
+  };
+
+  test.each([
+    { what: 'node', cpu: '4', reason: 'AgentOverdrawn' },
+    { what: 'limit', cpu: '8', prepare: limit, reason: 'LimitExceeded' },
+    { what: 'reservation', cpu: '4', prepare: reserve, reason: 'ReservationsChanged' },
+  ])('is rescinded if it overdraws the $what', async ({ cpu, prepare, reason }) => {
+    resize(cpu);
+    prepare?.();
+    const { f, second, outcome } = await acceptAfterSidecar({ cpus: 300 });
+    expect([outcome.kind, f.rescinded]).toEqual(['invalidOffers', second]);
+    expect(counted).toContain(`rescind ${reason}`);
+  });
+
+  test('stays valid if it still fits', async () => {
+    resize('8');
+    limit();
+    const { outcome } = await acceptAfterSidecar({ cpus: 300 }, () =>
+      all.api.delete(QUOTAS, { name: 'web' }),
+    );
+    expect(outcome.kind).toBe('accepted');
+  });
+
+  /** Launches a task, and accepts the offer of the rest right after the task's dry run. */
+  async function acceptAfterSidecar(added: Resources, meanwhile?: () => unknown) {
+    const f = join('f');
+    await clock.advance(10);
+    accept(F, idsOf(f), [request('a', { cpus: 1000, mem: GIB })], 0);
+    await clock.advance(10);
+    meanwhile?.();
+    const { launch } = launcher.open[0] as { readonly launch: Launch };
+    const verdict = launch.judge?.(launch.pod, { added, rules: {} });
+    if (verdict?.ok !== true) throw new Error('the sidecar did not fit');
+    const { spec } = verdict.value;
+    const sidecar = {
+      name: 'mesh',
+      image: 'mesh:1',
+      resources: { requests: { cpu: `${added['cpus']}m` } },
+    };
+    const pod = { ...verdict.value, spec: { ...spec, containers: [...spec.containers, sidecar] } };
+    launcher.open[0] = { launch: { ...launch, pod }, done: () => undefined };
+    const second = idsOf(f).slice(1);
+    return { f, second, outcome: accept(F, second, [request('b', { cpus: 1000, mem: GIB })], 0) };
+  }
 });

@@ -1,4 +1,4 @@
-import type { OfferId } from '../../../common/model/ids.ts';
+import type { OfferId, RolePath } from '../../../common/model/ids.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import { AllocationCycle } from './allocationCycle.ts';
 import { AllocationState } from './allocationState.ts';
@@ -7,6 +7,9 @@ import { CycleParts } from './cycleParts.ts';
 import { FrameworkCalls } from './frameworkCalls.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 import type { Scheduling } from './types.ts';
+
+/** Maximum time between cycles while room is held, because a hold can end without an event. */
+const HOLD_CHECK_MS = 1_000;
 
 /** Runs allocation cycles between `start` and `stop`. */
 export class AllocationLoop {
@@ -53,6 +56,11 @@ export class AllocationLoop {
     if (ids.length > 0) this.trigger();
   }
 
+  /** Offers the room that is held for a role again, even if the job scheduler has declined it. */
+  offerHolds(role: RolePath): void {
+    if (this.#parts.holdWatch.nudge(role)) this.trigger();
+  }
+
   /** Number of cycles since the process started. */
   cycles(): number {
     return this.#cycle.count;
@@ -74,6 +82,7 @@ export class AllocationLoop {
     const monotonicMs = this.#parts.nowMs();
     const untilMs = Math.min(
       safetyNetMs,
+      this.#parts.holdWatch.hasHolds ? HOLD_CHECK_MS : safetyNetMs,
       (this.#parts.updater.nextExpiryMs() ?? Number.POSITIVE_INFINITY) - clock.nowMs(),
       this.#parts.backOffs.firstEndMs(monotonicMs) - monotonicMs,
       this.#parts.inverse.nextChangeMs() - monotonicMs,

@@ -7,6 +7,7 @@ import { AdmittedFit } from './admittedFit.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';
 import { ConnectedFrameworks } from './connectedFrameworks.ts';
+import { HoldWatch } from './holdWatch.ts';
 import { InverseOffers } from './inverseOffers.ts';
 import { LedgerUpdater } from './ledgerUpdater.ts';
 import { OfferBackOffs } from './offerBackOffs.ts';
@@ -24,6 +25,8 @@ export class CycleParts {
   readonly tiers: TierGate;
   readonly outstanding: OutstandingOffers;
   readonly agentCache: AgentCache;
+  readonly admitted: AdmittedFit;
+  readonly holdWatch: HoldWatch;
   readonly updater: LedgerUpdater;
   readonly #snapshots: SnapshotCache;
   /** Frameworks that get no offers until their back-off ends. */
@@ -45,7 +48,7 @@ export class CycleParts {
       connected,
       priorityClasses: options.priorityClasses,
       tiers: this.tiers,
-      judge: (pod, effect) => admitted.judge(pod, effect),
+      judge: (pod, effect) => this.admitted.judge(pod, effect),
       onDone: trigger,
     });
     this.outstanding = new OutstandingOffers({
@@ -61,16 +64,19 @@ export class CycleParts {
       holds,
       offersOn: (agent) => this.outstanding.onAgent(agent),
     });
-    const admitted = new AdmittedFit({
+    this.admitted = new AdmittedFit({
       world,
       clock,
       agentCache: this.agentCache,
       tiers: this.tiers,
       addFilter: (filter) => this.updater.refuse(filter),
+      onAddition: trigger,
     });
+    this.holdWatch = new HoldWatch(world.pods);
     this.#snapshots = new SnapshotCache(this.agentCache);
     this.updater = new LedgerUpdater({
       agentCache: this.agentCache,
+      holdWatch: this.holdWatch,
       allocate: options.allocate,
       specs: () => roleTableOf(world.roles.list(), world.quotas.list()).specs,
       framework: (id) => this.#member(id),

@@ -1,9 +1,16 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import { equal } from '../../../common/model/resources.ts';
+import { equal, sumOf } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
-import type { AllocateOptions, AllocatorSnapshot, RoleSpec } from '../allocator/types.ts';
+import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
+import type {
+  AgentFacts,
+  AllocateOptions,
+  AllocatorSnapshot,
+  RoleSpec,
+} from '../allocator/types.ts';
 import {
+  beyondHold,
   blockingGuarantees,
   exceedingAgents,
   exceedingLimits,
@@ -79,6 +86,31 @@ export function decideRescinds(input: RescindInput): readonly Rescind[] {
     if (gone.size > 0) left = left.filter((offer) => !gone.has(offer));
   }
   return rescinds;
+}
+
+/**
+ * Returns the offers of one accept call that no longer fit their agent, its reservations or their
+ * role's limits. Other offers do not count, because they are checked when they are accepted.
+ * Assumes: all offers are for this agent and one role; `consumption` excludes offers.
+ */
+export function decideOverdrawn(
+  accepted: readonly OutstandingOffer[],
+  { agent, allocations }: AgentFacts,
+  consumption: RoleConsumption,
+): readonly Rescind[] {
+  const agents = agent === undefined ? [] : [agent];
+  const input = { snapshot: { agents, allocations, roles: [], frameworks: [], filters: [] } };
+  const offers = newestFirst(accepted);
+  const charged = sumOf(offers.map(beyondHold));
+  const rules = [
+    ['AgentOverdrawn', exceedingAgents(input, offers)],
+    ['ReservationsChanged', exceedingReservations(input, offers)],
+    ['LimitExceeded', offers.filter(({ role }) => wouldExceed(consumption, role, charged))],
+  ] as const;
+  return offers.flatMap((offer) => {
+    const [reason] = rules.find(([, gone]) => gone.includes(offer)) ?? [];
+    return reason === undefined ? [] : [{ offer, reason }];
+  });
 }
 
 /** The order in which offers are rescinded. */

@@ -96,6 +96,7 @@ export class FrameworkCalls implements Scheduling {
     refuseMs: number,
   ): PerformOutcome {
     this.#loop.trigger();
+    this.#rescindOverdrawn(framework, ids);
     const [fault] = this.#parts.outstanding.refusals(framework, ids);
     if (fault !== undefined || ids.length === 0) {
       // Offers that are still valid are declined without a filter. Source: Mesos `Master::accept`.
@@ -146,6 +147,17 @@ export class FrameworkCalls implements Scheduling {
 
   reservations(): ReadonlyMap<string, ReservationObject> {
     return this.#parts.options.frameworkReservations.current();
+  }
+
+  /** Rescinds the named offers whose room a sidecar has taken since the last cycle. */
+  #rescindOverdrawn(framework: FrameworkId, ids: readonly OfferId[]): void {
+    const { outstanding, admitted, options } = this.#parts;
+    if (outstanding.refusals(framework, ids).length > 0) return;
+    const rescinds = admitted.overdrawn(
+      ids.flatMap((id) => outstanding.of(framework).get(id) ?? []),
+    );
+    for (const { reason } of rescinds) options.metrics.rescind(reason);
+    if (rescinds.length > 0) this.#loop.rescind(rescinds.map(({ offer }) => offer.id));
   }
 
   /** Ends offers that a framework accepted or declined, and records the answer for its back-off. */

@@ -5,6 +5,7 @@ import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { PlannedOffer } from '../allocator/types.ts';
 import { AgentCache } from './agents/agentCache.ts';
+import { HoldWatch } from './holdWatch.ts';
 import { LedgerUpdater } from './ledgerUpdater.ts';
 
 const ID = frameworkId('f');
@@ -27,6 +28,7 @@ test('detects a ledger that does not match the offers that were sent, and replac
   const touched = [ID];
   const updater = new LedgerUpdater({
     agentCache,
+    holdWatch: new HoldWatch(all.world.pods),
     allocate: { minAllocatable: [], mode: 'mezzo', fairnessExclude: [] },
     specs: () => [],
     framework: (id) => ({

@@ -1,4 +1,9 @@
-import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import {
+  type AgentId,
+  type FrameworkId,
+  JOBS_FRAMEWORK,
+  type RolePath,
+} from '../../../common/model/ids.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
 import {
   type AllocationRun,
@@ -20,9 +25,11 @@ import type {
 } from '../allocator/types.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { AgentCache } from './agents/agentCache.ts';
+import type { HoldWatch } from './holdWatch.ts';
 
 interface LedgerUpdaterOptions {
   readonly agentCache: AgentCache;
+  readonly holdWatch: HoldWatch;
   readonly allocate: Omit<AllocateOptions, 'nowMs' | 'seed'>;
   readonly specs: () => readonly RoleSpec[];
   /** Returns the allocator's view of a framework; undefined when it is not connected. */
@@ -149,6 +156,9 @@ export class LedgerUpdater {
     for (const step of waiting)
       if (step.kind === 'refuse') this.#allocator.refuse(step.filter);
       else this.#allocator.clearRefusals(step.framework, step.roles);
+    const { holdWatch, agentCache } = this.#options;
+    for (const { role, agent } of holdWatch.takeDue(agentCache.holds))
+      this.#allocator.clearRefusalsOn({ framework: JOBS_FRAMEWORK, role, agent });
   }
 
   *updateAgents(changed: ReadonlySet<AgentId>, changes: LedgerChanges): Generator<void, void> {

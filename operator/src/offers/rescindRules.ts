@@ -14,8 +14,15 @@ import { excessGuarantees, freeBackingOf, keptOnTainted } from '../allocator/bac
 import type { OverLimit } from '../allocator/incrementalAllocator.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import { tolerationsIn } from '../allocator/tolerationsIn.ts';
-import type { Allocation, AllocatorSnapshot, Backing, RoleSpec } from '../allocator/types.ts';
+import type {
+  Allocation,
+  AllocatorAgent,
+  AllocatorSnapshot,
+  Backing,
+  RoleSpec,
+} from '../allocator/types.ts';
 import { unmetGuarantees } from '../allocator/unmetGuarantees.ts';
+import { roomFor } from '../capacity/roomFor.ts';
 
 /**
  * Rules that find offers for resources that are no longer available. Each rule gets the offers
@@ -77,9 +84,10 @@ export function exceedingAgents(
 }
 
 /**
- * Finds offers from a reservation that was deleted or shrank, and offers of unreserved resources
- * that have since been reserved. The second case applies even if the reservation is for the offer's
- * own role, because the accepted offer would count in addition to the reservation.
+ * Finds offers from a reservation that was deleted, shrank or was used by a task that grew, and
+ * offers of unreserved resources that have since been reserved. The second case applies even if the
+ * reservation is for the offer's own role, because the accepted offer would count in addition to
+ * the reservation.
  */
 export function exceedingReservations(
   { snapshot }: RuleInput,
@@ -92,12 +100,13 @@ export function exceedingReservations(
     if (here === undefined) continue;
     for (const offer of here) if (!isCovered(offer, agent.reservations)) gone.add(offer);
     if (agent.reservations.length === 0) continue;
+    const { unreserved: used, inReservations } = tasksByAgent(snapshot).get(agent.id) ?? NO_TASKS;
+    for (const offer of here) if (isUsedUp(offer, agent, inReservations)) gone.add(offer);
     const left = here.filter((offer) => !gone.has(offer));
     const open = subtract(
       agent.total,
       sumOf(agent.reservations.map((reservation) => reservation.resources)),
     );
-    const used = (tasksByAgent(snapshot).get(agent.id) ?? NO_TASKS).unreserved;
     let over = subtract(sumOf([used, ...left.map(unreservedPart)]), open);
     for (const offer of left) {
       if (isEmpty(over)) break;
@@ -120,6 +129,21 @@ function isCovered(
     );
     return now !== undefined && fits(part.resources, now.resources);
   });
+}
+
+/** True if the tasks leave less of the role's reservations, volumes aside, than the offer has. */
+function isUsedUp(
+  { role, reservedBy = [] }: OutstandingOffer,
+  agent: AllocatorAgent,
+  tasks: readonly Allocation[],
+): boolean {
+  if (tasks.length === 0 || reservedBy.length === 0) return false;
+  const plain = reservedBy.filter((part) =>
+    agent.reservations.some(
+      ({ reservationId, volume }) => reservationId === part.reservationId && volume === undefined,
+    ),
+  );
+  return !fits(sumOf(plain.map((part) => part.resources)), roomFor(agent, role, tasks).reserved);
 }
 
 /** Finds offers to rescind because a limit was lowered below its role's consumption. */
@@ -302,8 +326,15 @@ interface TaskSums {
   readonly resources: { [name: string]: number };
   readonly revocable: { [name: string]: number };
   readonly unreserved: { [name: string]: number };
+  readonly inReservations: Allocation[];
 }
-const NO_TASKS: TaskSums = { resources: {}, revocable: {}, unreserved: {} };
+const noTasks = (): TaskSums => ({
+  resources: {},
+  revocable: {},
+  unreserved: {},
+  inReservations: [],
+});
+const NO_TASKS = noTasks();
 const sumsOf = new WeakMap<AllocatorSnapshot, ReadonlyMap<string, TaskSums>>();
 
 /**
@@ -317,8 +348,8 @@ function tasksByAgent(snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums
   for (const allocation of snapshot.allocations) {
     if (allocation.kind !== 'task') continue;
     let sum = sums.get(allocation.agent);
-    if (sum === undefined)
-      sums.set(allocation.agent, (sum = { resources: {}, revocable: {}, unreserved: {} }));
+    if (sum === undefined) sums.set(allocation.agent, (sum = noTasks()));
+    if (!isEmpty(allocation.reserved ?? {})) sum.inReservations.push(allocation);
     for (const name in allocation.resources) {
       const amount = amountOf(allocation.resources, name);
       sum.resources[name] = (sum.resources[name] ?? 0) + amount;
@@ -342,7 +373,7 @@ function unreservedPart(allocation: {
 /**
  * Returns the part of an offer that does not come from a hold, because holds are already counted.
  */
-const beyondHold = (allocation: Allocation | OutstandingOffer): Resources =>
+export const beyondHold = (allocation: Allocation | OutstandingOffer): Resources =>
   subtract(unreservedPart(allocation), allocation.fromHold ?? {});
 
 function excess(consumed: Resources, limits: Resources): Resources {

@@ -15,7 +15,7 @@ interface Options
     'world' | 'clock' | 'log' | 'workloads' | 'holds' | 'kube' | 'priorityClasses' | 'onUnusable'
   > {
   readonly metrics: Metrics;
-  readonly loop: Pick<AllocationLoop, 'scheduling' | 'state'>;
+  readonly loop: Pick<AllocationLoop, 'scheduling' | 'state' | 'offerHolds'>;
 }
 
 /**
@@ -36,6 +36,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     // A hold whose instance was placed is used up, even if its record has not been updated yet.
     holds: () => allocation.unspent(holds()),
     onUnusable,
+    offerHolds: (role) => options.loop.offerHolds(role),
     shareTree: () => allocation.shareTree(),
     kept: () => {
       const kept = keptForUpdates(world);

@@ -82,6 +82,8 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions {
   readonly holds: () => readonly CapacityHold[];
   /** Called with a hold whose task was offered the held room, and cannot run there. */
   readonly onUnusable?: ((hold: CapacityHold) => void) | undefined;
+  /** Requests offers of only the agents on which room is held for the role. */
+  readonly offerHolds?: (role: RolePath) => void;
   readonly shareTree: () => ShareTree;
   /**
    * Returns the capacity that updates have set aside for a rollback, or undefined if there is none.
@@ -211,7 +213,10 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     this.#admission.count(...asked);
 
   nudge(role: RolePath): void {
-    if (this.#roles.includes(role)) this.#pace.ask(role);
+    if (!this.#roles.includes(role)) return;
+    // Held room is on few agents, so it need not wait for the pause between requests.
+    this.#options.offerHolds?.(role);
+    this.#pace.ask(role);
   }
 
   onOffers(offers: readonly Offer[]): void {

@@ -177,12 +177,8 @@ export function isAllocatable(candidate: Candidate, draft: Draft): boolean {
   return sets.length === 0 || sets.some((set) => fits(set, have));
 }
 
-/**
- * Whether an unexpired decline filter covers this draft. Capacity that is held for the framework is
- * always offered.
- */
+/** Whether an unexpired decline filter covers this draft. */
 export function isRefused(candidate: Candidate, draft: Draft): boolean {
-  if (!isEmpty(draft.held)) return false;
   const key = offerKey(candidate.framework.id, candidate.role, candidate.ledger.agent.id);
   const filters = candidate.cycle.filters.get(key) ?? [];
   if (filters.length === 0) return false;

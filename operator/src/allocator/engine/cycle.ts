@@ -57,13 +57,13 @@ export class Cycle {
   }
 
   visit(agent: number, stage: Stage): void {
-    const { filters, agents } = this.#ledger;
+    const { filters } = this.#ledger;
     this.#stage = stage;
     this.#agent = agent;
     this.#ledger.refreshClosed();
     if (this.#isExhausted()) return;
     filters.refresh(agent);
-    if ((agents.holds[agent] as number) === 0 && !this.#hasUnblocked()) return;
+    if (!this.#hasUnblocked()) return;
     this.#visitRoles();
   }
 
@@ -161,10 +161,9 @@ export class Cycle {
       ? this.#shuffled(group.members, group.size)
       : group.members;
     const agent = this.#agent;
-    const holds = this.#ledger.agents.holds[agent] as number;
     for (let at = 0; at < group.size; at++) {
       const client = members[at] as number;
-      if (holds === 0 && filters.blocked.has(agent, client)) continue;
+      if (filters.blocked.has(agent, client)) continue;
       if (!this.isVisible(client, agent)) continue;
       const isFit =
         this.#stage === 'guarantees' ? this.#fitGuarantee(client) : this.#fitRest(client);
@@ -298,12 +297,9 @@ export class Cycle {
     return this.#ledger.minimums.accepts(minimum, this.draft.sum.data, 0);
   }
 
-  /**
-   * Whether a decline filter blocks the draft. Filters do not apply if the draft has resources held
-   * for the client.
-   */
+  /** Whether a decline filter blocks the draft. */
   isRefused(client: number, agent: number): boolean {
-    return !this.draft.isHolder && this.#ledger.filters.isRefused(client, agent, this.draft.pieces);
+    return this.#ledger.filters.isRefused(client, agent, this.draft.pieces);
   }
 
   #grant(client: number): void {

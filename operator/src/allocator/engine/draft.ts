@@ -18,7 +18,7 @@ export class Draft {
   /** The part that is neither reserved nor held. Only this part can be capped. */
   readonly open: VectorColumn;
   /** Whether the draft contains amounts that are held for the client. */
-  isHolder = false;
+  #isHolder = false;
   /** Index of the unreserved piece. */
   #unreserved = NONE;
   readonly #cut: VectorColumn;
@@ -45,7 +45,7 @@ export class Draft {
     sum.fill(0, 0, stride);
     this.open.data.fill(0, 0, stride);
     this.pieces.clear();
-    this.isHolder = false;
+    this.#isHolder = false;
     this.#unreserved = NONE;
     const handles = clients.handles[client] as number;
     const role = clients.role[client] as number;
@@ -190,7 +190,7 @@ export class Draft {
           const visible = (pools.free.data[pool * stride + k] as number) - others;
           const part = Math.min(mine, visible);
           if (part <= 0) continue;
-          this.isHolder = true;
+          this.#isHolder = true;
           const at = piece * stride + k;
           this.pieces.amounts.data[at] = (this.pieces.amounts.data[at] as number) + part;
         }
@@ -290,7 +290,7 @@ export class Draft {
     for (let k = 0; k < stride; k++) {
       const at = pool * stride + k;
       const amount = amounts[this.#unreserved * stride + k] as number;
-      if (!this.isHolder) open[k] = amount;
+      if (!this.#isHolder) open[k] = amount;
       else {
         const free = (pools.free.data[at] as number) - (pools.held.data[at] as number);
         open[k] = Math.min(amount, Math.max(0, free));

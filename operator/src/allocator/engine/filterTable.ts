@@ -237,6 +237,17 @@ export class FilterTable {
       this.#remove(row);
   }
 
+  /** Removes a client's filters on one agent. Returns false if it has none there. */
+  removeOn(client: number, agent: number): boolean {
+    if (!this.any.has(agent, client)) return false;
+    for (let row = this.#firstOfAgent[agent] as number; row !== NONE; ) {
+      const next = this.#nextOfAgent[row] as number;
+      if (this.#client[row] === client) this.#remove(row);
+      row = next;
+    }
+    return true;
+  }
+
   removeOfAgent(agent: number): void {
     for (
       let row = this.#firstOfAgent[agent] as number;

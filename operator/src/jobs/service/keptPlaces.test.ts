@@ -121,6 +121,27 @@ test('an update keeps room on the agent to which the successor must move', async
   expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-2'], ['node-1', 'node-1']]);
 });
 
+test('the allocator rests while the place of a larger successor is partly free', async () => {
+  node('node-1', 3);
+  await start('shop');
+  await start('large', { template: template(4) });
+  await update({ template: template(3) });
+  const cycles = operator.set.loop.cycles();
+  await clock.advance(10_000);
+  expect(operator.set.loop.cycles() - cycles).toBeLessThan(30);
+});
+
+test('a successor starts at once while requests for offers are paused', async () => {
+  node('node-1', 2);
+  for (let at = 0; at < 300; at++) node(`small-${at}`, 1);
+  await start('shop');
+  await update();
+  await start('large', { template: template(4) });
+  await endOldTask();
+  await run('shop');
+  expect(agentsOf('shop')).toEqual(['node-1']);
+});
+
 test('a new leader keeps the place', async () => {
   node('node-1', 2);
   await start('shop');

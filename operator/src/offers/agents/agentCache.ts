@@ -91,6 +91,11 @@ export class AgentCache {
     return this.#version;
   }
 
+  /** The open holds by agent, as of the last `detectChanges`. */
+  get holds(): ReadonlyMap<string, readonly CapacityHold[]> {
+    return this.#holds;
+  }
+
   /**
    * Calls the follower for each agent immediately, and again whenever a record changes. Returns a
    * function that unsubscribes.

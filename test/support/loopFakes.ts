@@ -1,0 +1,48 @@
+import type { OfferId } from '../../common/model/ids.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import type { InverseOffer } from '../../operator/src/allocator/inverseOfferBook.ts';
+import type { FrameworkCallbacks, Offer } from '../../operator/src/offers/types.ts';
+import type { Launch, Launcher, LaunchResult } from '../../operator/src/tasks/launcher.ts';
+import type { LaunchFailure } from '../../operator/src/tasks/launchFailure.ts';
+
+/** A framework that records all notifications. */
+export class Member implements FrameworkCallbacks {
+  readonly offers: Offer[] = [];
+  readonly rescinded: OfferId[] = [];
+  readonly failures: string[] = [];
+  readonly launched: string[] = [];
+  readonly asked: InverseOffer[] = [];
+  readonly unasked: OfferId[] = [];
+  onInverseOffers(offers: readonly InverseOffer[]): void {
+    this.asked.push(...offers);
+  }
+  onRescindInverseOffer(offer: OfferId): void {
+    this.unasked.push(offer);
+  }
+  onOffers(offers: readonly Offer[]): void {
+    this.offers.push(...offers);
+  }
+  onRescind(offer: OfferId): void {
+    this.rescinded.push(offer);
+  }
+  onLaunched(task: string): void {
+    this.launched.push(task);
+  }
+  onLaunchFailed(task: string, failure: LaunchFailure): void {
+    this.failures.push(`${task} ${failure.reason}`);
+  }
+}
+
+/** A launcher whose launches the test completes manually. */
+export class HandLauncher implements Launcher {
+  readonly open: { readonly launch: Launch; readonly done: (result: LaunchResult) => void }[] = [];
+  launch(launch: Launch, done: (result: LaunchResult) => void): void {
+    this.open.push({ launch, done });
+  }
+  assumed(): readonly Pod[] {
+    return this.open.map((pending) => pending.launch.pod);
+  }
+  end(result: LaunchResult): void {
+    this.open.shift()?.done(result);
+  }
+}
