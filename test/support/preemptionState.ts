@@ -3,7 +3,6 @@ import type { TaskGroup } from '../../common/model/job.ts';
 import type { Resources } from '../../common/model/resources.ts';
 import type { DisruptionBudget, Pod } from '../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent, RoleSpec } from '../../operator/src/allocator/types.ts';
-import { taskAllocation } from '../../operator/src/capacity/snapshot.ts';
 import type { SeenCluster } from '../../operator/src/placement/podRules/seen.ts';
 import { Budgets } from '../../operator/src/placement/preemption/budgets.ts';
 import type { PreemptionState } from '../../operator/src/placement/preemption/candidates.ts';
@@ -12,6 +11,7 @@ import {
   type RescindableOffer,
 } from '../../operator/src/placement/preemption/forecast.ts';
 import { expectEnd } from '../../operator/src/placement/preemption/spareVictims.ts';
+import { TaskIndex } from '../../operator/src/placement/preemption/taskIndex.ts';
 import { VictimOrder } from '../../operator/src/placement/preemption/victimOrder.ts';
 import { quotaUseOf } from '../../operator/src/placement/quotaChecks.ts';
 import { seenPodOf } from '../../operator/src/placement/seenPod.ts';
@@ -108,24 +108,26 @@ export interface ClusterSetting {
 /** The state of a preemption pass, in which the tasks that are being deleted will end. */
 export function preemptionState(cluster: ClusterSetting): PreemptionState {
   const { agents, tasks, roles = [], offers = [], budgets = [], refused = new Map() } = cluster;
-  const allocations = tasks.map(taskAllocation);
+  const standingOf = (task: TaskView) => ({
+    ...task,
+    spare: cluster.spare?.[task.jobUid ?? ''] ?? Number.POSITIVE_INFINITY,
+  });
+  const index = new TaskIndex();
+  index.update(
+    Map.groupBy(tasks, ({ agent }) => agent),
+    standingOf,
+    0,
+  );
+  const allocations = index.condensed(agents);
   const forecast = new Forecast({
     agents,
-    tasks,
+    index,
     offers,
     quota: quotaUseOf({ agents, roles, allocations, frameworks: [], filters: [] }, []),
     cluster: seenCluster(cluster),
-    agentsOfJob: (uid) => tasks.filter(({ jobUid }) => jobUid === uid).map(({ agent }) => agent),
   });
-  const order = new VictimOrder(
-    forecast,
-    roles,
-    (task) => ({
-      ...task,
-      spare: cluster.spare?.[task.jobUid ?? ''] ?? Number.POSITIVE_INFINITY,
-    }),
-    (uid) => cluster.refusedBefore?.includes(uid) === true,
-  );
+  const wasRefused = (uid: string): boolean => cluster.refusedBefore?.includes(uid) === true;
+  const order = new VictimOrder(forecast, roles, standingOf, wasRefused);
   const state = { forecast, order, budgets: new Budgets(budgets, refused) };
   for (const task of tasks) if (task.deleting) expectEnd(state, task);
   return state;

@@ -48,7 +48,7 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
     else tasks.push(task);
   };
   for (const pod of pods) {
-    if (isCreatedByMezzo(pod)) known.add(launchKeyOf(pod));
+    if (assumed.length > 0 && isCreatedByMezzo(pod)) known.add(launchKeyOf(pod));
     count(pod);
   }
   for (const pod of assumed) if (!known.has(launchKeyOf(pod))) count(pod);

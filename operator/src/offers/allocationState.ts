@@ -7,6 +7,7 @@ import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { PodPlaces } from '../capacity/podPlaces.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
+import type { TaskView } from '../tasks/taskView.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { decideOfferReasons, type RoleReasons } from './decideOfferReasons.ts';
 import type { Offer } from './types.ts';
@@ -25,6 +26,11 @@ export class AllocationState {
   /** The current state as the allocator sees it. */
   snapshot(): GatheredSnapshot {
     return this.#parts.snapshot();
+  }
+
+  /** The tasks of the last `snapshot`. An agent's list stays the same array until it changes. */
+  tasksByAgent(): ReadonlyMap<AgentId, readonly TaskView[]> {
+    return this.#parts.agentCache.tasksByAgent();
   }
 
   offers(): readonly Offer[] {

@@ -56,7 +56,7 @@ export class CycleParts {
       metrics,
       nowMs: () => this.nowMs(),
       notifyRescind: ({ framework, id }) => connected.callbacks(framework)?.onRescind(id),
-      onEnd: (agent) => this.agentCache.invalidate(agent),
+      onEnd: (agent) => this.agentCache.invalidateOffers(agent),
     });
     this.agentCache = new AgentCache({
       ...capacity,

@@ -5,7 +5,6 @@ import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
-import { isSpecChange } from '../../runtime/controller.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
 import { isOpen } from '../../scheduler/preemption/records.ts';
@@ -53,7 +52,8 @@ export class JobWorkloads implements Workloads {
     for (const kind of JOB_KINDS) {
       const jobs: CacheReader<JobObject> = options.world[KINDS[kind].cache];
       jobs.subscribe((event) => {
-        if (isSpecChange(event)) this.version += 1;
+        if (event.kind === 'modified' && standingOf(event.object) !== standingOf(event.previous))
+          this.version += 1;
       });
     }
   }
@@ -89,7 +89,7 @@ export class JobWorkloads implements Workloads {
       role: rolePath(spec.role),
       tier: spec.tier ?? 'preemptible',
       priority: spec.priority ?? 0,
-      minAvailable: 'sla' in spec ? spec.sla?.minAvailable : undefined,
+      minAvailable: minAvailableOf(job),
       // The instances of a deleted job must not start for a new job with the same name.
       pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
       buildPod: ({ podInput }) => buildTaskPod(podInput()),
@@ -111,3 +111,9 @@ function needsInstance({ metadata, spec, status = {} }: JobObject, instance: num
     ? decodeIndexRanges(status.numbers).has(instance)
     : instance < (spec.instances ?? 1);
 }
+
+const minAvailableOf = ({ spec }: JobObject): number | undefined =>
+  'sla' in spec ? spec.sla?.minAvailable : undefined;
+
+const standingOf = (job: JobObject): string =>
+  `${job.spec.tier} ${job.spec.priority} ${minAvailableOf(job)}`;

@@ -46,7 +46,7 @@ export interface AgentRecord {
  * a change.
  *
  * Events of Pods, Nodes and Agents invalidate a record, and so does the end of an offer
- * (`invalidate`). For sources without events, `detectChanges` compares the current state with the
+ * (`invalidateOffers`). For sources without events, `detectChanges` compares the current state with the
  * previous state: assumed Pods, holds, reservations, maintenance, suspect agents and estimates.
  * Does not: ever unsubscribe; it lives as long as the caches.
  */
@@ -54,6 +54,7 @@ export class AgentCache {
   readonly #sources: AgentCacheSources;
   readonly #records = new Map<AgentId, AgentRecord>();
   readonly #invalid = new Set<AgentId>();
+  readonly #onlyOffers = new Set<AgentId>();
   #changed = new Set<AgentId>();
   #assumed = new Map<string, Pod>();
   #assumedOn = new Map<string, Pod[]>();
@@ -108,6 +109,17 @@ export class AgentCache {
 
   invalidate(agent: AgentId): void {
     this.#invalid.add(agent);
+    this.#onlyOffers.delete(agent);
+  }
+
+  /** Like `invalidate` after the end of an offer. The agent's Pods need not be read again. */
+  invalidateOffers(agent: AgentId): void {
+    if (!this.#invalid.has(agent)) this.#onlyOffers.add(agent);
+    this.#invalid.add(agent);
+  }
+
+  tasksByAgent(): ReadonlyMap<AgentId, Ledger['tasks']> {
+    return new Map(Array.from(this.#records, ([agent, { ledger }]) => [agent, ledger.tasks]));
   }
 
   /** Detects changes that come without an event. */
@@ -197,10 +209,9 @@ export class AgentCache {
     return { agent: this.#agentOf(id, node, ledger, this.#suspectsNow()), ledger };
   }
 
-  #readNow(id: AgentId): AgentRecord {
+  #readNow(id: AgentId, ledger = this.#ledgerOn(id)): AgentRecord {
     const { world, offersOn } = this.#sources;
     const node = world.nodes.get({ name: id });
-    const ledger = this.#ledgerOn(id);
     const allocations = allocationsOn({
       tasks: ledger.tasks,
       offers: offersOn(id),
@@ -235,7 +246,7 @@ export class AgentCache {
   #read(agent: AgentId): void {
     this.#noteEstimate(agent, this.#sources.world.agents.get({ name: agent }));
     const before = this.#records.get(agent);
-    const now = this.#readNow(agent);
+    const now = this.#readNow(agent, this.#onlyOffers.delete(agent) ? before?.ledger : undefined);
     this.#notify(agent);
     const isGone = now.facts.agent === undefined && now.facts.allocations.length === 0;
     if (isGone && now.ledger.podCount.size === 0) {
@@ -245,9 +256,10 @@ export class AgentCache {
     }
     const facts = before === undefined ? now.facts : withFormer(before.facts, now.facts);
     // A heartbeat changes nothing, and must not invalidate what was computed from the snapshot.
-    if (facts === before?.facts && isSameLedger(before.ledger, now.ledger)) return;
+    const ledger = before && isSameLedger(before.ledger, now.ledger) ? before.ledger : now.ledger;
+    if (facts === before?.facts && ledger === before.ledger) return;
     this.#version += 1;
-    this.#records.set(agent, { ...now, facts });
+    this.#records.set(agent, { facts, ledger });
     if (facts !== before?.facts) this.#changed.add(agent);
   }
 
@@ -257,7 +269,7 @@ export class AgentCache {
   }
 
   #invalidateName(name: string | undefined): void {
-    if (name !== undefined && name !== '') this.#invalid.add(agentId(name));
+    if (name !== undefined && name !== '') this.invalidate(agentId(name));
   }
 
   /**

@@ -1,15 +1,18 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { fits, isEmpty, shortfall, sumOf } from '../../../../common/model/resources.ts';
-import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import { comparePaths, isWithin } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { brokenConstraint } from '../constraints.ts';
 import { checksReading, type FitContext, failedCheck, sentenceOf } from '../fitChecks.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
 import type { Budgets, EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import type { Obstacle } from './obstacle.ts';
+import { ruleFor } from './rules.ts';
+import { screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
 import { compareDamage, type Damage, type VictimOrder } from './victimOrder.ts';
 
@@ -29,6 +32,16 @@ interface Estimate {
   readonly needsMore: boolean;
 }
 
+const INSUFFICIENT = sentenceOf('Insufficient');
+const tooLittle = (resource: string): Failure => ({
+  code: `Insufficient:${resource}`,
+  sentence: INSUFFICIENT,
+});
+
+/** The number of agents whose victims are estimated together. */
+const BATCH = 200;
+/** The cost of reading a task, relative to that of screening an agent. */
+const TASK_VISITS = 2;
 const MAX_SHORTLIST = 2 * MAX_VICTIMS;
 const MIN_PER_GROUP = 16;
 
@@ -65,7 +78,11 @@ export class Candidates {
     this.forecast.visits += this.forecast.agents.size;
     this.#agents = [...this.forecast.agents.values()].filter((agent) => {
       const empty = { agent, role: group.role, resources: agent.total, revocable: {} };
-      return fits(group.resources, agent.total) && !failedCheck(empty, this.#context, OF_AGENT);
+      return (
+        fits(group.resources, agent.total) &&
+        !brokenConstraint(group.constraints, agent.attributes, () => 0) &&
+        !failedCheck(empty, this.#context, OF_AGENT)
+      );
     });
   }
 
@@ -101,25 +118,35 @@ export class Candidates {
   }
 
   /**
-   * Returns the agents on which victims may free enough resources, the most promising first.
-   * Reports the others to `fail`.
+   * Yields the agents on which victims may free enough resources, the most promising first. Reports
+   * the others to `fail`, and leaves out those that `isSkipped` names when their turn comes.
    */
-  promisingAgents(fail: (failure: Failure) => void): readonly AllocatorAgent[] {
-    const veto = this.#agents.length === 0 ? undefined : quotaVeto(this.forecast.quota, this.group);
-    const ranked: { readonly agent: AllocatorAgent; readonly damage: Damage }[] = [];
-    for (const agent of this.#agents) {
-      const estimate = this.#estimates.get(agent.id) ?? this.#estimate(agent, veto);
-      this.#estimates.set(agent.id, estimate);
-      if ('code' in estimate) fail(estimate);
-      else ranked.push({ agent, damage: this.#guess(agent, estimate) });
-    }
+  *promisingAgents(
+    fail: (failure: Failure) => void,
+    isSkipped: (agent: AllocatorAgent) => boolean,
+  ): Generator<AllocatorAgent> {
+    if (this.#agents.length === 0) return;
+    const veto = quotaVeto(this.forecast.quota, this.group);
+    const { first, rest } = screenAgents(this.#state, this.group, this.#agents, {
+      limitOf: veto?.limitOf,
+      lacks: (name) => fail(tooLittle(name)),
+    });
     this.forecast.visits += this.#agents.length;
-    return ranked
-      .sort(
+    for (let from = 0; from === 0 || from < rest.length; from += BATCH) {
+      const ranked: { readonly agent: AllocatorAgent; readonly damage: Damage }[] = [];
+      for (const agent of [...(from === 0 ? first : []), ...rest.slice(from, from + BATCH)]) {
+        if (isSkipped(agent)) continue;
+        const estimate = this.#estimates.get(agent.id) ?? this.#estimate(agent, veto);
+        this.#estimates.set(agent.id, estimate);
+        if ('code' in estimate) fail(estimate);
+        else ranked.push({ agent, damage: this.#guess(agent, estimate) });
+      }
+      ranked.sort(
         (left, right) =>
           compareDamage(left.damage, right.damage) || comparePaths(left.agent.id, right.agent.id),
-      )
-      .map(({ agent }) => agent);
+      );
+      for (const { agent } of ranked) if (!isSkipped(agent)) yield agent;
+    }
   }
 
   /** Returns the tasks that the group may preempt and whose end eases the obstacle on the agent. */
@@ -153,11 +180,10 @@ export class Candidates {
     let left = isEmpty(lacks)
       ? []
       : this.#victimsOn(agent).filter((task) => this.limitOf(task)?.left !== 0);
-    forecast.visits += forecast.tasksOn(agent.id).length;
+    forecast.visits += TASK_VISITS * forecast.tasksOn(agent.id).length;
     const victims: TaskView[] = [];
     const [scarce] = Object.keys(shortfall(lacks, sumOf(left.map(({ resources }) => resources))));
-    if (scarce !== undefined)
-      return { code: `Insufficient:${scarce}`, sentence: sentenceOf('Insufficient') };
+    if (scarce !== undefined) return tooLittle(scarce);
     while (!isEmpty(lacks)) {
       const easing = veto === undefined || victims.length > 0 ? [] : left.filter(veto.isEasedBy);
       const next = this.#mostPromising(easing.length > 0 ? easing : left, lacks, 1)[0] as TaskView;
@@ -175,13 +201,21 @@ export class Candidates {
 
   #gatherRemote({
     reach,
+    limitOf,
     isEasedBy,
     lacks,
   }: Obstacle): ReadonlyMap<string | undefined, readonly TaskView[]> {
     const { forecast, group } = this;
-    forecast.visits += forecast.tasks.length;
+    const ranked = forecast.index
+      .kinds()
+      .filter(
+        ({ rank }) =>
+          ruleFor(group, rank) && (limitOf === undefined || isWithin(rank.role, limitOf)),
+      )
+      .flatMap((kind) => [...kind.tasks]);
+    forecast.visits += TASK_VISITS * ranked.length;
     // The search may have removed tasks that it will put back, so `easing` checks what is gone.
-    const tasks = forecast.tasks.filter(
+    const tasks = ranked.filter(
       (task) =>
         isEasedBy(task) &&
         this.#state.order.mayPreempt(group, task) &&

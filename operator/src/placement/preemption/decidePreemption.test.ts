@@ -169,6 +169,33 @@ describe('the choice of victims', () => {
   });
 });
 
+describe('among a thousand full agents', () => {
+  const agents = Array.from({ length: 1000 }, (_item, at) => agent(`n${at}`, 2));
+  const filled = (last: TaskSetting, more: TaskSetting = {}) =>
+    agents.flatMap(({ id }) => tasks(`${id}-`, 2, { agent: id, ...(id === 'n999' ? last : more) }));
+  test('the only agent of the role furthest above its share is found', () => {
+    const roles = [roleWith('batch', { weightMilli: 1_000_000_000 })];
+    expect(decide(vip(1), { agents, roles, tasks: filled({ role: 'tiny' }) })).toEqual([
+      'n999: n999-0',
+    ]);
+  });
+  test('the only agent with tasks that may be evicted is found', () => {
+    const running = filled({});
+    const refused = new Map(running.slice(0, -1).map(({ key }) => [key, 'no']));
+    expect(decide(vip(1), { agents, tasks: running, refused })).toEqual(['n999: n999-1']);
+  });
+  test('the only agent with a lower priority of the role is found', () => {
+    const running = filled({ role: 'web', tier: 'production' }, { tier: 'production' });
+    expect(decide(vip(1, { priority: 1 }), { agents, tasks: running })).toEqual(['n999: n999-0']);
+  });
+  test("a role at its limit stops one task of its own, and no other role's", () => {
+    const roles = [roleWith('web', { limits: { cpus: 2 } })];
+    expect(decide(vip(1), { agents, roles, tasks: filled({ role: 'web' }) })).toEqual([
+      'n999: n999-0',
+    ]);
+  });
+});
+
 describe('limits and guarantees', () => {
   const agents = [agent('A', 4), agent('B', 4)];
   const own = (name: string, on: string) => task(name, 1, { role: 'web', agent: on });
@@ -198,7 +225,7 @@ describe('limits and guarantees', () => {
       tasks: [own('a', 'A'), own('b', 'B')],
     };
     expect(decide(vip(2), cluster)).toEqual([
-      `${NO_HELP} 1 agent has room only beyond the limit of the role`,
+      `${NO_HELP} 1 agent has room only beyond the cpus limit of role web`,
     ]);
   });
   test("only tasks of the same tier make room within a tier's limit", () => {

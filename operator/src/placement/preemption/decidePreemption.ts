@@ -102,24 +102,26 @@ function planOf(
 }
 
 /** The number of agents at each obstacle that no victim removes. */
-type Failures = Map<string, { readonly sentence: Sentence; readonly agents: number }>;
+type Failures = Map<string, { readonly sentence: Sentence; agents: number }>;
 
 function searchAgents(candidates: Candidates): Found | Failures {
   const { group, forecast } = candidates;
   const failures: Failures = new Map();
   const fail = ({ code, sentence }: Pick<Obstacle, 'code' | 'sentence'>): void => {
-    failures.set(code, { sentence, agents: (failures.get(code)?.agents ?? 0) + 1 });
+    const row = failures.get(code);
+    if (row === undefined) failures.set(code, { sentence, agents: 1 });
+    else row.agents += 1;
   };
   const walls = new Walls(candidates);
   let best: Found | undefined;
   let compared = 0;
-  for (const agent of candidates.promisingAgents(fail)) {
-    if (best !== undefined && ++compared > MAX_AGENTS_COMPARED) break;
+  const isBehindWall = (agent: AllocatorAgent): boolean => {
     const wall = walls.before(agent);
-    if (wall !== undefined) {
-      fail(wall);
-      continue;
-    }
+    if (wall !== undefined) fail(wall);
+    return wall !== undefined;
+  };
+  for (const agent of candidates.promisingAgents(fail, isBehindWall)) {
+    if (best !== undefined && ++compared > MAX_AGENTS_COMPARED) break;
     const result = searchVictims({
       forecast,
       obstacle: () => obstacleOn(forecast, group, agent),

@@ -9,13 +9,13 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { type AgentHost, type FitContext, POD_LIMIT } from '../fitChecks.ts';
 import { type QuotaUse, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
+import type { TaskIndex } from './taskIndex.ts';
 
 export interface ForecastInput
   extends Pick<SimulationInput<AgentHost>, 'cluster' | 'places' | 'refusedBy' | 'quota'> {
   readonly agents: readonly AllocatorAgent[];
   /** All tasks that hold resources. `quota` counts these, and neither offers nor holds. */
-  readonly tasks: readonly TaskView[];
-  readonly agentsOfJob: (jobUid: string) => readonly AgentId[];
+  readonly index: TaskIndex;
   /** The offers that may be rescinded. */
   readonly offers: readonly RescindableOffer[];
 }
@@ -38,12 +38,13 @@ export interface Placed {
  */
 export class Forecast {
   readonly agents: ReadonlyMap<AgentId, AllocatorAgent>;
-  readonly tasks: readonly TaskView[];
+  readonly index: TaskIndex;
   /** How many agents and tasks the decisions have examined. A pass limits this number. */
   visits: number;
   readonly #input: ForecastInput;
   readonly #simulation: Simulation;
-  readonly #tasksOn: ReadonlyMap<AgentId, readonly TaskView[]>;
+  /** The agents on which a task was ever removed or placed. */
+  readonly #changed = new Set<AgentId>();
   #offersOn: ReadonlyMap<AgentId, readonly RescindableOffer[]>;
   readonly #placedOn = new Map<AgentId, readonly Allocation[]>();
   readonly #gone = new Set<TaskView>();
@@ -54,13 +55,17 @@ export class Forecast {
   constructor(input: ForecastInput) {
     this.agents = new Map(input.agents.map((agent) => [agent.id, withoutPodLimit(agent)]));
     this.#input = input;
-    this.tasks = input.tasks;
-    this.visits = input.agents.length + input.tasks.length;
-    this.#tasksOn = Map.groupBy(input.tasks, (task) => task.agent);
+    this.index = input.index;
+    this.visits = input.agents.length;
     this.#offersOn = Map.groupBy(input.offers, (offer) => offer.agent);
     this.#quotaNow = input.quota;
     const attributesOf = (id: AgentId) => this.agents.get(id)?.attributes ?? {};
-    this.#simulation = new Simulation({ ...input, hosts: [], attributesOf });
+    this.#simulation = new Simulation({
+      ...input,
+      hosts: [],
+      attributesOf,
+      agentsOfJob: (uid) => this.index.agentsOfJob(uid),
+    });
   }
 
   get quota(): QuotaUse | undefined {
@@ -101,20 +106,25 @@ export class Forecast {
     return [...this.#gone];
   }
 
+  /** False if the agent's stock in the index is what the forecast has on it. */
+  isChanged(agent: AgentId): boolean {
+    return this.#changed.has(agent);
+  }
+
   isGone(task: TaskView): boolean {
     return this.#gone.has(task);
   }
 
   /** Returns the tasks that stay on an agent. */
   tasksOn(agent: AgentId): readonly TaskView[] {
-    const tasks = this.#tasksOn.get(agent) ?? [];
-    return this.#gone.size === 0 ? tasks : tasks.filter((task) => !this.#gone.has(task));
+    const { tasks } = this.index.stockOn(agent);
+    return this.isChanged(agent) ? tasks.filter((task) => !this.#gone.has(task)) : tasks;
   }
 
   leavingFrom(agent: AgentId): readonly TaskView[] {
-    return this.#gone.size === 0
+    return !this.isChanged(agent)
       ? []
-      : (this.#tasksOn.get(agent) ?? []).filter((task) => this.#gone.has(task));
+      : this.index.stockOn(agent).tasks.filter((task) => this.#gone.has(task));
   }
 
   /** Returns what is free for the group on an agent, beside the given offers. */
@@ -144,6 +154,7 @@ export class Forecast {
   /** Removes a task that stays, or puts back a task that was removed. */
   toggle(task: TaskView): void {
     this.#steps.push(task);
+    this.#changed.add(task.agent);
     if (this.#flip(task)) this.#simulation.remove(this.charged(task));
     else this.#simulation.putBack(this.charged(task));
   }
@@ -163,6 +174,7 @@ export class Forecast {
     const holder = { agent: agent.id, framework: JOBS_FRAMEWORK, role, kind: 'task' } as const;
     const placed = { group, agent, allocation: { ...holder, resources, revocable, reserved } };
     this.#placedOn.set(agent.id, [...(this.#placedOn.get(agent.id) ?? []), placed.allocation]);
+    this.#changed.add(agent.id);
     this.#charge(placed, 1);
     return placed;
   }

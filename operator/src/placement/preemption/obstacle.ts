@@ -3,7 +3,7 @@ import { amountOf, type Resources } from '../../../../common/model/resources.ts'
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { checksReading, failedCheck, type Sentence, sentenceOf } from '../fitChecks.ts';
-import { quotaVeto, requestOn } from '../quotaChecks.ts';
+import { type QuotaVeto, quotaVeto, requestOn } from '../quotaChecks.ts';
 import { seenPodOf } from '../seenPod.ts';
 import type { Forecast } from './forecast.ts';
 
@@ -14,6 +14,8 @@ export interface Obstacle {
   /** Obstacles with the same id are eased by the same tasks on other agents. */
   readonly id: string;
   readonly sentence: Sentence;
+  /** Set if only tasks of this role and its sub-roles can help from other agents. */
+  readonly limitOf?: string | undefined;
   readonly isEasedBy: (task: TaskView) => boolean;
   readonly isFutile?: (task: TaskView) => boolean;
   /** The amounts by which a victim's help is measured. */
@@ -44,12 +46,13 @@ export function obstacleOn(
   if (check === undefined || code === undefined) {
     const veto = quotaVeto(forecast.quota, requestOn(host, group));
     if (veto === undefined) return undefined;
-    const sentence = 'sentence' in veto ? veto.sentence : AT_LIMIT;
+    const sentence = 'sentence' in veto ? veto.sentence : atLimit(veto, group);
     // A task that leaves a reservation here lets the new task use it, which no quota is charged for.
     const freesReserved = (task: TaskView): boolean =>
       task.agent === agent.id && amountOf(task.reserved, veto.resource) > 0;
     return {
       code: veto.code,
+      limitOf: veto.limitOf,
       id: `${veto.code} ${veto.limitOf} ${veto.resource}`,
       sentence,
       isEasedBy: (task) => freesReserved(task) || veto.isEasedBy(forecast.charged(task)),
@@ -72,10 +75,10 @@ export function obstacleOn(
   return { code, id: code, sentence: sentenceOf(code), isEasedBy: easing, lacks, reach };
 }
 
-const AT_LIMIT: Sentence = [
-  'has room only beyond the limit of the role',
-  'have room only beyond the limit of the role',
-];
+function atLimit({ code, limitOf, resource }: QuotaVeto, { tier }: TaskGroup): Sentence {
+  const limit = `the ${resource} limit of role ${limitOf}${code === 'TierLimit' ? ` for tier ${tier}` : ''}`;
+  return [`has room only beyond ${limit}`, `have room only beyond ${limit}`];
+}
 
 /** Whether stopping a task can cause the obstacle, so that fewer victims may avoid it. */
 export const mayBeCausedByVictims = ({ code }: Obstacle): boolean =>

@@ -12,13 +12,8 @@ import { RoleSums } from '../../allocator/roleSums.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Forecast } from './forecast.ts';
-import { type Rank, ruleFor } from './rules.ts';
-
-/** What a task's job says about it now. The task's Pod has only the values of its creation. */
-export interface Standing extends Rank {
-  /** How many ready tasks the job can lose before it falls below `sla.minAvailable`. */
-  readonly spare: number;
-}
+import { ruleFor } from './rules.ts';
+import type { Standing } from './taskIndex.ts';
 
 /** A waiting task gets other room, if there is any, rather than wait longer for a task to end. */
 export const MAX_WAIT_MS = 120_000;
@@ -43,8 +38,6 @@ export class VictimOrder {
   /** The ready tasks that each job loses in the forecast. */
   readonly #lost = new Map<string | undefined, number>();
   #held: { readonly byRole: Map<string, Resources>; readonly total: Resources } | undefined;
-  /** The lowest rank in each role and tier. */
-  #lowest: readonly Rank[] | undefined;
   #places: ReadonlyMap<string, number> | undefined;
 
   constructor(
@@ -69,24 +62,18 @@ export class VictimOrder {
 
   /** Whether any task that stays ranks below the group. */
   hasVictimsFor(group: TaskGroup): boolean {
-    this.#lowest ??= this.#findLowest();
-    return this.#lowest.some((rank) => ruleFor(group, rank) !== undefined);
-  }
-
-  #findLowest(): readonly Rank[] {
-    const standings = new Set<Standing>();
-    for (const task of this.#forecast.tasks)
-      if (!task.deleting) standings.add(this.standingOf(task));
-    const byPriority = [...standings].sort((left, right) => right.priority - left.priority);
-    return [...new Map(byPriority.map((rank) => [`${rank.tier} ${rank.role}`, rank])).values()];
+    return this.#forecast.index
+      .kinds()
+      .some(({ rank, staying }) => staying > 0 && ruleFor(group, rank) !== undefined);
   }
 
   /** Notes that a task will end (1) or stay after all (-1), for its role's share and its job. */
   noteLoss(task: TaskView, by: 1 | -1): void {
     if (isServing(task)) this.#lost.set(task.jobUid, (this.#lost.get(task.jobUid) ?? 0) + by);
-    const byRole = this.#held?.byRole;
+    this.#held ??= this.#sumTasks();
+    const { byRole } = this.#held;
     for (const path of pathAndAncestors(task.role))
-      byRole?.set(path, (by === 1 ? subtract : add)(byRole.get(path) ?? {}, task.resources));
+      byRole.set(path, (by === 1 ? subtract : add)(byRole.get(path) ?? {}, task.resources));
     this.#places = undefined;
   }
 
@@ -113,7 +100,7 @@ export class VictimOrder {
       if (this.#wasRefused(task.pod.metadata.uid ?? '')) refused += 1;
       if ((task.pod.spec.terminationGracePeriodSeconds ?? 0) * 1000 > MAX_WAIT_MS) slow = 1;
       tier = Math.max(tier, TIER_RANK[standing.tier]);
-      roles += this.#placeOf(task.role);
+      roles += this.placeOf(task.role);
       priorities += standing.priority;
       oldestMs = Math.min(oldestMs, task.startedAtMs ?? task.createdAtMs);
       size += amountOf(task.resources, 'cpus') * 4 + amountOf(task.resources, 'mem') / 2 ** 20;
@@ -149,7 +136,7 @@ export class VictimOrder {
   }
 
   /** The position of a role, where 0 is the role furthest above its share. */
-  #placeOf(role: string): number {
+  placeOf(role: string): number {
     this.#places ??= this.#orderRoles();
     return this.#places.get(role) ?? 0;
   }
@@ -179,11 +166,13 @@ export class VictimOrder {
   }
 
   #sumTasks() {
+    const { index, agents } = this.#forecast;
     const sums = new RoleSums();
-    for (const task of this.#forecast.tasks)
-      if (!this.#forecast.isGone(task)) sums.add(task.role, task.resources);
-    const total = sumOf([...this.#forecast.agents.values()].map((agent) => agent.total));
-    return { byRole: new Map(sums.withSubRoles()), total };
+    for (const { rank, resources } of index.kinds()) sums.add(rank.role, resources);
+    return {
+      byRole: new Map(sums.withSubRoles()),
+      total: sumOf(Array.from(agents.values(), ({ total }) => total)),
+    };
   }
 }
 

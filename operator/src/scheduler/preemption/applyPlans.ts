@@ -111,8 +111,8 @@ async function record(
   planned: readonly PlannedTask[],
   forecast: Forecast,
 ) {
-  const { ledger, snapshot } = tools.allocation.snapshot();
-  const shareBefore = taskShareOf(workload.role, ledger.tasks, snapshot.agents);
+  const held = tools.index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
+  const shareBefore = taskShareOf(workload.role, held, [...forecast.agents.values()]);
   const nowMs = tools.clock.nowMs();
   const records = planned.map((entry) => ({
     ...newRecord(workload, entry, forecast, nowMs),

@@ -16,12 +16,8 @@ import { delayOn } from '../../placement/preemption/delay.ts';
 import { Forecast } from '../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../placement/preemption/obstacle.ts';
 import { expectEnd } from '../../placement/preemption/spareVictims.ts';
-import {
-  isServing,
-  MAX_WAIT_MS,
-  type Standing,
-  VictimOrder,
-} from '../../placement/preemption/victimOrder.ts';
+import type { Standing, TaskIndex } from '../../placement/preemption/taskIndex.ts';
+import { isServing, MAX_WAIT_MS, VictimOrder } from '../../placement/preemption/victimOrder.ts';
 import { type QuotaUse, quotaUseOf } from '../../placement/quotaChecks.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
@@ -36,7 +32,11 @@ export interface PreemptionSources {
   readonly world: World;
   readonly clock: Clock;
   readonly workloads: Workloads;
-  readonly allocation: Pick<AllocationState, 'snapshot' | 'offers' | 'cluster' | 'unspent'>;
+  readonly allocation: Pick<
+    AllocationState,
+    'snapshot' | 'offers' | 'cluster' | 'unspent' | 'tasksByAgent'
+  >;
+  readonly index: TaskIndex;
   /** All room that is promised: by preemptions, by updates, and after rescinded offers. */
   readonly claims: () => readonly Claim[];
 }
@@ -62,9 +62,11 @@ export function gatherPreemption(sources: PreemptionSources, refusals: Refusals)
   const { world, allocation, clock } = sources;
   const gathered = allocation.snapshot();
   const nowMs = clock.nowMs();
+  const standingOf = standingsIn(sources);
+  sources.index.update(allocation.tasksByAgent(), standingOf, sources.workloads.version);
   const forecast = forecastOf(sources, gathered);
   const { roles } = gathered.snapshot;
-  const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
+  const order = new VictimOrder(forecast, roles, standingOf, refusals.wasRefused);
   const state = { forecast, order, budgets: new Budgets(world.budgets.list(), refusals.answers) };
   const all = sources.claims();
   const unspent = new Set(allocation.unspent(all.map(({ hold }) => hold)));
@@ -122,21 +124,16 @@ const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
   forecast.tasksOn(task.agent).includes(task);
 
 function forecastOf(
-  { world, allocation, clock }: PreemptionSources,
+  { world, allocation, clock, index }: PreemptionSources,
   gathered: GatheredSnapshot,
 ): Forecast {
   const { ledger, snapshot } = gathered;
   const tasksOf = (jobUid: string) => world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
-  let byJob: ReadonlyMap<string | undefined, readonly TaskView[]> | undefined;
   return new Forecast({
     agents: snapshot.agents,
-    tasks: ledger.tasks,
-    quota: quotaOf(gathered, world),
+    index,
+    quota: quotaOf(gathered, world, index),
     cluster: allocation.cluster(),
-    agentsOfJob(jobUid) {
-      byJob ??= Map.groupBy(ledger.tasks, (task) => task.jobUid);
-      return byJob.get(jobUid)?.map(({ agent }) => agent) ?? [];
-    },
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
     places: {
       left(agent) {
@@ -156,12 +153,11 @@ export const rescindableOffers = ({ allocation }: Pick<PreemptionSources, 'alloc
 const hasQuota = ({ limits, guarantees, tierLimits }: RoleSpec): boolean =>
   Object.keys(limits).length > 0 || !isEmpty(guarantees) || tierLimits !== undefined;
 
-function quotaOf(gathered: GatheredSnapshot, world: World): QuotaUse | undefined {
+function quotaOf(gathered: GatheredSnapshot, world: World, index: TaskIndex): QuotaUse | undefined {
   const { snapshot } = gathered;
   if (!snapshot.roles.some(hasQuota)) return undefined;
-  const allocations = snapshot.allocations.filter(({ kind }) => kind !== 'hold');
-  const isSame = allocations.length === snapshot.allocations.length;
-  return quotaUseOf(isSame ? snapshot : { ...snapshot, allocations }, keptAt(gathered, world));
+  const allocations = index.condensed(snapshot.agents);
+  return quotaUseOf({ ...snapshot, allocations }, keptAt(gathered, world));
 }
 
 /**

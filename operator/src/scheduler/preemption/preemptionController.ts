@@ -5,6 +5,7 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
+import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
@@ -21,7 +22,7 @@ import { isOpen, liveVictims, ranOn, saveChanges } from './records.ts';
 import { RefusedEvictions } from './refusedEvictions.ts';
 import { taskShareOf } from './taskShare.ts';
 
-export interface PreemptionOptions extends Omit<PlanTools, 'refusedEvictions'> {
+export interface PreemptionOptions extends Omit<PlanTools, 'refusedEvictions' | 'index'> {
   /** Watches that enqueue the workloads with an open preemption. */
   readonly watches: readonly Watch[];
 }
@@ -42,7 +43,11 @@ export interface PreemptionController extends Controller {
 const CHECK_MS = 1_000;
 
 export function createPreemptionController(options: PreemptionOptions): PreemptionController {
-  const tools = { ...options, refusedEvictions: new RefusedEvictions(options.clock) };
+  const tools = {
+    ...options,
+    index: new TaskIndex(),
+    refusedEvictions: new RefusedEvictions(options.clock),
+  };
   const passes = new PreemptionPasses(tools);
   let isConsidering = false;
   return {

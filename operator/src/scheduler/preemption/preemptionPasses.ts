@@ -21,7 +21,9 @@ import {
 import { abandon, MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from './records.ts';
 
 /** How many agents and tasks the decisions of one pass may visit. It bounds the time of a pass. */
-const MAX_VISITS = 250_000;
+const MAX_VISITS = 100_000;
+/** A group that finds room may go on for longer, so that its instances share a grace period. */
+const MAX_GROUP_VISITS = 500_000;
 /** The part of `MAX_VISITS` after which production work lets the other tiers have their turn. */
 const PRODUCTION_PART = 0.75;
 
@@ -143,7 +145,10 @@ export class PreemptionPasses {
     const hasOffers = rescindableOffers(this.#tools).length > 0;
     const unsettled = contenders.filter((contender) => this.#isDue(contender, version, hasOffers));
     const turns = Object.groupBy(
-      decideTurns(unsettled, this.#turns),
+      // A group that got no room last time must not delay one that was never refused.
+      decideTurns(unsettled, this.#turns).toSorted(
+        (left, right) => Number(this.#wasRefused(left)) - Number(this.#wasRefused(right)),
+      ),
       ({ tasks }) => tasks[0].group.tier,
     );
     const { production = [], preemptible = [] } = turns;
@@ -167,6 +172,10 @@ export class PreemptionPasses {
         if (!isCurrent) state = undefined;
       }
     }
+  }
+
+  #wasRefused({ queues }: Contender): boolean {
+    return this.#outcomes.get(queues.at(-1) ?? '')?.noPlan !== undefined;
   }
 
   #isDue({ queues, tasks }: Contender, now: ClusterVersion, hasOffers: boolean): boolean {
@@ -203,7 +212,7 @@ export class PreemptionPasses {
     const { plans, noPlan } = decidePreemption(state, group, {
       tasks: awaitsOffers ? 0 : Math.min(tasks.length, MAX_OPEN - open.length),
       maxVictims: MAX_OPEN_VICTIMS - open.flatMap(({ victims }) => victims).length,
-      maxVisits: forecast.visits + MAX_VISITS,
+      maxVisits: forecast.visits + MAX_GROUP_VISITS,
     });
     // An agent's refusal of a task ends by time alone.
     const isSettled = plans.length === 0 && !forecast.isRefusedSomewhere(group);
