@@ -38,12 +38,14 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
         afterSeconds: 60,
         victims: [{ pod: 'lab/batch-0-0', job: 'AdhocJob/lab/batch' }],
         offers: 0,
+        inAll: { instances: 3, victims: 4 },
       },
     }),
     [
       'web: 0 of 3 instances would start now',
       'it waits: the only agent does not fit',
       'to fit the next instance on node-1, once it has waited 60 s: these tasks would be stopped: lab/batch-0-0 of AdhocJob/lab/batch',
+      'in all, 3 instances would get room by stopping 4 tasks',
     ],
   ],
   [

@@ -20,6 +20,7 @@ export interface WhatIfAnswer {
     /** Number of further victims that the service account is not allowed to list. */
     readonly hiddenVictims?: number;
     readonly offers: number;
+    readonly inAll?: { readonly instances: number; readonly victims: number };
   };
 }
 
@@ -41,6 +42,11 @@ export function describeAnswer(name: string, answer: WhatIfAnswer): string {
     );
   if (why !== undefined) lines.push(`${started === 0 ? 'it waits' : 'the others wait'}: ${why}`);
   if (preempts !== undefined) lines.push(preemptionText(preempts));
+  const { instances = 0, victims = 0 } = preempts?.inAll ?? {};
+  if (instances > 1)
+    lines.push(
+      `in all, ${instances} instances would get room by stopping ${victims} ${victims === 1 ? 'task' : 'tasks'}`,
+    );
   if (answer.unjudged !== undefined) lines.push(`not evaluated: ${answer.unjudged}`);
   return lines.join('\n  ');
 }

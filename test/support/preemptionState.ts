@@ -5,12 +5,11 @@ import type { DisruptionBudget, Pod } from '../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent, RoleSpec } from '../../operator/src/allocator/types.ts';
 import type { SeenCluster } from '../../operator/src/placement/podRules/seen.ts';
 import { Budgets } from '../../operator/src/placement/preemption/budgets.ts';
-import type { PreemptionState } from '../../operator/src/placement/preemption/candidates.ts';
 import {
   Forecast,
   type RescindableOffer,
 } from '../../operator/src/placement/preemption/forecast.ts';
-import { expectEnd } from '../../operator/src/placement/preemption/spareVictims.ts';
+import { expectEnd, type PreemptionState } from '../../operator/src/placement/preemption/state.ts';
 import { TaskIndex } from '../../operator/src/placement/preemption/taskIndex.ts';
 import { VictimOrder } from '../../operator/src/placement/preemption/victimOrder.ts';
 import { quotaUseOf } from '../../operator/src/placement/quotaChecks.ts';

@@ -32,7 +32,7 @@ import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { Channel, type Controller } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
-import { type Claim, holdsOf } from '../scheduler/claims.ts';
+import { type Claim, holdsOf, withoutSuperseded } from '../scheduler/claims.ts';
 import { KeptPlaces } from '../scheduler/keptPlaces.ts';
 import {
   createPreemptionController,
@@ -183,11 +183,12 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
     clock,
     allocation: () => loop.state,
   });
-  const claims = (): readonly Claim[] => [
-    ...claimsOf(world, workloads),
-    ...keptPlaces.claims(),
-    ...transientHolds.list().map((hold) => ({ hold, victims: [] })),
-  ];
+  const claims = (): readonly Claim[] =>
+    withoutSuperseded([
+      ...claimsOf(world, workloads),
+      ...keptPlaces.claims(),
+      ...transientHolds.list().map((hold) => ({ hold, victims: [] })),
+    ]);
   const holds = () => holdsOf(claims(), transientHolds.premature);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop = new AllocationLoop({

@@ -15,7 +15,7 @@ import { CachedCluster } from './gather/seenCluster.ts';
 
 const GIB = 2 ** 30;
 const LOST_AT = '2026-01-01T00:00:00Z';
-const JOB = 'ServiceJob/apps/shop';
+const JOB = 'Batch/apps/shop';
 
 /** A cluster with the node `a` of 2 CPUs and 4 GiB, and a job of role `web` that needs 1.5 CPUs. */
 interface Cluster {
@@ -133,14 +133,14 @@ test.each<[string, Cluster, string, string]>([
   ],
   [
     'the hold of another job',
-    { heldFor: 'ServiceJob/apps/other' },
+    { heldFor: 'Batch/apps/other' },
     'HeldForOtherJob',
     "has room that is held for another job's preemption or update",
   ],
   ["the job's own hold", { heldFor: JOB }, 'HeldForThisJob', 'held for an instance of this job'],
   [
     'no hold whose victim still runs',
-    { heldFor: 'ServiceJob/apps/other', pods: [task('1')] },
+    { heldFor: 'Batch/apps/other', pods: [task('1')] },
     'Insufficient:cpus',
     'too little cpus free',
   ],

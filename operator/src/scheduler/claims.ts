@@ -8,6 +8,8 @@ export interface Claim {
   readonly hold: CapacityHold;
   /** The live tasks that must end before the instance can start. */
   readonly victims: readonly TaskView[];
+  /** True if `hold` is only a part of what the instance needs. It must preempt for the rest. */
+  readonly isPartial?: boolean;
 }
 
 /**
@@ -28,3 +30,10 @@ export const holdsOf = (
     const borrowed = sumOf(here.map(({ revocable }) => revocable));
     return { ...held, revocable: subtract(hold.revocable, borrowed) };
   });
+
+/** Leaves out each partial claim whose instance has got a full one. */
+export function withoutSuperseded(claims: readonly Claim[]): readonly Claim[] {
+  if (!claims.some(({ isPartial }) => isPartial)) return claims;
+  const full = new Set(claims.flatMap(({ hold, isPartial }) => (isPartial ? [] : holdKey(hold))));
+  return claims.filter(({ hold, isPartial }) => !isPartial || !full.has(holdKey(hold)));
+}

@@ -1,3 +1,4 @@
+import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorSnapshot } from '../allocator/types.ts';
@@ -7,10 +8,12 @@ import { keptAt, kindsOf, type TaskKind } from '../placement/clusterFigures.ts';
 import { decidePendingReport, type PendingReport } from '../placement/decidePendingReport.ts';
 import { gatherSimulation } from '../placement/gather/gatherSimulation.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
+import { Budgets } from '../placement/preemption/budgets.ts';
 import { ruleFor } from '../placement/preemption/rules.ts';
 import type { Simulation } from '../placement/simulation.ts';
 import type { World } from '../runtime/world.ts';
-import { taskViewOf } from '../tasks/taskView.ts';
+import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { isStuckTerminating } from '../tasks/terminating.ts';
 import { whyNotPreempting } from './mayPreempt.ts';
 import type { PreemptionController } from './preemption/preemptionController.ts';
 import { roomBeingMade } from './roomBeingMade.ts';
@@ -54,9 +57,55 @@ export function explainWaiting(
   });
 }
 
-/** Simulates the cluster without the tasks that the group may preempt. */
-export const simulateWithoutVictims = (sources: ClusterSources, group: TaskGroup): Simulation =>
-  simulate(sources, group, withoutVictims(group, sources.snapshot()));
+/** The tasks of a workload that an update wants to replace. */
+export interface Replacement {
+  readonly group: TaskGroup;
+  /** When the update began. Its role's preemption delay counts from then. */
+  readonly sinceMs: number;
+  /** The agents of the tasks that are next in turn. */
+  readonly agents: readonly AgentId[];
+}
+
+/**
+ * Simulates the cluster without the tasks that the group may preempt now. `whyNotMore` says what
+ * protects the other tasks that rank below it.
+ */
+export function simulateWithoutVictims(
+  sources: ClusterSources,
+  { group, sinceMs, agents }: Replacement,
+): { readonly simulation: Simulation; readonly whyNotMore: string | undefined } {
+  const { world, nowMs } = sources;
+  const { snapshot, ledger } = sources.snapshot();
+  const isLower = (kind: TaskKind): boolean => ruleFor(group, kind) !== undefined;
+  const asItIs = (whyNotMore?: string) => ({
+    simulation: simulate(sources, group, snapshot),
+    whyNotMore,
+  });
+  if (!kindsOf(ledger.tasks).some(isLower)) return asItIs();
+  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+  const forbidden = whyNotPreempting(role, { sinceMs, nowMs });
+  if (forbidden !== undefined) return asItIs(forbidden);
+  const budgets = new Budgets(world.budgets.list(), new Map());
+  const lower = ledger.tasks.filter(
+    (task) => task.jobKey !== group.jobKey && isLower(task) && !isStuckTerminating(task.pod, nowMs),
+  );
+  const victims = new Set<TaskView>();
+  let whyNotMore: string | undefined;
+  // A budget is best spent where the old tasks leave room.
+  for (const task of new Set([
+    ...agents.flatMap((id) => lower.filter(({ agent }) => agent === id)),
+    ...lower,
+  ])) {
+    const limit = budgets.limitOf(task.pod);
+    if (limit === undefined || limit.left-- > 0) victims.add(task);
+    else whyNotMore ??= `preemption is limited ${limit.cause}`;
+  }
+  const tasks = ledger.tasks.filter((task) => !victims.has(task));
+  const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
+  const holds = snapshot.allocations.filter((allocation) => allocation.kind === 'hold');
+  const simulation = simulate(sources, group, { ...snapshot, allocations: [...staying, ...holds] });
+  return { simulation, whyNotMore };
+}
 
 function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
@@ -72,17 +121,4 @@ function simulate(
     nowMs,
     cluster: new CachedCluster(world, coming),
   });
-}
-
-/** The snapshot without the tasks that the group may preempt. */
-function withoutVictims(
-  group: TaskGroup,
-  { snapshot, ledger }: GatheredSnapshot,
-): AllocatorSnapshot {
-  const isVictim = (kind: TaskKind): boolean => ruleFor(group, kind) !== undefined;
-  if (!kindsOf(ledger.tasks).some(isVictim)) return snapshot;
-  const tasks = ledger.tasks.filter((task) => task.jobKey === group.jobKey || !isVictim(task));
-  const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
-  const holds = snapshot.allocations.filter((allocation) => allocation.kind === 'hold');
-  return { ...snapshot, allocations: [...staying, ...holds] };
 }

@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import { fits } from '../../../common/model/resources.ts';
+import { fits, min } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
@@ -91,11 +91,22 @@ export class KeptPlaces {
         const { role, tier } = workload;
         const { agent } = place.successor;
         const hold = { agent, role, tier, jobKey, instance, resources, revocable };
-        if ((live === undefined || this.#mayHoldBeside(live, place)) && this.#hasRoom(hold))
-          claims.push({ hold, victims: live === undefined ? [] : [live] });
+        claims.push(...this.#claimOf(hold, place, live));
       }
     }
     return claims;
+  }
+
+  /** If the successor does not fit yet, the room of the old task is kept while it preempts. */
+  #claimOf(hold: CapacityHold, place: Place, live: TaskView | undefined): readonly Claim[] {
+    const victims = live === undefined ? [] : [live];
+    if (this.#hasRoom(hold))
+      return live === undefined || this.#mayHoldBeside(live, place) ? [{ hold, victims }] : [];
+    const { agent, resources } = place.old;
+    const part = { ...hold, agent, resources: min(hold.resources, resources) };
+    return hold.tier !== 'revocable' && this.#hasRoom(part)
+      ? [{ hold: part, victims, isPartial: true }]
+      : [];
   }
 
   /** Stops keeping the place of an instance. */

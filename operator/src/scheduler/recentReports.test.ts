@@ -11,7 +11,7 @@ import { triggerOnChanges } from '../offers/triggerOnChanges.ts';
 import { recentReport } from './recentReports.ts';
 
 const GROUP: TaskGroup = {
-  jobKey: 'ServiceJob/apps/shop',
+  jobKey: 'Batch/apps/shop',
   jobUid: 'uid',
   role: rolePath('web'),
   tier: 'preemptible',

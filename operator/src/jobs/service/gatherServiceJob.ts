@@ -2,6 +2,7 @@ import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
 import { decideReplaceable } from '../../placement/decideReplaceable.ts';
 import { simulateWithoutVictims } from '../../scheduler/explainWaiting.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import { withFreedClaims } from '../claims/decideClaims.ts';
 import type { Prepared } from '../shared/gatherJob.ts';
 import { groupOf } from '../shared/groupOf.ts';
@@ -35,7 +36,14 @@ export function gatherServiceJob(
       const cluster = { world, snapshot, nowMs, coming: lateCreates.coming };
       const unclaimed = groupOf('ServiceJob', { ...job, spec }, { hash: templateHash, trial });
       const successor = withFreedClaims(unclaimed, claims);
-      return decideReplaceable(simulateWithoutVictims(cluster, group), successor, wish);
+      const { startedAt, finishedAt } = facts.status.update ?? {};
+      const { simulation, whyNotMore } = simulateWithoutVictims(cluster, {
+        group,
+        sinceMs: (finishedAt === undefined ? timeOf(startedAt) : undefined) ?? nowMs,
+        agents: wish.candidates.slice(0, wish.count).map(({ agent }) => agent),
+      });
+      const found = decideReplaceable(simulation, successor, wish);
+      return found.held && whyNotMore ? { ...found, held: `${found.held}; ${whyNotMore}` } : found;
     },
   };
 }

@@ -1,8 +1,14 @@
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { AGENTS, QUOTAS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  AGENTS,
+  QUOTAS,
+  ROLES,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
@@ -182,4 +188,54 @@ test.each([
   await run('shop');
   await run('shop');
   expect(agentsOf('shop')).toEqual(['node-2']);
+});
+
+describe('an update to a larger size on a full node', () => {
+  const shop = () =>
+    all.api.get(SERVICE_JOBS, { name: 'shop', namespace: 'apps' }) as ServiceJobObject;
+  const grow = async (): Promise<void> => {
+    await all.kube.patch(SERVICE_JOBS, shop().metadata, 'merge', {
+      spec: { template: template(3) },
+    });
+    await run('shop');
+  };
+  const isStopping = (): boolean => livePods('shop')[0]?.metadata.deletionTimestamp !== undefined;
+  beforeEach(async () => {
+    node('node-1', 4);
+    await start('shop', { tier: 'production' });
+    await startFiller();
+    await clock.advance(1_000);
+  });
+
+  test('keeps the old room, and preempts only for the difference', async () => {
+    await grow();
+    await endOldTask();
+    await run('shop', 'filler');
+    await operator.set.preemption.consider();
+    expect(livePods('filler')).toHaveLength(2);
+    expect(shop().status?.preemptions?.map(({ victims }) => victims.length)).toEqual([1]);
+  });
+
+  test('stops no instance while a budget protects the victims', async () => {
+    const selector = { matchLabels: { 'mezzo.dev/job': 'filler' } };
+    all.api.create(DISRUPTION_BUDGETS, {
+      metadata: { name: 'keep', namespace: 'apps' },
+      spec: { selector },
+    } as never);
+    await grow();
+    expect(isStopping()).toBe(false);
+    expect(JSON.stringify(shop().status)).toContain('PodDisruptionBudget apps/keep');
+  });
+
+  test("waits for the role's delay before it stops an instance, and not again afterwards", async () => {
+    all.api.patch(ROLES, { name: 'web' }, 'merge', { spec: { preemption: { delaySeconds: 40 } } });
+    await grow();
+    expect(isStopping()).toBe(false);
+    await clock.advance(40_000);
+    await run('shop');
+    await endOldTask();
+    await run('shop');
+    await operator.set.preemption.consider();
+    expect(shop().status?.preemptions).toHaveLength(1);
+  });
 });

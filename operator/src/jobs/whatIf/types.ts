@@ -48,5 +48,7 @@ export interface WhatIf {
     }[];
     /** Offers to frameworks that would be rescinded. */
     readonly offers: number;
+    /** How many of the pending instances would get room, and how many tasks that would stop. */
+    readonly inAll: { readonly instances: number; readonly victims: number };
   };
 }

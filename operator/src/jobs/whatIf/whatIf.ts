@@ -101,7 +101,11 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   if (next === undefined) return { ...counts, starts, ...whyNot };
   const fromMs = preemptsFromMs(roles.roleOf.get(group.role), nowMs);
   if (fromMs === undefined) return { ...counts, starts, ...whyNot };
-  const decision = options.preemption.propose(next.group, agents);
+  const decision = options.preemption.propose(
+    next.group,
+    agents,
+    Math.max(1, asked - agents.length),
+  );
   const why =
     hidesOtherNamespaces && decision.noPlan?.isBlocked
       ? { ...decision, noPlan: { ...decision.noPlan, why: BLOCKED } }
@@ -218,15 +222,28 @@ function hideOtherNamespaces(kept: readonly KeptRoom[], namespace: string): read
 /** Adds the preemption that the next instance would start, or the reason why it would start none. */
 function withPreemption(
   why: string | undefined,
-  { plans: [plan], noPlan }: Decision,
+  { plans, noPlan }: Decision,
   afterSeconds: number,
 ): Pick<WhatIf, 'why' | 'preempts'> {
-  if (plan === undefined) return why && noPlan ? { why: `${why}; ${noPlan.why}` } : {};
-  if (plan.victims.length + plan.rescind.length === 0) return {};
+  const told =
+    why && noPlan
+      ? {
+          why: `${why}; ${plans.length === 0 ? '' : `beyond ${plans.length} instance(s), `}${noPlan.why}`,
+        }
+      : {};
+  const plan = plans.find(({ victims, rescind }) => victims.length + rescind.length > 0);
+  if (plan === undefined) return told;
+  const inAll = {
+    instances: plans.length,
+    victims: plans.flatMap(({ victims }) => victims).length,
+  };
   const victims = plan.victims.map(({ key, jobKey, framework, role }) => ({
     pod: key,
     job: jobKey ?? `Framework//${framework}`,
     role,
   }));
-  return { preempts: { agent: plan.agent.id, afterSeconds, victims, offers: plan.rescind.length } };
+  return {
+    ...told,
+    preempts: { agent: plan.agent.id, afterSeconds, victims, offers: plan.rescind.length, inAll },
+  };
 }

@@ -7,21 +7,15 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { brokenConstraint } from '../constraints.ts';
 import { checksReading, type FitContext, failedCheck, sentenceOf } from '../fitChecks.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
-import type { Budgets, EvictionLimit } from './budgets.ts';
+import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import type { Obstacle } from './obstacle.ts';
 import { ruleFor } from './rules.ts';
 import { screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
-import { compareDamage, type Damage, type VictimOrder } from './victimOrder.ts';
-
-/** What all decisions of a pass share. */
-export interface PreemptionState {
-  readonly forecast: Forecast;
-  readonly order: VictimOrder;
-  readonly budgets: Budgets;
-}
+import { type PreemptionState } from './state.ts';
+import { compareDamage, type Damage } from './victimOrder.ts';
 
 type Failure = Pick<Obstacle, 'code' | 'sentence'>;
 

@@ -3,12 +3,13 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { countedSentence, type Sentence } from '../fitChecks.ts';
-import { Candidates, type PreemptionState } from './candidates.ts';
+import { Candidates } from './candidates.ts';
 import { type Delay, delayOn, offersUnderQuota } from './delay.ts';
 import { type Obstacle, obstacleOn } from './obstacle.ts';
 import { type PreemptionRule, ruleFor } from './rules.ts';
 import { isAllowed, searchVictims } from './searchVictims.ts';
-import { type Draft, expectEnd, spareVictims } from './spareVictims.ts';
+import { type Draft, spareVictims } from './spareVictims.ts';
+import { expectEnd, type PreemptionState } from './state.ts';
 import { type Damage } from './victimOrder.ts';
 
 /** Where one task can run, and what must happen first. */

@@ -2,8 +2,8 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
-import type { PreemptionState } from './candidates.ts';
 import { ruleFor } from './rules.ts';
+import { type PreemptionState } from './state.ts';
 
 /** Agents in the order in which they deserve a closer look. */
 export interface Screening {

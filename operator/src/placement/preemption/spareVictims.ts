@@ -1,9 +1,9 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { PreemptionState } from './candidates.ts';
 import type { Placed } from './forecast.ts';
 import { obstacleOn } from './obstacle.ts';
+import { expectEnd, type PreemptionState } from './state.ts';
 import { compareDamage } from './victimOrder.ts';
 
 /** The room for one task, as it stands in the forecast. */
@@ -14,19 +14,6 @@ export interface Draft {
 
 /** The number of agents to which `spareVictims` tries to move a task. */
 const MAX_OTHER_AGENTS = 32;
-
-/** Enters into the state that a task will end (1), or that it will stay after all (-1). */
-export function expectEnd(
-  { forecast, order, budgets }: PreemptionState,
-  task: TaskView,
-  by: 1 | -1 = 1,
-): void {
-  if (forecast.isGone(task) === (by === 1)) return;
-  forecast.toggle(task);
-  order.noteLoss(task, by);
-  const limit = budgets.limitOf(task.pod);
-  if (limit !== undefined) limit.left = Math.max(0, limit.left - by);
-}
 
 /**
  * Spares the victims that later drafts have made unnecessary, the most damaging first. The victim

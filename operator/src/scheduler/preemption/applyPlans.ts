@@ -6,9 +6,9 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
 import { refusalCause } from '../../placement/preemption/budgets.ts';
-import type { PreemptionState } from '../../placement/preemption/candidates.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import type { Forecast } from '../../placement/preemption/forecast.ts';
+import { type PreemptionState } from '../../placement/preemption/state.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { evictionRefusal } from '../../tasks/taskWrites.ts';
@@ -78,7 +78,9 @@ async function askServer(
 ): Promise<{ readonly agreed: readonly PlannedTask[]; readonly refusal?: string | undefined }> {
   const workload = tools.workloads.get(key);
   if (workload === undefined) return { agreed: [] };
-  const holds = tools.allocation.unspent(tools.claims().map(({ hold }) => hold));
+  const holds = tools.allocation.unspent(
+    tools.claims().flatMap(({ hold, isPartial }) => (isPartial ? [] : hold)),
+  );
   const promised = holds.filter(({ jobKey }) => jobKey === key).length;
   const tasks = planned.map(({ task }) => task);
   const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, promised));

@@ -4,18 +4,18 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import type { CapacityHold } from '../../capacity/capacityHold.ts';
+import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
 import { podLimitOf } from '../../capacity/podPlaces.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { keptAt } from '../../placement/clusterFigures.ts';
 import { sentenceAbout } from '../../placement/fitChecks.ts';
 import { Budgets, type Refusals } from '../../placement/preemption/budgets.ts';
-import { isReachable, type PreemptionState } from '../../placement/preemption/candidates.ts';
+import { isReachable } from '../../placement/preemption/candidates.ts';
 import { delayOn } from '../../placement/preemption/delay.ts';
-import { Forecast } from '../../placement/preemption/forecast.ts';
+import { Forecast, type Placed } from '../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../placement/preemption/obstacle.ts';
-import { expectEnd } from '../../placement/preemption/spareVictims.ts';
+import { expectEnd, type PreemptionState } from '../../placement/preemption/state.ts';
 import type { Standing, TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { isServing, MAX_WAIT_MS, VictimOrder } from '../../placement/preemption/victimOrder.ts';
 import { type QuotaUse, quotaUseOf } from '../../placement/quotaChecks.ts';
@@ -52,6 +52,8 @@ export type ClaimState =
 export interface GatheredState extends PreemptionState {
   /** The claims whose instance has no task yet. */
   readonly claims: ReadonlyMap<CapacityHold, ClaimState>;
+  /** The room of partial claims, by `holdKey`. Only their own instances may count on it. */
+  readonly partial: ReadonlyMap<string, Placed>;
 }
 
 /**
@@ -75,14 +77,20 @@ export function gatherPreemption(sources: PreemptionSources, refusals: Refusals)
     if (willEnd(forecast, task, nowMs)) expectEnd(state, task);
   const claims = new Map<CapacityHold, ClaimState>();
   const groups = new Set<TaskGroup>();
-  for (const claim of open) {
+  for (const claim of open.filter(({ isPartial }) => !isPartial)) {
     const pending = pendingGroupOf(sources.workloads, claim.hold);
     const group = pending ?? groupOfHold(sources.workloads, claim.hold);
     claims.set(claim.hold, enterClaim(forecast, claim, group, pending !== undefined));
     groups.add(group);
   }
   for (const group of groups) forecast.forget(group);
-  return { ...state, claims };
+  const partial = new Map<string, Placed>();
+  for (const { hold } of open.filter(({ isPartial }) => isPartial)) {
+    const agent = forecast.agents.get(hold.agent);
+    if (agent)
+      partial.set(holdKey(hold), forecast.place(groupOfHold(sources.workloads, hold), agent));
+  }
+  return { ...state, claims, partial };
 }
 
 /** Places the instance of a claim if it can be met. `isKnown` is false if `group` is a stand-in. */

@@ -16,7 +16,7 @@ import type { PlanTools } from './applyPlans.ts';
 import { decideFirstVictims } from './decideFirstVictims.ts';
 import { decideStep, finished } from './decideStep.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
-import { PreemptionPasses } from './preemptionPasses.ts';
+import { MAX_GROUP_VISITS, PreemptionPasses } from './preemptionPasses.ts';
 import { recordLoss } from './recordLoss.ts';
 import { isOpen, liveVictims, ranOn, saveChanges } from './records.ts';
 import { RefusedEvictions } from './refusedEvictions.ts';
@@ -34,10 +34,10 @@ export interface PreemptionController extends Controller {
   /** Returns why the last pass found no preemption for a workload, if it found none. */
   whyNot(key: string): string | undefined;
   /**
-   * Returns the decision for one task of a group, and changes nothing. `besides` are the agents on
+   * Returns the decision for tasks of a group, and changes nothing. `besides` are the agents on
    * which other tasks of the group would start now.
    */
-  propose(group: TaskGroup, besides: readonly AgentId[]): Decision;
+  propose(group: TaskGroup, besides: readonly AgentId[], tasks?: number): Decision;
 }
 
 const CHECK_MS = 1_000;
@@ -64,12 +64,15 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     },
     whyNot: (key) => passes.whyNot(key),
     reconcile: (key) => drive(tools, key),
-    propose(group, besides) {
+    propose(group, besides, tasks = 1) {
       const state = gatherPreemption(tools, tools.refusedEvictions.current());
       for (const agent of besides.flatMap((id) => state.forecast.agents.get(id) ?? []))
         state.forecast.place(group, agent);
       const isWorthIt = state.order.hasVictimsFor(group) || state.forecast.hasOffers;
-      return decidePreemption(state, group, { tasks: isWorthIt ? 1 : 0 });
+      return decidePreemption(state, group, {
+        tasks: isWorthIt ? tasks : 0,
+        maxVisits: MAX_GROUP_VISITS,
+      });
     },
   };
 }

@@ -23,7 +23,7 @@ import { abandon, MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from './records.
 /** How many agents and tasks the decisions of one pass may visit. It bounds the time of a pass. */
 const MAX_VISITS = 100_000;
 /** A group that finds room may go on for longer, so that its instances share a grace period. */
-const MAX_GROUP_VISITS = 500_000;
+export const MAX_GROUP_VISITS = 500_000;
 /** The part of `MAX_VISITS` after which production work lets the other tiers have their turn. */
 const PRODUCTION_PART = 0.75;
 
@@ -116,12 +116,14 @@ export class PreemptionPasses {
   #contenders(waiting: readonly PendingTask[]): readonly Contender[] {
     const { world, clock, claims, delayMs } = this.#tools;
     const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
-    const underWay = new Set(claims().map(({ hold }) => holdKey(hold)));
+    const claimOf = new Map(claims().map((claim) => [holdKey(claim.hold), claim]));
     const nowMs = clock.nowMs();
     const due = waiting.filter(({ group, instance, sinceMs }) => {
+      const claim = claimOf.size === 0 ? undefined : claimOf.get(holdKey({ ...group, instance }));
       const fromMs = preemptsFromMs(roleOf.get(group.role), sinceMs, delayMs);
-      const isUnderWay = underWay.size > 0 && underWay.has(holdKey({ ...group, instance }));
-      return group.tier !== 'revocable' && fromMs !== undefined && nowMs >= fromMs && !isUnderWay;
+      if (group.tier === 'revocable' || fromMs === undefined) return false;
+      // An update has waited for its role's delay before it stopped the old task.
+      return claim === undefined ? nowMs >= fromMs : claim.isPartial === true;
     });
     const contenders = Array.from(
       Map.groupBy(due, ({ group }) => group),
@@ -209,6 +211,10 @@ export class PreemptionPasses {
     const mayHold = hasVictims || group.tier === 'production';
     const awaitsOffers = !hasVictims && !(mayHold && forecast.hasLeaving) && !forecast.hasOffers;
     const open = openPreemptions(this.#tools.workloads, jobKey);
+    const ownRoom = tasks.flatMap(
+      ({ instance }) => state.partial.get(holdKey({ jobKey, instance })) ?? [],
+    );
+    for (const placed of ownRoom) forecast.unplace(placed);
     const { plans, noPlan } = decidePreemption(state, group, {
       tasks: awaitsOffers ? 0 : Math.min(tasks.length, MAX_OPEN - open.length),
       maxVictims: MAX_OPEN_VICTIMS - open.flatMap(({ victims }) => victims).length,
@@ -230,7 +236,7 @@ export class PreemptionPasses {
         ({ plan }) =>
           plan.victims.length > 0 || (plan.awaitsTasks ? mayHold : plan.rescind.length > 0),
       );
-    if (due.length === 0) return true;
+    if (due.length === 0) return ownRoom.length === 0;
     const refusal = await this.#tolerate(applyPlans(this.#tools, due, state));
     if (refusal !== undefined)
       this.#outcomes.set(queue, blocked(group, `preemption is blocked ${refusal}`));

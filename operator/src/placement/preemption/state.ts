@@ -1,0 +1,24 @@
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { Budgets } from './budgets.ts';
+import type { Forecast } from './forecast.ts';
+import type { VictimOrder } from './victimOrder.ts';
+
+/** What all decisions of a pass share. */
+export interface PreemptionState {
+  readonly forecast: Forecast;
+  readonly order: VictimOrder;
+  readonly budgets: Budgets;
+}
+
+/** Enters into the state that a task will end (1), or that it will stay after all (-1). */
+export function expectEnd(
+  { forecast, order, budgets }: PreemptionState,
+  task: TaskView,
+  by: 1 | -1 = 1,
+): void {
+  if (forecast.isGone(task) === (by === 1)) return;
+  forecast.toggle(task);
+  order.noteLoss(task, by);
+  const limit = budgets.limitOf(task.pod);
+  if (limit !== undefined) limit.left = Math.max(0, limit.left - by);
+}
