@@ -6,7 +6,7 @@ const REFILL_MS = 5 * 60_000;
 const MAX_SUBJECTS = 4_096;
 
 /**
- * Limits the number of different events per object: a burst of 25, then one every five minutes.
+ * Limits the number of different events per subject: a burst of 25, then one every five minutes.
  * Source: client-go `EventSourceObjectSpamFilter`.
  */
 export class EventBudget {

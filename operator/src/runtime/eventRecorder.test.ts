@@ -106,7 +106,7 @@ describe('EventRecorder', () => {
     expect(await stored()).toHaveLength(4);
   });
 
-  test('limits each object to a burst of 25 different events, then one every five minutes', async () => {
+  test('limits each reason of an object to a burst of 25 different events, then one every five minutes', async () => {
     const { clock, recorder, stored } = setUp();
     for (let index = 0; index < 60; index += 1)
       recorder.record(preempted('noisy', `note ${index}`));
@@ -116,6 +116,15 @@ describe('EventRecorder', () => {
     await clock.advance(5 * 60_000);
     recorder.record(preempted('noisy', 'later'));
     expect(await stored()).toHaveLength(27);
+  });
+
+  test('a burst suppresses neither other reasons nor a new object with the same name', async () => {
+    const { recorder, stored } = setUp();
+    for (let index = 0; index < 40; index += 1) recorder.record(preempted('web', `note ${index}`));
+    const event = preempted('web', 'later');
+    recorder.record({ ...event, reason: 'InstancesFailing' });
+    recorder.record({ ...event, regarding: { ...event.regarding, uid: 'another' } });
+    expect((await stored()).filter(({ note }) => note === 'later')).toHaveLength(2);
   });
 
   test('drops and counts events when the queue is full', async () => {

@@ -50,8 +50,9 @@ interface Series {
   nextWriteMonotonicMs: number;
 }
 
-const subjectKey = ({ regarding }: EventInput): string =>
-  `${regarding.ref.kind}/${regarding.namespace ?? ''}/${regarding.name}`;
+/** Each reason of an object has its own budget, so that a burst hides no other kind of event. */
+const subjectKey = ({ regarding: { ref, namespace, name, uid }, reason }: EventInput): string =>
+  [ref.kind, namespace, name, uid, reason].join('/');
 
 const MAX_QUEUED = 1_000;
 const MAX_SERIES = 4_096;
