@@ -78,11 +78,19 @@ const withoutOffers = new WeakMap<AllocatorSnapshot, RoleConsumption>();
  * already counted).
  * Does not: consider other roles' guarantees, which restrict offers but never a launch.
  */
-export function wouldExceed(
+export const wouldExceed = (
   tree: RoleConsumption,
   role: RolePath,
   extra: Resources,
-): QuotaExcess | null {
+): QuotaExcess | null => limitExcesses(tree, role, extra)[0] ?? null;
+
+/** Like `wouldExceed`, but returns every exceeded limit, starting with the nearest role. */
+export function limitExcesses(
+  tree: RoleConsumption,
+  role: RolePath,
+  extra: Resources,
+): readonly QuotaExcess[] {
+  const excesses: QuotaExcess[] = [];
   const specs = specsByPath.get(tree.roles) ?? new Map(tree.roles.map((spec) => [spec.path, spec]));
   specsByPath.set(tree.roles, specs);
   for (const path of pathAndAncestors(role)) {
@@ -93,10 +101,10 @@ export function wouldExceed(
       const consumed = amountOf(tree.consumed.get(path) ?? {}, resource);
       const requested = amountOf(extra, resource);
       if (requested > 0 && consumed + requested > limit)
-        return { role: spec.path, resource, limit, consumed, requested };
+        excesses.push({ role: spec.path, resource, limit, consumed, requested });
     }
   }
-  return null;
+  return excesses;
 }
 
 /**

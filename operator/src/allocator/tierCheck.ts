@@ -50,14 +50,13 @@ function charge(use: Map<string, { [One in Tier]?: Resources }>, task: TierTask)
 const held = (task: Pick<TierTask, 'resources' | 'revocable'>): Resources =>
   add(task.resources, task.revocable);
 
-/**
- * Returns the first tier limit that starting `task` would exceed, or null if the task may start.
- */
-export function tierExcess(
+/** Returns the tier limits that starting `task` would exceed, starting with the nearest role. */
+export function tierExcesses(
   roles: readonly RoleSpec[],
   use: TierUse,
   task: TierTask,
-): TierExcess | null {
+): readonly TierExcess[] {
+  const excesses: TierExcess[] = [];
   const specs = new Map<string, RoleSpec>(roles.map((spec) => [spec.path, spec]));
   const asked = held(task);
   for (const path of pathAndAncestors(task.role)) {
@@ -67,10 +66,10 @@ export function tierExcess(
       const consumed = amountOf(use.get(path)?.[task.tier] ?? {}, resource);
       const requested = amountOf(asked, resource);
       if (requested > 0 && consumed + requested > limit)
-        return { role: path, tier: task.tier, resource, limit, consumed, requested };
+        excesses.push({ role: path, tier: task.tier, resource, limit, consumed, requested });
     }
   }
-  return null;
+  return excesses;
 }
 
 /**
@@ -87,7 +86,7 @@ export class TierMeter {
   }
 
   excess(task: TierTask): TierExcess | null {
-    return tierExcess(this.roles, this.use, task);
+    return tierExcesses(this.roles, this.use, task)[0] ?? null;
   }
 
   take(task: TierTask): void {

@@ -237,6 +237,17 @@ describe('the pending summary', () => {
     ).toContain('has room');
   });
 
+  test('reports every exceeded limit of the role and of the tier', () => {
+    const { summary } = report([agent('n1')], {
+      limits: { cpus: 4000, mem: GIB },
+      consumed: { cpus: 3000, mem: GIB },
+      tierLimits: { preemptible: { cpus: 500, mem: GIB / 2 } },
+    });
+    expect(summary).toMatch(
+      /^role eng is at its limit: cpus limit 4, .*; mem limit 1Gi, .*raise the Quota.* to cpus 500m: .* to mem 512Mi: /,
+    );
+  });
+
   test('reports a reached quota limit before any other cause, with the amounts and the remedy', () => {
     const { summary } = report([agent('n1')], { limits: { cpus: 4000 }, consumed: { cpus: 3000 } });
     expect(summary).toBe(

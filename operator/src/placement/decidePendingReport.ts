@@ -3,7 +3,7 @@ import { amountOf, fits, isEmpty, type Resources } from '../../../common/model/r
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { brokenConstraint } from './constraints.ts';
 import { type AgentHost, countedSentence, failedCheck, sentenceOf } from './fitChecks.ts';
-import { quotaVeto, requestOn } from './quotaChecks.ts';
+import { describeLimits, quotaVeto, requestOn } from './quotaChecks.ts';
 import { type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -105,16 +105,16 @@ export function decidePendingReport(
 }
 
 /**
- * Describes the limit that the task would exceed on every agent, if there is such a limit. Free
+ * Describes the limits that the task would exceed, if it would exceed one on every agent. Free
  * reserved resources count as consumed already, so a task that uses them exceeds no limit.
  */
 function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): string | undefined {
   const veto = quotaVeto(quota, group);
-  if (veto === undefined || !('summary' in veto)) return undefined;
+  if (quota === undefined || veto === undefined || !('summary' in veto)) return undefined;
   const isExempt = (host: AgentHost): boolean =>
     !isEmpty(host.reserved ?? {}) &&
     !('summary' in (quotaVeto(quota, requestOn(host, group)) ?? {}));
-  return hosts.some(isExempt) ? undefined : veto.summary;
+  return hosts.some(isExempt) ? undefined : describeLimits(quota, group);
 }
 
 /** Returns a verdict for each agent that does not take the task. */

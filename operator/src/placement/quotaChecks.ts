@@ -14,8 +14,13 @@ import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
-import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
-import { type TierTask, tierExcess } from '../allocator/tierCheck.ts';
+import {
+  limitExcesses,
+  type QuotaExcess,
+  type RoleConsumption,
+  wouldExceed,
+} from '../allocator/quotaCheck.ts';
+import { type TierTask, tierExcesses } from '../allocator/tierCheck.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../allocator/types.ts';
 import { type KeptRoom, withKeptRoom } from '../capacity/keptRoom.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
@@ -114,8 +119,9 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     name: 'TierLimit',
     isAppliedToOffers: false,
     veto: ({ roles, tierUse }, request) => {
-      const excess = tierExcess(roles, tierUse ?? new Map(), request);
-      if (excess === null) return undefined;
+      const excesses = tierExcesses(roles, tierUse ?? new Map(), request);
+      const [excess] = excesses;
+      if (excess === undefined) return undefined;
       const isEasedBy = (task: ChargedTask): boolean =>
         task.tier === excess.tier &&
         isWithin(task.role, excess.role) &&
@@ -124,7 +130,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
         code: 'TierLimit',
         resource: excess.resource,
         limitOf: excess.role,
-        summary: tierExcessSentence(excess),
+        summary: excesses.map((each) => tierExcessSentence(each)).join('; '),
         isEasedBy,
       };
     },
@@ -216,18 +222,38 @@ export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean
 
 function limitVeto(code: string, use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
   const { role } = request;
-  const excess = wouldExceed(withKeptRoom(use, keptFrom(use, request)), role, unreserved(request));
-  if (excess === null) return undefined;
-  const text = (amount: number): string => formatQuantity(excess.resource, amount);
+  const consumption = withKeptRoom(use, keptFrom(use, request));
+  const excesses = limitExcesses(consumption, role, unreserved(request));
+  const [excess] = excesses;
+  if (excess === undefined) return undefined;
   const jobs = new Set(keptFrom(use, request).map((room) => room.job));
   const kept =
     jobs.size === 0
       ? ''
       : `; capacity kept for rolling back these updates also counts as consumed: ${[...jobs].slice(0, 4).join(', ')}`;
-  const summary = `role ${excess.role} is at its limit: ${excess.resource} limit ${text(excess.limit)}, consumed ${text(excess.consumed)}, one instance needs ${text(excess.requested)}; raise the Quota or stop other work of the role${kept}`;
+  const sentences = Array.from(
+    Map.groupBy(excesses, (each) => each.role),
+    ([path, ofRole]) =>
+      `role ${path} is at its limit: ${ofRole.map(excessText).join('; ')}; raise the Quota or stop other work of the role`,
+  );
+  const summary = sentences.join('; ') + kept;
   const isEasedBy = (task: ChargedTask): boolean =>
     isWithin(task.role, excess.role) && usesUnreserved(task, excess.resource);
   return { code, resource: excess.resource, limitOf: excess.role, summary, isEasedBy };
+}
+
+function excessText({ resource, limit, consumed, requested }: QuotaExcess): string {
+  const text = (amount: number): string => formatQuantity(resource, amount);
+  return `${resource} limit ${text(limit)}, consumed ${text(consumed)}, one instance needs ${text(requested)}`;
+}
+
+/** Describes all limits that a request exceeds, because raising only one of them does not help. */
+export function describeLimits(use: QuotaUse, request: QuotaRequest): string {
+  const summaries = QUOTA_CHECKS.flatMap((check) => {
+    const veto = check.veto(use, request);
+    return veto !== undefined && 'summary' in veto ? [veto.summary] : [];
+  });
+  return [...new Set(summaries)].join('; ');
 }
 
 /** A task as quotas count it. */

@@ -172,10 +172,11 @@ const falseClaims = (
   job: Job,
 ): string[] =>
   claims
-    .filter(({ pattern, isTrue }) => {
-      const found = pattern.exec(text);
-      return found !== null && !isTrue(cluster, job, ...found.slice(1));
-    })
+    .filter(({ pattern, isTrue }) =>
+      [...text.matchAll(new RegExp(pattern, 'g'))].some(
+        (found) => !isTrue(cluster, job, ...found.slice(1)),
+      ),
+    )
     .map(({ name }) => `"${name}" is false`);
 
 /** The reference does not subtract holds from free room, so it judges only the cause of a hold. */

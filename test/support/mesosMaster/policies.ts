@@ -2,7 +2,11 @@ import type { RolePath } from '../../../common/model/ids.ts';
 import { TIERS } from '../../../common/model/job.ts';
 import { amountOf } from '../../../common/model/resources.ts';
 import { consumptionWithoutOffers } from '../../../operator/src/allocator/quotaCheck.ts';
-import { type TierTask, tierExcess, tierUseOf } from '../../../operator/src/allocator/tierCheck.ts';
+import {
+  type TierTask,
+  tierExcesses,
+  tierUseOf,
+} from '../../../operator/src/allocator/tierCheck.ts';
 import type { AllocatorSnapshot, RoleSpec } from '../../../operator/src/allocator/types.ts';
 import { amountsFault, inUnits } from './amounts.ts';
 import type { EventOf } from './events.ts';
@@ -107,7 +111,7 @@ function tierLimitsFault(
 
 /** Describes the tier limit that a launch would exceed, if any. */
 export function launchFault(snapshot: AllocatorSnapshot, task: TierTask): string | undefined {
-  const excess = tierExcess(snapshot.roles, tierUseOf(tierTasksOf(snapshot)), task);
+  const [excess = null] = tierExcesses(snapshot.roles, tierUseOf(tierTasksOf(snapshot)), task);
   if (excess === null) return undefined;
   const { role, tier, resource: name, limit, consumed, requested } = excess;
   const amount = (of: number): string => `${name} ${inUnits(name, of)}`;
