@@ -1,3 +1,4 @@
+import { TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { timeOf } from './podTimes.ts';
 
@@ -13,3 +14,7 @@ const REMOVAL_MS = 15_000;
  */
 export const isStuckTerminating = ({ metadata }: Pod, nowMs: number): boolean =>
   (timeOf(metadata.deletionTimestamp) ?? nowMs) + REMOVAL_MS < nowMs;
+
+/** Returns the finalizers of a Pod that Mezzo does not own. */
+export const otherFinalizersOf = ({ metadata }: Pod): readonly string[] =>
+  (metadata.finalizers ?? []).filter((name) => name !== TASK_FINALIZER);

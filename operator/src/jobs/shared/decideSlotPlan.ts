@@ -1,6 +1,7 @@
 import type { PendingSlot, TaskGroup } from '../../../../common/model/job.ts';
 import { wasNotBound } from '../../tasks/agentOfPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { otherFinalizersOf } from '../../tasks/terminating.ts';
 import type { SlotPod } from './rules/slots.ts';
 import type { DemandSlot, JobTemplate } from './types.ts';
 
@@ -26,6 +27,7 @@ export function slotPodOf(view: TaskView, uidHash: string): SlotPod {
     templateHash: view.templateHash,
     state: view.state.state,
     deleting: view.deleting,
+    hasOtherFinalizer: otherFinalizersOf(view.pod).length > 0,
     createdAtMs: view.createdAtMs,
     flaps: view.flaps,
     failures: view.failures,

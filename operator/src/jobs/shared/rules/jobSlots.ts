@@ -50,7 +50,7 @@ export interface SlotsDecision {
  *    same view choose the same name, and a process with an older view chooses a name that is taken.
  * 3. A dead Pod's finalizer keeps the Pod's name taken until `releaseAtMs`. If the Pod is deleted
  *    without a successor, its generation may be reused, so its slot is filled only after the Pod is
- *    gone.
+ *    gone. A Pod that has another finalizer gets its successor first.
  * 4. Instances that are not in `replicas` are killed, highest number first.
  * 5. An instance should never have two live Pods. If it does, the lowest generation that is not
  *    being deleted stays, because it came first and every process makes the same choice.

@@ -42,7 +42,42 @@ interface Row {
   readonly wakeInMs?: number;
 }
 
+const FOREIGN = { hasOtherFinalizer: true, terminalAtMs: NOW_MS - 2 * RETENTION_MS };
+
 const ROWS: readonly Row[] = [
+  {
+    sentence: 'a deleted Pod with another finalizer is replaced, and keeps its name until then',
+    pods: [deleted(3, FOREIGN)],
+    release: [],
+    pending: [4],
+  },
+  {
+    sentence: 'an unfinished instance is replaced although its Pod has another finalizer',
+    pods: [deleted(3, FOREIGN)],
+    more: batch(''),
+    release: [],
+    pending: [4],
+  },
+  {
+    sentence: 'a deleted Pod with another finalizer is released once it has a successor',
+    pods: [deleted(3, FOREIGN), runs(4)],
+    release: [3],
+    pending: [],
+  },
+  {
+    sentence: 'a deleted Pod with another finalizer is released if it needs no successor',
+    pods: [deleted(3, FOREIGN)],
+    more: { replicas: 0 },
+    release: [3],
+    pending: [],
+  },
+  {
+    sentence: 'a deleted Pod keeps its name while another finalizer holds its predecessor',
+    pods: [deleted(3, FOREIGN), deleted(4)],
+    release: [3],
+    pending: [5],
+    wakeInMs: RETENTION_MS - 1000,
+  },
   {
     sentence: 'a deleted Pod goes at once, and its slot is asked for when it is gone',
     pods: [deleted(3)],

@@ -19,7 +19,9 @@ import {
  * - A Pod that is being deleted is released immediately, unless a create in flight needs the name
  *   to stay taken. A previous leader's creates are unknown, so after a leader change all names stay
  *   taken until those creates have arrived or timed out.
- * - No deletion waits longer than `retentionMs`.
+ * - A Pod with another finalizer would not disappear, so its slot cannot wait for that. It stays
+ *   until it has a successor or needs none, so that every leader gives the successor the same name.
+ * - No other deletion waits longer than `retentionMs`.
  */
 export function releaseAtMs(
   input: SlotsInput,
@@ -30,7 +32,10 @@ export function releaseAtMs(
   if (!isTerminal(pod.state)) return undefined;
   if (input.jobDeleted === true) return input.nowMs;
   if (isUnrecordedEnd(input, pod, ended)) return undefined;
-  const times = [keptUntilMs(input, pod, slot, ended), deletedUntilMs(input, pod, slot)].filter(
+  const isAwaiting = awaitsSuccessor(input, pod, slot, ended);
+  if (isAwaiting && pod.hasOtherFinalizer === true) return undefined;
+  const keptUntilMs = isAwaiting ? undefined : afterItsEndMs(input, pod);
+  const times = [keptUntilMs, deletedUntilMs(input, pod, slot)].filter(
     (atMs) => atMs !== undefined,
   );
   return times.length === 0 ? undefined : Math.min(...times);
@@ -46,19 +51,19 @@ function isUnrecordedEnd(input: SlotsInput, pod: SlotPod, ended: Ended): boolean
   return pod.jobUidHash === input.jobUidHash && !isRecorded && isDone;
 }
 
-function keptUntilMs(
+function awaitsSuccessor(
   input: SlotsInput,
   pod: SlotPod,
   slot: Slot | undefined,
   ended: Ended,
-): number | undefined {
-  const isNeeded =
+): boolean {
+  return (
     pod.jobUidHash === input.jobUidHash &&
     !isSuperseded(pod, slot) &&
     !isStopping(input) &&
     hasInstance(input, pod.instance) &&
-    !ended.recorded.has(pod.instance);
-  return isNeeded ? undefined : afterItsEndMs(input, pod);
+    !ended.recorded.has(pod.instance)
+  );
 }
 
 function deletedUntilMs(
@@ -73,7 +78,11 @@ function deletedUntilMs(
       (generation === pod.generation || (generation > pod.generation && !isSuperseded(pod, slot))),
   );
   if (isNameWanted) return undefined;
-  const isNeeded = pod.notBound === true || countsFailures(input, pod);
+  // Otherwise the successor's name would follow from an older Pod that may disappear at any time.
+  const hidesOlderPod = slot?.pods.some(
+    (other) => other !== pod && other.hasOtherFinalizer === true,
+  );
+  const isNeeded = pod.notBound === true || countsFailures(input, pod) || hidesOlderPod === true;
   const hasToWait = pod.mayStillRun === true || (isNeeded && !isSuperseded(pod, slot));
   const readyMs = hasToWait ? afterItsEndMs(input, pod) : input.nowMs;
   return Math.max(readyMs, input.previousLeaderWritesUntilMs ?? input.nowMs);

@@ -13,6 +13,8 @@ export interface SlotPod {
   readonly state: TaskState;
   /** True once a deletion was requested (deletionTimestamp is set). */
   readonly deleting: boolean;
+  /** True if the Pod has a finalizer other than Mezzo's, which may keep it indefinitely. */
+  readonly hasOtherFinalizer?: boolean;
   /** LOST only: the Pod's phase is not terminal, so it may still run behind a partition. */
   readonly mayStillRun?: boolean;
   /**
