@@ -181,7 +181,10 @@ test('a Pod rejection that a dry run cannot detect affects only one batch of ins
   await shop.until('replaced', () => shop.ready().length === 3);
   shop.fewestReady = 3;
   await shop.clock.advance(120_000);
-  expect([shop.fewestReady, shop.report]).toEqual([3, 'PodQuotaExceeded: exceeded quota: memory']);
+  expect(shop.fewestReady).toBe(3);
+  expect(shop.report).toBe(
+    'PodQuotaExceeded: 3 of 4 instances run, 1 wait: exceeded quota: memory',
+  );
   shop.admit = () => undefined;
   await shop.untilRolledOut('good:2');
 });

@@ -50,7 +50,7 @@ test.each([
     await clock.advance(10 * 60_000);
     expect(ready()).toMatchObject({
       status: 'False',
-      message: expect.stringMatching(`^Mezzo may not ${verb} pods in namespace web: `),
+      message: expect.stringContaining(`Mezzo may not ${verb} pods in namespace web: `),
     });
 
     isMissing = false;

@@ -184,9 +184,11 @@ describe("a role's quota limit", () => {
 test('a ResourceQuota that blocks a surge instance is reported, and the update continues without surge', async () => {
   const shop = new Shop({ update: { maxSurge: 1 } });
   await shop.untilRolledOut('good:1');
-  const refusal = 'exceeded quota: four, requested: pods=1, used: pods=4, limited: pods=4';
+  const amounts = 'requested: pods=1, used: pods=4, limited: pods=4';
+  const refusal = `ResourceQuota four of the namespace refuses the Pod: ${amounts}`;
   shop.admit = (ref) => {
-    if (ref === PODS && shop.live.length >= 4) throw kubeError('quotaExceeded', refusal);
+    if (ref === PODS && shop.live.length >= 4)
+      throw kubeError('quotaExceeded', `exceeded quota: four, ${amounts}`);
   };
   shop.change({ image: 'good:2' });
   await shop.until('reported', () => shop.report.includes(refusal), 10_000);

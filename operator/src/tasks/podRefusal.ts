@@ -18,16 +18,46 @@ const ASKS_NOTHING =
  */
 const NO_VOLUME = /volumeMounts\[\d+\]\.name: Not found: "(?<volume>[^"]+)"/;
 
+/** Source: Kubernetes `apiserver/pkg/admission/plugin/resourcequota/controller.go`. */
+const QUOTA = /(?<verdict>exceeded|failed) quota: (?<name>[^\s,:]+)[,:] (?<why>.*)$/;
+
+/** Matches the request, the HTTP status and the Pod's name, which precede the server's reason. */
+const REQUEST =
+  /^POST \S+: \d{3} (?:(?:Forbidden|Invalid|BadRequest|NotFound|InternalError) )?(?:[Pp]ods? "[^"]*" is \w+: )?/;
+
+/** Remedies for other refusals. The first match applies. */
+const REMEDIES: readonly (readonly [RegExp, string])[] = [
+  [/violates PodSecurity/, 'change the template, or the Pod Security level of the namespace'],
+  [/serviceaccount "[^"]*" not found/, 'create the ServiceAccount, or correct the template'],
+  [/Pod "[^"]*" is invalid: /, 'correct the template'],
+];
+
 /** Explains why the API server refused a job's Pod, and includes the remedy if one is known. */
 export function podRefusal(message: string, tier?: Tier): string {
   const volume = NO_VOLUME.exec(message)?.groups?.['volume'];
   if (volume !== undefined)
     return `containers mount volume ${volume}, which is missing from spec.podTemplate.spec.volumes; add it there, or remove its volumeMounts`;
   const why = LIMITS.exec(message)?.groups?.['why'];
-  if (why === undefined) return missingRight(message);
+  if (why === undefined) return quotaRefusal(message) ?? otherRefusal(message);
   return tier === 'revocable'
     ? limitsText(why, `revocable tasks ${ASKS_NOTHING}, or run the job in another namespace`)
     : limitsText(why, OTHER_AMOUNTS);
+}
+
+function quotaRefusal(message: string): string | undefined {
+  const { verdict, name, why } = QUOTA.exec(message)?.groups ?? {};
+  if (name === undefined) return undefined;
+  const remedy =
+    verdict === 'exceeded'
+      ? 'raise the ResourceQuota, or use less of it'
+      : 'add these amounts to the template, or give them defaults in a LimitRange';
+  return `ResourceQuota ${name} of the namespace refuses the Pod: ${why}; ${remedy}`;
+}
+
+function otherRefusal(message: string): string {
+  const text = missingRight(message).replace(REQUEST, 'the API server refuses the Pod: ');
+  const remedy = REMEDIES.find(([pattern]) => pattern.test(message))?.[1];
+  return remedy === undefined ? text : `${text}; ${remedy}`;
 }
 
 /**

@@ -254,7 +254,7 @@ describe('a job that cannot run reports the reason', () => {
       reason: 'RoleNotFound',
     });
     expect(condition.message).toBe(
-      'spec.role `nowhere` does not exist; create a Role object with spec.path `nowhere`, or use one of: web',
+      'spec.role `nowhere` does not exist; create a Role object with spec.path `nowhere`, or delete the job and create it again with one of: web',
     );
     await all.make(ROLES, 'nowhere', { path: 'nowhere' });
     await all.running('lost', 1);

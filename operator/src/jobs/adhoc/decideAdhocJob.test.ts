@@ -277,7 +277,7 @@ describe('the reason that instances are pending', () => {
       type: 'Succeeded',
       status: 'Unknown',
       reason: 'PodForbidden',
-      message: 'no',
+      message: '0 of 2 instances finished, 2 wait: no',
     });
   });
 });

@@ -231,7 +231,7 @@ function succeededCondition(
       : `${figures}, ${counts.failed} failed for good${detail}`;
     return { type, status: 'False', reason: timedOut ? RAN_TOO_LONG : 'InstancesFailed', message };
   }
-  const fault = faultCondition(type, facts);
+  const fault = faultCondition(type, facts, { figures, waiting: counts.pending });
   if (fault !== undefined) return fault;
   const unknown = (reason: string, standing: string): ConditionValue => ({
     type,

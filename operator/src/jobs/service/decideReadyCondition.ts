@@ -54,9 +54,9 @@ export function decideReadyCondition(
   facts: ServiceJobFacts,
   input: ReadinessInput,
 ): ConditionValue {
-  const fault = faultCondition('Ready', facts);
-  if (fault !== undefined && refusalProblem(facts) === undefined) return fault;
   const figures = `${input.counts.running} of ${input.counts.desired} instances run`;
+  const fault = faultCondition('Ready', facts, { figures, waiting: input.waiting.slots.length });
+  if (fault !== undefined && refusalProblem(facts) === undefined) return fault;
   for (const check of READINESS_CHECKS) {
     const found = check(facts, input);
     if (found !== undefined)
@@ -101,11 +101,11 @@ function instancesFailing(facts: ServiceJobFacts, { counts, waiting }: Readiness
  * Reports instances that are missing because they wait to start. An update's extra instance does
  * not count as missing while it is pending.
  */
-function instancesPending(facts: ServiceJobFacts, { counts, waiting }: ReadinessInput) {
+function instancesPending(facts: ServiceJobFacts, { counts, waiting, live }: ReadinessInput) {
   if (waiting.slots.length === 0 || counts.running >= counts.desired) return undefined;
   return {
     reason: counts.pending > 0 ? 'InstancesPending' : 'InstancesThrottled',
-    detail: describeWaiting(facts, waiting),
+    detail: describeWaiting(facts, waiting) + describeUnready(live, ';'),
   };
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { ANNOTATION, TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { NOW_MS, serviceFactsOf } from '../../../../test/support/jobFacts.ts';
 import {
@@ -33,6 +33,7 @@ const running = (instance: number, more: TaskShape = {}): TaskShape => ({
   ...more,
 });
 const secondsAgo = (seconds: number): string => isoTime(NOW_MS - seconds * 1000);
+const HELD = { deletionTimestamp: secondsAgo(1), finalizers: [TASK_FINALIZER, 'x.io/y'] };
 
 interface Row {
   readonly sentence: string;
@@ -167,7 +168,22 @@ const CONDITIONS: readonly Row[] = [
     }),
     status: 'False',
     reason: 'PodForbidden',
-    message: 'exceeded quota: pods',
+    message: '1 of 2 instances run, 1 wait: exceeded quota: pods',
+  },
+  {
+    sentence: 'an instance waits for its successor although another finalizer holds its Pod',
+    facts: facts([running(0), { instance: 1, status: ended(137, secondsAgo(1)), metadata: HELD }]),
+    status: 'False',
+    reason: 'InstancesPending',
+    message: '1 of 2 instances run, 1 wait: waiting for an offer',
+  },
+  {
+    sentence: 'an instance that is being stopped is reported beside those that wait',
+    facts: facts([running(1, { metadata: HELD })]),
+    status: 'False',
+    reason: 'InstancesPending',
+    message:
+      '0 of 2 instances run, 1 wait: waiting for an offer; 1 not ready; instance 1 on node-1: Killed: being stopped; Pod shop-1-0 has the finalizer x.io/y, and its node has not reported its end yet',
   },
 ];
 

@@ -28,7 +28,7 @@ const KILL_SENTENCES = {
   Duplicate: 'another task runs the same instance',
   Surplus: 'the job was scaled down',
   JobStopping: 'the job has ended or is being deleted',
-  Lost: 'its agent was lost and a replacement runs',
+  Lost: 'its agent was lost',
   InstanceDone: 'the instance has already finished',
 } as const satisfies Record<KillWhy, string>;
 
@@ -227,13 +227,18 @@ const byEnd = (left: TaskView, right: TaskView): number =>
 
 /**
  * Returns the condition for a job with a fault or a rejected Pod, preferring the fault. Undefined
- * if the job has neither.
+ * if the job has neither. The API server may refuse some Pods and admit others, so the message of
+ * a refusal starts with `figures` and the number of waiting instances.
  */
 export function faultCondition<Spec, Status>(
   type: 'Ready' | 'Succeeded',
   facts: JobFacts<Spec, Status>,
+  { figures, waiting }: { readonly figures: string; readonly waiting: number },
 ): ConditionValue | undefined {
   const status = type === 'Ready' ? ('False' as const) : ('Unknown' as const);
   const cause = facts.fault ?? facts.rejection;
-  return cause && { type, status, reason: cause.reason, message: cause.message };
+  if (cause === undefined) return undefined;
+  const { reason, message } = cause;
+  const counted = waiting === 0 ? `${figures}; ` : `${figures}, ${waiting} wait: `;
+  return { type, status, reason, message: reason.startsWith('Pod') ? counted + message : message };
 }

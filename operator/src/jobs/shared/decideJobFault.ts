@@ -40,12 +40,21 @@ export function decideJobFault(
 /** Maximum number of roles or namespaces that a message lists. */
 const MAX_LISTED = 8;
 
-function roleNotFound(_job: JobObject, { role }: TaskGroup, { roleOf }: RoleTable) {
-  if (roleOf.has(role) || role === DEFAULT_ROLE) return undefined;
-  const known = [...roleOf.keys()].slice(0, MAX_LISTED).join(', ');
+function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable) {
+  const { role } = group;
+  if (table.roleOf.has(role) || role === DEFAULT_ROLE) return undefined;
+  const isUsable = (other: TaskGroup): boolean =>
+    (namespaceNotAllowed(job, other, table) ?? tierNotAllowed(job, other, table)) === undefined;
+  const known = [...table.roleOf.keys()]
+    .filter((path) => isUsable({ ...group, role: path }))
+    .slice(0, MAX_LISTED)
+    .join(', ');
+  // The role of a stored job is immutable, unlike the role in the template of a CronJob.
+  const isStored = job.metadata.creationTimestamp !== undefined;
+  const change = isStored ? 'delete the job and create it again with' : 'use';
   return {
     reason: 'RoleNotFound',
-    message: `spec.role \`${role}\` does not exist; create a Role object with spec.path \`${role}\`${known === '' ? '' : `, or use one of: ${known}`}`,
+    message: `spec.role \`${role}\` does not exist; create a Role object with spec.path \`${role}\`${known === '' ? '' : `, or ${change} one of: ${known}`}`,
   };
 }
 

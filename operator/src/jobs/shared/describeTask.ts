@@ -5,6 +5,7 @@ import { isOfTemplate } from '../../tasks/rules/podFailure.ts';
 import { CREATING } from '../../tasks/rules/podState.ts';
 import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { otherFinalizersOf } from '../../tasks/terminating.ts';
 
 /** The field paths that remedy messages refer to, for one kind of template. */
 interface Fields {
@@ -105,12 +106,20 @@ function healthTrouble({ pod, terminal, state: { message } }: TaskView): string 
  * Describes how many instances have a Pod but are not running, and the state of the oldest. Empty
  * if all are running.
  */
-export function describeUnready(live: readonly TaskView[]): string {
+export function describeUnready(live: readonly TaskView[], separator = ','): string {
   const unready = live.filter(({ state }) => state.state !== 'RUNNING');
   const [first] = unready.toSorted((left, right) => left.createdAtMs - right.createdAtMs);
   if (first === undefined) return '';
   const { reason, message } = first.state;
-  return `, ${unready.length} not ready; ${placeOf(first)}: ${reason}: ${message}${needsOf(first)}`;
+  return `${separator} ${unready.length} not ready; ${placeOf(first)}: ${reason}: ${message}${needsOf(first)}${finalizersOf(first)}`;
+}
+
+/** Names the other finalizers of a Pod that is being deleted. */
+function finalizersOf({ pod, deleting }: TaskView): string {
+  const names = deleting ? otherFinalizersOf(pod) : [];
+  return names.length === 0
+    ? ''
+    : `; Pod ${pod.metadata.name} has the finalizer ${names.join(', ')}, and its node has not reported its end yet`;
 }
 
 /**

@@ -103,6 +103,21 @@ const ROWS: readonly Row[] = [
       'spec.role `nope` does not exist; create a Role object with spec.path `nope`, or use one of: eng, eng/web',
   },
   {
+    sentence: 'a stored job with an unknown role is told to start anew in a role that it may use',
+    job: {
+      ...job({ role: 'nope' }),
+      metadata: { ...job().metadata, creationTimestamp: '2026-01-01T00:00:00Z' },
+    },
+    roles: [
+      role('eng'),
+      role('ops', { namespaces: ['ops'] }),
+      role('lab', { tiers: ['revocable'] }),
+    ],
+    reason: 'RoleNotFound',
+    message:
+      'spec.role `nope` does not exist; create a Role object with spec.path `nope`, or delete the job and create it again with one of: eng',
+  },
+  {
     sentence: 'a role that does not exist in a cluster without roles',
     job: job(),
     roles: [],

@@ -145,7 +145,8 @@ export class PodTrials {
         : isSizeUnknown && !NO_DRY_RUN.test(message);
     if (!isCertain) return { kind: 'undecided', isSizeUnknown };
     const reason = isSizeUnknown ? 'PodUnavailable' : 'PodQuotaExceeded';
-    const fault = { reason, message, retryAtMs: this.#clock.nowMs() + UNDECIDED_MS };
+    const retryAtMs = this.#clock.nowMs() + UNDECIDED_MS;
+    const fault = { reason, message: podRefusal(message), retryAtMs };
     return { kind: 'undecided', isSizeUnknown, fault };
   }
 
