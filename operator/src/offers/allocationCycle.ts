@@ -93,7 +93,11 @@ export class AllocationCycle {
       if (offers.length > 0)
         yield* this.#rescind(
           decideRescinds({
-            snapshot: this.#snapshotOf(agents.map((agent) => this.#factsOf(agent))),
+            snapshot: {
+              ...this.#snapshotOf(agents.map((agent) => this.#factsOf(agent))),
+              // Their tolerations decide whether a tainted agent is closed.
+              frameworks: this.#parts.members(new Set(offers.map((offer) => offer.framework))),
+            },
             before: this.#snapshotOf(agents.map((agent) => this.#formerOf(agent, changes))),
             offers,
             unavailable,

@@ -175,6 +175,17 @@ describe('offers', () => {
     expect(idsOf(f)).toEqual(['3-1', '3-2']);
   });
 
+  test('of a tainted agent outlast a change of that agent while the framework tolerates the taint', async () => {
+    const spec = { taints: [{ key: 'nvidia.com/gpu', effect: 'NoSchedule' as const }] };
+    all.api.create(NODES, nodeOf('gpu', { cpu: '4', pods: '10', 'nvidia.com/gpu': '1' }, { spec }));
+    const f = join('f');
+    await clock.advance(10);
+    expect(f.offers.map(({ agent }) => agent)).toContain('gpu');
+    all.api.patch(NODES, { name: 'gpu' }, 'merge', { metadata: { labels: { rack: 'a' } } });
+    await clock.advance(6_000);
+    expect(f.rescinded).toEqual([]);
+  });
+
   test('are rescinded and made again when they are not answered in time', async () => {
     const f = join('f');
     await clock.advance(60_000);

@@ -88,8 +88,12 @@ export class CycleParts {
   snapshot(): GatheredSnapshot {
     const { world } = this.options;
     const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
-    const frameworks = [...this.connected.ids()].flatMap((id) => this.#member(id) ?? []);
-    return this.#snapshots.now(specs, frameworks);
+    return this.#snapshots.now(specs, this.members(this.connected.ids()));
+  }
+
+  /** Returns the allocator's view of those frameworks that are connected. */
+  members(ids: Iterable<FrameworkId>): readonly AllocatorFramework[] {
+    return [...ids].flatMap((id) => this.#member(id) ?? []);
   }
 
   /** Returns the monotonic time. Offer timeouts and back-offs use this clock. */
