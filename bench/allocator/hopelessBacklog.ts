@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { GCProfiler } from 'node:v8';
 import { isoTime } from '../../common/model/timestamps.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
@@ -73,16 +74,23 @@ export async function measureBacklog(options: BacklogOptions): Promise<object> {
 
 const millisOf = ({ user, system }: NodeJS.CpuUsage): number => (user + system) / 1000;
 
+function threadMs(): number {
+  // Linux updates a thread's CPU time only at scheduler ticks, which most short calls miss. Reading
+  // the time of the process forces an update.
+  process.cpuUsage();
+  return millisOf(process.threadCpuUsage());
+}
+
 /** Adds up the CPU time of synchronous calls. */
 class CpuMeter {
   ms = 0;
 
   run<Result>(call: () => Result): Result {
-    const before = process.threadCpuUsage();
+    const beforeMs = threadMs();
     try {
       return call();
     } finally {
-      this.ms += millisOf(process.threadCpuUsage(before));
+      this.ms += threadMs() - beforeMs;
     }
   }
 }
@@ -179,8 +187,11 @@ class BacklogBench {
     const [cpu, serverMs, counts] = [process.cpuUsage(), this.#api.meter.ms, { ...this.#counts }];
     const usageMs = this.#usage.ms;
     const startedMs = performance.now();
+    const profiler = new GCProfiler();
+    profiler.start();
     await sleep(seconds * 1000);
     const elapsedMs = performance.now() - startedMs;
+    const collections = profiler.stop().statistics;
     const server = this.#api.meter.ms - serverMs;
     const percent = (ms: number): number => round((100 * ms) / elapsedMs, 1);
     const rate = (name: keyof typeof counts): number =>
@@ -189,6 +200,7 @@ class BacklogBench {
       operatorPercent: percent(millisOf(process.cpuUsage(cpu)) - server),
       usageReportsPercent: percent(this.#usage.ms - usageMs),
       apiServerPercent: percent(server),
+      fullCollections: collections.filter(({ gcType }) => gcType === 'MarkSweepCompact').length,
       perSecond: { cycles: rate('cycles'), offers: rate('offers'), writes: rate('writes') },
     };
   }
