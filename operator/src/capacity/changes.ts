@@ -1,4 +1,5 @@
-import { stableJson } from '../../../common/model/hash.ts';
+import { equalJson } from '../../../common/model/hash.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type {
   AgentObject,
   QuotaObject,
@@ -21,6 +22,19 @@ export const isCapacityChange = (event: CacheEvent<AgentObject>): boolean =>
 
 const observedMs = ({ status }: AgentObject): number => timeOf(status?.revocable?.observedAt) ?? 0;
 
+/** False for a kubelet's periodic status update, which only renews the times of its heartbeats. */
+export const isNodeChange = (event: CacheEvent<Node>): boolean =>
+  event.kind !== 'modified' || isFieldChange(event, withoutHeartbeats);
+
+const withoutHeartbeats = ({ metadata, spec, status }: Node): object => ({
+  metadata: { ...metadata, resourceVersion: '', managedFields: undefined },
+  spec,
+  status: {
+    ...status,
+    conditions: status?.conditions?.map((condition) => ({ ...condition, lastHeartbeatTime: '' })),
+  },
+});
+
 /**
  * True if a Quota's spec changed. Also true if its effective amounts changed because the spec was
  * accepted or rejected.
@@ -33,5 +47,4 @@ export const isReservationChange = (event: CacheEvent<ReservationObject>): boole
   isSpecChange(event) || isFieldChange(event, ({ status }) => [status?.agents, status?.resources]);
 
 const isFieldChange = <T>(event: CacheEvent<T>, field: (object: T) => unknown): boolean =>
-  event.kind === 'modified' &&
-  stableJson(field(event.object)) !== stableJson(field(event.previous));
+  event.kind === 'modified' && !equalJson(field(event.object), field(event.previous));

@@ -34,6 +34,19 @@ test('a Pod reported by two nodes keeps its usage when the first node stops repo
   board.report('node-1', []);
   expect(board.usedBy('a')).toMatchObject({ cpus: 300 });
 });
+test('usage follows a Pod whose position in the report changes', () => {
+  board.report('node-1', [pod('a', 100), pod('b', 50)]);
+  board.report('node-1', [pod('b', 60), pod('a', 110)]);
+  board.report('node-1', [pod('b', 70), pod('a', 120)]);
+  expect(board.usedBy('a')).toMatchObject({ cpus: 120 });
+});
+test('a Pod that another node reported once gets its usage from its own node again', () => {
+  board.report('node-1', [pod('a', 100)]);
+  board.report('node-2', [pod('a', 300)]);
+  board.report('node-2', []);
+  board.report('node-1', [pod('a', 110)]);
+  expect(board.usedBy('a')).toMatchObject({ cpus: 110 });
+});
 test('with more than 10,000 nodes, the node with the oldest report is dropped', () => {
   for (let index = 0; index < 10_000; index += 1) board.report(`n${index}`, [pod(`p${index}`, 1)]);
   board.report('n0', [pod('p0', 2)]);

@@ -32,45 +32,58 @@ const MAX_AGE_MS = 60_000;
 const MAX_NODES = 10_000;
 
 interface NodeReport {
-  readonly atMs: number;
-  readonly pods: ReadonlyMap<string, Resources>;
+  atMs: number;
+  pods: readonly PodUsage[];
+  /** False once another node has reported one of the Pods. */
+  isIndexed: boolean;
 }
+
+const hasSamePods = (before: readonly PodUsage[], now: readonly PodUsage[]): boolean =>
+  before.length === now.length && now.every((pod, at) => pod.uid === before[at]?.uid);
 
 export function createUsageBoard(
   clock: Clock,
   onReport: UsageBoard['report'] = () => undefined,
 ): UsageBoard {
   const nodes = new Map<string, NodeReport>();
-  const nodeOf = new Map<string, string>();
-  const forget = (node: string, uids: Iterable<string>): void => {
-    for (const uid of uids) if (nodeOf.get(uid) === node) nodeOf.delete(uid);
+  const places = new Map<string, { readonly report: NodeReport; readonly at: number }>();
+  const unindex = (report: NodeReport): void => {
+    for (const { uid } of report.pods) if (places.get(uid)?.report === report) places.delete(uid);
+  };
+  const reindex = (report: NodeReport, pods: readonly PodUsage[]): void => {
+    unindex(report);
+    for (const [at, { uid }] of pods.entries()) {
+      const former = places.get(uid)?.report;
+      if (former !== undefined) former.isIndexed = false;
+      places.set(uid, { report, at });
+    }
+    report.isIndexed = true;
+  };
+  const dropOldest = (): void => {
+    const [oldest] = nodes;
+    if (oldest === undefined) return;
+    nodes.delete(oldest[0]);
+    unindex(oldest[1]);
   };
   return {
     report(node, pods, nodeMillis) {
-      const before = nodes.get(node)?.pods;
+      const report = nodes.get(node) ?? { atMs: 0, pods: [], isIndexed: true };
       // Deleted first, so that the nodes stay ordered by the time of their last report.
       nodes.delete(node);
-      const oldest = nodes.size >= MAX_NODES ? nodes.keys().next().value : undefined;
-      if (oldest !== undefined) {
-        forget(oldest, nodes.get(oldest)?.pods.keys() ?? []);
-        nodes.delete(oldest);
-      }
-      const used = new Map<string, Resources>();
-      for (const pod of pods)
-        used.set(pod.uid, resources({ cpus: pod.cpuMillis, mem: pod.memoryBytes }));
-      nodes.set(node, { atMs: clock.monotonicMs(), pods: used });
-      // Most reports list the same Pods as the last one, so only the differences are indexed.
-      forget(
-        node,
-        [...(before?.keys() ?? [])].filter((uid) => !used.has(uid)),
-      );
-      for (const uid of used.keys()) if (nodeOf.get(uid) !== node) nodeOf.set(uid, node);
+      if (nodes.size >= MAX_NODES) dropOldest();
+      nodes.set(node, report);
+      // Most reports list the same Pods as the last one, and so leave the index as it is.
+      if (!report.isIndexed || !hasSamePods(report.pods, pods)) reindex(report, pods);
+      report.atMs = clock.monotonicMs();
+      report.pods = pods;
       onReport(node, pods, nodeMillis);
     },
     usedBy(podUid) {
-      const report = nodes.get(nodeOf.get(podUid) ?? '');
-      if (report === undefined || clock.monotonicMs() - report.atMs > MAX_AGE_MS) return undefined;
-      return report.pods.get(podUid);
+      const place = places.get(podUid);
+      if (place === undefined || clock.monotonicMs() - place.report.atMs > MAX_AGE_MS)
+        return undefined;
+      const pod = place.report.pods[place.at];
+      return pod && resources({ cpus: pod.cpuMillis, mem: pod.memoryBytes });
     },
     ageMs(node) {
       const report = nodes.get(node);

@@ -1,4 +1,4 @@
-import { isCapacityChange, isQuotaChange } from '../capacity/changes.ts';
+import { isCapacityChange, isNodeChange, isQuotaChange } from '../capacity/changes.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
 
@@ -9,7 +9,7 @@ import type { World } from '../runtime/world.ts';
 export function triggerOnChanges(world: World, trigger: () => void): () => void {
   const stops = [
     world.pods.subscribe(trigger),
-    world.nodes.subscribe(trigger),
+    world.nodes.subscribe((event) => isNodeChange(event) && trigger()),
     world.reservations.subscribe(trigger),
     world.maintenanceWindows.subscribe(trigger),
     world.agents.subscribe((event) => isCapacityChange(event) && trigger()),

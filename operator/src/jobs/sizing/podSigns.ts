@@ -1,7 +1,11 @@
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
+import type { PodUsage } from '../../capacity/usage.ts';
 import { podRequests } from '../../tasks/podRequests.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { Ceiling } from './reportSampler.ts';
 
 /**
  * Returns the Pod's highest memory usage at the time of an OOM kill. Considers only kills since
@@ -48,11 +52,32 @@ const bytesOf = (amounts: Parameters<typeof resourcesFromKube>[0]): number | und
 /** Above this share of its limit, a container counts as throttled. */
 const THROTTLE_THRESHOLD = 0.95;
 
-/** True when a CPU limit of the Pod or of a container may have throttled it. */
-export function mayBeThrottled(pod: Pod, usedMillis: number): boolean {
+/** The usage from which a CPU limit of the Pod or of a container may have throttled it. */
+function throttledFromMillis(pod: Pod): number {
   let limit = lowestLimits.get(pod);
   if (limit === undefined) lowestLimits.set(pod, (limit = lowestCpuLimit(pod)));
-  return usedMillis >= THROTTLE_THRESHOLD * limit;
+  return THROTTLE_THRESHOLD * limit;
+}
+
+/** True when a CPU limit of the Pod or of a container may have throttled it. */
+export const mayBeThrottled = (pod: Pod, usedMillis: number): boolean =>
+  usedMillis >= throttledFromMillis(pod);
+
+/** Estimates the resources that a task needs. If throttled, it may have needed its whole request. */
+export function needOf(
+  { pod, resources }: TaskView,
+  { cpuMillis, memoryBytes }: PodUsage,
+  isNodeFull: boolean,
+): Resources {
+  const asked = isNodeFull || mayBeThrottled(pod, cpuMillis) ? (resources['cpus'] ?? 0) : 0;
+  return { cpus: Math.max(cpuMillis, asked), mem: memoryBytes };
+}
+
+/** The highest usage at which a task on a node with idle CPU needs no more than `peak`. */
+export function ceilingOf({ pod, resources }: TaskView, { cpus = 0, mem = 0 }: Resources): Ceiling {
+  const coversRequest = cpus >= (resources['cpus'] ?? 0);
+  const unthrottled = Math.ceil(throttledFromMillis(pod)) - 1;
+  return { cpuMillis: coversRequest ? cpus : Math.min(cpus, unthrottled), memoryBytes: mem };
 }
 
 /** Cached, because every usage report asks again. Objects are immutable. */

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
@@ -393,6 +393,50 @@ describe('memory that may be lent', () => {
       expect(operator.set.sizing.memoryOn('node-1') !== undefined).toBe(hears);
     },
   );
+});
+
+describe('between two samples', () => {
+  const KEY = 'ServiceJob/apps/shop';
+  const report = (pod: Pod, { cpus, mib = 100 }: Use, nodeMillis = 0): void => {
+    const used = { uid: pod.metadata.uid ?? '', cpuMillis: cpus, memoryBytes: mib * MIB };
+    book.observe('node-1', [used], nodeMillis);
+  };
+  /** A job past its startup. The clock stands still afterwards, so no further sample is due. */
+  async function sampled(): Promise<Pod> {
+    const pod = service();
+    await clock.advance(MINUTE);
+    report(pod, { cpus: 100 });
+    return pod;
+  }
+
+  test.each([
+    ['a CPU spike', { cpus: 700 }, 0, { cpus: 700, mem: 100 * MIB }],
+    ['a memory spike', { cpus: 100, mib: 900 }, 0, { cpus: 100, mem: 900 * MIB }],
+    ['a fully loaded agent', { cpus: 100 }, 63_000, { cpus: 1000, mem: 100 * MIB }],
+  ])('%s raises the peak but not the typical usage', async (_name, use, nodeMillis, peak) => {
+    const pod = await sampled();
+    const usual = book.of(KEY)?.usual;
+    report(pod, use, nodeMillis);
+    expect(book.of(KEY)).toMatchObject({ peak, usual });
+  });
+  test('an OOM kill is reported with the next report', async () => {
+    const pod = await sampled();
+    const lastState = {
+      terminated: { reason: 'OOMKilled', exitCode: 137, finishedAt: isoTime(clock.nowMs()) },
+    };
+    const containerStatuses = [{ name: 'task', ready: false, lastState }];
+    all.report(pod.metadata.name, { ...RUNNING, containerStatuses });
+    await clock.advance(0);
+    changed = [];
+    report(pod, { cpus: 100 });
+    expect(changed).toEqual(['ServiceJob apps/shop']);
+  });
+  test('a report below the peaks reads no Pods', async () => {
+    const pod = await sampled();
+    const reads = jest.spyOn(all.world.pods, 'byIndex');
+    report(pod, { cpus: 90 });
+    expect(reads).not.toHaveBeenCalled();
+  });
 });
 
 test("a job's sizing status is updated at most four times a day", async () => {

@@ -1,19 +1,24 @@
-import { equalJson, shortHash } from '../../../../common/model/hash.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type MemoryShares } from '../../../../common/schema/http/agentReport.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { nodeCapacity } from '../../capacity/agents.ts';
 import type { PodUsage } from '../../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isCreatedByMezzo, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { decideMemoryShares } from './decideMemoryShares.ts';
-import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
+import { ceilingOf, killedAtBytes, needOf } from './podSigns.ts';
+import {
+  ALWAYS_READ,
+  type Ceiling,
+  fractionOf,
+  type Reading,
+  ReportSampler,
+} from './reportSampler.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
 import {
   highestOf,
@@ -76,8 +81,13 @@ interface Entry {
   };
 }
 
-/** A gap between two reports counts as measured time only up to this length. */
+/** A gap after a sample was due counts as measured time only up to this length. */
 const MAX_GAP_MS = 60_000;
+/**
+ * Typical usage is sampled this often per period: every 58 seconds if a period is a day. With whole
+ * minutes, a job that is busy once a minute would always be sampled at the same point.
+ */
+const SAMPLES_PER_PERIOD = 1_500;
 /** Maximum number of status updates per period, unless the suggestion has become too low. */
 const REPORTS_PER_PERIOD = 4;
 /**
@@ -98,6 +108,8 @@ export class SizingBook {
   readonly #options: SizingBookOptions;
   readonly #periodMs: number;
   readonly #startMs: number;
+  readonly #sampleMs: number;
+  readonly #sampler: ReportSampler;
   readonly #entries = new Map<string, Entry>();
   /**
    * Time of the first report. Tasks that started earlier may have been measured by another process.
@@ -108,6 +120,8 @@ export class SizingBook {
     this.#options = options;
     this.#periodMs = options.windowMs / PERIODS;
     this.#startMs = Math.max(MIN_START_MS, this.#periodMs / STARTS_PER_PERIOD);
+    this.#sampleMs = Math.min(MAX_GAP_MS, this.#periodMs / SAMPLES_PER_PERIOD);
+    this.#sampler = new ReportSampler(options.world, this.#sampleMs);
   }
 
   /** Returns how a node's memory is shared; undefined if the node does not lend memory. */
@@ -128,10 +142,18 @@ export class SizingBook {
 
   /** Adds a node agent's report. `nodeMillis` is the node's total CPU usage. */
   observe(node: string, pods: readonly PodUsage[], nodeMillis = 0): void {
+    this.#sampler.maybeRead(
+      { node, pods, nodeMillis },
+      this.#options.clock.monotonicMs(),
+      (reading) => this.#read(node, pods, reading),
+    );
+  }
+
+  #read(node: string, pods: readonly PodUsage[], reading: Reading): ReadonlyMap<string, Ceiling> {
     const { world, clock } = this.#options;
     this.#sinceMs ??= clock.nowMs();
     const usage = new Map(pods.map((pod) => [pod.uid, pod]));
-    const isFull = this.#isFull(node, pods, nodeMillis);
+    const ceilings = new Map<string, Ceiling>();
     const seen = new Map<string, Subject>();
     for (const pod of world.pods.byIndex('node', node)) {
       if (!isCreatedByMezzo(pod)) continue;
@@ -139,15 +161,17 @@ export class SizingBook {
       // Revocable tasks request no resources that could be freed for other tasks.
       if (task.jobKey === undefined || task.tier === 'revocable') continue;
       const subject = this.#subjectOf(task.jobKey);
+      const { uid = '' } = pod.metadata;
       if (subject === undefined) continue;
       const entry = this.#entryOf(subject);
-      const used = usage.get(pod.metadata.uid ?? '');
+      const used = usage.get(uid);
       if (used !== undefined) this.#passTime(entry, subject, task);
       seen.set(subject.key, subject);
-      this.#take(entry, subject, task, used && { ...used, isFull });
+      ceilings.set(uid, this.#take(entry, subject, task, used && { used, reading }));
     }
     const nowMs = clock.monotonicMs();
     for (const subject of seen.values()) this.#maybeReport(subject, nowMs);
+    return ceilings;
   }
 
   /**
@@ -248,7 +272,8 @@ export class SizingBook {
     const nowMs = this.#options.clock.monotonicMs();
     const gapMs =
       entry.seenMs === undefined ? this.#gapBefore(entry, subject, task) : nowMs - entry.seenMs;
-    const passedMs = subject.kind === 'CronJob' ? gapMs : Math.min(gapMs, MAX_GAP_MS);
+    const passedMs =
+      subject.kind === 'CronJob' ? gapMs : Math.min(gapMs, MAX_GAP_MS + this.#sampleMs);
     entry.seenMs = nowMs;
     entry.measuredMs += passedMs;
     entry.history = withTime(entry.history, passedMs, this.#periodMs);
@@ -267,36 +292,33 @@ export class SizingBook {
     return Math.max(0, nowMs - lastMs);
   }
 
+  /** Records one instance, and returns the usage up to which it need not be recorded again. */
   #take(
     entry: Entry,
     { kind, object }: Subject,
     task: TaskView,
-    used: (PodUsage & { readonly isFull: boolean }) | undefined,
-  ): void {
+    measured: { readonly used: PodUsage; readonly reading: Reading } | undefined,
+  ): Ceiling {
     const nowMs = this.#options.clock.nowMs();
     const killed = killedAtBytes(task.pod, nowMs - this.#periodMs);
-    if (used === undefined && killed === undefined) return;
+    if (measured === undefined && killed === undefined) return ALWAYS_READ;
     const isCurrent =
       kind === 'CronJob' || task.templateHash === (object as ServiceJobObject).status?.templateHash;
     if (isCurrent) entry.history = withRequest(entry.history, task.resources);
-    const startedMs = task.startedAtMs ?? nowMs;
+    // A run may be shorter than the time between two samples.
+    const isRun = kind === 'CronJob';
+    const isSteady = isRun || nowMs - (task.startedAtMs ?? nowMs) >= this.#startMs;
     entry.history = withUse(
       entry.history,
       {
-        used: used && needOf(task.pod, task.resources, used),
+        used: measured && needOf(task, measured.used, measured.reading.isFull),
         killedAtBytes: killed,
-        isSteady: kind === 'CronJob' || nowMs - startedMs >= this.#startMs,
+        isSteady,
+        isSample: isRun || measured?.reading.isSample === true,
       },
       { nowMs, periodMs: this.#periodMs },
     );
-  }
-
-  /** On a node without idle CPU, every Pod may be throttled. */
-  #isFull(name: string, pods: readonly PodUsage[], nodeMillis: number): boolean {
-    const node = this.#options.world.nodes.get({ name });
-    const cpus = node === undefined ? 0 : (nodeCapacity(node)['cpus'] ?? 0);
-    const ofPods = pods.reduce((sum, pod) => sum + pod.cpuMillis, 0);
-    return cpus > 0 && Math.max(nodeMillis, ofPods) >= 0.95 * cpus;
+    return isRun || !isSteady ? ALWAYS_READ : ceilingOf(task, entry.history.peaks[0]?.used ?? {});
   }
 
   /**
@@ -333,16 +355,6 @@ export class SizingBook {
   }
 }
 
-/** Estimates the resources that a Pod needs. A throttled Pod may have needed its whole request. */
-function needOf(
-  pod: Pod,
-  requested: Resources,
-  { cpuMillis, memoryBytes, isFull }: PodUsage & { readonly isFull: boolean },
-): Resources {
-  const asked = isFull || mayBeThrottled(pod, cpuMillis) ? (requested['cpus'] ?? 0) : 0;
-  return { cpus: Math.max(cpuMillis, asked), mem: memoryBytes };
-}
-
 function suggestionOf(entry: Entry): Suggestion | undefined {
   const { peaks, starts, requested } = entry.history;
   const from = [peaks, starts, requested];
@@ -364,5 +376,3 @@ function isTooLow({ history, reportedPeak, reported }: Entry): boolean {
     (used[name] ?? 0) > EARLY_REPORT_FACTOR * (reportedPeak.used[name] ?? 0);
   return isAbove('cpus') || isAbove('mem');
 }
-
-const fractionOf = (key: string): number => Number.parseInt(shortHash(key, 4), 36) / 36 ** 4;

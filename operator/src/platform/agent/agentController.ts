@@ -18,7 +18,7 @@ import {
   revocableTarget,
   type SilentReason,
 } from '../../capacity/agents.ts';
-import { isCapacityChange } from '../../capacity/changes.ts';
+import { isCapacityChange, isNodeChange } from '../../capacity/changes.ts';
 import { hardwareLabels } from '../../capacity/hardwareLabels.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
 import { countSums } from '../../capacity/sums.ts';
@@ -72,7 +72,7 @@ export function createAgentController(options: AgentControllerOptions): Controll
   return {
     name: 'agent',
     watches: [
-      watch(nodes, ownKey),
+      watch(nodes, (event) => (isNodeChange(event) ? ownKey(event) : [])),
       watch(agents, (event) => (isCapacityChange(event) ? ownKey(event) : [])),
       watch(options.suspectChanges, (agent) => [agent]),
     ],
@@ -88,7 +88,12 @@ export function createAgentController(options: AgentControllerOptions): Controll
       if (options.world.agents.isUnreadable({ name }))
         return await reconcileNodeOnly(options, node);
       const agent = options.world.agents.get({ name }) ?? (await ensureAgent(options.kube, node));
-      await publishRevocable(options.kube, node, revocableOf(options, node, agent));
+      const granted = countSums(options.figuresOf(node).ledger.tasks, []).revocable;
+      await publishRevocable(
+        options.kube,
+        node,
+        revocableOf({ node, agent, granted }, options.clock.nowMs()),
+      );
       await labelNode(options, node, agent);
       await maybeDeclareLost(options, node);
       await writeStatus<AgentObject>(
@@ -179,7 +184,7 @@ function agentStatus(
     foreign: formatResources(ledger.foreign.get(id) ?? NO_RESOURCES),
     allocated: formatResources(allocated),
     offered: formatResources(offered),
-    revocablePublished: formatResources(revocableOf(options, node, agent)),
+    revocablePublished: formatResources(revocableOf({ node, agent, granted: borrowed }, nowMs)),
     tasks,
     conditions:
       agent.spec?.mode === 'Dedicated'
@@ -273,12 +278,10 @@ function readyCondition(fault: string | undefined): ConditionValue {
  * that amount were below the granted amount, the kubelet would fail the newest Pods.
  */
 function revocableOf(
-  { clock, figuresOf }: AgentControllerOptions,
-  node: Node,
-  agent: AgentObject,
+  { node, agent, granted }: { node: Node; agent: AgentObject; granted: Resources },
+  nowMs: number,
 ): Resources {
-  const { cpuMillis, memoryBytes } = revocableTarget(node, agent, clock.nowMs());
-  const granted = countSums(figuresOf(node).ledger.tasks, []).revocable;
+  const { cpuMillis, memoryBytes } = revocableTarget(node, agent, nowMs);
   return max(resources({ cpus: cpuMillis, mem: memoryBytes }), granted);
 }
 

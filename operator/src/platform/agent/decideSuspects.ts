@@ -31,7 +31,7 @@ export interface Suspicion {
  * passed.
  */
 const MISSED_REPORTS = 4;
-const MIN_SILENCE_MS = 20_000;
+export const MIN_SILENCE_MS = 20_000;
 /**
  * Maximum time for which an agent is suspect. Kubernetes marks a dead node NotReady within 40 to 50
  * s. If the node is still ready after this time, only its node agent is down: the condition becomes

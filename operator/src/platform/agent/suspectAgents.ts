@@ -2,7 +2,7 @@ import { type CancelTimer, type Clock, repeat } from '../../../../common/ports/c
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { Channel } from '../../runtime/controller.ts';
 import type { World } from '../../runtime/world.ts';
-import { decideSuspects } from './decideSuspects.ts';
+import { decideSuspects, MIN_SILENCE_MS } from './decideSuspects.ts';
 
 export interface SuspectAgentsOptions {
   readonly world: Pick<World, 'nodes'>;
@@ -12,8 +12,9 @@ export interface SuspectAgentsOptions {
 }
 
 interface Reports {
-  readonly lastMs: number;
-  readonly intervalMs: number | undefined;
+  readonly agent: string;
+  lastMs: number;
+  intervalMs: number | undefined;
 }
 
 const CHECK_MS = 1_000;
@@ -32,10 +33,15 @@ export class SuspectAgents {
   readonly #reports = new Map<string, Reports>();
   #suspects: ReadonlySet<string> = new Set();
   #outageMs = Number.NEGATIVE_INFINITY;
+  /** No agent can be overdue before this time. */
+  #calmUntilMs = Number.NEGATIVE_INFINITY;
   #stopChecks: CancelTimer | undefined;
 
   constructor(options: SuspectAgentsOptions) {
     this.#options = options;
+    options.world.nodes.subscribeToChanges(({ kind, object }) => {
+      if (kind === 'deleted') this.#reports.delete(object.metadata.name);
+    });
   }
 
   /** The agents that get no new tasks now. */
@@ -46,25 +52,30 @@ export class SuspectAgents {
   /** Records that a node agent has reported. */
   heard(agent: string): void {
     const { clock, world } = this.#options;
-    if (world.nodes.get({ name: agent }) === undefined) return;
     const lastMs = clock.monotonicMs();
-    const before = this.#reports.get(agent);
-    this.#reports.set(agent, { lastMs, intervalMs: before && lastMs - before.lastMs });
+    const known = this.#reports.get(agent);
+    if (known !== undefined) {
+      known.intervalMs = lastMs - known.lastMs;
+      known.lastMs = lastMs;
+    } else if (world.nodes.get({ name: agent }) === undefined) return;
+    else this.#reports.set(agent, { agent, lastMs, intervalMs: undefined });
     this.#stopChecks ??= repeat(clock, CHECK_MS, () => this.#check());
     if (this.#suspects.has(agent)) this.#check();
   }
 
   #check(): void {
-    const { clock, signal, world } = this.#options;
-    for (const agent of this.#reports.keys())
-      if (world.nodes.get({ name: agent }) === undefined) this.#reports.delete(agent);
+    const { clock, signal } = this.#options;
     if (this.#reports.size === 0 || signal.aborted) {
       this.#stopChecks?.();
       this.#stopChecks = undefined;
     }
     const nowMs = clock.monotonicMs();
+    if (nowMs < this.#calmUntilMs) return;
+    const reports = [...this.#reports.values()];
+    const oldestMs = reports.reduce((least, { lastMs }) => Math.min(least, lastMs), nowMs);
+    this.#calmUntilMs = oldestMs + MIN_SILENCE_MS;
     const { suspects, isOutage } = decideSuspects({
-      heard: [...this.#reports].map(([agent, { lastMs, intervalMs }]) => {
+      heard: reports.map(({ agent, lastMs, intervalMs }) => {
         return { agent, silentMs: nowMs - lastMs, intervalMs };
       }),
       sinceOutageMs: nowMs - this.#outageMs,

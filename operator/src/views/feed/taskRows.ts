@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { ObjectKey } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -59,7 +60,7 @@ export class TaskRows {
 
   #measure(task: TaskView): void {
     const used = this.#options.usage.usedBy(task.pod.metadata.uid ?? '');
-    if (used === this.#used.get(task)) return;
+    if (equalJson(used, this.#used.get(task))) return;
     this.#add(task, -1);
     this.#used.set(task, used);
     this.#add(task, 1);

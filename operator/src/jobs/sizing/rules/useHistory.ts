@@ -57,12 +57,14 @@ export interface InstanceUse {
   readonly killedAtBytes?: number | undefined;
   /** True if the instance started long enough ago for its usage to be typical. */
   readonly isSteady: boolean;
+  /** False if the measurement counts only towards peaks, not typical usage. Default: true. */
+  readonly isSample?: boolean;
 }
 
 /** The history with one more measurement. */
 export function withUse(
   history: UseHistory,
-  { used, killedAtBytes = 0, isSteady }: InstanceUse,
+  { used, killedAtBytes = 0, isSteady, isSample = true }: InstanceUse,
   { nowMs, periodMs }: { readonly nowMs: number; readonly periodMs: number },
 ): UseHistory {
   const [newest = NO_PEAK, ...older] = history.peaks;
@@ -70,6 +72,7 @@ export function withUse(
   const peaks = peak === newest ? history.peaks : [peak, ...older];
   if (used === undefined) return { ...history, peaks };
   if (!isSteady) return { ...history, peaks, starts: withStart(history.starts, used) };
+  if (!isSample && history.cpus.weights.length > 0) return { ...history, peaks };
   return {
     ...history,
     peaks,

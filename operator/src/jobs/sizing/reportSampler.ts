@@ -1,0 +1,130 @@
+import { shortHash } from '../../../../common/model/hash.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import type { PodUsage } from '../../capacity/usage.ts';
+import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+
+/** The usage of one Pod up to which a report cannot raise a peak of the Pod's job. */
+export interface Ceiling {
+  readonly cpuMillis: number;
+  readonly memoryBytes: number;
+}
+
+/** For a Pod that must be read in every report. */
+export const ALWAYS_READ: Ceiling = { cpuMillis: -1, memoryBytes: -1 };
+const NEVER_READ: Ceiling = {
+  cpuMillis: Number.POSITIVE_INFINITY,
+  memoryBytes: Number.POSITIVE_INFINITY,
+};
+
+export interface UsageReport {
+  readonly node: string;
+  readonly pods: readonly PodUsage[];
+  /** The node's total CPU usage. */
+  readonly nodeMillis: number;
+}
+
+export interface Reading {
+  /** True if the report counts towards typical usage; false if it is read only for its peaks. */
+  readonly isSample: boolean;
+  /** True if the node has no idle CPU, so that every Pod may be throttled. */
+  readonly isFull: boolean;
+}
+
+/** Records a report, and returns the ceilings by uid. A Pod without a ceiling is not measured. */
+type Reader = (reading: Reading) => ReadonlyMap<string, Ceiling>;
+
+/** What is known of the last report of a node that was read. */
+interface LastRead {
+  readonly nextSampleMs: number;
+  /** The node's CPU usage from which it counts as full. */
+  readonly fullMillis: number;
+  readonly wasFull: boolean;
+  /** The reported Pods; undefined after a change of the node or of one of its Pods. */
+  uids: readonly string[] | undefined;
+  /** CPU and memory for each uid. A flat array of numbers is the fastest to compare. */
+  readonly ceilings: readonly number[];
+}
+
+/** Above this share of its CPU, a node counts as full. */
+const FULL_THRESHOLD = 0.95;
+
+/** A number from 0 to 1 that spreads keys evenly over an interval. */
+export const fractionOf = (key: string): number => Number.parseInt(shortHash(key, 4), 36) / 36 ** 4;
+
+/**
+ * Selects the reports that sizing must read: one sample per node and interval, and every report
+ * that may raise a peak. A large cluster sends a thousand reports a second, and few of them differ
+ * enough from the previous report to matter.
+ * Does not: ever unsubscribe; it lives as long as the caches.
+ */
+export class ReportSampler {
+  readonly #nodes: World['nodes'];
+  readonly #intervalMs: number;
+  /** By node, only for nodes that exist. */
+  readonly #last = new Map<string, LastRead>();
+
+  constructor({ pods, nodes }: Pick<World, 'pods' | 'nodes'>, intervalMs: number) {
+    this.#nodes = nodes;
+    this.#intervalMs = intervalMs;
+    const readNextOn = (pod: Pod): void => this.#readNext(agentOfPod(pod) ?? '');
+    pods.subscribeToChanges(({ object }) => readNextOn(object));
+    nodes.subscribeToChanges(({ kind, object }) => {
+      if (kind === 'deleted') this.#last.delete(object.metadata.name);
+      else this.#readNext(object.metadata.name);
+    });
+  }
+
+  /** Calls `read` unless the report can be skipped. `nowMs` is monotonic. */
+  maybeRead(report: UsageReport, nowMs: number, read: Reader): void {
+    const last = this.#last.get(report.node);
+    const isSample = last === undefined || nowMs >= last.nextSampleMs;
+    if (!isSample && isBelowCeilings(report, last)) return;
+    const node = this.#nodes.get({ name: report.node });
+    const cpus = node === undefined ? 0 : (nodeCapacity(node)['cpus'] ?? 0);
+    const fullMillis = cpus > 0 ? FULL_THRESHOLD * cpus : Number.POSITIVE_INFINITY;
+    const isFull = busyMillis(report) >= fullMillis;
+    const byUid = read({ isSample, isFull });
+    if (node === undefined) return;
+    const uids = report.pods.map(({ uid }) => uid);
+    const ceilings: number[] = [];
+    for (const uid of uids) {
+      const { cpuMillis, memoryBytes } = byUid.get(uid) ?? NEVER_READ;
+      ceilings.push(cpuMillis, memoryBytes);
+    }
+    const nextSampleMs = isSample ? this.#sampleAfter(report.node, nowMs) : last.nextSampleMs;
+    this.#last.set(report.node, { nextSampleMs, fullMillis, wasFull: isFull, uids, ceilings });
+  }
+
+  /** Staggered, so that nodes are not all sampled at the same time. */
+  #sampleAfter(node: string, nowMs: number): number {
+    const sinceMs = (nowMs + fractionOf(node) * this.#intervalMs) % this.#intervalMs;
+    return nowMs - sinceMs + this.#intervalMs;
+  }
+
+  #readNext(node: string): void {
+    const last = this.#last.get(node);
+    if (last !== undefined) last.uids = undefined;
+  }
+}
+
+const busyMillis = ({ pods, nodeMillis }: UsageReport): number =>
+  Math.max(
+    nodeMillis,
+    pods.reduce((sum, pod) => sum + pod.cpuMillis, 0),
+  );
+
+function isBelowCeilings(report: UsageReport, last: LastRead): boolean {
+  const { uids, ceilings, wasFull, fullMillis } = last;
+  return (
+    uids?.length === report.pods.length &&
+    report.pods.every(
+      ({ uid, cpuMillis, memoryBytes }, at) =>
+        uid === uids[at] &&
+        cpuMillis <= (ceilings[2 * at] ?? 0) &&
+        memoryBytes <= (ceilings[2 * at + 1] ?? 0),
+    ) &&
+    (wasFull || busyMillis(report) < fullMillis)
+  );
+}
