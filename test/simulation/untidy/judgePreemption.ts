@@ -52,6 +52,8 @@ export function judgeDecision(decision: Decision, all: readonly Decision[]): rea
       (status.preemptions ?? []).filter(isOpen).map((open) => ({ job: name, record: open })),
     )
     .filter((plan) => ![decision, ...peers].some((other) => other.record.id === plan.record.id));
+  // The instances of one job are decided together; jobs are decided one after another.
+  const siblings = peers.filter((peer) => peer.job === job.name);
   let first: Fault | undefined;
   for (const before of subsets(peers).toReversed()) {
     const plans = [...earlier, ...before];
@@ -59,8 +61,10 @@ export function judgeDecision(decision: Decision, all: readonly Decision[]): rea
     const states = illegal ? [] : withRivals(afterPlans(cluster, plans), job, MAX_RIVALS);
     first ??= illegal;
     for (const state of states) {
-      const fault = wrongVictims(state, job, record);
-      if (fault === undefined) return judgeTogether(decision, job, [...earlier, ...peers]);
+      const fault =
+        wrongVictims(state, job, record) ??
+        needlessVictim(decision, job, [...new Set([...plans, ...siblings])]);
+      if (fault === undefined) return [];
       first ??= fault;
     }
   }
@@ -71,10 +75,10 @@ export function judgeDecision(decision: Decision, all: readonly Decision[]): rea
  * Judges the open preemptions of one job together: a victim is needless if as many instances fit
  * without its end, because the victim of a later instance frees room for both.
  */
-function judgeTogether(decision: Decision, job: Job, others: readonly Plan[]): readonly Finding[] {
+function needlessVictim(decision: Decision, job: Job, others: readonly Plan[]): Fault | undefined {
   const { cluster, record } = decision;
   const own = others.filter((plan) => plan.job === job.name);
-  if (own.length === 0) return [];
+  if (own.length === 0) return undefined;
   const doomed = [decision, ...own].flatMap((plan) => victimsIn(cluster, plan.record));
   const settled = afterPlans(
     cluster,
@@ -86,9 +90,9 @@ function judgeTogether(decision: Decision, job: Job, others: readonly Plan[]): r
       (state) => placeable(state, job) >= placeable(without(state, [spared]), job),
     );
   });
-  if (needless === undefined) return [];
+  if (needless === undefined) return undefined;
   const detail = `as many instances fit beside ${needless.name} once the job's other victims have ended`;
-  return [findingAbout(decision, 'the victims of other instances would have sufficed', detail)];
+  return ['the victims of other instances would have sufficed', detail];
 }
 
 /** Returns the maximum number of waiting instances that fit into free room together. */
