@@ -21,7 +21,7 @@ import {
 import { isCapacityChange, isNodeChange } from '../../capacity/changes.ts';
 import { hardwareLabels } from '../../capacity/hardwareLabels.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
-import { countSums } from '../../capacity/sums.ts';
+import { countSums, type Sums } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { type Controller, ownKey, type Source, watch } from '../../runtime/controller.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
@@ -88,19 +88,24 @@ export function createAgentController(options: AgentControllerOptions): Controll
       if (options.world.agents.isUnreadable({ name }))
         return await reconcileNodeOnly(options, node);
       const agent = options.world.agents.get({ name }) ?? (await ensureAgent(options.kube, node));
-      const granted = countSums(options.figuresOf(node).ledger.tasks, []).revocable;
-      await publishRevocable(
-        options.kube,
-        node,
-        revocableOf({ node, agent, granted }, options.clock.nowMs()),
-      );
-      await labelNode(options, node, agent);
       await maybeDeclareLost(options, node);
+      const figures = options.figuresOf(node);
+      const sums = countSums(figures.ledger.tasks, figures.offers);
+      const revocable = revocableOf(
+        { node, agent, granted: sums.revocable },
+        options.clock.nowMs(),
+      );
+      await publishRevocable(options.kube, node, revocable);
+      await labelNode(options, node, agent);
       await writeStatus<AgentObject>(
         options.kube,
         AGENTS,
         agent,
-        agentStatus(options, node, agent, silence(options, agent, leadsSinceMs)),
+        agentStatus(
+          options,
+          { node, agent, figures, sums, revocable },
+          silence(options, agent, leadsSinceMs),
+        ),
       );
       return { kind: 'requeueAfter', delayMs: refreshMs(options, node) };
     },
@@ -158,20 +163,28 @@ async function ensureAgent(kube: KubeApi, node: Node): Promise<AgentObject> {
   }
 }
 
+interface Observed {
+  readonly node: Node;
+  readonly agent: AgentObject;
+  readonly figures: AgentFigures;
+  readonly sums: Sums;
+  /** The revocable capacity that the node publishes. */
+  readonly revocable: Resources;
+}
+
 function agentStatus(
   options: AgentControllerOptions,
-  node: Node,
-  agent: AgentObject,
+  { node, agent, figures, sums, revocable }: Observed,
   silent: string | undefined,
 ): NonNullable<AgentObject['status']> {
   const id = agentId(node.metadata.name);
-  const { agent: known, ledger, offers } = options.figuresOf(node);
+  const { agent: known, ledger } = figures;
   const generation = agent.metadata.generation ?? 0;
   const nowMs = options.clock.nowMs();
   const nowIso = isoTime(nowMs);
   const fault = nodeFault(node, agent) ?? known.unschedulableReason;
   const ready = readyCondition(fault ?? silent);
-  const { tasks, allocated, offered, revocable: borrowed } = countSums(ledger.tasks, offers);
+  const { tasks, allocated, offered, revocable: borrowed } = sums;
   const lending = lendingCondition({ node, agent, borrowed, nowMs });
   const conditions = [ready, lending].reduce(
     (before, next) => withCondition(before, next, generation, nowIso),
@@ -184,7 +197,7 @@ function agentStatus(
     foreign: formatResources(ledger.foreign.get(id) ?? NO_RESOURCES),
     allocated: formatResources(allocated),
     offered: formatResources(offered),
-    revocablePublished: formatResources(revocableOf({ node, agent, granted: borrowed }, nowMs)),
+    revocablePublished: formatResources(revocable),
     tasks,
     conditions:
       agent.spec?.mode === 'Dedicated'
