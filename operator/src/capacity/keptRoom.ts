@@ -13,6 +13,7 @@ import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import type { RoleConsumption } from '../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
+import { filterOnce } from '../runtime/filterOnce.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { roleTableOf } from './roleTable.ts';
@@ -42,7 +43,7 @@ export function keptForUpdates(world: KeptRoomSources): readonly KeptRoom[] {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   const bound = new Set(specs.filter(hasQuota).map((spec): string => spec.path));
   if (bound.size === 0) return [];
-  return world.serviceJobs.list().flatMap((job) => {
+  return updatingAmong(world.serviceJobs.list()).flatMap((job) => {
     const held = heldBefore(job);
     if (held === undefined || !pathAndAncestors(job.spec.role).some((path) => bound.has(path)))
       return [];
@@ -65,6 +66,8 @@ export function keptForUpdates(world: KeptRoomSources): readonly KeptRoom[] {
         ];
   });
 }
+
+const updatingAmong = filterOnce((job: ServiceJobObject) => heldBefore(job) !== undefined);
 
 const hasQuota = ({ limits, guarantees }: RoleSpec): boolean =>
   Object.keys(limits).length > 0 || !isEmpty(guarantees);

@@ -5,6 +5,7 @@ import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
+import { filterOnce } from '../../runtime/filterOnce.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
 import { isOpen } from '../../scheduler/preemption/records.ts';
@@ -28,6 +29,10 @@ const KINDS = {
   ServiceJob: { cache: 'serviceJobs', ref: SERVICE_JOBS },
   AdhocJob: { cache: 'adhocJobs', ref: ADHOC_JOBS },
 } as const satisfies Record<JobKind, object>;
+
+const preemptingAmong = filterOnce(
+  ({ status }: JobObject) => status?.preemptions?.some(isOpen) === true,
+);
 
 const JOB_KINDS = Object.keys(KINDS) as readonly JobKind[];
 const isJobKind = (kind: string): kind is JobKind => Object.hasOwn(KINDS, kind);
@@ -72,9 +77,7 @@ export class JobWorkloads implements Workloads {
   preempting(): readonly Workload[] {
     return JOB_KINDS.flatMap((kind) => {
       const jobs: readonly JobObject[] = this.#options.world[KINDS[kind].cache].list();
-      return jobs
-        .filter(({ status }) => status?.preemptions?.some(isOpen) === true)
-        .map((job) => this.#workloadOf(kind, job));
+      return preemptingAmong(jobs).map((job) => this.#workloadOf(kind, job));
     });
   }
 

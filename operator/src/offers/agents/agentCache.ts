@@ -200,12 +200,13 @@ export class AgentCache {
   }
 
   /**
-   * Computes a node's capacity and allocations from the current objects, bypassing its cached
-   * record.
+   * Computes a node's capacity and allocations from the current objects. Its Pods are read only if
+   * they may have changed since its record was made.
    */
   figures(node: Node): { readonly agent: AllocatorAgent; readonly ledger: Ledger } {
     const id = agentId(node.metadata.name);
-    const ledger = this.#ledgerOn(id);
+    const known = this.#invalid.has(id) ? undefined : this.#records.get(id);
+    const ledger = known?.ledger ?? this.#ledgerOn(id);
     return { agent: this.#agentOf(id, node, ledger, this.#suspectsNow()), ledger };
   }
 
