@@ -299,6 +299,10 @@ export const PreemptionRecord = z.object({
       kube({ description: 'Pods that are evicted. They may be on other agents.', list: 'atomic' }),
     ),
   resources: ResourceAmounts.describe('Capacity that is freed and held.'),
+  quotaRole: text(
+    253,
+    'Set if the victims free quota. Until the instance is placed, no task that it could preempt starts in this role or below.',
+  ).optional(),
   graceDeadline: time('When the grace period ends of the last task that the instance waits for.'),
   startedAt: time('When the preemption was decided.'),
   finishedAt: time('When the preemption was completed or abandoned.').optional(),

@@ -1,5 +1,5 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import { amountOf, type Resources } from '../../../common/model/resources.ts';
+import { amountOf, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { chargeReservations } from './chargeReservations.ts';
 import { RoleSums } from './roleSums.ts';
@@ -112,3 +112,7 @@ export function limitExcesses(
  * once.
  */
 const specsByPath = new WeakMap<readonly RoleSpec[], ReadonlyMap<string, RoleSpec>>();
+
+/** Whether a role has a limit, a tier limit or a guarantee. */
+export const hasQuota = ({ limits, guarantees, tierLimits }: RoleSpec): boolean =>
+  Object.keys(limits).length > 0 || !isEmpty(guarantees) || tierLimits !== undefined;

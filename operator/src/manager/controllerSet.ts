@@ -269,6 +269,7 @@ function platformControllers(
       kube,
       clock,
       ledger: () => allocation.snapshot().ledger,
+      holds: () => allocation.snapshot().snapshot.allocations.filter(({ kind }) => kind === 'hold'),
       inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
       suspects: () => suspects.list(),
     }),

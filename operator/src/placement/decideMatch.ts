@@ -1,10 +1,12 @@
 import type { AgentId, OfferId, RolePath } from '../../../common/model/ids.ts';
-import { type PendingTask, TIER_RANK } from '../../../common/model/job.ts';
+import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
 import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
 import type { Host } from './fitChecks.ts';
 import { JobPlaces } from './jobPlaces.ts';
+import { ruleFor } from './preemption/rules.ts';
 import { CHECKS_AFTER_OFFER, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
 import { servedHolds } from './servedHolds.ts';
 import { Simulation, type SimulationInput } from './simulation.ts';
@@ -57,10 +59,12 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   const placements: Placement[] = [];
   let places: JobPlaces<(typeof hosts)[number]> | undefined;
   const nominations = nominationsOf(input);
+  const guards = input.holds.filter(({ guard }) => guard !== undefined);
   for (const [{ group }, agent] of nominations) simulation.nominate(group, agent, 1);
   for (const task of new Set([...served.values(), ...input.pending.toSorted(byUrgency)])) {
     if (placements.length === input.most) break;
     if (quotaVeto(simulation.quota, task.group, CHECKS_AFTER_OFFER) !== undefined) continue;
+    if (!nominations.has(task) && guards.some((hold) => isGuarded(hold, task.group))) continue;
     // Tasks of one group are adjacent and share the ranking of the offers.
     if (places?.group !== task.group) places = new JobPlaces(simulation, task.group, input.holds);
     const nominated = nominations.get(task);
@@ -72,6 +76,14 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   }
   return placements;
 }
+
+const isGuarded = (
+  { role, tier = 'preemptible', guard }: CapacityHold,
+  group: TaskGroup,
+): boolean =>
+  guard !== undefined &&
+  isWithin(group.role, guard.role) &&
+  ruleFor({ role, tier, priority: guard.priority }, group) !== undefined;
 
 /**
  * Returns the agent on which room is held for each pending task. No other task may take the host

@@ -92,7 +92,7 @@ export function decidePendingReport(
       .filter((sentence) => sentence !== undefined)
       .join('; ')
       .slice(0, MAX_SUMMARY),
-    heldBack: rowsOf(verdicts)
+    heldBack: rowsOf(verdicts, ({ veto, check }) => `${veto} ${check}`)
       .slice(0, 16)
       .map(({ nearest: { veto, check, host, lacks }, agents }) => ({
         // Names of extended resources may be longer than the field.
@@ -153,10 +153,10 @@ const OUTSIDE_RESERVATION: Verdict['sentence'] = [
 ];
 
 /** Groups the verdicts by veto. The result is sorted with the most frequent veto first. */
-function rowsOf(verdicts: readonly Verdict[]): readonly Row[] {
+function rowsOf(verdicts: readonly Verdict[], keyOf = ({ veto }: Verdict) => veto): readonly Row[] {
   const distanceOf = ({ lacks = {} }: Verdict): number =>
     amountOf(lacks, 'cpus') + amountOf(lacks, 'mem') / 2 ** 20;
-  return Array.from(Map.groupBy(verdicts, ({ veto }) => veto).values(), (same) => ({
+  return Array.from(Map.groupBy(verdicts, keyOf).values(), (same) => ({
     agents: same.length,
     nearest: same.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best)),
   })).toSorted(

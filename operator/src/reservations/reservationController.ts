@@ -10,6 +10,7 @@ import {
   gpuConflictMessage,
   hasGpuConflict,
 } from '../../../common/schema/quantity.ts';
+import type { Allocation } from '../allocator/types.ts';
 import { attributesOf, isNodeReady, nodeCapacity, nodeFault } from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
 import type { Ledger } from '../capacity/ledger.ts';
@@ -33,6 +34,8 @@ export interface ReservationOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly ledger: () => Ledger;
+  /** The room that is held for preemptors and successors. No reservation is bound to it. */
+  readonly holds?: () => readonly Pick<Allocation, 'agent' | 'resources'>[];
   /** Returns the agents on which maintenance windows block new tasks. */
   readonly inMaintenance: () => ReadonlySet<string>;
   /** Returns the agents whose nodes may be down. */
@@ -127,6 +130,7 @@ function bindAgents(options: ReservationOptions, ledger: Ledger): readonly BindA
   const [maintained, suspects] = [options.inMaintenance(), options.suspects()];
   const present = [ledger.tasks, ...ledger.lost.values()].flat();
   const tasksOf = Map.groupBy(present, (task): string => task.agent);
+  const holdsOn = Map.groupBy(options.holds?.() ?? [], (hold): string => hold.agent);
   const foreignOf: ReadonlyMap<string, Resources> = ledger.foreign;
   return world.nodes.list().map((node) => {
     const { name } = node.metadata;
@@ -144,6 +148,7 @@ function bindAgents(options: ReservationOptions, ledger: Ledger): readonly BindA
       total: nodeCapacity(node),
       taken: sumOf([
         foreignOf.get(name) ?? {},
+        ...(holdsOn.get(name) ?? []).map((hold) => hold.resources),
         // Only the part of a task's resources that is not charged to reservations counts as
         // unreserved usage.
         ...tasks.map((task) => subtract(task.resources, task.reserved)),

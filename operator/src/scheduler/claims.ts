@@ -23,7 +23,12 @@ export const holdsOf = (
 ): readonly CapacityHold[] =>
   claims.map(({ hold, victims }) => {
     const here = victims.filter(({ agent }) => agent === hold.agent);
-    const used = sumOf(here.map(({ resources }) => resources));
+    // What a victim of another role has from a reservation may never come to this one.
+    const used = sumOf(
+      here.map(({ role, resources, reserved }) =>
+        role === hold.role ? resources : subtract(resources, reserved),
+      ),
+    );
     const isPremature = here.length < victims.length || premature?.has(holdKey(hold)) === true;
     const held = { ...hold, resources: subtract(hold.resources, used), isPremature };
     if (hold.revocable === undefined) return held;

@@ -2,11 +2,13 @@ import { expect, test } from '@jest/globals';
 import { runOne } from '../runOne.ts';
 
 const SEEDS = 200;
+/** Seeds of rare situations: quota, room or a reservation that is taken while victims stop. */
+const RARE = [1284, 1287, 4677, 5187, 5247, 5339, 8034, 8898];
 
 // `npm run sim -- --scenario untidy --seed S` prints the story of a seed that fails.
-test(`the oracles find nothing on ${SEEDS} untidy clusters`, async () => {
+test(`the oracles find nothing on ${SEEDS + RARE.length} untidy clusters`, async () => {
   const failures: string[] = [];
-  for (let seed = 0; seed < SEEDS; seed += 1) {
+  for (const seed of [...Array.from({ length: SEEDS }, (_item, at) => at), ...RARE]) {
     const { violations } = await runOne({
       scenario: 'untidy',
       seed,

@@ -1593,6 +1593,12 @@ spec:
                           description: 'Quantity: 500m, 2, 1Gi.'
                           type: string
                           maxLength: 32
+                      quotaRole:
+                        description: >-
+                          Set if the victims free quota. Until the instance is placed, no task that it could
+                          preempt starts in this role or below.
+                        type: string
+                        maxLength: 253
                       graceDeadline:
                         description: When the grace period ends of the last task that the instance waits for.
                         type: string

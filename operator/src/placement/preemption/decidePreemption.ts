@@ -1,5 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import { comparePaths, isWithin } from '../../../../common/model/rolePaths.ts';
+import { hasQuota } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { countedSentence, type Sentence } from '../fitChecks.ts';
@@ -18,6 +19,8 @@ export interface PreemptionPlan extends Delay {
   /** Victims may be on other agents, if a limit, a guarantee or a Pod rule is in the way. */
   readonly victims: readonly TaskView[];
   readonly rule: PreemptionRule | undefined;
+  /** If the task waits for quota: its role or the highest ancestor that has a quota. */
+  readonly quotaRole: string | undefined;
 }
 
 /** Why there is no plan. */
@@ -99,7 +102,12 @@ function planOf(
   const rescind = [...delay.rescind, ...offersUnderQuota(forecast, group, agent, delay.rescind)];
   forecast.rescind(rescind);
   forecast.place(group, agent);
-  return { ...delay, agent, victims, rule, rescind };
+  const withQuota =
+    forecast.quota?.roles.filter((role) => isWithin(group.role, role.path) && hasQuota(role)) ?? [];
+  const quotaRole = delay.awaitsQuota
+    ? withQuota.map(({ path }) => path).sort(comparePaths)[0]
+    : undefined;
+  return { ...delay, agent, victims, rule, rescind, quotaRole };
 }
 
 /** The number of agents at each obstacle that no victim removes. */

@@ -3,6 +3,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
 import { obstacleOn } from './obstacle.ts';
+import { MAX_VICTIMS } from './searchVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 import { compareDamage } from './victimOrder.ts';
 
@@ -53,6 +54,14 @@ export function spareVictims(
     draft.victims = draft.victims.filter((victim) => victim !== task);
     roomy = withRoom();
   }
+  // A draft that has moved hands each victim to a draft on that victim's agent.
+  for (const draft of drafts)
+    for (const task of draft.victims) {
+      const heir = [draft, ...drafts].find(({ placed }) => placed.agent.id === task.agent) ?? draft;
+      if (heir === draft || heir.victims.length >= MAX_VICTIMS) continue;
+      draft.victims = draft.victims.filter((victim) => victim !== task);
+      heir.victims = [...heir.victims, task];
+    }
 }
 
 /** Lets a task stay if the affected drafts then fit where they are, or on one of the roomy agents. */

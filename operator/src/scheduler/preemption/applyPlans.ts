@@ -98,8 +98,9 @@ async function askServer(
 }
 
 function holdFor({ task: { group, instance }, plan }: PlannedTask): CapacityHold {
-  const { role, tier, jobKey, resources } = group;
-  return { agent: plan.agent.id, role, tier, jobKey, instance, resources };
+  const { role, tier, priority, jobKey, resources } = group;
+  const guard = plan.quotaRole === undefined ? undefined : { role: plan.quotaRole, priority };
+  return { agent: plan.agent.id, role, tier, jobKey, instance, resources, guard };
 }
 
 /** Returns when a task will have ended at the latest, if it is evicted now. */
@@ -159,6 +160,7 @@ function newRecord(
         role,
       })),
     resources: formatResources(task.group.resources),
+    ...(plan.quotaRole && { quotaRole: plan.quotaRole }),
     graceDeadline: isoTime(
       awaited.reduce((latest, other) => Math.max(latest, endOf(other, nowMs)), nowMs),
     ),

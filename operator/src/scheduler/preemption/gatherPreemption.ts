@@ -1,9 +1,9 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
+import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import type { RoleSpec } from '../../allocator/types.ts';
+import { hasQuota } from '../../allocator/quotaCheck.ts';
 import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
 import { podLimitOf } from '../../capacity/podPlaces.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
@@ -157,9 +157,6 @@ function forecastOf(
 /** The job scheduler answers its offers at once, so only those of other frameworks are rescinded. */
 export const rescindableOffers = ({ allocation }: Pick<PreemptionSources, 'allocation'>) =>
   allocation.offers().filter(({ framework }) => framework !== JOBS_FRAMEWORK);
-
-const hasQuota = ({ limits, guarantees, tierLimits }: RoleSpec): boolean =>
-  Object.keys(limits).length > 0 || !isEmpty(guarantees) || tierLimits !== undefined;
 
 function quotaOf(gathered: GatheredSnapshot, world: World, index: TaskIndex): QuotaUse | undefined {
   const { snapshot } = gathered;

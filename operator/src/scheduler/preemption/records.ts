@@ -24,7 +24,7 @@ export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
 
 /** The claims of all open preemptions. They come from stored objects, so they survive a restart. */
 export function claimsOf(world: World, workloads: Workloads): readonly Claim[] {
-  return workloads.preempting().flatMap(({ key, role, tier, records }) =>
+  return workloads.preempting().flatMap(({ key, role, tier, priority, records }) =>
     records.preemptions
       .filter((record) => isOpen(record) && ranOn(world, record) === undefined)
       .map((record) => ({
@@ -35,6 +35,7 @@ export function claimsOf(world: World, workloads: Workloads): readonly Claim[] {
           jobKey: key,
           instance: record.instance,
           resources: parseResources(record.resources),
+          guard: record.quotaRole === undefined ? undefined : { role: record.quotaRole, priority },
         },
         victims: liveVictims(world, record),
       })),
