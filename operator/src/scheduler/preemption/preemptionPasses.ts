@@ -20,12 +20,18 @@ import {
 } from './gatherPreemption.ts';
 import { abandon, MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from './records.ts';
 
-/** How many agents and tasks the decisions of one pass may visit. It bounds the time of a pass. */
-const MAX_VISITS = 100_000;
+/**
+ * The lanes of a pass, in order, with the number of agents and tasks that the decisions of each may
+ * visit. That bounds the time of a pass, and no lane can use up another's turn. `retried` has the
+ * production groups that got no room last time.
+ */
+const LANES = [
+  { lane: 'production', maxVisits: 150_000 },
+  { lane: 'retried', maxVisits: 75_000 },
+  { lane: 'preemptible', maxVisits: 25_000 },
+] as const;
 /** A group that finds room may go on for longer, so that its instances share a grace period. */
 export const MAX_GROUP_VISITS = 500_000;
-/** The part of `MAX_VISITS` after which production work lets the other tiers have their turn. */
-const PRODUCTION_PART = 0.75;
 
 /** The last decision about a group that got no further room. */
 interface Outcome {
@@ -146,24 +152,13 @@ export class PreemptionPasses {
   ): Promise<void> {
     const hasOffers = rescindableOffers(this.#tools).length > 0;
     const unsettled = contenders.filter((contender) => this.#isDue(contender, version, hasOffers));
-    const turns = Object.groupBy(
-      // A group that got no room last time must not delay one that was never refused.
-      decideTurns(unsettled, this.#turns).toSorted(
-        (left, right) => Number(this.#wasRefused(left)) - Number(this.#wasRefused(right)),
-      ),
-      ({ tasks }) => tasks[0].group.tier,
-    );
-    const { production = [], preemptible = [] } = turns;
+    const inLane = Map.groupBy(unsettled, (contender) => this.#laneOf(contender));
     this.#pass += 1;
     let state = gathered;
-    let spent = 0;
-    for (const [inTurn, part] of [
-      [production, PRODUCTION_PART],
-      [preemptible, 1 - PRODUCTION_PART],
-    ] as const) {
-      const maxSpent = spent + part * MAX_VISITS;
-      for (const contender of inTurn) {
-        if (spent >= maxSpent) break;
+    for (const { lane, maxVisits } of LANES) {
+      let spent = 0;
+      for (const contender of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
+        if (spent >= maxVisits) break;
         if (this.#isPaused(contender)) continue;
         const before = state?.forecast.visits ?? 0;
         state ??= this.#gather();
@@ -176,8 +171,9 @@ export class PreemptionPasses {
     }
   }
 
-  #wasRefused({ queues }: Contender): boolean {
-    return this.#outcomes.get(queues.at(-1) ?? '')?.noPlan !== undefined;
+  #laneOf({ queues, tasks }: Contender): (typeof LANES)[number]['lane'] {
+    if (tasks[0].group.tier !== 'production') return 'preemptible';
+    return this.#outcomes.get(queues.at(-1) ?? '')?.noPlan === undefined ? 'production' : 'retried';
   }
 
   #isDue({ queues, tasks }: Contender, now: ClusterVersion, hasOffers: boolean): boolean {
