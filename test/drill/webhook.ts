@@ -38,6 +38,7 @@ class GatedCluster {
   readonly clock = new FakeClock();
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
   readonly creates = new Map<string, number>();
+  readonly dryRuns = new Map<string, number>();
   isShut = false;
 
   constructor() {
@@ -51,8 +52,8 @@ class GatedCluster {
     const create = client.create.bind(client);
     client.create = (ref, object, options) => {
       if (ref.plural !== PODS.plural || !this.isShut) return create(ref, object, options);
-      const name = slotOf(object);
-      this.creates.set(name, (this.creates.get(name) ?? 0) + 1);
+      const [name, counts] = [slotOf(object), options?.dryRun ? this.dryRuns : this.creates];
+      counts.set(name, (counts.get(name) ?? 0) + 1);
       return Promise.reject(kubeError('undecided', 'failed calling webhook "gate.example"'));
     };
     return client;
@@ -108,6 +109,7 @@ async function hourWithoutWebhook(): Promise<readonly Finding[]> {
   await Promise.all([operator.stop(), clock.advance(1_000)]);
   return [
     atMost('creates of one task in the hour', Math.max(...cluster.creates.values()), 60),
+    atMost('dry runs of one job in the hour', Math.max(...cluster.dryRuns.values()), 60),
     atMost('capacity held without a task', longestHeldMs / 1_000, 60, 's'),
     none('running tasks that were touched', lost),
     atMost('until all tasks run again', afterMs / 1_000, 75, 's'),

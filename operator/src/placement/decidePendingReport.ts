@@ -114,7 +114,13 @@ function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): strin
   const isExempt = (host: AgentHost): boolean =>
     !isEmpty(host.reserved ?? {}) &&
     !('summary' in (quotaVeto(quota, requestOn(host, group)) ?? {}));
-  return hosts.some(isExempt) ? undefined : describeLimits(quota, group);
+  if (hosts.some(isExempt)) return undefined;
+  // A limit that a reservation gets around is not named beside one that applies everywhere.
+  const requests = hosts
+    .filter(({ reserved = {} }) => !isEmpty(reserved))
+    .map((host) => requestOn(host, group));
+  const texts = [group, ...requests].map((request) => describeLimits(quota, request));
+  return texts.reduce((shortest, text) => (text.length < shortest.length ? text : shortest));
 }
 
 /** Returns a verdict for each agent that does not take the task. */

@@ -57,6 +57,14 @@ const MOVED: { readonly [effect: string]: string } = {
 /** Sentences for people, which may become clearer. */
 const ALERT_TEXT = /^missing: PrometheusRule .*\.annotations\.(summary|description) = /;
 
+/**
+ * Queries whose results were wrong: they counted unmeasured tasks as idle, or dead nodes as
+ * capacity, or called a role starved whose memory limit is 0. `charts/mezzo/tests-prometheus` holds
+ * the rules to their right results.
+ */
+const CORRECTED_QUERY =
+  /^missing: (ConfigMap|PrometheusRule) \S+\.expr = .*(mezzo_(job_|agent_)?used_(cpu_cores|memory_bytes)\b.*allocated|allocated.*mezzo_(job_)?used_|mezzo_guaranteed_cpu_cores >|mezzo_role_tasks .* == 0)/;
+
 describe.each(RELEASES)('values of %s', (release) => {
   const chart = releasedChart(release);
   let plain: Lines;
@@ -73,7 +81,9 @@ describe.each(RELEASES)('values of %s', (release) => {
       const values = files.map((file) => `--values=${pathOf(file)}`);
       const released = { plain, set: await render(chart, ...values) };
       const today = await render(TODAY, ...values);
-      const lost = lostEffects(released, today).filter((effect) => !ALERT_TEXT.test(effect));
+      const lost = lostEffects(released, today).filter(
+        (effect) => !ALERT_TEXT.test(effect) && !CORRECTED_QUERY.test(effect),
+      );
       expect(lost.filter((effect) => !(effect in MOVED))).toEqual([]);
     },
   );

@@ -1,3 +1,4 @@
+import { parseResources } from '../../../common/schema/quantity.ts';
 import { childrenOf, consumed, freeOn, heldByTier, spareBeside, unmet } from './books.ts';
 import {
   type Agent,
@@ -95,6 +96,17 @@ const AGENT_RULES: readonly Rule[] = [
 const unreservedPart = (cluster: Cluster, job: Job, agent: Agent, name: Resource): number =>
   Math.max(0, (job.amounts[name] ?? 0) - freeOn(cluster, agent, name, job.role).reserved);
 
+/** What the updates of other jobs keep for a rollback. None is kept from a job that outranks them. */
+const keptFrom = ({ jobs, pods }: Cluster, job: Job, role: string, name: Resource): number =>
+  sum(jobs, (other) => {
+    const { held, finishedAt, state } = other.status.update ?? {};
+    const isOver = finishedAt !== undefined || state === 'FAILED' || state === 'ABORTED';
+    if (isOver || other.name === job.name || !isWithin(other.role, role) || outranks(job, other))
+      return 0;
+    const has = sum(pods, (pod) => (pod.task?.job === other.name ? pod.amounts[name] : 0));
+    return Math.max(0, (parseResources(held ?? {})[name] ?? 0) - has);
+  });
+
 const limitFaults: Rule = (cluster, job, agent) =>
   cluster.quotas
     .filter(({ role }) => isWithin(job.role, role))
@@ -103,7 +115,9 @@ const limitFaults: Rule = (cluster, job, agent) =>
         const extra = unreservedPart(cluster, job, agent, name);
         const inTier = heldByTier(cluster, role, job.tier, name) + (job.amounts[name] ?? 0);
         const isOver =
-          extra > 0 && consumed(cluster, role, name) + extra > (limits[name] ?? Infinity);
+          extra > 0 &&
+          consumed(cluster, role, name) + keptFrom(cluster, job, role, name) + extra >
+            (limits[name] ?? Infinity);
         return [
           ...when(isOver, `RoleLimit:${role}`),
           ...when(inTier > (tierLimits[job.tier]?.[name] ?? Infinity), `TierLimit:${role}`),

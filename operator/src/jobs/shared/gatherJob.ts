@@ -21,7 +21,7 @@ import { decideJobFault } from './decideJobFault.ts';
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
-import type { Trial } from './podTrials.ts';
+import { refusalBy, type Trial } from './podTrials.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
 import type { JobFacts, JobTemplate } from './types.ts';
 
@@ -159,9 +159,6 @@ function instancesOf({ spec, status = {} }: JobObject): number {
 
 const boundLater = (template: RevisionSpec, trial: Trial | undefined): ClaimStarts =>
   isLeftToScheduler(template, trial) ? { boundLater: true } : {};
-
-const refusalBy = (trial: Trial | undefined): JobFault | undefined =>
-  trial?.kind === 'refused' ? trial.fault : undefined;
 
 const comingOf = (
   { coming, previousLeaderWritesUntilMs }: LateCreates,

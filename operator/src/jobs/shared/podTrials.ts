@@ -1,3 +1,4 @@
+import { backOffMs } from '../../../../common/model/backOff.ts';
 import type { JobFault, PriorityClasses } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -35,6 +36,15 @@ export function admittedPodOf(trial: Trial | undefined): Pod | undefined {
   return trial?.kind === 'admitted' ? trial.pod : undefined;
 }
 
+/**
+ * Returns why no Pod of the template may be created now. Without any admitted dry run, a job waits
+ * for a missing webhook too: it could not create its Pods, and would not know their size afterwards.
+ */
+export function refusalBy(trial: Trial | undefined): JobFault | undefined {
+  if (trial?.kind !== 'undecided') return trial?.kind === 'refused' ? trial.fault : undefined;
+  return trial.isSizeUnknown && trial.lastAdmitted === undefined ? trial.fault : undefined;
+}
+
 const MAX_TRIALS = 5_000;
 /**
  * How long an admitted dry run is cached. The time can be long: defaults and webhooks rarely
@@ -47,6 +57,8 @@ const ADMITTED_MS = 10 * 60_000;
  */
 const REFUSED_MS = 15_000;
 const UNDECIDED_MS = 30_000;
+/** Delays between dry runs while a webhook or a service account is missing: under 60 in an hour. */
+const UNAVAILABLE = { firstMs: 1_000, longestMs: 68_000 };
 /** How long an admitted Pod stands in for dry runs that get no answer. */
 const LAST_ADMITTED_MS = 24 * 60 * 60_000;
 /** How long a job waits for a dry run if an earlier one was admitted. */
@@ -76,12 +88,15 @@ export class PodTrials {
   readonly #clock: Clock;
   readonly #known: ExpiringCache<Trial>;
   readonly #lastAdmitted: ExpiringCache<Pod>;
+  /** The number of consecutive `PodUnavailable` answers. */
+  readonly #failures: ExpiringCache<number>;
   readonly #running = new Map<string, Promise<Trial>>();
   readonly #priorityClasses: PriorityClasses | undefined;
 
   constructor({ kube, clock, priorityClasses }: PodTrialsOptions) {
     this.#priorityClasses = priorityClasses;
     this.#lastAdmitted = new ExpiringCache(clock, MAX_TRIALS);
+    this.#failures = new ExpiringCache(clock, MAX_TRIALS);
     this.#kube = kube;
     this.#clock = clock;
     this.#known = new ExpiringCache(clock, MAX_TRIALS);
@@ -115,8 +130,20 @@ export class PodTrials {
     if (answer.kind === 'admitted') this.#lastAdmitted.set(shared, answer.pod, LAST_ADMITTED_MS);
     const lastAdmitted = answer.kind === 'undecided' ? this.#lastAdmitted.get(shared) : undefined;
     const trial = lastAdmitted === undefined ? answer : { ...answer, lastAdmitted };
-    this.#known.set(trial.kind === 'admitted' ? shared : own, trial, TTL_MS[trial.kind]);
-    return trial;
+    if (trial.kind !== 'undecided' || trial.fault?.reason !== 'PodUnavailable') {
+      this.#failures.delete(own);
+      this.#known.set(trial.kind === 'admitted' ? shared : own, trial, TTL_MS[trial.kind]);
+      return trial;
+    }
+    const failures = (this.#failures.get(own) ?? 0) + 1;
+    const waitMs = backOffMs(UNAVAILABLE, failures);
+    const delayed = {
+      ...trial,
+      fault: { ...trial.fault, retryAtMs: this.#clock.nowMs() + waitMs },
+    };
+    this.#failures.set(own, failures, ADMITTED_MS);
+    this.#known.set(own, delayed, waitMs);
+    return delayed;
   }
 
   async #try(pod: Pod): Promise<Trial> {

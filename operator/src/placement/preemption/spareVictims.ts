@@ -3,7 +3,6 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
 import { obstacleOn } from './obstacle.ts';
-import { MAX_VICTIMS } from './searchVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 import { compareDamage } from './victimOrder.ts';
 
@@ -45,6 +44,7 @@ export function spareVictims(
     for (const agent of agents) if (hasRoom(agent) && found.push(agent) === MAX_OTHER_AGENTS) break;
     return found;
   };
+  const origins = new Map(drafts.map((draft) => [draft, draft.placed.agent.id]));
   let roomy = withRoom();
   for (const { draft, task } of worstFirst) {
     const affected = drafts.filter(
@@ -54,14 +54,15 @@ export function spareVictims(
     draft.victims = draft.victims.filter((victim) => victim !== task);
     roomy = withRoom();
   }
-  // A draft that has moved hands each victim to a draft on that victim's agent.
-  for (const draft of drafts)
-    for (const task of draft.victims) {
-      const heir = [draft, ...drafts].find(({ placed }) => placed.agent.id === task.agent) ?? draft;
-      if (heir === draft || heir.victims.length >= MAX_VICTIMS) continue;
-      draft.victims = draft.victims.filter((victim) => victim !== task);
-      heir.victims = [...heir.victims, task];
-    }
+  // A draft that has moved leaves its victims to a draft that took its place.
+  for (const [draft, origin] of origins) {
+    const heir = drafts.find(
+      ({ placed, victims }) => placed.agent.id === origin && victims.length === 0,
+    );
+    if (heir === undefined || draft.placed.agent.id === origin) continue;
+    heir.victims = draft.victims.filter(({ agent }) => agent === origin);
+    draft.victims = draft.victims.filter(({ agent }) => agent !== origin);
+  }
 }
 
 /** Lets a task stay if the affected drafts then fit where they are, or on one of the roomy agents. */

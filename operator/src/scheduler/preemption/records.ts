@@ -56,7 +56,10 @@ export function ranOn(world: World, record: Preemption): string | undefined {
 }
 
 /** Returns the record's victims that still hold resources. */
-export function liveVictims(world: World, record: Preemption): readonly TaskView[] {
+export function liveVictims(
+  world: World,
+  record: Pick<Preemption, 'victims'>,
+): readonly TaskView[] {
   return record.victims.flatMap((victim) => {
     const { namespace, name } = parseKey(victim.pod);
     const pod = world.pods.get({ namespace, name });
@@ -83,6 +86,7 @@ export function withRecords(
 }
 
 export interface RecordTools {
+  readonly world: World;
   readonly workloads: Workloads;
   readonly clock: Clock;
   readonly metrics: Metrics;
@@ -91,7 +95,7 @@ export interface RecordTools {
 
 /** Stores and reports the records whose phase differs from that of an open stored record. */
 export async function saveChanges(
-  { workloads, metrics, recorder }: RecordTools,
+  { world, workloads, metrics, recorder }: RecordTools,
   key: string,
   records: readonly Preemption[],
 ): Promise<void> {
@@ -104,7 +108,8 @@ export async function saveChanges(
     const pods = victims.slice(0, 8).map(({ pod }) => pod);
     if (victims.length > pods.length) pods.push(`and ${victims.length - pods.length} more`);
     if (phase === 'Evicting') {
-      const note = `evicts ${pods.join(', ')} for instance ${instance} on ${agent} (${rule})`;
+      const isHere = liveVictims(world, { victims }).every((task) => task.agent === agent);
+      const note = `evicts ${pods.join(', ')} ${isHere ? 'on' : 'to make room on'} ${agent} for instance ${instance} (${rule})`;
       recorder.event(workload.object, 'Normal', 'PreemptionStarted', note);
     } else if (phase === 'Completed' || phase === 'Abandoned') {
       metrics.preemption(phase);
