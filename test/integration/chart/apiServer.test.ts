@@ -646,7 +646,7 @@ describe('the fields that a framework sets on its Framework object', () => {
     );
     await eventually(async () =>
       expect((await patch({ principal: null }, account)).stderr).toContain(
-        'spec.principal is what',
+        'spec.principal cannot change',
       ),
     );
     const allowed = {
