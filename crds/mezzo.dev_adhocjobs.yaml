@@ -1595,8 +1595,8 @@ spec:
                           maxLength: 32
                       quotaRole:
                         description: >-
-                          Set if the victims free quota. Until the instance is placed, no task that it could
-                          preempt starts in this role or below.
+                          Set if the instance needs the last of a quota. Until the instance is placed, no task
+                          that it could preempt starts in this role or below.
                         type: string
                         maxLength: 253
                       graceDeadline:

@@ -301,7 +301,7 @@ export const PreemptionRecord = z.object({
   resources: ResourceAmounts.describe('Capacity that is freed and held.'),
   quotaRole: text(
     253,
-    'Set if the victims free quota. Until the instance is placed, no task that it could preempt starts in this role or below.',
+    'Set if the instance needs the last of a quota. Until the instance is placed, no task that it could preempt starts in this role or below.',
   ).optional(),
   graceDeadline: time('When the grace period ends of the last task that the instance waits for.'),
   startedAt: time('When the preemption was decided.'),

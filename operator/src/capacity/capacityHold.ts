@@ -15,7 +15,7 @@ export interface CapacityHold {
   /** True while the instance would exceed its quota, because other tasks have not ended yet. */
   readonly isPremature?: boolean;
   /**
-   * Set if victims free quota for the instance. Until it is placed, no task that it could preempt
+   * Set if the instance needs the last of a quota. Until it is placed, no task that it could preempt
    * starts within `role`, because such a task could take that quota.
    */
   readonly guard?: { readonly role: string; readonly priority: number } | undefined;

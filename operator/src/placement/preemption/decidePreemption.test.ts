@@ -96,7 +96,7 @@ describe('no task is stopped', () => {
   test('for an instance that also fits into what the victim of a later instance frees', () => {
     const running = [task('small', 1), task('large', 2, { agent: 'B' })];
     const cluster = { agents: [agent('A', 1), agent('B', 2)], tasks: running };
-    expect(decide(vip(1), cluster, 2)).toEqual(['B: later', 'B: large']);
+    expect(decide(vip(1), cluster, 2)).toEqual(['B: large', 'B: later']);
   });
   test("if rescinding an offer on another agent frees the role's limit", () => {
     const offers = [{ ...(offer('o1', 2) as object), role: 'web' } as never];

@@ -4,8 +4,10 @@ import { hasQuota } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { countedSentence, type Sentence } from '../fitChecks.ts';
+import { quotaVeto } from '../quotaChecks.ts';
 import { Candidates } from './candidates.ts';
 import { type Delay, delayOn, offersUnderQuota } from './delay.ts';
+import type { Forecast } from './forecast.ts';
 import { type Obstacle, obstacleOn } from './obstacle.ts';
 import { type PreemptionRule, ruleFor } from './rules.ts';
 import { isAllowed, searchVictims } from './searchVictims.ts';
@@ -19,7 +21,7 @@ export interface PreemptionPlan extends Delay {
   /** Victims may be on other agents, if a limit, a guarantee or a Pod rule is in the way. */
   readonly victims: readonly TaskView[];
   readonly rule: PreemptionRule | undefined;
-  /** If the task waits for quota: its role or the highest ancestor that has a quota. */
+  /** The role in which lower work must not start meanwhile, because it could take the quota. */
   readonly quotaRole: string | undefined;
 }
 
@@ -80,7 +82,9 @@ export function decidePreemption(
   spareVictims(state, group, drafts);
   // The delay of a task is judged before it is placed, and after all victims are known.
   for (const { placed } of drafts) forecast.unplace(placed);
-  const plans = drafts.map((draft) => planOf(state, group, draft));
+  const placed = drafts.map((draft) => planOf(state, group, draft));
+  const quotaRole = contestedQuota(forecast, group, placed);
+  const plans = placed.map((plan) => ({ ...plan, quotaRole }));
   forecast.forget(group);
   return { plans, noPlan };
 }
@@ -95,19 +99,29 @@ function planOf(
   { forecast, order }: PreemptionState,
   group: TaskGroup,
   { placed: { agent }, victims }: Draft,
-): PreemptionPlan {
+): Omit<PreemptionPlan, 'quotaRole'> {
   const rules = victims.map((task) => ruleFor(group, order.standingOf(task)));
   const rule = rules.includes('PriorityWithinRole') ? 'PriorityWithinRole' : rules[0];
   const delay = delayOn(forecast, group, agent);
   const rescind = [...delay.rescind, ...offersUnderQuota(forecast, group, agent, delay.rescind)];
   forecast.rescind(rescind);
   forecast.place(group, agent);
-  const withQuota =
-    forecast.quota?.roles.filter((role) => isWithin(group.role, role.path) && hasQuota(role)) ?? [];
-  const quotaRole = delay.awaitsQuota
-    ? withQuota.map(({ path }) => path).sort(comparePaths)[0]
-    : undefined;
-  return { ...delay, agent, victims, rule, rescind, quotaRole };
+  return { ...delay, agent, victims, rule, rescind };
+}
+
+/** Returns the highest role with a quota, if the plans wait for quota or use up a limit. */
+function contestedQuota(
+  { quota }: Forecast,
+  group: TaskGroup,
+  plans: readonly Delay[],
+): string | undefined {
+  if (plans.length === 0) return undefined;
+  const isTight =
+    plans.some(({ awaitsQuota }) => awaitsQuota) || quotaVeto(quota, group)?.limitOf !== undefined;
+  const roles = isTight
+    ? quota?.roles.filter((role) => isWithin(group.role, role.path) && hasQuota(role))
+    : [];
+  return roles?.map(({ path }) => path).sort(comparePaths)[0];
 }
 
 /** The number of agents at each obstacle that no victim removes. */

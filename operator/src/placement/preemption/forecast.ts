@@ -7,7 +7,9 @@ import { roomFor } from '../../capacity/roomFor.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type AgentHost, type FitContext, POD_LIMIT } from '../fitChecks.ts';
+import { termMatchesPod } from '../podRules/podAffinity.ts';
 import { type QuotaUse, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
+import { seenPodOf } from '../seenPod.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
 import type { TaskIndex } from './taskIndex.ts';
 
@@ -47,6 +49,8 @@ export class Forecast {
   readonly #changed = new Set<AgentId>();
   #offersOn: ReadonlyMap<AgentId, readonly RescindableOffer[]>;
   readonly #placedOn = new Map<AgentId, readonly Allocation[]>();
+  /** The promised tasks that need other Pods near them. */
+  readonly #attached = new Set<Placed>();
   readonly #gone = new Set<TaskView>();
   readonly #steps: TaskView[] = [];
   /** Counts the promised tasks, and the leaving tasks too. */
@@ -185,14 +189,32 @@ export class Forecast {
     this.#charge(placed, -1);
   }
 
-  #charge({ group, allocation }: Placed, by: 1 | -1): void {
+  #charge(placed: Placed, by: 1 | -1): void {
+    const { group, allocation } = placed;
     const task = {
       ...group,
       agent: allocation.agent,
       reserved: allocation.reserved ?? NO_RESOURCES,
     };
     this.#quotaNow &&= withTask(this.#quotaNow, task, by);
+    if (group.placement?.podAffinity.length) this.#attached[by === 1 ? 'add' : 'delete'](placed);
     this.#simulation.nominate(group, task.agent, by, task);
+  }
+
+  /** Whether a task that is promised room for another group needs this task near it. */
+  isAnchor(task: TaskView, { jobKey }: TaskGroup): boolean {
+    const { cluster } = this.#input;
+    if (this.#attached.size === 0 || cluster === undefined) return false;
+    return [...this.#attached].some(
+      ({ group, agent }) =>
+        group.jobKey !== jobKey &&
+        group.placement?.podAffinity.some(
+          (term) =>
+            termMatchesPod(term, seenPodOf(task.pod).placement, cluster) &&
+            this.labelsOf(agent.id)?.[term.topologyKey] ===
+              this.labelsOf(task.agent)?.[term.topologyKey],
+        ) === true,
+    );
   }
 
   offers(): readonly RescindableOffer[] {

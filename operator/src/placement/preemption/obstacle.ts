@@ -82,4 +82,4 @@ function atLimit({ code, limitOf, resource }: QuotaVeto, { tier }: TaskGroup): S
 
 /** Whether stopping a task can cause the obstacle, so that fewer victims may avoid it. */
 export const mayBeCausedByVictims = ({ code }: Obstacle): boolean =>
-  code.startsWith('PodAffinity') || code.startsWith('TopologySpread');
+  /^(PodAffinity|TopologySpread|HeldForGuarantee)/.test(code);

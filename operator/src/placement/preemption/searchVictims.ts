@@ -65,8 +65,9 @@ export function searchVictims(search: VictimSearch): SearchResult {
     forecast.visits += STEP_VISITS + easing.length;
     if (allowed.length === 0 || chosen.length === MAX_VICTIMS) {
       deadEnd ??= allowed.length === 0 ? obstacle : { ...obstacle, ...TOO_MANY };
-      // If all tasks that could help are gone already, no other choice can succeed.
-      if (easing.length + excluded.size === 0 && !mayBeCausedByVictims(obstacle)) stepsLeft = 0;
+      // If all tasks that could help are gone already, another choice can rarely succeed.
+      if (easing.length + excluded.size === 0)
+        stepsLeft = Math.min(stepsLeft, mayBeCausedByVictims(obstacle) ? MAX_STEPS.improving : 0);
       return;
     }
     const ordered = mostPromisingFirst(allowed, obstacle.lacks, (task) =>

@@ -44,7 +44,6 @@ export function spareVictims(
     for (const agent of agents) if (hasRoom(agent) && found.push(agent) === MAX_OTHER_AGENTS) break;
     return found;
   };
-  const origins = new Map(drafts.map((draft) => [draft, draft.placed.agent.id]));
   let roomy = withRoom();
   for (const { draft, task } of worstFirst) {
     const affected = drafts.filter(
@@ -54,14 +53,26 @@ export function spareVictims(
     draft.victims = draft.victims.filter((victim) => victim !== task);
     roomy = withRoom();
   }
-  // A draft that has moved leaves its victims to a draft that took its place.
-  for (const [draft, origin] of origins) {
-    const heir = drafts.find(
-      ({ placed, victims }) => placed.agent.id === origin && victims.length === 0,
-    );
-    if (heir === undefined || draft.placed.agent.id === origin) continue;
-    heir.victims = draft.victims.filter(({ agent }) => agent === origin);
-    draft.victims = draft.victims.filter(({ agent }) => agent !== origin);
+  if (drafts.flatMap(({ victims }) => victims).length < worstFirst.length)
+    reassign(state, group, drafts);
+}
+
+/** Gives each draft in turn the victims that it needs where it is now. The last gets the rest. */
+function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: readonly Draft[]): void {
+  let rest = drafts.flatMap(({ victims }) => victims);
+  for (const { placed } of drafts) forecast.unplace(placed);
+  for (const draft of drafts) {
+    const { agent } = draft.placed;
+    const others: TaskView[] = [];
+    for (const task of draft === drafts.at(-1) ? [] : rest) {
+      forecast.toggle(task);
+      if (obstacleOn(forecast, group, agent) === undefined) others.push(task);
+      else forecast.undo();
+    }
+    for (const _task of others) forecast.undo();
+    draft.victims = rest.filter((task) => !others.includes(task));
+    draft.placed = forecast.place(group, agent);
+    rest = others;
   }
 }
 

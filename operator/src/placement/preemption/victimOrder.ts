@@ -56,7 +56,8 @@ export class VictimOrder {
     return (
       !task.deleting &&
       task.jobKey !== group.jobKey &&
-      ruleFor(group, this.standingOf(task)) !== undefined
+      ruleFor(group, this.standingOf(task)) !== undefined &&
+      !this.#forecast.isAnchor(task, group)
     );
   }
 

@@ -106,7 +106,9 @@ async function drive(tools: PlanTools, key: string): Promise<WorkResult> {
       const { evict, next } = decideStep(record, {
         nowMs: clock.nowMs(),
         placedOn: agents.get(record.instance) ?? ranOn(world, record),
-        isDue: (task) => first.size === 0 || firstKeys.has(task.key),
+        // A Pending Pod is exempt from its disruption budget only until it runs.
+        isDue: (task) =>
+          first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending',
         isNeeded: workload.needs(record.instance),
         victims: liveVictims(world, record),
       });
