@@ -12,7 +12,7 @@ export interface CapacityHold {
   readonly revocable?: Resources;
   /** If set, other jobs cannot use the held amounts of this tier's limit either. */
   readonly tier?: Tier;
-  /** True while the instance would exceed its quota, because other tasks have not ended yet. */
+  /** True until the instance's victims, and other tasks that it needs the quota of, have ended. */
   readonly isPremature?: boolean;
   /**
    * Set if the instance needs the last of a quota. Until it is placed, no task that it could preempt

@@ -168,20 +168,25 @@ const usesUnreserved = (
   name: string,
 ): boolean => amountOf(resources, name) > amountOf(reserved, name);
 
-/** Whether the task runs within a guarantee that `outsider` has no part in. */
-const isGuaranteed = (
+/**
+ * Whether the task runs within a guarantee that `outsider` has no part in. A guarantee that also
+ * covers those of other sub-roles does not count, because they may be short by more.
+ */
+function isGuaranteed(
   { roles, consumed }: QuotaUse,
   task: ChargedTask,
   resource: string,
   outsider: string,
-): boolean =>
-  roles.some(
+): boolean {
+  const guaranteed = roles.filter(({ guarantees }) => resource in guarantees);
+  return guaranteed.some(
     ({ path, guarantees }) =>
-      resource in guarantees &&
       isWithin(task.role, path) &&
       !isWithin(outsider, path) &&
-      amountOf(consumed.get(path) ?? NO_RESOURCES, resource) <= amountOf(guarantees, resource),
+      amountOf(consumed.get(path) ?? NO_RESOURCES, resource) <= amountOf(guarantees, resource) &&
+      guaranteed.every((other) => !isWithin(other.path, path) || isWithin(task.role, other.path)),
   );
+}
 
 const HELD: Sentence = [
   'has free capacity that is guaranteed to role %',

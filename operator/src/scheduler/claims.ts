@@ -8,6 +8,8 @@ export interface Claim {
   readonly hold: CapacityHold;
   /** The live tasks that must end before the instance can start. */
   readonly victims: readonly TaskView[];
+  /** True if tasks have been evicted for the claim. No guarantee can revoke it any more. */
+  readonly hasEvicted?: boolean;
   /** True if `hold` is only a part of what the instance needs. It must preempt for the rest. */
   readonly isPartial?: boolean;
 }
@@ -29,7 +31,7 @@ export const holdsOf = (
         role === hold.role ? resources : subtract(resources, reserved),
       ),
     );
-    const isPremature = here.length < victims.length || premature?.has(holdKey(hold)) === true;
+    const isPremature = victims.length > 0 || premature?.has(holdKey(hold)) === true;
     const held = { ...hold, resources: subtract(hold.resources, used), isPremature };
     if (hold.revocable === undefined) return held;
     const borrowed = sumOf(here.map(({ revocable }) => revocable));

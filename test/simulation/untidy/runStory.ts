@@ -30,8 +30,11 @@ export interface StoryOptions {
 const CHECK_EVERY_MS = 1000;
 /** The cluster is at rest if no Pod has changed for this long and the oracles find nothing. */
 const QUIET_MS = 2000;
-/** A finding counts if it lasts this long. The operator refreshes a pending report every 10 s. */
-const PATIENCE_MS = 25_000;
+/**
+ * A finding counts if it lasts this long. A Pod counts as stuck 15 s after its grace period, and the
+ * operator refreshes a pending report every 10 s.
+ */
+const PATIENCE_MS = 30_000;
 /** A new leader may wait this long for the writes of a killed leader. */
 const LONG_PATIENCE_MS = 100_000;
 const MAX_STEP_MS = 400_000;

@@ -1,6 +1,7 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { seenPodOf } from '../seenPod.ts';
 import type { Placed } from './forecast.ts';
 import { obstacleOn } from './obstacle.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
@@ -46,8 +47,9 @@ export function spareVictims(
   };
   let roomy = withRoom();
   for (const { draft, task } of worstFirst) {
+    const affectsAll = forecast.contextOf(group).rules?.conflictsWith(seenPodOf(task.pod)) === true;
     const affected = drafts.filter(
-      (other) => other === draft || other.placed.agent.id === task.agent,
+      (other) => affectsAll || other === draft || other.placed.agent.id === task.agent,
     );
     if (!trySparing(state, group, task, { affected, roomy })) continue;
     draft.victims = draft.victims.filter((victim) => victim !== task);

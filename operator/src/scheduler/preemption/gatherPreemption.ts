@@ -96,7 +96,7 @@ export function gatherPreemption(sources: PreemptionSources, refusals: Refusals)
 /** Places the instance of a claim if it can be met. `isKnown` is false if `group` is a stand-in. */
 function enterClaim(
   forecast: Forecast,
-  { hold, victims }: Claim,
+  { hold, victims, hasEvicted = false }: Claim,
   group: TaskGroup,
   isKnown: boolean,
 ): ClaimState {
@@ -106,6 +106,15 @@ function enterClaim(
   const staying = victims.find((task) => !forecast.isGone(task));
   if (staying !== undefined) return broken(`cannot wait for ${staying.key}, ${STUCK}`);
   const obstacle = isKnown ? obstacleOn(forecast, group, agent) : undefined;
+  // The room is held, so giving it up now would only waste the evictions.
+  if (
+    hasEvicted &&
+    obstacle?.code.startsWith('HeldForGuarantee') &&
+    obstacle.limitOf === undefined
+  ) {
+    forecast.place(group, agent);
+    return { kind: 'awaitsRoom' };
+  }
   if (obstacle !== undefined)
     return broken(
       `cannot start on ${hold.agent}, which ${sentenceAbout(obstacle.code, obstacle.sentence)}`,
@@ -196,18 +205,12 @@ function standingsIn({ world, workloads }: PreemptionSources): (task: TaskView) 
 export const pendingGroupOf = (workloads: Workloads, { jobKey, instance }: CapacityHold) =>
   workloads.get(jobKey)?.pending.find(({ task }) => task.instance === instance)?.task.group;
 
-/** Stands in for an instance that is not pending yet, as after a change of the leader. */
+/**
+ * Stands in for an instance that is not pending yet, as in an update or after a change of the
+ * leader. It has the Pod rules of the workload's pending instances, if there are any.
+ */
 function groupOfHold(workloads: Workloads, { jobKey, role, resources }: CapacityHold): TaskGroup {
-  const { object, tier = 'preemptible', priority = 0 } = workloads.get(jobKey) ?? {};
-  const jobUid = object?.metadata.uid ?? '';
-  return {
-    jobKey,
-    jobUid,
-    role,
-    tier,
-    priority,
-    resources,
-    revocable: NO_RESOURCES,
-    constraints: [],
-  };
+  const { object, tier = 'preemptible', priority = 0, pending } = workloads.get(jobKey) ?? {};
+  const like = pending?.[0]?.task.group ?? { jobUid: object?.metadata.uid ?? '', constraints: [] };
+  return { ...like, jobKey, role, tier, priority, resources, revocable: NO_RESOURCES };
 }

@@ -38,6 +38,7 @@ export function claimsOf(world: World, workloads: Workloads): readonly Claim[] {
           guard: record.quotaRole === undefined ? undefined : { role: record.quotaRole, priority },
         },
         victims: liveVictims(world, record),
+        hasEvicted: record.phase !== 'Intended',
       })),
   );
 }

@@ -177,8 +177,10 @@ function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot)
   const templateHash = input.otherTemplates?.get(instance) ?? input.templateHash;
   const isForgiven =
     last.templateHash !== templateHash || last.createdAtMs <= (input.restedAtMs ?? -1);
+  // A node that died before the task started has not rejected it.
   const flapped =
     !isForgiven &&
+    last.mayStillRun !== true &&
     isTerminal(last.state) &&
     isFlap(
       {
