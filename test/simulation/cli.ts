@@ -19,6 +19,9 @@ interface Example {
   readonly events: number;
 }
 
+/** A worker's heap grows with every seed that it has run, so workers are replaced. */
+const MAX_SEEDS_PER_WORKER = 1_000;
+
 interface Tally {
   passed: number;
   failed: number;
@@ -93,7 +96,12 @@ async function runAll(options: CliOptions, tally: Tally): Promise<void> {
     );
   }, PROGRESS_EVERY_MS);
   try {
-    await Promise.all(Array.from({ length: options.workers }, () => drain(queue, options, tally)));
+    while (queue.length > 0) {
+      const batch = queue.splice(0, MAX_SEEDS_PER_WORKER * options.workers);
+      await Promise.all(
+        Array.from({ length: options.workers }, () => drain(batch, options, tally)),
+      );
+    }
   } finally {
     clearInterval(progress);
   }

@@ -26,7 +26,9 @@ test.each<[string, KubeApiError]>([
     let creates = 0;
     let isDown = true;
     const create: KubeApi['create'] = async (ref, object, options) => {
-      if (ref !== PODS) return await all.kube.create(ref, object, options);
+      // The outage begins after the template's dry run. The webhook drill covers an earlier one.
+      if (ref !== PODS || options?.dryRun === true)
+        return await all.kube.create(ref, object, options);
       creates += 1;
       if (isDown) throw fault;
       return await all.kube.create(ref, object, options);
