@@ -22,4 +22,4 @@ test(`the oracles find nothing on ${SEEDS + RARE.length} untidy clusters`, async
     failures.push(...violations.map(({ message }) => `seed ${seed}: ${message}`));
   }
   expect(failures).toEqual([]);
-}, 120_000);
+});
