@@ -46,7 +46,7 @@ export type QuotaVeto = {
   readonly limitOf?: string | undefined;
   /** Whether the end of a task can help to lift the veto. */
   readonly isEasedBy: (task: ChargedTask) => boolean;
-  /** True if the task's room would go straight back to a guarantee, given the current usage. */
+  /** True if stopping the task is useless, because its room would be kept for a guarantee. */
   readonly isFutile?: (task: ChargedTask) => boolean;
 } & ({ readonly summary: string } | { readonly sentence: Sentence });
 

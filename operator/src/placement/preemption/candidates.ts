@@ -48,7 +48,7 @@ export const isReachable = (agent: AllocatorAgent | undefined): boolean =>
   agent.unschedulableReason !== 'NodeNotReady' &&
   agent.unschedulableReason !== 'AgentSuspect';
 
-/** The agents and the victims that come into question for the tasks of one group. */
+/** The candidate agents and possible victims for the tasks of one group. */
 export class Candidates {
   readonly group: TaskGroup;
   readonly forecast: Forecast;

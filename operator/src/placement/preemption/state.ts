@@ -10,7 +10,7 @@ export interface PreemptionState {
   readonly budgets: Budgets;
 }
 
-/** Enters into the state that a task will end (1), or that it will stay after all (-1). */
+/** Records in the state that a task will end (1), or that it will stay after all (-1). */
 export function expectEnd(
   { forecast, order, budgets }: PreemptionState,
   task: TaskView,
