@@ -52,17 +52,27 @@ export interface Sent {
 }
 type MainOrStatus = { readonly subresource?: 'status' | 'resize' | undefined };
 
+/** An admission plug-in. It returns the object to store, or throws to refuse the request. */
+export type Admission = (
+  object: KubeObject,
+  request: Sent & MainOrStatus & { readonly ref: ResourceRef; readonly old?: KubeObject },
+) => KubeObject;
+
 /**
  * An in-memory API server with the storage semantics of Kubernetes, but no network. Calls are
  * synchronous and throw `KubeApiError`. `SimulatedNetwork` adds latency and faults.
  *
  * Guarantees: returned objects are deep-frozen and shared, never copied on read.
- * Does not: authenticate, run admission plug-ins, convert versions, check that a namespace exists.
+ * Does not: authenticate, convert versions, check that a namespace exists.
  */
 export class FakeApiServer {
   readonly clock: Clock;
   /** If false, behaves like Kubernetes 1.33, which cannot reduce a running container's memory. */
   shrinksMemory = true;
+  /** If true, a binding clears the Pod's nomination, as in Kubernetes 1.36. */
+  clearsNominations = false;
+  /** Plug-ins that see each creation and update, in order. */
+  readonly admissions = new Set<Admission>();
   readonly #kinds = new Map<string, KindStore>();
   readonly #owners = new Map<string, Owners>();
   readonly #listeners: ((commit: Commit) => void)[] = [];
@@ -197,11 +207,18 @@ export class FakeApiServer {
     const { name, namespace } = object.metadata;
     checkMetadata(ref.kind, object.metadata);
     const uid = this.#nextUid(options.dryRun === true);
-    const created = newObject(store.options, object, { uid, nowMs: this.clock.nowMs() });
+    const admitted = this.#admit(object, { ...options, ref });
+    const created = newObject(store.options, admitted, { uid, nowMs: this.clock.nowMs() });
     if (store.objects.has(keyOf(namespace, name))) {
       throw kubeError('alreadyExists', `${ref.plural} "${name}" already exists`);
     }
     return this.#commit(store, 'added', created, undefined, options);
+  }
+
+  #admit(object: KubeObject, request: Parameters<Admission>[1]): KubeObject {
+    let admitted = object;
+    for (const admission of this.admissions) admitted = admission(admitted, request);
+    return admitted;
   }
 
   #nextUid(isDryRun: boolean): string {
@@ -287,11 +304,20 @@ export class FakeApiServer {
    * Stores a spec without validation. Used to simulate an object stored under an older schema. Also
    * used by subresources, which may change fields that are immutable in normal writes.
    */
-  forceSpec(ref: ResourceRef, key: ObjectKey, spec: unknown, options: Sent = {}): KubeObject {
+  forceSpec(
+    ref: ResourceRef,
+    key: ObjectKey,
+    spec: unknown,
+    { status, ...options }: Sent & { readonly status?: object } = {},
+  ): KubeObject {
     const store = this.#store(ref);
     const old = this.#stored(store, key);
     const generation = (old.metadata.generation ?? 0) + 1;
-    const next = { ...withMetadata(old, { generation }), spec } as KubeObject;
+    const next = {
+      ...withMetadata(old, { generation }),
+      spec,
+      ...(status && { status }),
+    } as KubeObject;
     return this.#commit(store, 'modified', next, old, options);
   }
 
@@ -328,7 +354,8 @@ export class FakeApiServer {
     asked: KubeObject,
     options: Sent & MainOrStatus,
   ): KubeObject {
-    const next = writtenObject(store.options, old, frozenCopy(asked), options.subresource);
+    const admitted = this.#admit(asked, { ...options, ref: store.options.ref, old });
+    const next = writtenObject(store.options, old, frozenCopy(admitted), options.subresource);
     if (next === old) return old;
     if (options.subresource === 'resize' && !this.shrinksMemory) refuseLessMemory(old, next);
     checkMetadata(store.options.ref.kind, next.metadata);

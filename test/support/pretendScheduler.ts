@@ -34,6 +34,7 @@ export interface PretendSchedulerOptions {
  * It picks the Pod's nominated node, or else the first node, provisions the Pod's volumes there,
  * and binds the Pod.
  * Does not: check capacity, affinity or taints; retry a Pod that it could not bind.
+ * `KubeScheduler` does both.
  */
 export function pretendScheduler({ delayMs = 50, ...options }: PretendSchedulerOptions): void {
   const { api } = options;
@@ -48,15 +49,24 @@ export function pretendScheduler({ delayMs = 50, ...options }: PretendSchedulerO
   });
 }
 
-function schedule(
-  { api, barren = new Set(), isProvisionerUp = () => true, devices }: PretendSchedulerOptions,
-  { metadata }: Pod,
-): void {
+function schedule(options: PretendSchedulerOptions, { metadata }: Pod): void {
+  const { api, barren = new Set() } = options;
   const key = { name: metadata.name, namespace: metadata.namespace ?? '' };
   const pod = api.peek(PODS, key) as Pod | undefined;
   if (pod === undefined || pod.metadata.uid !== metadata.uid) return;
   const node = pod.status?.nominatedNodeName ?? [...api.all(NODES)][0]?.metadata.name ?? '';
-  if (api.peek(NODES, { name: node }) === undefined || barren.has(node)) return;
+  if (api.peek(NODES, { name: node }) !== undefined && !barren.has(node))
+    provisionAndBind(options, pod, node);
+}
+
+/** Provisions the Pod's volumes and devices on the node, and binds the Pod if it got all of them. */
+export function provisionAndBind(
+  { api, isProvisionerUp = () => true, devices }: PretendSchedulerOptions,
+  pod: Pod,
+  node: string,
+): void {
+  const { metadata } = pod;
+  const key = { name: metadata.name, namespace: metadata.namespace ?? '' };
   const claims = (pod.spec.volumes ?? []).flatMap(
     (volume) => volume.persistentVolumeClaim?.claimName ?? [],
   );

@@ -1,6 +1,6 @@
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   API_VERSION,
@@ -169,7 +169,7 @@ const scriptFor = ({ runSeconds }: PodPlan): object =>
     ? {}
     : { env: [{ name: 'SIM_DURATION_SECONDS', value: String(runSeconds) }] };
 
-function buildPodTemplate(plan: PodPlan): { readonly metadata: object; readonly spec: object } {
+export function buildPodTemplate(plan: PodPlan): PodTemplateSpec {
   const { cpus, gpus, hostPort, near, avoids, tolerates } = plan;
   const required = ({ app, per }: AppTerm): object => ({
     requiredDuringSchedulingIgnoredDuringExecution: [

@@ -19,7 +19,7 @@ export type Authorizer = (what: string) => string | undefined;
  * A perfect network for unit and contract tests. It has no faults, and answers every call within
  * the same turn of the event loop.
  */
-class DirectTransport implements Transport {
+export class DirectTransport implements Transport {
   readonly #clock: Clock;
   readonly #refusal: Authorizer;
 

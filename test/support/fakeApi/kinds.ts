@@ -69,7 +69,19 @@ function newPod(object: KubeObject): KubeObject {
     restartPolicy: pod.spec.restartPolicy ?? 'Always',
     terminationGracePeriodSeconds: pod.spec.terminationGracePeriodSeconds ?? 30,
   };
-  return { ...pod, spec, status: { phase: 'Pending' } } as Pod;
+  const gated = {
+    type: 'PodScheduled',
+    status: 'False',
+    reason: 'SchedulingGated',
+    message: 'Scheduling is blocked due to non-empty scheduling gates',
+    lastTransitionTime: pod.metadata.creationTimestamp,
+  };
+  const isGated = (spec.schedulingGates ?? []).length > 0;
+  return {
+    ...pod,
+    spec,
+    status: { phase: 'Pending', ...(isGated && { conditions: [gated] }) },
+  } as Pod;
 }
 
 /**
@@ -85,6 +97,9 @@ function checkPod(object: KubeObject, old: KubeObject | undefined): string | und
       ? 'spec.nodeName: Forbidden: cannot be set until all schedulingGates have been cleared'
       : undefined;
   const before = (old as Pod).spec;
+  const nominated = (object as Pod).status?.nominatedNodeName;
+  if (before.nodeName && nominated && nominated !== (old as Pod).status?.nominatedNodeName)
+    return 'status.nominatedNodeName: Forbidden: may not be set on pods that are already bound to a node';
   const known = new Set(before.schedulingGates?.map(({ name }) => name));
   if (gates.some(({ name }) => !known.has(name)))
     return 'spec.schedulingGates: Forbidden: only deletion is allowed';

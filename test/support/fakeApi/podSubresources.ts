@@ -34,24 +34,28 @@ export function evictPod(api: FakeApiServer, key: ObjectKey, options: DeleteOpti
   if (!isFreeOfBudgets(pod)) spendBudget(api, pod, options);
   if (options.dryRun === true) return;
   const by = options.by ?? 'server';
-  const at = timestamp(api.clock.nowMs());
-  const others = (pod.status?.conditions ?? []).filter(
-    (condition) => condition.type !== 'DisruptionTarget',
-  );
-  const conditions = [
-    ...others,
-    {
-      type: 'DisruptionTarget',
-      status: 'True',
-      reason: 'EvictionByEvictionAPI',
-      message: 'Eviction API: evicting',
-      lastTransitionTime: at,
-    },
-  ];
+  const conditions = conditionsWith(pod, api.clock.nowMs(), {
+    type: 'DisruptionTarget',
+    status: 'True',
+    reason: 'EvictionByEvictionAPI',
+    message: 'Eviction API: evicting',
+  });
   api.patch(PODS, key, 'merge', { status: { conditions } }, { subresource: 'status', by });
   // Adding the condition changed the resource version, so drop that precondition.
   const { resourceVersion: _seen, ...deletion } = options;
   api.delete(PODS, key, deletion);
+}
+
+type PodCondition = NonNullable<NonNullable<Pod['status']>['conditions']>[number];
+
+/** Returns the Pod's conditions with one set. Its time changes only if its status does. */
+export function conditionsWith(pod: Pod, nowMs: number, next: PodCondition): PodCondition[] {
+  const conditions = pod.status?.conditions ?? [];
+  const same = conditions.find(({ type, status }) => type === next.type && status === next.status);
+  return [
+    ...conditions.filter(({ type }) => type !== next.type),
+    { ...next, lastTransitionTime: same?.lastTransitionTime ?? timestamp(nowMs) },
+  ];
 }
 
 function checkPreconditions({ metadata }: Pod, asked: DeleteOptions): void {
@@ -139,5 +143,16 @@ export function bindPod(
   if ((pod.spec.schedulingGates ?? []).length > 0)
     throw kubeError('conflict', `pod ${name} has non-empty .spec.schedulingGates`);
   if (options.dryRun === true) return;
-  api.forceSpec(PODS, key, { ...pod.spec, nodeName }, options);
+  const { nominatedNodeName: _cleared, ...cleared } = pod.status ?? {};
+  const status = api.clearsNominations ? cleared : pod.status;
+  const conditions = conditionsWith(pod, api.clock.nowMs(), {
+    type: 'PodScheduled',
+    status: 'True',
+  });
+  api.forceSpec(
+    PODS,
+    key,
+    { ...pod.spec, nodeName },
+    { ...options, status: { ...status, conditions } },
+  );
 }

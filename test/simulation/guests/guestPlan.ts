@@ -1,0 +1,28 @@
+import type { PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
+import { buildPodTemplate, type PodPlan } from '../untidy/changes.ts';
+import type { Labels } from '../untidy/cluster.ts';
+
+/** A guest as its author describes it. By default it requests one CPU and runs until it is stopped. */
+export interface GuestPlan extends Partial<Omit<PodPlan, 'name'>> {
+  readonly role?: string;
+  readonly tier?: string;
+  readonly priority?: number | string;
+  readonly annotations?: Labels;
+  /** Further fields of the Pod's spec. */
+  readonly podSpec?: object;
+}
+
+export function guestTemplate(name: string, plan: GuestPlan): PodTemplateSpec {
+  const { role, tier, priority, annotations, podSpec } = plan;
+  const { metadata, spec } = buildPodTemplate({ cpus: 1, ...plan, name });
+  const labels = {
+    ...metadata?.labels,
+    ...(role !== undefined && { 'mezzo.dev/role': role.replaceAll('/', '.') }),
+    ...(tier !== undefined && { 'mezzo.dev/tier': tier }),
+    ...(priority !== undefined && { 'mezzo.dev/priority': String(priority) }),
+  };
+  return {
+    metadata: { labels, annotations: { ...metadata?.annotations, ...annotations } },
+    spec: { ...spec, ...podSpec },
+  };
+}

@@ -1,0 +1,216 @@
+import { createSeededRng } from '../../../common/model/seededRng.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { EVENTS, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import {
+  QUOTAS,
+  ROLES,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../common/schema/mezzoKinds.ts';
+import type { Operator } from '../../../operator/src/manager/operator.ts';
+import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
+import { FakeKubeClient } from '../../support/fakeApi/fakeKubeClient.ts';
+import { GarbageCollector } from '../../support/fakeApi/garbageCollector.ts';
+import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
+import { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { FakeClock, type ProcessClock } from '../../support/fakeClock.ts';
+import { createTestOperator, type TestOperatorOptions } from '../../support/testOperator.ts';
+import { keyOf, NAMESPACE } from '../jobs.ts';
+import { Kubelets } from '../kubelet.ts';
+import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
+import { applyChange, type Change, type JobPlan } from '../untidy/changes.ts';
+import { startDisruptionController } from '../untidy/disruptionController.ts';
+import { hostGuests } from './controllers.ts';
+import { isGated, isRunning } from './guestFacts.ts';
+import { type GuestPlan, guestTemplate } from './guestPlan.ts';
+import type { OwnerOptions } from './podOwner.ts';
+import { ScriptedNetwork } from './scriptedNetwork.ts';
+
+interface WorldPlan extends Pick<TestOperatorOptions, 'config' | 'log' | 'metrics'> {
+  /** The CPUs of `node-1`, `node-2` and so on. */
+  readonly nodes: readonly number[];
+  /** The spec of each Role. Each gets an admitted namespace of its name: `eng-web` for eng/web. */
+  readonly roles?: { readonly [path: string]: object };
+}
+
+interface StoredEvent extends KubeObject {
+  readonly regarding: { readonly uid?: string };
+  readonly type: string;
+  readonly reason: string;
+  readonly note: string;
+}
+
+type Status = NonNullable<ServiceJobObject['status']>;
+
+const POD_SETS: ResourceRef = { ...SERVICE_JOBS, plural: 'podsets', kind: 'PodSet' };
+const objectName = (path: string): string => path.replaceAll('/', '-');
+
+/** Test fixture: the whole operator in simulated time, with kube-scheduler and other controllers. */
+export class GuestWorld {
+  readonly clock = new FakeClock();
+  readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
+  readonly network = new ScriptedNetwork();
+  readonly scheduler = hostGuests(this.api);
+  readonly kubelets = new Kubelets({
+    api: this.api,
+    clock: this.clock,
+    rng: createSeededRng('guests'),
+  });
+  readonly #plan: WorldPlan;
+  readonly #processes: { readonly operator: Operator; readonly clock: ProcessClock }[] = [];
+
+  /** Builds the cluster without an operator. The default roles are `web` and `batch`. */
+  constructor(plan: WorldPlan) {
+    this.#plan = plan;
+    void new GarbageCollector(this.api, this.clock, () => 200);
+    startDisruptionController(this.api);
+    for (const [index, cpus] of plan.nodes.entries())
+      this.apply({ kind: 'node', name: `node-${index + 1}`, cpus });
+    for (const [path, spec] of Object.entries(plan.roles ?? { web: {}, batch: {} })) {
+      this.role(path, spec);
+      this.namespace(objectName(path), path, 'admitted');
+    }
+  }
+
+  /** Builds the cluster, and waits until its operator leads. */
+  static async start(plan: WorldPlan): Promise<GuestWorld> {
+    const world = new GuestWorld(plan);
+    world.startOperator();
+    await world.pass(1);
+    return world;
+  }
+
+  /** Starts one more operator. If it exits, another one starts. */
+  startOperator(): void {
+    const { nodes: _nodes, roles: _roles, config, ...ports } = this.#plan;
+    const identity = `operator-${this.#processes.length + 1}`;
+    const clock = this.clock.forProcess();
+    const operator = createTestOperator({
+      ...ports,
+      kube: new FakeKubeClient(this.api, identity, this.network.transportFor(clock)),
+      clock,
+      config: { identity, ...leaseOf(7500), expectsReports: false, ...config },
+    });
+    this.#processes.push({ operator, clock });
+    void operator.start();
+    void operator.exited.then(() =>
+      clock.setTimer(1000, () => {
+        clock.kill();
+        this.startOperator();
+      }),
+    );
+  }
+
+  /** The leading process. Its clock can kill, pause and resume it. */
+  get leader(): { readonly operator: Operator; readonly clock: ProcessClock } {
+    const leader = this.#processes.find(
+      ({ operator, clock }) => clock.state === 'running' && operator.isLeader(),
+    );
+    if (leader === undefined) throw new Error('no operator leads');
+    return leader;
+  }
+
+  apply(change: Change): void {
+    applyChange(this.api, this.kubelets, change);
+  }
+
+  /** Creates or changes a Role. */
+  role(path: string, spec: object = {}): void {
+    this.#put(ROLES, objectName(path), { path, ...spec });
+  }
+
+  /** Creates or changes the Quota of a role. */
+  quota(role: string, spec: object): void {
+    this.#put(QUOTAS, objectName(role), { role, ...spec });
+  }
+
+  /** Creates or changes a namespace. */
+  namespace(name: string, role: string | undefined, mode: 'counted' | 'admitted'): void {
+    if (this.api.peek(NAMESPACES, { name }) === undefined)
+      this.api.create(NAMESPACES, { metadata: { name } });
+    const labels = { 'mezzo.dev/admit': mode === 'admitted' ? 'true' : null };
+    const annotations = { 'mezzo.dev/role': role ?? null };
+    this.api.patch(NAMESPACES, { name }, 'merge', { metadata: { labels, annotations } });
+  }
+
+  /** Starts a controller. `path` is `NAMESPACE/NAME`. */
+  run<Owner>(
+    Controller: new (options: OwnerOptions) => Owner,
+    path: string,
+    replicas: number,
+    plan: GuestPlan = {},
+  ): Owner {
+    const [namespace = '', name = ''] = path.split('/');
+    return new Controller({
+      api: this.api,
+      namespace,
+      name,
+      replicas,
+      template: guestTemplate(name, plan),
+    });
+  }
+
+  /** Creates a ServiceJob in the namespace `apps`. By default a task has one CPU. */
+  service(name: string, role: string, instances: number, plan: Partial<JobPlan> = {}): void {
+    this.apply({ kind: 'job', name, role, instances, cpus: 1, ...plan });
+  }
+
+  runningTasks(job: string): readonly Pod[] {
+    return this.pods.filter(
+      (pod) => isMezzo(pod) && pod.metadata.labels?.['app'] === job && isRunning(pod),
+    );
+  }
+
+  serviceStatus(name: string): Status {
+    return (
+      (this.api.get(SERVICE_JOBS, { name, namespace: NAMESPACE }) as ServiceJobObject).status ?? {}
+    );
+  }
+
+  /** Returns the status of each PodSet of a namespace. */
+  podSets(namespace: string): readonly Status[] {
+    return (this.api.list(POD_SETS, { namespace }).items as ServiceJobObject[]).map(
+      ({ status }) => status ?? {},
+    );
+  }
+
+  get pods(): readonly Pod[] {
+    return [...this.api.all(PODS)] as Pod[];
+  }
+
+  patchPod(pod: Pod, patch: object): void {
+    this.api.patch(PODS, keyOf(pod), 'merge', patch, { by: 'user' });
+  }
+
+  /** Returns the events of an object as `kubectl describe` shows them: `Type Reason: note`. */
+  events(object: KubeObject | undefined): string {
+    return ([...this.api.all(EVENTS)] as StoredEvent[])
+      .filter(({ regarding }) => regarding.uid === object?.metadata.uid)
+      .map(({ type, reason, note }) => `${type} ${reason}: ${note}`)
+      .join('\n');
+  }
+
+  pass(seconds: number): Promise<void> {
+    return this.clock.advance(seconds * 1000);
+  }
+
+  /** Advances time until the condition holds. Otherwise throws, with the Pods and their events. */
+  async until(condition: () => boolean, withinSeconds = 10): Promise<void> {
+    if (await this.clock.runUntil(condition, withinSeconds * 1000)) return;
+    const lines = this.pods
+      .filter((pod) => !isTerminal(pod))
+      .slice(0, 25)
+      .map(
+        (pod) =>
+          `${podKey(pod)} ${isGated(pod) ? 'gated' : pod.status?.phase} ${placeOf(pod)} ${this.events(pod).split('\n').at(-1)}`,
+      );
+    throw new Error(`not within ${withinSeconds} s: ${String(condition)}\n${lines.join('\n')}`);
+  }
+
+  #put(ref: ResourceRef, name: string, spec: object): void {
+    const object = { metadata: { name }, spec };
+    if (this.api.peek(ref, { name }) === undefined) this.api.create(ref, object);
+    else this.api.patch(ref, { name }, 'merge', { spec });
+  }
+}

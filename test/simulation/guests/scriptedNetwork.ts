@@ -1,0 +1,47 @@
+import type { WatchEnd } from '../../../common/ports/kubeApi.ts';
+import { DirectTransport } from '../../support/fakeApi/directTransport.ts';
+import { kubeError } from '../../support/fakeApi/errors.ts';
+import type { Exchange, Transport, WatchExchange } from '../../support/fakeApi/fakeKubeClient.ts';
+import type { ProcessClock } from '../../support/fakeClock.ts';
+
+/** The operators' network in an example test. It has only the faults that the test asks for. */
+export class ScriptedNetwork {
+  /** Every write that was sent, such as `patch pods web-0`. Dry runs are included. */
+  readonly writes: string[] = [];
+  /** Chooses the fault of a call. */
+  faultOf: (what: string) => 'requestLost' | 'replyLost' | undefined = () => undefined;
+  #connection = new AbortController();
+
+  /** Ends all watches, and refuses all calls until `reconnect`. */
+  disconnect(): void {
+    this.#connection.abort();
+  }
+
+  reconnect(): void {
+    this.#connection = new AbortController();
+  }
+
+  transportFor(clock: ProcessClock): Transport {
+    const direct = new DirectTransport(clock, () => undefined);
+    return {
+      replicaLag: () => 0,
+      exchange: (exchange) =>
+        direct.exchange({ ...exchange, perform: () => this.#perform(exchange, clock) }),
+      watch: (exchange: WatchExchange): Promise<WatchEnd> =>
+        direct.watch({
+          ...exchange,
+          signal: AbortSignal.any([exchange.signal, this.#connection.signal]),
+        }),
+    };
+  }
+
+  #perform<T>({ kind, what, perform }: Exchange<T>, clock: ProcessClock): T {
+    if (clock.state === 'killed' || this.#connection.signal.aborted)
+      throw kubeError('unavailable', `${what}: connection refused`);
+    if (kind === 'write') this.writes.push(what);
+    const fault = this.faultOf(what);
+    if (fault === undefined) return perform();
+    if (fault === 'replyLost') perform();
+    throw kubeError('unknownOutcome', `${what}: connection reset`);
+  }
+}
