@@ -27,7 +27,7 @@ FROM ${BASE}
 ENV PATH=/nodejs/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     NODE_ENV=production
 WORKDIR /app
-COPY --from=build /src/dist/operator.mjs /src/dist/agent.mjs /src/dist/actuator.mjs /src/dist/fetcher.mjs /src/dist/journal.mjs /src/dist/console.mjs /app/
+COPY --from=build /src/dist/operator.mjs /src/dist/agent.mjs /src/dist/actuator.mjs /src/dist/fetcher.mjs /src/dist/journal.mjs /src/dist/console.mjs /src/dist/ungate.mjs /app/
 COPY --from=build /src/dist/console-pages /app/console-pages
 # Programs read their version there.
 COPY package.json /app/package.json

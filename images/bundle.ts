@@ -14,6 +14,7 @@ export const PROGRAMS = {
   actuator: 'agent-daemonset/src/actuator/main.ts',
   fetcher: 'images/fetcher/main.ts',
   console: 'console/server/main.ts',
+  ungate: 'operator/src/commands/ungate/main.ts',
   // A worker thread that the operator loads from its own folder.
   journal: 'operator/src/journal/store/thread.ts',
 } as const;

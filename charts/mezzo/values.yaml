@@ -68,8 +68,9 @@ operator:
   basicAuthSecret: ""
   # trace, debug, info, warn, error
   logLevel: info
-  # Namespaces in which tasks may run. Empty: all but the release's own and kube-*. With a list, the operator's account
-  # has write access to these namespaces only, and only they accept its Pods. Reads stay cluster-wide: the ledger counts every Pod.
+  # Namespaces in which tasks may run and Pods are gated. Empty: all but the release's own and kube-*. With a list, the operator's
+  # account has write access to these namespaces only, and only they accept its Pods.
+  # Reads stay cluster-wide: the ledger counts every Pod.
   watchNamespaces: []
   # URLs that jobs may name as webhooks in update.steps; each allows all paths below it: ["https://gate.example.com/checks"].
   # The operator calls them from inside the cluster, so list no service that trusts every caller in the cluster.
@@ -133,6 +134,33 @@ operator:
     maxUnavailable: 1
   livenessProbe: {periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6, initialDelaySeconds: 15}
   readinessProbe: {periodSeconds: 5, timeoutSeconds: 3, failureThreshold: 3}
+
+# Pods of other controllers. In a namespace with the label mezzo.dev/admit=true, new Pods wait for Mezzo behind a scheduling gate.
+guests:
+  # What sets the gate. policy: a MutatingAdmissionPolicy. webhook: the operator. auto: the policy where the API server has that
+  # kind, else the webhook. none: only Pods whose template has the gate wait.
+  gate: auto
+  # When no operator has led for this long (30 or more), a watchdog lets gated Pods through; while the webhook does not answer, new
+  # Pods get no gate. never: no watchdog runs, gated Pods wait, and while the webhook does not answer, new Pods are refused.
+  releaseAfterSeconds: 300
+  webhook:
+    # Port of the operator's Pods. It has the kubelet's number, which firewalls usually leave open for the API server.
+    port: 10250
+    # By default the chart generates a certificate for ten years, and upgrades keep it. Argo CD and `helm template` would generate
+    # another each time: let cert-manager issue it, or bring your own.
+    certManager: false
+    # Your own Secret in the release's namespace with tls.crt and tls.key, for the name <fullname>-webhook.<namespace>.svc.
+    secretName: ""
+    # The CA certificate of that Secret, as PEM.
+    caBundle: ""
+  # The watchdog has the operator's nodeSelector, node affinity, tolerations and priorityClassName.
+  watchdog:
+    # An existing account. Empty: the chart creates one; without rbac.create, no watchdog runs.
+    serviceAccountName: ""
+    resources:
+      # Measured while idle: 84 MB, of which 52 MB (the Node binary) are shared by Pods of one image.
+      requests: {cpu: 5m, memory: 64Mi}
+      limits: {memory: 256Mi}
 
 # What happened to tasks and jobs, and why, long after their Pods are gone: GET /api/journal of every replica. It is kept in
 # one of two places, or nowhere; the notes after an install or upgrade say where.
@@ -337,9 +365,10 @@ rbac:
 
 admissionPolicy:
   # ValidatingAdmissionPolicies that restrict the accounts of this release: the operator can create only task Pods without access
-  # to their node, in task namespaces, and evict only tasks; an agent can write only the status of its own node. Another policy
+  # to their node, in task namespaces, and evict only tasks and guests; an agent can write only the status of its own node. Another policy
   # protects the fields that a framework sets about itself. Another allows a podTemplate, secrets and config maps in a job only if
   # its author may create Pods in the namespace, and a NodePort, a LoadBalancer or annotations only if they may create Services.
+  # Others let Mezzo change nothing in a guest but its release, and keep users from removing the gate or changing who pays.
   enabled: true
 
 networkPolicy:
@@ -383,7 +412,7 @@ dashboard:
   annotations: {}
 
 uninstall:
-  # Run a hook that removes what only the operator could clean up: finalizers, the lease, node resources.
+  # Run a hook that removes what only the operator could clean up: finalizers, gates, PodSets, the lease, node resources.
   enabled: true
   # stop: delete all jobs and frameworks and wait for their tasks to end. keep: tasks continue, unmanaged, until Mezzo
   # is installed again. Empty: keep, unless the CRDs are deleted too (crds.keep=false), which deletes all jobs.

@@ -6,6 +6,7 @@ import { type Lifetime, type ManagedProcess, startProcess } from '../support/man
 import { REPOSITORY } from '../support/paths.ts';
 import { programPath } from '../support/programs.ts';
 import { OPERATOR_NAMESPACE } from './apply.ts';
+import { webhookArgs } from './gate.ts';
 
 // Runs Mezzo's own processes on this machine. In a checkout they run from the working tree, so
 // `npm run down && npm run up` picks up a change.
@@ -60,6 +61,7 @@ export async function startOperator(options: HostOptions): Promise<OperatorEndpo
       ...(options.agentMesosPort === undefined
         ? []
         : ['--agent-mesos-port', String(options.agentMesosPort)]),
+      ...webhookArgs(options.dir),
       ...(options.operatorArgs ?? []),
     ],
     dir: options.dir,

@@ -1,15 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ApiAccess, adminAccess, apiCall } from '../apiProbe.ts';
-import { ensureAssets } from '../assets/ensure.ts';
 import type { AssetOptions } from '../assets/types.ts';
 import type { ControlPlane } from '../controlPlane.ts';
 import { BUSYBOX_IMAGE } from '../images/baseImages.ts';
 import { kubeconfig } from '../kubeconfig.ts';
 import { applyText, kubectlFor, UNCHECKED } from '../kubectl.ts';
-import { exec } from '../support/exec.ts';
-import { REPOSITORY } from '../support/paths.ts';
 import { applyCrds, OPERATOR_NAMESPACE } from './apply.ts';
+import { installGate } from './gate.ts';
+import { RELEASE, renderChart } from './renderChart.ts';
 
 // The operator and agents run on this machine, not in Pods, but with the chart's permissions and
 // admission policies. So anything that works here also works in a chart installation.
@@ -24,8 +23,6 @@ export interface Accounts {
   readonly agentOn: (node: string) => Promise<string>;
 }
 
-const RELEASE = 'mezzo';
-const CHART = join(REPOSITORY, 'charts', 'mezzo');
 const TEMPLATES = [
   'templates/rbac/*',
   'templates/policy/*',
@@ -34,13 +31,21 @@ const TEMPLATES = [
 /** Token lifetime. Tokens are never renewed, so they must outlive any local cluster. */
 const TOKEN_SECONDS = 10 * 365 * 24 * 3_600;
 
-/** Installs the CRDs and the chart's service accounts, RBAC rules and policies. */
+/** Installs the CRDs and the chart's service accounts, RBAC rules, policies and gate. */
 export async function installRelease(
   cluster: ControlPlane,
   assets?: AssetOptions,
 ): Promise<Accounts> {
   const kubectl = await kubectlFor(cluster.kubeconfigPath, assets);
-  const [rendered] = await Promise.all([render(assets), applyCrds(kubectl)]);
+  const flags = [
+    `--set=operator.defaultTaskImage=${BUSYBOX_IMAGE}`,
+    ...TEMPLATES.map((path) => `--show-only=${path}`),
+  ];
+  const [rendered] = await Promise.all([
+    renderChart(flags, assets),
+    applyCrds(kubectl),
+    installGate({ ...cluster, kubectl }, { assets }),
+  ]);
   await applyText(kubectl, rendered, UNCHECKED);
   const access = adminAccess(cluster);
   const configFor = async (part: 'operator' | 'agent', node?: string): Promise<string> => {
@@ -53,18 +58,6 @@ export async function installRelease(
     return path;
   };
   return { operator: await configFor('operator'), agentOn: (node) => configFor('agent', node) };
-}
-
-async function render(assets?: AssetOptions): Promise<string> {
-  const { helm } = await ensureAssets(['helm'], assets);
-  return exec(helm, [
-    'template',
-    RELEASE,
-    CHART,
-    `--namespace=${OPERATOR_NAMESPACE}`,
-    `--set=operator.defaultTaskImage=${BUSYBOX_IMAGE}`,
-    ...TEMPLATES.map((path) => `--show-only=${path}`),
-  ]);
 }
 
 async function createToken(access: ApiAccess, account: string, node?: string): Promise<string> {

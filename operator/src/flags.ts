@@ -122,6 +122,17 @@ const FLAGS = {
     type: SWITCH,
     help: 'Require authorization for /metrics, because it shows job names from all namespaces.',
   },
+  'webhook-tls-dir': {
+    type: PATH,
+    variable: 'MEZZO_WEBHOOK_TLS_DIR',
+    help: 'Serve the admission webhook that gates new Pods, with tls.crt and tls.key from this folder.',
+  },
+  'webhook-port': {
+    type: PORT,
+    variable: 'MEZZO_WEBHOOK_LISTEN_PORT',
+    default: 10_250,
+    help: 'Port of that webhook.',
+  },
 
   audience: { type: NAME, default: 'mezzo', help: 'Audience that bearer tokens must have.' },
   'basic-secrets-dir': {
@@ -342,6 +353,11 @@ function conflictIn(flags: Values): string | undefined {
   const { httpHost, httpPort, journal } = flags;
   if (httpPort === flags.metricsPort)
     return `--http-port and --metrics-port are both ${httpPort}; use different ports, or set --metrics-port to 0 to serve metrics on the HTTP port`;
+  if (
+    flags.webhookTlsDir !== undefined &&
+    [httpPort, flags.metricsPort].includes(flags.webhookPort)
+  )
+    return `--webhook-port ${flags.webhookPort} is also the HTTP port or the metrics port; use another port`;
   if (flags.anonymousListen !== undefined && flags.anonymousPrincipal === undefined)
     return '--anonymous-listen needs --anonymous-principal: the principal for callers on that listener';
   if (flags.insecureLoopback && httpHost !== undefined && !isLoopback(httpHost))

@@ -22,10 +22,11 @@ import { createAuthenticator } from './api/auth/authenticator.ts';
 import { createBasicCheck } from './api/auth/basic.ts';
 import { createTokenReview } from './api/auth/tokenReview.ts';
 import type { Authenticator } from './api/auth/types.ts';
+import { createGateWebhook } from './api/gateWebhook.ts';
 import { journalCommand } from './commands/journal/command.ts';
 import { serveJournal } from './commands/journal/serve.ts';
+import type { CommandTools } from './commands/tools.ts';
 import { uninstallCommand } from './commands/uninstall/command.ts';
-import type { UninstallTools } from './commands/uninstall/types.ts';
 import { type Flags, OPERATOR_COMMAND, parseFlags, shownFlags } from './flags.ts';
 import { JournalBuffer } from './journal/journalBuffer.ts';
 import { startJournalRetention } from './journal/journalRetention.ts';
@@ -55,7 +56,7 @@ async function main(argv: readonly string[]): Promise<number> {
  * Builds the adapters for a command that runs in its own Pod, separately from the operators, and
  * runs the command.
  */
-async function inCluster(command: (tools: UninstallTools) => Promise<number>): Promise<number> {
+async function inCluster(command: (tools: CommandTools) => Promise<number>): Promise<number> {
   const clock = createSystemClock();
   const log = createLogger(process.env['LOG_LEVEL'] ?? 'info');
   const api = createKubeApi({ source: { kind: 'default' }, clock, log });
@@ -270,6 +271,10 @@ async function listen(
     servers.push(
       await startServer({ app: appFor(anonymousPrincipal), ...anonymousListen, clock, log }),
     );
+  if (flags.webhookTlsDir !== undefined) {
+    const address = { host, port: flags.webhookPort, tlsDir: flags.webhookTlsDir };
+    servers.push(await startServer({ app: createGateWebhook(log), ...address, clock, log }));
+  }
   if (flags.metricsPort !== 0) {
     const probeApp = createProbeApp(optionsFor(undefined));
     servers.push(await startServer({ app: probeApp, host, port: flags.metricsPort, clock, log }));

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import { minorVersion, OLDEST_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
+import { admitNamespace } from '../../local-cluster/up/gate.ts';
 import { CHART, type ChartCluster, installChart, startChartCluster } from './chart/cluster.ts';
 import { listOf, quotaOf, roleOf, sleepers } from './chart/manifests.ts';
 import { realNodesSuite } from './realNodes.ts';
@@ -39,5 +40,17 @@ realNodesSuite('on the oldest Kubernetes that the chart allows', () => {
       expect(await cluster.kubectl(['get', ...phases])).toBe('Running Running');
     },
     8 * MINUTE,
+  );
+
+  test(
+    "the webhook gates new Pods, through the chart's Service and certificate",
+    async () => {
+      await admitNamespace(cluster, 'default');
+      const run = ['run', 'guest', '--image=guest', '--dry-run=server'];
+      expect(await cluster.kubectl([...run, '-o=jsonpath={..schedulingGates[*].name}'])).toBe(
+        'mezzo.dev/admission',
+      );
+    },
+    2 * MINUTE,
   );
 });

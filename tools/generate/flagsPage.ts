@@ -4,6 +4,7 @@ import { type Command, type Flag, flagsOf, signatureOf } from '../../common/syst
 import { CONSOLE_COMMAND } from '../../console/server/flags.ts';
 import { JOURNAL_COMMAND } from '../../operator/src/commands/journal/command.ts';
 import { SERVE_COMMAND } from '../../operator/src/commands/journal/serve.ts';
+import { UNGATE_COMMAND } from '../../operator/src/commands/ungate/command.ts';
 import { UNINSTALL_COMMAND } from '../../operator/src/commands/uninstall/command.ts';
 import { OPERATOR_COMMAND } from '../../operator/src/flags.ts';
 
@@ -12,6 +13,7 @@ const COMMANDS: readonly Command[] = [
   JOURNAL_COMMAND,
   SERVE_COMMAND,
   UNINSTALL_COMMAND,
+  UNGATE_COMMAND,
   AGENT_COMMAND,
   ACTUATOR_COMMAND,
   CONSOLE_COMMAND,

@@ -34,14 +34,14 @@ export function installedSuite(shared: () => ChartCluster): void {
 
     test('operator and agent run as containers on the real kubelets', async () => {
       // Helm does not wait for the Pods that it replaces to end.
-      await eventually('two agents and two operators', 60_000, async () => {
+      await eventually('two agents, two operators and the watchdog', 60_000, async () => {
         const { items } = await cluster.get<List<Pod>>('pods', '-n', NAMESPACE);
         const running = items
           .filter(({ status }) => status?.phase === 'Running')
           .flatMap(({ metadata }) => metadata.labels?.['app.kubernetes.io/component'] ?? [])
           .toSorted()
           .join();
-        return running === 'agent,agent,operator,operator' || running;
+        return running === 'agent,agent,operator,operator,watchdog' || running;
       });
       const user = ['exec', '-n', NAMESPACE, 'deploy/mezzo-operator', '--', 'node', '-p'];
       expect((await cluster.kubectl([...user, 'process.getuid()'])).trim()).toBe('65532');

@@ -60,7 +60,8 @@ export function otherReleasesSuite(cluster: () => ChartCluster): void {
     test('a second release reports that it is on standby, and uninstalling it removes no jobs', async () => {
       const before = await jobs.runs();
       await eventually('the second to say that it stands by', 120_000, async () => {
-        const [pod] = (await cluster().get<Pods>('pods', '-n', 'second')).items;
+        const operators = '--selector=app.kubernetes.io/component=operator';
+        const [pod] = (await cluster().get<Pods>('pods', '-n', 'second', operators)).items;
         const text = await readiness(pod);
         return text.includes('the Mezzo in namespace mezzo-system was installed first') || text;
       });

@@ -25,7 +25,7 @@ async function leftovers(release: string): Promise<readonly string[]> {
   const kinds =
     'deployments,daemonsets,jobs,pods,services,serviceaccounts,configmaps,poddisruptionbudgets,networkpolicies,' +
     'roles.rbac.authorization.k8s.io,rolebindings,clusterroles,clusterrolebindings,' +
-    'validatingadmissionpolicies,validatingadmissionpolicybindings' +
+    'validatingadmissionpolicies,validatingadmissionpolicybindings,mutatingwebhookconfigurations' +
     (hasMutatingPolicies ? ',mutatingadmissionpolicies,mutatingadmissionpolicybindings' : '');
   const selector = `app.kubernetes.io/instance=${release}`;
   return await names(kinds, '-A', '-l', selector);

@@ -186,6 +186,7 @@ describe('Pod security', () => {
       'mezzo-operator': 'accepted',
       'mezzo-test': 'accepted',
       'mezzo-uninstall': 'accepted',
+      'mezzo-watchdog': 'accepted',
       'mezzo-agent': expect.stringMatching(/restricted volume types \(volumes "proc", "sys"/),
     });
   }, 60_000);
@@ -218,6 +219,8 @@ describe('RBAC', () => {
     [OPERATOR, may, 'create', 'pods/eviction', 'web'],
     [OPERATOR, may, 'create', 'poddisruptionbudgets.policy', 'web'],
     [OPERATOR, may, 'patch', 'pods/status', 'web'],
+    [OPERATOR, may, 'get', 'jobs.batch', 'web'],
+    [OPERATOR, may, 'create', 'podsets.mezzo.dev', 'web'],
     [OPERATOR, may, 'list', 'resourcequotas', 'web'],
     [OPERATOR, may, 'list', 'events.events.k8s.io', 'web'],
     [OPERATOR, may, 'list', 'storageclasses.storage.k8s.io', undefined],

@@ -47,7 +47,7 @@ async function entries(path: string): Promise<ReadonlyMap<string, string>> {
 describe('bundles', () => {
   test('run outside the source tree, with no other files', async () => {
     const bundles = await bundle(join(scratch, 'bundles'));
-    const programs = ['operator', 'agent', 'actuator', 'fetcher', 'console', 'journal'];
+    const programs = ['operator', 'agent', 'actuator', 'fetcher', 'console', 'ungate', 'journal'];
     expect(bundles.map(({ program }) => program)).toEqual(programs);
     const sources = bundles.flatMap((output) => output.sources);
     expect(sources.find((path) => path.includes('client-node/dist/gen/'))).toBeUndefined();

@@ -69,7 +69,7 @@ beforeAll(async () => {
   const wanted = manifests.filter(
     ({ kind, metadata }) =>
       kind === 'CustomResourceDefinition' ||
-      kind === 'Deployment' ||
+      (kind === 'Deployment' && metadata.labels?.['app.kubernetes.io/component'] === 'operator') ||
       (metadata.labels?.['app.kubernetes.io/component'] === 'uninstall' && kind !== 'Job'),
   );
   await cluster.apply(toYaml(wanted));
@@ -197,6 +197,7 @@ describe('uninstall', () => {
       tasksLeftAfterStop: 0,
       finalizersRemoved: 3,
       nodesCleaned: 1,
+      gatesRemoved: 0,
     });
     expect(await names('pods', NAMESPACE)).toEqual([]);
     expect(await field('pod', 'task-alive', '["{.metadata.deletionTimestamp}"]')).toEqual(['']);

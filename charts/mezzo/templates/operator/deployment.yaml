@@ -1,6 +1,7 @@
 {{- $isStored := include "mezzo.journal.isStored" . -}}
 {{- $hasOwnClasses := .Values.operator.priorityClasses | default dict | values | compact -}}
 {{- $sharing := .Values.operator.sharing | default dict -}}
+{{- $hasWebhook := eq (include "mezzo.guests.gate" .) "webhook" -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -206,6 +207,12 @@ spec:
             - name: MEZZO_PRIORITY_CLASSES
               value: {{ include "mezzo.priorityClasses" . | quote }}
             {{- end }}
+            {{- if $hasWebhook }}
+            - name: MEZZO_WEBHOOK_TLS_DIR
+              value: /etc/mezzo/webhook
+            - name: MEZZO_WEBHOOK_LISTEN_PORT
+              value: {{ include "mezzo.webhook.port" . | quote }}
+            {{- end }}
             {{- with (.Values.journal).secret }}
             - name: MEZZO_JOURNAL
               valueFrom:
@@ -222,6 +229,16 @@ spec:
               containerPort: 8080
             - name: metrics
               containerPort: 8081
+          {{- if $hasWebhook }}
+            - name: webhook
+              containerPort: {{ include "mezzo.webhook.port" . }}
+          {{- if gt (int .Values.operator.terminationGracePeriodSeconds) 5 }}
+          # The webhook must answer until its Service has dropped this Pod, or new Pods would miss their gate.
+          lifecycle:
+            preStop:
+              sleep: {seconds: 3}
+          {{- end }}
+          {{- end }}
           livenessProbe:
             httpGet:
               path: /livez
@@ -242,6 +259,11 @@ spec:
             {{- end }}
             - name: tmp
               mountPath: /tmp
+            {{- if $hasWebhook }}
+            - name: webhook
+              mountPath: /etc/mezzo/webhook
+              readOnly: true
+            {{- end }}
             {{- if $isStored }}
             - name: journal-token
               mountPath: /var/run/secrets/mezzo-journal
@@ -276,6 +298,11 @@ spec:
           secret:
             secretName: {{ include "mezzo.tls.secret" . }}
             defaultMode: 0440
+        {{- end }}
+        {{- if $hasWebhook }}
+        - name: webhook
+          secret:
+            secretName: {{ include "mezzo.webhook.secret" . }}
         {{- end }}
         {{- with .Values.operator.basicAuthSecret }}
         - name: basic

@@ -38,6 +38,10 @@ spec:
         {{- else }}
         - namespaceSelector: {}
         {{- end }}
+    {{- if eq (include "mezzo.guests.gate" .) "webhook" }}
+    # No selector can name the API server. The webhook reads and stores nothing.
+    - ports: [{port: webhook}]
+    {{- end }}
   egress:
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
     - ports:
@@ -167,5 +171,26 @@ spec:
             matchLabels:
               {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 14 }}
       ports: [{port: 8080}]
+{{- end }}
+{{- if include "mezzo.watchdog.serviceAccount" . }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "mezzo.fullname" . }}-watchdog
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "mezzo.labels" (dict "root" . "component" "watchdog") | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "mezzo.selectorLabels" (dict "root" . "component" "watchdog") | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  egress:
+    - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+    - ports:
+        {{- range .Values.networkPolicy.apiServerPorts }}
+        - port: {{ . }}
+        {{- end }}
 {{- end }}
 {{- end }}

@@ -4,8 +4,8 @@
 {{- $isGiven := "(variables.ofJob && %s.exists(p, authorizer.group('mezzo.dev').resource('taskprivileges').name(p).namespace(request.namespace).check('use').allowed()))" -}}
 {{- $unless := ", unless the chart value rbac.taskPrivileges gives %s to the jobs of their namespace" -}}
 # Restricts the operator's account: even if the operator is compromised, it can create no Pod with access to its node, and change no
-# Pod that is not a task. Jobs with a podTemplate may have more privileges where the platform team has granted them to this account;
-# the operator cannot grant them itself.
+# Pod that is neither a task nor a guest. Jobs with a podTemplate may have more privileges where the platform team has granted them
+# to this account; the operator cannot grant them itself.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -23,6 +23,9 @@ spec:
   matchConditions:
     - name: operator-account
       expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:{{ include "mezzo.operator.serviceAccount" . }}'
+    # The policy of guests checks exactly these requests.
+    - name: not-a-guest
+      expression: "!{{ include "mezzo.guests.isUpdate" . }}"
   variables:
     - name: pod
       expression: "request.operation == 'DELETE' ? oldObject : object"

@@ -158,7 +158,7 @@ rules:
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [list]
-  # To name the chosen agent to kube-scheduler, for Pods whose claims it binds.
+  # To name the chosen agent to kube-scheduler, for guests and for tasks whose claims it binds.
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]
@@ -179,6 +179,14 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get, list, watch, create, update, patch, delete]
+  # Only an admission policy checks the verb admit: it allows removing the gate of a Pod.
+  - apiGroups: [mezzo.dev]
+    resources: [podsets]
+    verbs: [create, update, patch, delete, admit]
+  # For the deadline of a Job whose Pod waits.
+  - apiGroups: [batch]
+    resources: [jobs]
+    verbs: [get]
   # The budget of a job's sla.minAvailable.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]

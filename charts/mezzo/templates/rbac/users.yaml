@@ -14,10 +14,10 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [mezzo.dev]
-    resources: [servicejobs, cronjobs, adhocjobs, frameworks]
+    resources: [servicejobs, cronjobs, adhocjobs, frameworks, podsets]
     verbs: [get, list, watch]
   - apiGroups: [mezzo.dev]
-    resources: [servicejobs/status, cronjobs/status, adhocjobs/status, frameworks/status, servicejobs/scale]
+    resources: [servicejobs/status, cronjobs/status, adhocjobs/status, frameworks/status, podsets/status, servicejobs/scale]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -57,6 +57,10 @@ rules:
   - apiGroups: [mezzo.dev]
     resources: [roles, quotas, reservations, agents, maintenancewindows]
     verbs: [get, list, watch, create, update, patch, delete, deletecollection]
+  # Allows removing Mezzo's gate from the Pods that the user may patch.
+  - apiGroups: [mezzo.dev]
+    resources: [podsets]
+    verbs: [admit]
 ---
 # For `mezzo task history` and `mezzo what-if`, which call the operator. Bind it yourself: a port forward reaches every port of every
 # Pod in this namespace.

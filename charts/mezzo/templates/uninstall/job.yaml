@@ -35,6 +35,20 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, patch, delete]
+  # To stop gating new Pods, and to let the gated ones through.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingadmissionpolicybindings, mutatingwebhookconfigurations]
+    resourceNames: [{{ include "mezzo.clusterName" . }}-gate]
+    verbs: [delete]
+  - apiGroups: [mezzo.dev]
+    resources: [podsets]
+    verbs: [admit]
+  - apiGroups: [""]
+    resources: [pods/status]
+    verbs: [patch]
+  - apiGroups: [events.k8s.io]
+    resources: [events]
+    verbs: [create]
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list]
@@ -171,6 +185,8 @@ spec:
               value: {{ $name }}
             - name: MEZZO_UNINSTALL_JOB_SECONDS
               value: {{ $deadline | quote }}
+            - name: MEZZO_UNINSTALL_GATE
+              value: {{ include "mezzo.clusterName" . }}-gate
             - name: MEZZO_OPERATOR_PODS
               value: {{ include "mezzo.selectorLabels" (dict "root" . "component" "operator") | replace ": " "=" | replace "\n" "," }}
             {{- with include "mezzo.apiServerEnv" . }}

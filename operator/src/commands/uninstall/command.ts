@@ -7,8 +7,9 @@ import {
   runCommand,
 } from '../../../../common/system/commandLine.ts';
 import { type FlagType, NAME, oneOf, text } from '../../../../common/system/flagTypes.ts';
-import { ignoreMissing } from './objects.ts';
-import type { UninstallOptions, UninstallTools } from './types.ts';
+import { ignoreMissing } from '../objects.ts';
+import type { CommandTools } from '../tools.ts';
+import type { UninstallOptions } from './types.ts';
 import { uninstall } from './uninstall.ts';
 
 /** Accepts every notation of a whole number, such as 1e+06. */
@@ -30,6 +31,11 @@ const FLAGS = {
     type: text('LABELS'),
     variable: 'MEZZO_OPERATOR_PODS',
     help: "Selects the operator's Pods if its Deployment is gone, such as a=b,c=d.",
+  },
+  gate: {
+    type: NAME,
+    variable: 'MEZZO_UNINSTALL_GATE',
+    help: 'Policy binding or webhook configuration that gates new Pods. It is deleted first.',
   },
   tasks: {
     type: oneOf('ACTION', ['stop', 'keep']),
@@ -58,7 +64,7 @@ const FLAGS = {
 export const UNINSTALL_COMMAND: Command<typeof FLAGS> = {
   name: 'operator uninstall',
   synopsis: ['--namespace NAME --deployment NAME [flags]'],
-  description: 'Stops the operator and removes its finalizers from all objects.',
+  description: 'Stops the operator and removes its finalizers and gates from all objects.',
   flags: FLAGS,
 };
 
@@ -69,6 +75,7 @@ export const parseUninstallFlags = parserOf(
       namespace: flags.namespace,
       deployment: flags.deployment,
       lease: flags.lease,
+      gate: flags.gate,
       tasks: flags.tasks,
       stopTimeoutMs: flags.stopTimeoutSeconds * 1000,
       podLabels: flags.operatorPods,
@@ -83,7 +90,7 @@ export const parseUninstallFlags = parserOf(
  */
 export function uninstallCommand(
   args: readonly string[],
-  tools: UninstallTools,
+  tools: CommandTools,
   environment: Environment,
 ): Promise<number> {
   const run = async (options: UninstallJob): Promise<number> => {
@@ -116,10 +123,7 @@ const JOBS: ResourceRef = {
  * Extends the deadline of the Job that runs this command. The initial deadline is short, so that
  * the Job fails quickly if its image cannot be pulled.
  */
-async function prolongJob(
-  { api }: UninstallTools,
-  { job, namespace }: UninstallJob,
-): Promise<void> {
+async function prolongJob({ api }: CommandTools, { job, namespace }: UninstallJob): Promise<void> {
   if (job === undefined) return;
   const body = { spec: { activeDeadlineSeconds: job.seconds } };
   await ignoreMissing(api.patch(JOBS, { namespace, name: job.name }, 'merge', body));

@@ -5,8 +5,9 @@ import {
   type ResourceRef,
 } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
-import { listAll } from './objects.ts';
-import type { UninstallOptions, UninstallTools } from './types.ts';
+import { listAll } from '../objects.ts';
+import type { CommandTools } from '../tools.ts';
+import type { UninstallOptions } from './types.ts';
 
 const POLL_MS = 500;
 const OPERATOR_STOP_TIMEOUT_MS = 90_000;
@@ -28,7 +29,7 @@ interface Deployment extends KubeObject {
 
 /** True if an operator is running and can therefore stop the tasks of deleted jobs. */
 export async function operatorRuns(
-  { api }: UninstallTools,
+  { api }: CommandTools,
   options: UninstallOptions,
 ): Promise<boolean> {
   const key = { namespace: options.namespace, name: options.deployment };
@@ -41,10 +42,7 @@ export async function operatorRuns(
   }
 }
 
-export async function stopOperator(
-  tools: UninstallTools,
-  options: UninstallOptions,
-): Promise<void> {
+export async function stopOperator(tools: CommandTools, options: UninstallOptions): Promise<void> {
   const { api, clock, log } = tools;
   const selector = (await scaleToZero(tools, options)) ?? options.podLabels;
   if (selector === undefined) return;
@@ -67,7 +65,7 @@ export async function stopOperator(
  * Deployment is gone.
  */
 async function scaleToZero(
-  { api, log }: UninstallTools,
+  { api, log }: CommandTools,
   { namespace, deployment: name }: UninstallOptions,
 ): Promise<string | undefined> {
   const key = { namespace, name };

@@ -1,7 +1,3 @@
-import type { Clock } from '../../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
-
 export interface UninstallOptions {
   readonly namespace: string;
   /** Deployment of the operator. */
@@ -9,6 +5,8 @@ export interface UninstallOptions {
   /** Labels of the operator's Pods. Used to find the Pods if the Deployment is already gone. */
   readonly podLabels?: string | undefined;
   readonly lease: string;
+  /** Name of the policy binding or webhook configuration that gates new Pods. */
+  readonly gate?: string | undefined;
   /** Namespaces whose jobs and tasks belong to this operator. If absent, all namespaces do. */
   readonly namespaces?: readonly string[] | undefined;
   /** With `keep`, tasks keep running without an operator until Mezzo is installed again. */
@@ -22,10 +20,5 @@ export interface UninstallReport {
   readonly tasksLeftAfterStop: number;
   readonly finalizersRemoved: number;
   readonly nodesCleaned: number;
-}
-
-export interface UninstallTools {
-  readonly api: KubeApi;
-  readonly clock: Clock;
-  readonly log: Logger;
+  readonly gatesRemoved: number;
 }

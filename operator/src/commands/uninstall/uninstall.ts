@@ -23,9 +23,11 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import { findMezzos } from '../../runtime/otherMezzo.ts';
-import { ignoreMissing, inParallel, listAll, listIn, type Namespaces } from './objects.ts';
+import { ignoreMissing, inParallel, listAll, listIn, type Namespaces } from '../objects.ts';
+import type { CommandTools } from '../tools.ts';
+import { releaseGuests, stopGating } from './guests.ts';
 import { operatorRuns, stopOperator } from './operatorPods.ts';
-import type { UninstallOptions, UninstallReport, UninstallTools } from './types.ts';
+import type { UninstallOptions, UninstallReport } from './types.ts';
 
 /** CronJobs are deleted first, because they create AdhocJobs. */
 const STOPPED_KINDS = [CRON_JOBS, SERVICE_JOBS, ADHOC_JOBS, FRAMEWORKS] as const;
@@ -52,21 +54,24 @@ const MAX_ROUNDS = 10;
  * operator. For `stop` the hook runs before the release's objects are deleted, and for `keep` it
  * runs after.
  *
- * If another Mezzo runs in the cluster, jobs and tasks belong to it, and only the lease is deleted.
+ * If another Mezzo runs in the cluster, jobs, tasks and gated Pods belong to it, and only the lease
+ * is deleted.
  *
- * 1. `stop` only: deletes all jobs and frameworks, and waits for their tasks if an operator is
+ * 1. Removes the policy or webhook that gates new Pods.
+ * 2. `stop` only: deletes all jobs and frameworks, and waits for their tasks if an operator is
  *    running to stop them.
- * 2. Scales the operator to zero if it still exists, and waits for its Pods, so that finalizers are
+ * 3. Scales the operator to zero if it still exists, and waits for its Pods, so that finalizers are
  *    not added again.
- * 3. `stop` only: deletes the remaining task Pods.
- * 4. Removes Mezzo's finalizers from task Pods and Mezzo objects, and its scheduling gates from
+ * 4. `stop` only: deletes the remaining task Pods.
+ * 5. Removes Mezzo's finalizers from task Pods and Mezzo objects, and its scheduling gates from
  *    Pods.
- * 5. Removes Mezzo's extended resources from the nodes, and deletes the operator's lease.
+ * 6. Removes Mezzo's extended resources from the nodes, and deletes the operator's lease.
+ * 7. Deletes the PodSets, and lets all gated guests through. No guest is stopped.
  *
  * Every step is idempotent, so an interrupted hook can simply run again.
  */
 export async function uninstall(
-  tools: UninstallTools,
+  tools: CommandTools,
   options: UninstallOptions,
 ): Promise<UninstallReport> {
   const lease = { namespace: options.namespace, name: options.lease };
@@ -77,8 +82,15 @@ export async function uninstall(
     });
     if (other.metadata.namespace !== lease.namespace)
       await ignoreMissing(tools.api.delete(LEASES, lease));
-    return { jobsDeleted: 0, tasksLeftAfterStop: 0, finalizersRemoved: 0, nodesCleaned: 0 };
+    return {
+      jobsDeleted: 0,
+      tasksLeftAfterStop: 0,
+      finalizersRemoved: 0,
+      nodesCleaned: 0,
+      gatesRemoved: 0,
+    };
   }
+  if (options.gate !== undefined) await stopGating(tools, options.gate);
   const stop = options.tasks === 'stop';
   const { namespaces } = options;
   const jobsDeleted = stop ? await deleteAll(tools, STOPPED_KINDS, namespaces) : 0;
@@ -88,12 +100,13 @@ export async function uninstall(
   const finalizersRemoved = await removeFinalizers(tools);
   const nodesCleaned = await cleanNodes(tools);
   await ignoreMissing(tools.api.delete(LEASES, lease));
-  return { jobsDeleted, tasksLeftAfterStop: left, finalizersRemoved, nodesCleaned };
+  const gatesRemoved = await releaseGuests(tools);
+  return { jobsDeleted, tasksLeftAfterStop: left, finalizersRemoved, nodesCleaned, gatesRemoved };
 }
 
 /** Returns the lease of another running Mezzo installation in any namespace, if there is one. */
 async function findOther(
-  { api, clock }: UninstallTools,
+  { api, clock }: CommandTools,
   { namespace, deployment, lease: leaseName }: UninstallOptions,
 ): Promise<Lease | undefined> {
   const { own, working } = await findMezzos({ api, clock, leaseName, namespace }).catch(
@@ -115,7 +128,7 @@ function ifForbidden(error: unknown): Awaited<ReturnType<typeof findMezzos>> {
 }
 
 async function deleteAll(
-  { api, log }: UninstallTools,
+  { api, log }: CommandTools,
   kinds: readonly ResourceRef[],
   namespaces: Namespaces,
 ): Promise<number> {
@@ -132,7 +145,7 @@ async function deleteAll(
 }
 
 async function waitForTasks(
-  { api, clock, log }: UninstallTools,
+  { api, clock, log }: CommandTools,
   { stopTimeoutMs: timeoutMs, namespaces }: UninstallOptions,
 ): Promise<void> {
   const deadlineMs = clock.monotonicMs() + timeoutMs;
@@ -147,7 +160,7 @@ async function waitForTasks(
   }
 }
 
-async function deleteTasks({ api, log }: UninstallTools, namespaces: Namespaces): Promise<number> {
+async function deleteTasks({ api, log }: CommandTools, namespaces: Namespaces): Promise<number> {
   const tasks = await listIn(api, PODS, namespaces, TASK_SELECTOR);
   const alive = tasks.filter((task) => task.metadata.deletionTimestamp === undefined);
   await inParallel(alive, (task) =>
@@ -163,7 +176,7 @@ async function deleteTasks({ api, log }: UninstallTools, namespaces: Namespaces)
   return tasks.length;
 }
 
-async function removeFinalizers({ api, log }: UninstallTools): Promise<number> {
+async function removeFinalizers({ api, log }: CommandTools): Promise<number> {
   let removed = 0;
   for (let round = 1; ; round++) {
     let met = 0;
@@ -204,7 +217,7 @@ async function removeFinalizer(api: KubeApi, ref: ResourceRef, object: KubeObjec
 
 const isOurs = (name: string): boolean => name.startsWith(FINALIZER_PREFIX);
 
-async function cleanNodes({ api, log }: UninstallTools): Promise<number> {
+async function cleanNodes({ api, log }: CommandTools): Promise<number> {
   const nodes = (await listAll<Node>(api, NODES)).filter((node) =>
     Object.keys({ ...node.status?.capacity, ...node.status?.allocatable }).some(isOurs),
   );

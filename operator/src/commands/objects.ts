@@ -2,8 +2,9 @@ import {
   isKubeError,
   type KubeApi,
   type KubeObject,
+  type ListOptions,
   type ResourceRef,
-} from '../../../../common/ports/kubeApi.ts';
+} from '../../../common/ports/kubeApi.ts';
 
 const PAGE_SIZE = 500;
 const CONCURRENCY = 16;
@@ -37,23 +38,32 @@ export async function listAll<T extends KubeObject>(
   namespace?: string,
 ): Promise<readonly T[]> {
   const items: T[] = [];
-  let continueToken: string | undefined;
+  const options = {
+    limit: PAGE_SIZE,
+    ...(labelSelector === undefined ? {} : { labelSelector }),
+    ...(namespace === undefined ? {} : { namespace }),
+  };
   try {
-    do {
-      const page = await api.list<T>(ref, {
-        limit: PAGE_SIZE,
-        ...(labelSelector === undefined ? {} : { labelSelector }),
-        ...(namespace === undefined ? {} : { namespace }),
-        ...(continueToken === undefined ? {} : { continueToken }),
-      });
-      items.push(...page.items);
-      continueToken = page.continueToken;
-    } while (continueToken !== undefined);
+    for await (const page of pagesOf<T>(api, ref, options)) items.push(...page);
   } catch (error) {
     if (isKubeError(error, 'notFound')) return [];
     throw error;
   }
   return items;
+}
+
+export async function* pagesOf<T extends KubeObject>(
+  api: KubeApi,
+  ref: ResourceRef,
+  options: ListOptions,
+): AsyncGenerator<readonly T[]> {
+  let next = options;
+  for (;;) {
+    const { items, continueToken } = await api.list<T>(ref, next);
+    yield items;
+    if (continueToken === undefined) return;
+    next = { ...options, continueToken };
+  }
 }
 
 /**

@@ -1,0 +1,115 @@
+{{/*
+A guest is a Pod of another controller that a role pays for. An upgrade with --reuse-values lacks the values `guests`, so their
+defaults are repeated here.
+*/}}
+
+{{/* What sets the gate: policy, webhook or none. `helm template` may know the version of Kubernetes without its kinds. */}}
+{{- define "mezzo.guests.gate" -}}
+{{- $gate := (.Values.guests).gate | default "auto" -}}
+{{- $hasPolicies := or (include "mezzo.mutatingPolicyVersion" .) (semverCompare ">=1.36.0-0" .Capabilities.KubeVersion.Version) -}}
+{{- if eq $gate "auto" -}}
+{{- if $hasPolicies -}}policy{{- else -}}webhook{{- end -}}
+{{- else if and (eq $gate "policy") (not $hasPolicies) -}}
+{{- fail (printf "guests.gate is policy, but this Kubernetes %s serves no MutatingAdmissionPolicy; set it to auto or webhook" .Capabilities.KubeVersion.Version) -}}
+{{- else -}}
+{{- $gate -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Seconds after which Pods start without the operator. Empty for never. */}}
+{{- define "mezzo.guests.releaseAfter" -}}
+{{- $after := (.Values.guests).releaseAfterSeconds | default 300 -}}
+{{- if not (kindIs "string" $after) -}}{{ int64 $after }}{{- end -}}
+{{- end -}}
+
+{{/* The account of the watchdog. Empty if no watchdog runs. */}}
+{{- define "mezzo.watchdog.serviceAccount" -}}
+{{- if include "mezzo.guests.releaseAfter" . -}}
+{{- ((.Values.guests).watchdog).serviceAccountName | default (ternary (printf "%s-watchdog" (include "mezzo.fullname" .)) "" .Values.rbac.create) -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "mezzo.webhook.port" -}}
+{{- ((.Values.guests).webhook).port | default 10250 -}}
+{{- end -}}
+
+{{- define "mezzo.webhook.secret" -}}
+{{- ((.Values.guests).webhook).secretName | default (printf "%s-webhook" (include "mezzo.fullname" .)) -}}
+{{- end -}}
+
+{{/* The annotations that record a release, as a CEL list. The label mezzo.dev/admitted belongs to the record too. */}}
+{{- define "mezzo.guests.record" -}}
+['mezzo.dev/admitted-as', 'mezzo.dev/agent', 'mezzo.dev/reserved', 'mezzo.dev/resources']
+{{- end -}}
+
+{{/* CEL about the Pod that the argument names: "object" or "oldObject". */}}
+{{- define "mezzo.guests.isGated" -}}
+{{ . }}.spec.?schedulingGates.orValue([]).exists(g, g.name == 'mezzo.dev/admission')
+{{- end -}}
+
+{{- define "mezzo.guests.hasRecord" -}}
+('mezzo.dev/admitted' in {{ . }}.metadata.?labels.orValue({}) || 'mezzo.dev/admitted-as' in {{ . }}.metadata.?annotations.orValue({}))
+{{- end -}}
+
+{{/* CEL: the request changes a guest that waits for Mezzo, or that Mezzo has released. */}}
+{{- define "mezzo.guests.isUpdate" -}}
+(request.operation == 'UPDATE' && !('mezzo.dev/framework' in oldObject.metadata.?labels.orValue({})) && ('mezzo.dev/admitted' in oldObject.metadata.?labels.orValue({}) || {{ include "mezzo.guests.isGated" "oldObject" }}))
+{{- end -}}
+
+{{/*
+The changes to new Pods, by name. The policy and the webhook both take their selectors and conditions from here, so the API server
+decides the exemptions and an exempt Pod never depends on the webhook. `patch` is for the policy; the webhook serves it at /NAME.
+*/}}
+{{- define "mezzo.guests.mutations" -}}
+gate:
+  failurePolicy: {{ if include "mezzo.guests.releaseAfter" . }}Ignore{{ else }}Fail{{ end }}
+  selectors:
+    namespaceSelector:
+      matchExpressions:
+        - {key: mezzo.dev/admit, operator: In, values: ["true"]}
+        - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
+        {{- with .Values.operator.watchNamespaces }}
+        - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
+        {{- end }}
+    objectSelector:
+      matchExpressions:
+        - {key: mezzo.dev/framework, operator: DoesNotExist}
+  conditions:
+    - name: not-in-kube-namespace
+      expression: "!request.namespace.startsWith('kube-')"
+    # The API server refuses a gate on a Pod that has a node. Mirror Pods always have one.
+    - name: no-node
+      expression: object.spec.?nodeName.orValue('') == ''
+    - name: not-of-daemon-set
+      expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
+    - name: not-critical
+      expression: "!object.spec.?priorityClassName.orValue('').startsWith('system-')"
+    - name: not-gated
+      expression: "!{{ include "mezzo.guests.isGated" "object" }}"
+  patch: >-
+    has(object.spec.schedulingGates) ?
+    [JSONPatch{op: 'add', path: '/spec/schedulingGates/-', value: {'name': 'mezzo.dev/admission'}}] :
+    [JSONPatch{op: 'add', path: '/spec/schedulingGates', value: [{'name': 'mezzo.dev/admission'}]}]
+# A Pod from an exported manifest or a backup loses the record of the original's release.
+copies:
+  failurePolicy: Ignore
+  selectors:
+    namespaceSelector:
+      matchExpressions:
+        - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
+    objectSelector:
+      matchExpressions:
+        - {key: mezzo.dev/framework, operator: DoesNotExist}
+        - {key: mezzo.dev/admitted, operator: Exists}
+  conditions:
+    - name: not-in-kube-namespace
+      expression: "!request.namespace.startsWith('kube-')"
+  patch: >-
+    (['labels/mezzo.dev~1admitted'] + {{ include "mezzo.guests.record" . }}
+    .filter(k, k in object.metadata.?annotations.orValue({})).map(k, 'annotations/' + jsonpatch.escapeKey(k)))
+    .map(p, JSONPatch{op: 'remove', path: '/metadata/' + p})
+{{- end -}}
+
+{{- define "mezzo.guests.newPods" -}}
+[{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
+{{- end -}}

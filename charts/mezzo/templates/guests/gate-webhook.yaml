@@ -1,0 +1,134 @@
+{{- if eq (include "mezzo.guests.gate" .) "webhook" }}
+{{- $values := (.Values.guests).webhook | default dict }}
+{{- $name := printf "%s-webhook" (include "mezzo.fullname" .) }}
+{{- $cluster := include "mezzo.clusterName" . }}
+{{- $host := printf "%s.%s.svc" $name .Release.Namespace }}
+{{- $labels := include "mezzo.labels" (dict "root" . "component" "gate") }}
+{{- $mutations := include "mezzo.guests.mutations" . | fromYaml }}
+{{- $caBundle := "" }}
+{{- if and $values.caBundle (or $values.certManager (not $values.secretName)) }}
+{{- fail "guests.webhook.caBundle is only for your own certificate: set guests.webhook.secretName, and leave guests.webhook.certManager off" }}
+{{- end }}
+# The operator's other Service may be exposed outside the cluster.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  selector:
+    {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 4 }}
+  ports:
+    - {name: webhook, port: 443, targetPort: webhook, appProtocol: https}
+{{- if $values.certManager }}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  selfSigned: {}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  secretName: {{ include "mezzo.webhook.secret" . }}
+  duration: 87600h
+  privateKey: {algorithm: ECDSA, size: 256}
+  commonName: {{ $name }}
+  dnsNames: [{{ $host }}]
+  issuerRef: {name: {{ $name }}}
+{{- else if $values.secretName }}
+{{- $caBundle = required "guests.webhook.secretName needs guests.webhook.caBundle: the CA certificate of that Secret, as PEM" $values.caBundle | b64enc }}
+{{- else }}
+{{- /* An upgrade keeps the certificate. `helm template` sees no cluster, and generates one each time. */}}
+{{- $data := (lookup "v1" "Secret" .Release.Namespace $name | default dict).data | default dict }}
+{{- if not (and (get $data "tls.crt") (get $data "tls.key")) }}
+{{- $pair := genSelfSignedCertWithKey $name nil (list $host) 3650 (genPrivateKey "ecdsa") }}
+{{- $data = dict "tls.crt" (b64enc $pair.Cert) "tls.key" (b64enc $pair.Key) }}
+{{- end }}
+{{- $caBundle = get $data "tls.crt" }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+type: kubernetes.io/tls
+data:
+  {{- pick $data "tls.crt" "tls.key" | toYaml | nindent 2 }}
+{{- end }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata:
+  name: {{ $cluster }}-gate
+  labels:
+    {{- $labels | nindent 4 }}
+  {{- if $values.certManager }}
+  annotations:
+    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
+  {{- end }}
+webhooks:
+  {{- range $path, $mutation := $mutations }}
+  - name: {{ $path }}.mezzo.dev
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    timeoutSeconds: 10
+    failurePolicy: {{ $mutation.failurePolicy }}
+    reinvocationPolicy: IfNeeded
+    clientConfig:
+      service: {namespace: {{ $.Release.Namespace | quote }}, name: {{ $name }}, path: /{{ $path }}}
+      {{- with $caBundle }}
+      caBundle: {{ . }}
+      {{- end }}
+    rules: {{ include "mezzo.guests.newPods" $ }}
+    {{- toYaml $mutation.selectors | nindent 4 }}
+    matchConditions:
+      {{- toYaml $mutation.conditions | nindent 6 }}
+  {{- end }}
+{{- if .Values.admissionPolicy.enabled }}
+---
+# The API server ignores a failed webhook silently. A Pod that still meets the webhook's conditions after it has missed its gate.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $cluster }}-gate-missed
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules: {{ include "mezzo.guests.newPods" . }}
+    {{- toYaml $mutations.gate.selectors | nindent 4 }}
+  matchConditions:
+    {{- toYaml $mutations.gate.conditions | nindent 4 }}
+  validations:
+    - expression: "false"
+      message: >-
+        Mezzo's webhook did not gate this Pod, so it starts without waiting for its role's share or limit. Check that the operator in
+        namespace {{ .Release.Namespace }} is ready, and that the API server reaches its port {{ include "mezzo.webhook.port" . }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ $cluster }}-gate-missed
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ $cluster }}-gate-missed
+  validationActions: [Warn, Audit]
+{{- end }}
+{{- end }}

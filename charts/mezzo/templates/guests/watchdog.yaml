@@ -1,0 +1,86 @@
+{{- $account := include "mezzo.watchdog.serviceAccount" . -}}
+{{- if $account }}
+{{- $labels := include "mezzo.labels" (dict "root" . "component" "watchdog") -}}
+{{- $resources := dict "requests" (dict "cpu" "5m" "memory" "64Mi") "limits" (dict "memory" "256Mi") -}}
+# Lets gated Pods through while no operator leads. It runs all the time, so it needs neither room nor an image pull during an outage.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ include "mezzo.fullname" . }}-watchdog
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  replicas: 1
+  revisionHistoryLimit: 5
+  selector:
+    matchLabels:
+      {{- include "mezzo.selectorLabels" (dict "root" . "component" "watchdog") | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- $labels | nindent 8 }}
+    spec:
+      serviceAccountName: {{ $account }}
+      automountServiceAccountToken: true
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 5
+      {{- with .Values.operator.priorityClassName }}
+      priorityClassName: {{ . }}
+      {{- end }}
+      {{- with include "mezzo.pullSecrets" . }}
+      {{- . | nindent 6 }}
+      {{- end }}
+      securityContext:
+        {{- include "mezzo.podSecurityContext" . | nindent 8 }}
+      {{- with .Values.operator.nodeSelector }}
+      nodeSelector:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.operator.tolerations }}
+      tolerations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      affinity:
+        {{- if .Values.operator.affinity }}
+        {{- /* A required anti-affinity between the operator's replicas could leave no node for this Pod. */}}
+        {{- pick .Values.operator.affinity "nodeAffinity" | toYaml | nindent 8 }}
+        {{- else }}
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 50
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 20 }}
+        {{- end }}
+      containers:
+        - name: watchdog
+          image: {{ include "mezzo.image" . }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          # Images of older releases lack the program. An upgrade of the chart alone must still become ready.
+          command:
+            - node
+            - --eval
+            - |
+              if (fs.existsSync('/app/ungate.mjs')) import('/app/ungate.mjs');
+              else {
+                console.error('this image cannot release gated Pods; upgrade it before you label a namespace with mezzo.dev/admit');
+                setInterval(() => {}, 3600000);
+              }
+          env:
+            - name: MEZZO_UNGATE_AFTER_SECONDS
+              value: {{ include "mezzo.guests.releaseAfter" . | quote }}
+            {{- with .Values.operator.watchNamespaces }}
+            - name: MEZZO_UNGATE_NAMESPACES
+              value: {{ join "," . | quote }}
+            {{- end }}
+            {{- with include "mezzo.apiServerEnv" . }}
+            {{- . | nindent 12 }}
+            {{- end }}
+          resources:
+            {{- ((.Values.guests).watchdog).resources | default $resources | toYaml | nindent 12 }}
+          securityContext:
+            {{- include "mezzo.containerSecurityContext" . | nindent 12 }}
+{{- end }}

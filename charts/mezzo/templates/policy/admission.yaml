@@ -1,0 +1,71 @@
+{{- if .Values.admissionPolicy.enabled }}
+{{- $cluster := include "mezzo.clusterName" . -}}
+{{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
+{{- $who := printf "only Mezzo and users with the permission admit on podsets.mezzo.dev (cluster administrators, ClusterRole %s-platform-editor)" $cluster -}}
+{{- $record := printf "the label mezzo.dev/admitted and the annotations %s" (include "mezzo.guests.record" . | fromYamlArray | join ", ") -}}
+# Keeps users from admitting their own Pods: from removing the gate, and from writing the record that says which role pays. It checks
+# a permission and not a name, so that it also accepts the accounts of another release.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $cluster }}-admission
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [CREATE, UPDATE]
+        resources: [pods]
+    namespaceSelector:
+      matchExpressions:
+        - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
+    objectSelector:
+      matchExpressions:
+        - {key: mezzo.dev/framework, operator: DoesNotExist}
+  matchConditions:
+    - name: gate-or-record
+      expression: >-
+        request.userInfo.username != 'system:serviceaccount:{{ .Release.Namespace }}:{{ include "mezzo.operator.serviceAccount" . }}' &&
+        !request.namespace.startsWith('kube-') && ({{ include "mezzo.guests.hasRecord" "object" }} ||
+        (request.operation == 'UPDATE' && ({{ include "mezzo.guests.hasRecord" "oldObject" }} || {{ include "mezzo.guests.isGated" "oldObject" }})))
+  variables:
+    - name: isGated
+      expression: {{ include "mezzo.guests.isGated" "object" }}
+    - name: mayAdmit
+      expression: authorizer.group('mezzo.dev').resource('podsets').namespace(request.namespace).check('admit').allowed()
+  # The operator ignores the record of a gated Pod, and replaces it at the release.
+  validations:
+    - expression: request.operation == 'UPDATE' || variables.isGated || variables.mayAdmit
+      reason: Forbidden
+      message: {{ $who }} may create a Pod that is already admitted; remove {{ $record }}
+    - expression: >-
+        request.operation == 'CREATE' || variables.isGated || !{{ include "mezzo.guests.isGated" "oldObject" }} || variables.mayAdmit
+      reason: Forbidden
+      message: {{ $who }} may remove the gate mezzo.dev/admission; kubectl describe pod shows why the Pod waits
+    - expression: >-
+        request.operation == 'CREATE' || variables.isGated ||
+        (object.metadata.?labels[?'mezzo.dev/admitted'] == oldObject.metadata.?labels[?'mezzo.dev/admitted'] &&
+        {{ include "mezzo.guests.record" . }}.all(k, object.metadata.?annotations[?k] == oldObject.metadata.?annotations[?k])) ||
+        variables.mayAdmit
+      reason: Forbidden
+      message: {{ $who }} may change {{ $record }}; for another role, tier or priority, replace the Pod
+    # With that label the Pod would leave this policy.
+    - expression: >-
+        request.operation == 'CREATE' ||
+        object.metadata.?labels[?'mezzo.dev/framework'] == oldObject.metadata.?labels[?'mezzo.dev/framework'] || variables.mayAdmit
+      reason: Forbidden
+      message: {{ $who }} may change the label mezzo.dev/framework of a gated or admitted Pod
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ $cluster }}-admission
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ $cluster }}-admission
+  validationActions: [Deny]
+{{- end }}

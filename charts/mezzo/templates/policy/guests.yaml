@@ -1,0 +1,84 @@
+{{- /* CEL: two maps are equal except for some keys. (list "new" "old" "['key']") */ -}}
+{{- define "mezzo.equalExcept" -}}
+{{- $new := printf "dyn(%s)" (index . 0) -}}
+{{- $old := printf "dyn(%s)" (index . 1) -}}
+{{ $new }}.all(k, k in {{ index . 2 }} || k in {{ $old }}) && {{ $old }}.all(k, k in {{ index . 2 }} || (k in {{ $new }} && {{ $new }}[k] == {{ $old }}[k]))
+{{- end -}}
+{{- if .Values.admissionPolicy.enabled }}
+{{- $cluster := include "mezzo.clusterName" . -}}
+{{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
+{{- $isAccount := printf "request.userInfo.username == 'system:serviceaccount:%s:%%s'" .Release.Namespace -}}
+{{- $isOperator := printf $isAccount (include "mezzo.operator.serviceAccount" .) -}}
+# Restricts what operator and watchdog write to the Pods of other controllers: the nomination and the release. The policy task-pods
+# checks all other writes of the operator.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $cluster }}-guests
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [UPDATE]
+        resources: [pods, pods/status, pods/ephemeralcontainers, pods/resize]
+  matchConditions:
+    - name: mezzo-accounts
+      expression: >-
+        {{ $isOperator }} ? {{ include "mezzo.guests.isUpdate" . }} :
+        {{ with include "mezzo.watchdog.serviceAccount" . }}{{ printf $isAccount . }}{{ else }}false{{ end }}
+  variables:
+    # A write of the status cannot change the spec, and other writes cannot change the status. Both can change the metadata.
+    - name: isStatus
+      expression: request.?subResource.orValue('') == 'status'
+    - name: wasGated
+      expression: {{ include "mezzo.guests.isGated" "oldObject" }}
+    - name: isRelease
+      expression: variables.wasGated && !{{ include "mezzo.guests.isGated" "object" }}
+    - name: ownLabels
+      expression: "variables.isRelease ? ['mezzo.dev/admitted'] : []"
+    - name: ownAnnotations
+      expression: "variables.isRelease ? {{ include "mezzo.guests.record" . }} : []"
+  validations:
+    - expression: >-
+        !request.namespace.startsWith('kube-') && request.namespace != '{{ .Release.Namespace }}'
+        {{- with .Values.operator.watchNamespaces }} && request.namespace in {{ toJson . }}{{ end }}
+      reason: Forbidden
+      message: Mezzo may not release Pods in its own namespace, in kube-* namespaces or outside the chart value operator.watchNamespaces
+    - expression: oldObject.spec.?nodeName.orValue('') == ''
+      reason: Forbidden
+      message: Mezzo may change the Pod of another controller only while it has no node
+    - expression: >-
+        variables.isStatus || {{ include "mezzo.equalExcept" (list "object.spec" "oldObject.spec" "['schedulingGates']") }} &&
+        oldObject.spec.?schedulingGates.orValue([]).all(g, g.name == 'mezzo.dev/admission' || g in object.spec.?schedulingGates.orValue([]))
+      reason: Forbidden
+      message: in the spec of another controller's Pod, Mezzo may only remove the gate mezzo.dev/admission
+    - expression: >-
+        {{ include "mezzo.equalExcept" (list "object.metadata" "oldObject.metadata" "['labels', 'annotations', 'generation', 'managedFields']") }} &&
+        {{ include "mezzo.equalExcept" (list "object.metadata.?labels.orValue({})" "oldObject.metadata.?labels.orValue({})" "variables.ownLabels") }} &&
+        {{ include "mezzo.equalExcept" (list "object.metadata.?annotations.orValue({})" "oldObject.metadata.?annotations.orValue({})" "variables.ownAnnotations") }}
+      reason: Forbidden
+      message: in the metadata of another controller's Pod, Mezzo may only record the release, when it removes its gate
+    - expression: >-
+        !variables.isStatus || {{ include "mezzo.equalExcept" (list "object.status" "oldObject.status" "['nominatedNodeName']") }}
+      reason: Forbidden
+      message: in the status of another controller's Pod, Mezzo may only write nominatedNodeName
+    - expression: >-
+        {{ $isOperator }} || (variables.wasGated && object.status.?nominatedNodeName.orValue('') == '' &&
+        !(variables.isRelease && {{ include "mezzo.guests.hasRecord" "object" }}))
+      reason: Forbidden
+      message: the watchdog may only remove Mezzo's nomination, gate and record from a gated Pod
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ $cluster }}-guests
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ $cluster }}-guests
+  validationActions: [Deny]
+{{- end }}

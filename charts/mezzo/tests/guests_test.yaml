@@ -1,0 +1,50 @@
+suite: the gate of guests
+release: {name: mezzo, namespace: mezzo-system}
+capabilities: {majorVersion: 1, minorVersion: 31}
+templates:
+  - templates/guests/*.yaml
+  - templates/rbac/watchdog.yaml
+tests:
+  - it: keeps the webhook's certificate over an upgrade
+    template: templates/guests/gate-webhook.yaml
+    kubernetesProvider:
+      scheme:
+        v1/Secret: {gvr: {version: v1, resource: secrets}, namespaced: true}
+      objects:
+        - {apiVersion: v1, kind: Secret, metadata: {name: mezzo-webhook, namespace: mezzo-system}, data: {tls.crt: Y3J0, tls.key: a2V5}}
+    asserts:
+      - {documentIndex: 1, equal: {path: data, value: {tls.crt: Y3J0, tls.key: a2V5}}}
+      - {documentIndex: 2, equal: {path: 'webhooks[1].clientConfig.caBundle', value: Y3J0}}
+  - it: leaves the certificate to cert-manager
+    template: templates/guests/gate-webhook.yaml
+    set: {guests.webhook.certManager: true}
+    documentSelector: {path: kind, value: MutatingWebhookConfiguration}
+    asserts:
+      - equal: {path: 'metadata.annotations["cert-manager.io/inject-ca-from"]', value: mezzo-system/mezzo-webhook}
+      - notExists: {path: 'webhooks[1].clientConfig.caBundle'}
+  - it: trusts the CA of the user's own certificate
+    template: templates/guests/gate-webhook.yaml
+    set: {guests.webhook: {secretName: own, caBundle: crt}}
+    asserts:
+      - {documentIndex: 1, equal: {path: 'webhooks[1].clientConfig.caBundle', value: Y3J0}}
+  - it: refuses the user's own certificate without its CA
+    template: templates/guests/gate-webhook.yaml
+    set: {guests.webhook.secretName: own}
+    asserts:
+      - failedTemplate: {errorPattern: needs guests.webhook.caBundle}
+  - it: has no webhook where the API server has the policy
+    template: templates/guests/gate-webhook.yaml
+    capabilities: {apiVersions: [admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy]}
+    asserts:
+      - hasDocuments: {count: 0}
+  - it: installs nothing without a gate and a deadline
+    set: {guests: {gate: none, releaseAfterSeconds: never}}
+    asserts:
+      - hasDocuments: {count: 0}
+  - it: gives the watchdog its deadline and the operator's namespaces
+    template: templates/guests/watchdog.yaml
+    set: {guests.releaseAfterSeconds: 60, operator.watchNamespaces: [web, batch]}
+    asserts:
+      - equal:
+          path: 'spec.template.spec.containers[0].env'
+          value: [{name: MEZZO_UNGATE_AFTER_SECONDS, value: '60'}, {name: MEZZO_UNGATE_NAMESPACES, value: 'web,batch'}]

@@ -1,0 +1,95 @@
+import { expect, test } from '@jest/globals';
+import { ADMISSION_GATE } from '../../../../common/model/releaseRecord.ts';
+import { microTime } from '../../../../common/model/timestamps.ts';
+import { LEASES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { directClient } from '../../../../test/support/fakeApi/directTransport.ts';
+import { FakeApiServer } from '../../../../test/support/fakeApiServer.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { silentLog } from '../../../../test/support/frameworkHarness.ts';
+import { parseUngateFlags } from './command.ts';
+import { isGated, ungatePods } from './ungatePods.ts';
+import { runWatchdog } from './watchdog.ts';
+
+const LEASE = { namespace: 'mezzo-system', name: 'mezzo-operator' };
+
+/** `onCall` sees each call of the watchdog, and may return a reason to refuse it. */
+function setUp(pods: number, onCall: (call: string) => string | undefined = () => undefined) {
+  const clock = new FakeClock();
+  const server = new FakeApiServer({ clock });
+  server.create(LEASES, { metadata: LEASE });
+  const spec = {
+    containers: [{ name: 'a', image: 'a' }],
+    schedulingGates: [{ name: ADMISSION_GATE }],
+  };
+  for (let index = 0; index < pods; index++)
+    server.create(PODS, { metadata: { namespace: 'team', name: `pod-${index}` }, spec } as Pod);
+  const tools = { api: directClient(server, 'watchdog', onCall), clock, log: silentLog };
+  let renewals = 0;
+  return {
+    clock,
+    server,
+    tools,
+    watch: () => void runWatchdog(tools, { afterSeconds: 60 }, new AbortController().signal),
+    // The leader's clock is decades behind.
+    renew: () =>
+      server.patch(LEASES, LEASE, 'merge', { spec: { renewTime: microTime(++renewals) } }),
+    gated: () => ([...server.all(PODS)] as Pod[]).filter(isGated).length,
+  };
+}
+
+test('reads only the lease while it is renewed, and removes the gates 60 s after the last renewal', async () => {
+  const calls = new Set<string>();
+  const { clock, watch, renew, gated } = setUp(2, (call) => void calls.add(call));
+  watch();
+  for (let round = 0; round < 5; round++) {
+    renew();
+    await clock.advance(55_000);
+  }
+  expect([...calls]).toEqual(['list leases']);
+  await clock.advance(15_000);
+  expect(gated()).toBe(0);
+});
+
+test('does not count the time in which the lease cannot be read', async () => {
+  let refusal: string | undefined;
+  const { clock, watch, gated } = setUp(1, () => refusal);
+  watch();
+  await clock.advance(10_000);
+  refusal = 'down';
+  await clock.advance(600_000);
+  refusal = undefined;
+  await clock.advance(40_000);
+  expect(gated()).toBe(1);
+  await clock.advance(20_000);
+  expect(gated()).toBe(0);
+});
+
+test('stops after the current page when a leader is back', async () => {
+  const { clock, watch, renew, gated } = setUp(120, (call) => {
+    if (call.startsWith('patch pods')) renew();
+    return undefined;
+  });
+  watch();
+  await clock.advance(90_000);
+  expect(gated()).toBe(20);
+});
+
+test('retries a Pod that changed after it was listed', async () => {
+  const { server, tools } = setUp(1);
+  const change = { metadata: { labels: { a: 'b' } } };
+  const isStillWanted = () => {
+    server.patch(PODS, { namespace: 'team', name: 'pod-0' }, 'merge', change);
+    return Promise.resolve(true);
+  };
+  expect(await ungatePods(tools, { cause: '', isStillWanted })).toEqual({
+    ungated: 1,
+    failures: [],
+  });
+});
+
+test('the command needs an action, and --now works in the Pod of the watchdog', () => {
+  expect(parseUngateFlags([])).toMatchObject({ refusal: expect.stringContaining('give --list') });
+  const parsed = parseUngateFlags(['--now'], { MEZZO_UNGATE_AFTER_SECONDS: '300' });
+  expect(parsed).toMatchObject({ value: { afterSeconds: undefined } });
+});

@@ -1,0 +1,56 @@
+import { ADMISSION_GATE, RELEASE_RECORD } from '../../../common/model/releaseRecord.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+
+export interface PodParts {
+  /** Default: `team`, which is labelled. */
+  readonly namespace?: string;
+  readonly metadata?: object;
+  readonly spec?: object;
+}
+
+export const OURS = { name: ADMISSION_GATE };
+export const THEIRS = { name: 'example.org/theirs' };
+
+export const RECORD = {
+  labels: Object.fromEntries(RELEASE_RECORD.labels.map((key) => [key, 'true'])),
+  annotations: Object.fromEntries(RELEASE_RECORD.annotations.map((key) => [key, 'node-1'])),
+};
+
+export const podOf = ({ namespace = 'team', metadata, spec }: PodParts): Pod =>
+  ({
+    metadata: { name: '', generateName: 'pod-', namespace, ...metadata },
+    spec: { containers: [{ name: 'app', image: 'app' }], ...spec },
+  }) as Pod;
+
+const ownedBy = (kind: string) => ({
+  ownerReferences: [{ apiVersion: 'apps/v1', kind, name: 'owner', uid: 'u', controller: true }],
+});
+
+/** New Pods, and the gates that they must have afterwards. */
+export const GATED: readonly [string, PodParts, readonly object[]][] = [
+  ['a bare Pod', {}, [OURS]],
+  ['a Pod of a ReplicaSet', { metadata: ownedBy('ReplicaSet') }, [OURS]],
+  ['a Pod with another gate', { spec: { schedulingGates: [THEIRS] } }, [THEIRS, OURS]],
+  ['a Pod that has the gate already', { spec: { schedulingGates: [OURS] } }, [OURS]],
+  [
+    'a Pod that sets a variable twice',
+    { spec: { containers: [{ name: 'a', image: 'a', env: [{ name: 'A' }, { name: 'A' }] }] } },
+    [OURS],
+  ],
+  ['a copy of an admitted Pod', { metadata: RECORD }, [OURS]],
+];
+
+export const EXEMPT: readonly [string, PodParts][] = [
+  ['a Pod with a nodeName', { spec: { nodeName: 'node-1' } }],
+  ['a Pod of a DaemonSet', { metadata: ownedBy('DaemonSet') }],
+  [
+    'a mirror Pod',
+    { metadata: { annotations: { 'kubernetes.io/config.mirror': 'x' } }, spec: { nodeName: 'n' } },
+  ],
+  ['a system-critical Pod', { spec: { priorityClassName: 'system-cluster-critical' } }],
+  ['a task of Mezzo', { metadata: { labels: { 'mezzo.dev/framework': 'mezzo' } } }],
+  ['a Pod in a namespace without the label', { namespace: 'plain' }],
+  ['a Pod in a labelled kube-* namespace', { namespace: 'kube-extra' }],
+  ["a Pod in Mezzo's labelled namespace", { namespace: 'mezzo-system' }],
+  ['a Pod in a labelled namespace outside watchNamespaces', { namespace: 'unwatched' }],
+];

@@ -1,0 +1,301 @@
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { loadAll } from 'js-yaml';
+import { type RunningServer, startServer } from '../../../common/http/server.ts';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
+import { keyOf } from '../../../common/model/keys.ts';
+import { EVENTS, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
+import { exec } from '../../../local-cluster/support/exec.ts';
+import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
+import { waitFor } from '../../../local-cluster/support/waitFor.ts';
+import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import { admitNamespace, installGate, webhookArgs } from '../../../local-cluster/up/gate.ts';
+import { renderChart } from '../../../local-cluster/up/renderChart.ts';
+import { createGateWebhook } from '../../../operator/src/api/gateWebhook.ts';
+import { isGated } from '../../../operator/src/commands/ungate/ungatePods.ts';
+import { runWatchdog } from '../../../operator/src/commands/ungate/watchdog.ts';
+import { uninstallCommand } from '../../../operator/src/commands/uninstall/command.ts';
+import { silentLog as log } from '../../support/frameworkHarness.ts';
+import { hasKubernetes } from '../../support/kubernetesVersion.ts';
+import { clientFor } from '../kube/harness.ts';
+import { EXEMPT, GATED, OURS, type PodParts, podOf, RECORD, THEIRS } from './gateCases.ts';
+
+const SYSTEM = 'mezzo-system';
+/** The system's namespaces are listed, so that RBAC does not hide what the policies decide. */
+const VALUES = [`--set=operator.watchNamespaces={team,plain,kube-extra,${SYSTEM}}`];
+const OPERATOR = `system:serviceaccount:${SYSTEM}:mezzo-operator`;
+const WATCHDOG = `system:serviceaccount:${SYSTEM}:mezzo-watchdog`;
+const ALLOWED = 'is allowed';
+const clock = createSystemClock();
+
+interface Manifest {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+  readonly spec: { readonly template: { readonly spec: { readonly containers: Hook[] } } };
+}
+
+interface Hook {
+  readonly args: readonly string[];
+  readonly env: readonly { readonly name: string; readonly value: string }[];
+}
+
+let cluster: TestCluster;
+let admin: KubeApiClient;
+let hook: Hook | undefined;
+
+const eventually = (check: () => Promise<unknown>) =>
+  waitFor('the expectation', () => check().then(() => true), { timeoutMs: 30_000, pollMs: 200 });
+const create = (parts: PodParts) => admin.create(PODS, podOf(parts));
+const read = (pod: Pod) => admin.get<Pod>(PODS, keyOf(pod));
+const dryRunAs = (user: string) => ({ dryRun: true, impersonate: { user } });
+const tryCreate = (parts: PodParts) => admin.create(PODS, podOf(parts), dryRunAs('developer'));
+const verdict = (call: Promise<unknown>) => call.then(() => ALLOWED, errorMessage);
+const patch = (pod: Pod, body: object, options: object = {}) =>
+  admin.patch<Pod>(PODS, keyOf(pod), 'merge', body, {
+    ...options,
+    ...('status' in body && { subresource: 'status' }),
+  });
+
+async function clientAs(account: string): Promise<KubeApiClient> {
+  const token = await cluster.kubectl(['create', 'token', account, '-n', SYSTEM]);
+  return clientFor(cluster, { token: token.trim() });
+}
+
+const PODS_BY_STATE = {
+  gated: { spec: { schedulingGates: [OURS, THEIRS] } },
+  released: { namespace: 'plain', metadata: RECORD },
+  running: { namespace: 'plain', metadata: RECORD, spec: { nodeName: 'node-1' } },
+  older: { spec: { nodeName: 'node-1' } },
+  counted: { namespace: 'plain' },
+  system: { namespace: 'kube-extra', spec: { schedulingGates: [OURS, THEIRS] } },
+  own: { namespace: SYSTEM, metadata: RECORD, spec: { schedulingGates: [OURS, THEIRS] } },
+} as const satisfies Record<string, PodParts>;
+type State = keyof typeof PODS_BY_STATE;
+
+const UNGATE = { spec: { schedulingGates: [THEIRS] } };
+const RELEASE = { ...UNGATE, metadata: RECORD };
+const NOMINATE = { status: { nominatedNodeName: 'node-1' } };
+const label = (key: string, value: string | null) => ({ metadata: { labels: { [key]: value } } });
+const annotate = (key: string) => ({ metadata: { annotations: { [key]: 'forged' } } });
+
+beforeAll(async () => {
+  cluster = await startTestCluster({
+    controllerManager: false,
+    apiServerArgs: ['--disable-admission-plugins=ServiceAccount'],
+  });
+  admin = clientFor(cluster);
+  await admin.create(NAMESPACES, { metadata: { name: 'plain' } });
+  for (const name of ['team', 'unwatched', 'kube-extra', SYSTEM])
+    await admin.create(NAMESPACES, { metadata: { name, labels: { 'mezzo.dev/admit': 'true' } } });
+  const parts = ['rbac', 'policy', 'uninstall'].map((dir) => `--show-only=templates/${dir}/*`);
+  const items = (loadAll(await renderChart([...VALUES, ...parts])) as Manifest[]).filter(Boolean);
+  hook = items.find(({ kind }) => kind === 'Job')?.spec.template.spec.containers[0];
+  await cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  const bind = (role: string, ...users: string[]) =>
+    cluster.kubectl(['create', 'clusterrolebinding', role, `--clusterrole=${role}`, ...users]);
+  await bind('system:aggregate-to-edit', '--user=developer', '--user=platform');
+  await bind('mezzo-system-mezzo-editor', '--user=developer');
+  await bind('mezzo-system-mezzo-platform-editor', '--user=platform');
+}, 20 * 60_000);
+
+afterAll(async () => {
+  await admin?.close();
+  await cluster?.stop();
+});
+
+describe('the admission policies', () => {
+  /** Policies come into effect one by one, and read the Pods for evictions from a cache. */
+  const check = async (state: State, expected: string, act: (pod: Pod) => Promise<unknown>) => {
+    const pod = await create(PODS_BY_STATE[state]);
+    await eventually(async () => expect(await verdict(act(pod))).toContain(expected));
+  };
+  const patchesOf =
+    (user: string) => (_name: string, state: State, expected: string, body: object) =>
+      check(state, expected, (pod) => patch(pod, body, dryRunAs(user)));
+  type Row = [string, State, string, object];
+
+  test.each<Row>([
+    ['nominates', 'counted', 'only task Pods', NOMINATE],
+    ['marks as admitted', 'counted', 'only task Pods', { metadata: RECORD }],
+    ['removes all gates of', 'gated', 'only remove the gate', { spec: { schedulingGates: null } }],
+    [
+      'sets a deadline for',
+      'gated',
+      'only remove the gate',
+      { spec: { activeDeadlineSeconds: 1 } },
+    ],
+    [
+      'makes a task of',
+      'gated',
+      'only record',
+      { ...UNGATE, ...label('mezzo.dev/framework', 'x') },
+    ],
+    ['annotates', 'gated', 'only record', { ...UNGATE, ...annotate('other') }],
+    ['adds a finalizer to', 'gated', 'only record', { metadata: { finalizers: ['mezzo.dev/x'] } }],
+    ['changes the record of', 'released', 'only record', annotate('mezzo.dev/admitted-as')],
+    ['fails', 'gated', 'only write nominatedNodeName', { status: { phase: 'Failed' } }],
+    ['writes the status of', 'running', 'while it has no node', { status: { message: 'x' } }],
+    ['releases', 'system', 'may not release Pods', RELEASE],
+    ['releases', 'own', 'may not release Pods', RELEASE],
+    ['nominates', 'gated', ALLOWED, NOMINATE],
+    ['nominates', 'released', ALLOWED, NOMINATE],
+    ['releases', 'gated', ALLOWED, RELEASE],
+  ])('the operator %s a Pod (%s): %s', patchesOf(OPERATOR));
+
+  test.each<State>(['gated', 'running'])('the operator may not delete a %s guest', (state) =>
+    check(state, 'only task Pods', (pod) => admin.delete(PODS, keyOf(pod), dryRunAs(OPERATOR))),
+  );
+
+  test.each<[State, string]>([
+    ['counted', 'may evict only'],
+    ['system', 'may not evict'],
+    ['own', 'may not evict'],
+    ['running', ALLOWED],
+    ['older', ALLOWED],
+  ])('the operator evicts a Pod (%s): %s', (state, expected) =>
+    check(state, expected, (pod) => admin.evict(keyOf(pod), dryRunAs(OPERATOR))),
+  );
+
+  test.each<Row>([
+    ['admits', 'gated', 'the watchdog may only', RELEASE],
+    ['nominates', 'gated', 'the watchdog may only', NOMINATE],
+    ['labels', 'counted', 'only record', label('a', 'b')],
+  ])('the watchdog %s a Pod (%s): %s', patchesOf(WATCHDOG));
+
+  test.each<Row>([
+    ['ungates', 'gated', 'platform-editor) may remove the gate', UNGATE],
+    ['makes a task of', 'gated', 'may change the label', label('mezzo.dev/framework', 'x')],
+    ['forges the record of', 'counted', 'replace the Pod', annotate('mezzo.dev/admitted-as')],
+    ['unlabels', 'running', 'replace the Pod', label('mezzo.dev/admitted', null)],
+    ...Object.keys(RECORD.annotations).map(
+      (key): Row => [`changes ${key} of`, 'running', 'replace the Pod', annotate(key)],
+    ),
+    ['removes another gate of', 'gated', ALLOWED, { spec: { schedulingGates: [OURS] } }],
+    ['corrects the role of', 'gated', ALLOWED, label('mezzo.dev/role', 'eng')],
+    ['annotates', 'running', ALLOWED, annotate('other')],
+  ])('a developer %s a Pod (%s): %s', patchesOf('developer'));
+
+  test('the platform team may remove the gate', () =>
+    check('gated', ALLOWED, (pod) => patch(pod, UNGATE, dryRunAs('platform'))));
+
+  test('a new Pod may have a record only behind the gate', async () => {
+    await expect(tryCreate(PODS_BY_STATE.running)).rejects.toThrow('already admitted; remove');
+    await tryCreate({ ...PODS_BY_STATE.gated, metadata: RECORD });
+  });
+});
+
+describe('without an operator', () => {
+  test("the watchdog's account removes gate, nomination and a forged record, with an event", async () => {
+    const pod = await patch(await create({ ...PODS_BY_STATE.gated, metadata: RECORD }), NOMINATE);
+    const api = await clientAs('mezzo-watchdog');
+    const stop = new AbortController();
+    const options = { afterSeconds: 0.2, namespaces: ['kube-extra', 'team'] };
+    const running = runWatchdog({ api, clock, log }, options, stop.signal);
+    await eventually(async () => {
+      const { items } = await admin.list(EVENTS, {
+        fieldSelector: `regarding.name=${pod.metadata.name}`,
+      });
+      expect(items).toMatchObject([{ type: 'Warning', reason: 'GateRemoved' }]);
+    }).finally(() => stop.abort());
+    await running;
+    await api.close();
+    const after = await read(pod);
+    expect(after.spec.schedulingGates).toEqual([THEIRS]);
+    expect(JSON.stringify(after)).not.toMatch(/mezzo\.dev|nominatedNodeName/);
+  });
+
+  test('the command ungate lists and removes the gates of the given namespaces', async () => {
+    const pod = await create({ ...PODS_BY_STATE.gated, namespace: 'unwatched' });
+    const main = join(REPOSITORY, 'operator/src/commands/ungate/main.ts');
+    const flags = [`--kubeconfig=${cluster.kubeconfigPath}`, '--namespaces=unwatched'];
+    const run = (action: string) => exec(process.execPath, [main, action, ...flags]);
+    expect(await run('--list')).toBe(`unwatched/${pod.metadata.name}\n`);
+    expect(await run('--now')).toBe('removed the gate from 1 Pod\n');
+    expect(isGated(await read(pod))).toBe(false);
+  });
+});
+
+/** The tests that the policy and the webhook must both pass. The last one removes the gate. */
+function gateSuite(): void {
+  test.each(GATED)('gates %s', async (_name, parts, gates) => {
+    expect((await tryCreate(parts)).spec.schedulingGates).toEqual(gates);
+  });
+
+  test.each(EXEMPT)('does not gate %s', async (_name, parts) => {
+    expect((await tryCreate(parts)).spec.schedulingGates).toBeUndefined();
+  });
+
+  test.each(['team', 'plain'])(
+    'removes the record from an exported Pod in namespace %s',
+    async (namespace) => {
+      const metadata = { ...RECORD, annotations: { 'mezzo.dev/admitted-as': '{}', other: 'kept' } };
+      const copy = await tryCreate({ ...PODS_BY_STATE.running, namespace, metadata });
+      expect({ ...copy.metadata.labels, ...copy.metadata.annotations }).toEqual({ other: 'kept' });
+    },
+  );
+
+  test('is removed by the uninstall hook, which then lets 50 gated Pods through and stops none', async () => {
+    const gated = await Promise.all(Array.from({ length: 50 }, () => create({})));
+    expect(gated.filter(isGated)).toHaveLength(50);
+    await patch(await create({}), NOMINATE);
+    await patch(await patch(await create(PODS_BY_STATE.gated), NOMINATE), RELEASE);
+    const before = await admin.list<Pod>(PODS, {});
+    const api = await clientAs('mezzo-uninstall');
+    const environment = Object.fromEntries(hook?.env.map(({ name, value }) => [name, value]) ?? []);
+    expect(await uninstallCommand(hook?.args ?? [], { api, clock, log }, environment)).toBe(0);
+    await api.close();
+    const { items } = await admin.list<Pod>(PODS, {});
+    expect(items.filter((pod) => isGated(pod) || pod.status?.nominatedNodeName)).toEqual([]);
+    expect(items.filter((pod) => !pod.metadata.deletionTimestamp)).toHaveLength(
+      before.items.length,
+    );
+    await eventually(async () => expect(isGated(await tryCreate({}))).toBe(false));
+  });
+}
+
+describe('the webhook', () => {
+  const install = (...flags: string[]) =>
+    installGate(cluster, { webhook: true, helmFlags: [...VALUES, ...flags] });
+
+  test('while it is away, a Pod starts ungated and its creator is warned', async () => {
+    await install();
+    const manifest = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', ...podOf({}) });
+    const strictly = ['create', '--warnings-as-errors', '--validate=ignore', '-f', '-'];
+    await eventually(() =>
+      expect(cluster.kubectl(strictly, manifest)).rejects.toThrow(
+        /Warning: .*did not gate this Pod/,
+      ),
+    );
+    expect(isGated(await tryCreate({}))).toBe(false);
+  });
+
+  test('while it is away, releaseAfterSeconds=never refuses all but the exempt Pods', async () => {
+    await install('--set=guests.releaseAfterSeconds=never');
+    await eventually(() => expect(tryCreate({})).rejects.toThrow('webhook "gate.mezzo.dev"'));
+    for (const [, parts] of EXEMPT) await tryCreate(parts);
+  });
+
+  describe('while it is served', () => {
+    let server: RunningServer;
+    beforeAll(async () => {
+      await install();
+      const [, tlsDir, , port] = webhookArgs(cluster.dir);
+      const address = { host: '127.0.0.1', port: Number(port), tlsDir };
+      server = await startServer({ app: createGateWebhook(log), ...address, clock, log });
+      await admitNamespace(cluster, 'team');
+    });
+    afterAll(() => server?.close(0));
+    gateSuite();
+  });
+});
+
+(hasKubernetes(34) ? describe : describe.skip)('the mutating policy (from Kubernetes 1.34)', () => {
+  beforeAll(async () => {
+    await installGate(cluster, { helmFlags: VALUES });
+    await admitNamespace(cluster, 'team');
+  });
+  gateSuite();
+});
