@@ -6,6 +6,8 @@ import { imports } from './imports.ts';
 import { kill } from './kill.ts';
 import { move } from './move.ts';
 import { installed } from './package.ts';
+import { poolDrill } from './pools/poolDrill.ts';
+import { WORK_QUEUE, YARN } from './pools/queues.ts';
 import { readers } from './readers.ts';
 import { restore } from './restore.ts';
 import { storeDrill } from './stores/storeDrill.ts';
@@ -30,6 +32,8 @@ const DRILLS: { readonly [name: string]: Drill } = {
   waste,
   webhook,
   why,
+  workqueue: poolDrill(WORK_QUEUE),
+  yarn: poolDrill(YARN),
 };
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);

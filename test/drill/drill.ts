@@ -50,3 +50,14 @@ export const atMost = (what: string, seen: number, most: number, unit = ''): Fin
   right: `at most ${most} ${unit}`.trim(),
   isRight: seen <= most,
 });
+
+export const equal = <T extends string | number>(
+  what: string,
+  seen: T | undefined,
+  right: T,
+): Finding => ({
+  what,
+  seen: String(seen ?? 'nothing'),
+  right: String(right),
+  isRight: seen === right,
+});

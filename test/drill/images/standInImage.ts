@@ -53,3 +53,14 @@ export async function copyLibraries(binaries: readonly string[], rootfs: string)
     await place(library, join(rootfs, isLoader ? library : `usr/lib/${basename(library)}`));
   }
 }
+
+/** Copies programs of this machine, such as `/bin/bash`, to /bin, with their libraries. */
+export async function copyPrograms(programs: readonly string[], rootfs: string): Promise<void> {
+  for (const program of programs) {
+    const target = join(rootfs, 'bin', basename(program));
+    // A copy onto one of busybox's links would overwrite busybox.
+    await rm(target, { force: true });
+    await place(program, target);
+  }
+  await copyLibraries(programs, rootfs);
+}
