@@ -19,6 +19,7 @@ const ROOMS = [
   'operator/src/offers',
   'operator/src/scheduler',
   'operator/src/jobs',
+  'operator/src/guests',
   'operator/src/platform',
   'operator/src/views',
   'operator/src/mesos',

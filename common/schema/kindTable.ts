@@ -5,6 +5,7 @@ import { Agent } from './crd/agent.ts';
 import { CronJob } from './crd/cronJob.ts';
 import { Framework } from './crd/framework.ts';
 import { MaintenanceWindow } from './crd/maintenanceWindow.ts';
+import { PodSet } from './crd/podSet.ts';
 import { Quota } from './crd/quota.ts';
 import { Reservation } from './crd/reservation.ts';
 import { Role } from './crd/role.ts';
@@ -15,6 +16,7 @@ import {
   CRON_JOBS,
   FRAMEWORKS,
   MAINTENANCE_WINDOWS,
+  POD_SETS,
   QUOTAS,
   RESERVATIONS,
   ROLES,
@@ -327,6 +329,24 @@ export const KIND_TABLE = [
       text('Phase', '.status.phase', 'Scheduled, Active or Done.'),
       wide(text('Agents', '.spec.agents', 'Agents named in the window.')),
       condition('Ready'),
+      AGE,
+    ],
+  },
+  {
+    ref: POD_SETS,
+    singular: 'podset',
+    shortName: 'mps',
+    schema: PodSet,
+    selectableFields: ['.spec.role', '.spec.owner.kind', '.spec.owner.name'],
+    columns: [
+      text('Kind', '.spec.owner.kind', 'Kind of the workload that the Pods belong to.'),
+      text('Owner', '.spec.owner.name', 'Name of that workload.'),
+      text('Role', '.spec.role', 'Role that pays for the Pods.'),
+      text('Tier', '.spec.tier', 'Tier of the Pods.'),
+      count('Pending', '.status.pending.instances', 'Pods that wait for Mezzo.'),
+      condition('Ready'),
+      reason('Ready'),
+      wide(text('Why pending', '.status.pending.summary', 'Why Pods are pending.')),
       AGE,
     ],
   },

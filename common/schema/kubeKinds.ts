@@ -55,6 +55,7 @@ export const DISRUPTION_BUDGETS = grouped(
   'PodDisruptionBudget',
   true,
 );
+export const BATCH_JOBS = grouped('batch', 'jobs', 'Job', true);
 export const CONTROLLER_REVISIONS = grouped(
   'apps',
   'controllerrevisions',

@@ -1,3 +1,4 @@
+import type { Guest } from '../model/guest.ts';
 import type { LabelSelector, NodeSelectorTerm } from '../model/podPlacement.ts';
 import type { PodRules } from '../model/podRules.ts';
 import type { Resources } from '../model/resources.ts';
@@ -162,6 +163,8 @@ export interface ContainerStatus {
 }
 
 export interface Pod extends KubeObject {
+  /** Not a field of Kubernetes: the operator's cache derives it. */
+  readonly guest?: Guest | undefined;
   readonly spec: Omit<PodRules, 'containers' | 'initContainers'> & {
     readonly nodeName?: string;
     readonly containers: readonly Container[];

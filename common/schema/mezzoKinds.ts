@@ -6,6 +6,7 @@ import type { Agent } from './crd/agent.ts';
 import type { CronJob } from './crd/cronJob.ts';
 import type { Framework } from './crd/framework.ts';
 import type { MaintenanceWindow } from './crd/maintenanceWindow.ts';
+import type { PodSet } from './crd/podSet.ts';
 import type { Quota } from './crd/quota.ts';
 import type { Reservation } from './crd/reservation.ts';
 import type { Role } from './crd/role.ts';
@@ -30,6 +31,7 @@ export const ADHOC_JOBS = mezzo('adhocjobs', 'AdhocJob', true);
 export const FRAMEWORKS = mezzo('frameworks', 'Framework', true);
 export const AGENTS = mezzo('agents', 'Agent', false);
 export const MAINTENANCE_WINDOWS = mezzo('maintenancewindows', 'MaintenanceWindow', false);
+export const POD_SETS = mezzo('podsets', 'PodSet', true);
 
 export type RoleObject = KubeObject & z.infer<typeof Role>;
 export type QuotaObject = KubeObject & z.infer<typeof Quota>;
@@ -40,6 +42,7 @@ export type AdhocJobObject = KubeObject & z.infer<typeof AdhocJob>;
 export type FrameworkObject = KubeObject & z.infer<typeof Framework>;
 export type AgentObject = KubeObject & z.infer<typeof Agent>;
 export type MaintenanceWindowObject = KubeObject & z.infer<typeof MaintenanceWindow>;
+export type PodSetObject = KubeObject & z.infer<typeof PodSet>;
 
 export const frameworkIdOf = (object: FrameworkObject): string | undefined =>
   object.status?.id ?? object.spec.frameworkId;

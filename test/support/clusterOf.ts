@@ -47,6 +47,7 @@ export function clusterOf(
     cronJobs: reader(kinds.CRON_JOBS),
     frameworks: reader(kinds.FRAMEWORKS),
     agents: reader(kinds.AGENTS),
+    podSets: reader(kinds.POD_SETS),
     maintenanceWindows: reader(kinds.MAINTENANCE_WINDOWS),
   };
   const gathered = gatherSnapshot({

@@ -11,7 +11,8 @@ import {
 } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
-import { BUDGET_CACHE, POD_CACHE } from '../../operator/src/manager/watches.ts';
+import { followGuests } from '../../operator/src/guests/guestBook.ts';
+import { BUDGET_CACHE, podCacheIn } from '../../operator/src/manager/watches.ts';
 import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
 import type { Recorder } from '../../operator/src/runtime/recorder.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
@@ -32,12 +33,16 @@ export class OperatorWorld {
   constructor(clock: Clock) {
     this.api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
     this.kube = directClient(this.api);
+    const pods = this.#cache<Pod>(
+      PODS,
+      podCacheIn(() => this.world),
+    );
     this.world = {
       nodes: this.#cache<Node>(NODES),
       namespaces: this.#cache(NAMESPACES),
       budgets: this.#cache(DISRUPTION_BUDGETS, BUDGET_CACHE),
       services: this.#cache(SERVICES),
-      pods: this.#cache<Pod>(PODS, POD_CACHE),
+      pods,
       roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
       quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),
       reservations: this.#cache<kinds.ReservationObject>(kinds.RESERVATIONS),
@@ -47,7 +52,9 @@ export class OperatorWorld {
       frameworks: this.#cache<kinds.FrameworkObject>(kinds.FRAMEWORKS),
       agents: this.#cache<kinds.AgentObject>(kinds.AGENTS),
       maintenanceWindows: this.#cache<kinds.MaintenanceWindowObject>(kinds.MAINTENANCE_WINDOWS),
+      podSets: this.#cache<kinds.PodSetObject>(kinds.POD_SETS),
     };
+    followGuests(this.world, pods);
   }
 
   #cache<T extends KubeObject>(

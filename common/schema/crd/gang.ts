@@ -3,13 +3,15 @@ import { count, text, time } from './fields.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 
 export const DEFAULT_GANG_TIMEOUT_SECONDS = 300;
+export const MAX_GANG_TIMEOUT_SECONDS = 86_400;
+export const MAX_GANG_SIZE = 5000;
 
 export const Gang = z
   .object({
     minCount: z
       .int()
       .min(1)
-      .max(5000)
+      .max(MAX_GANG_SIZE)
       .describe(
         'Number of instances that must run together. None starts until there is room for this many. Finished instances count.',
       ),
@@ -24,7 +26,7 @@ export const Gang = z
     timeoutSeconds: z
       .int()
       .min(1)
-      .max(86_400)
+      .max(MAX_GANG_TIMEOUT_SECONDS)
       .optional()
       .meta(
         kube({

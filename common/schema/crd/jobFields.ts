@@ -7,10 +7,12 @@ import { PodTemplate } from './podTemplate.ts';
 
 export const jobTier = Tier.optional().meta(kube({ default: 'preemptible' }));
 
+export const MAX_PRIORITY = 1_000_000;
+
 export const instancePriority = z
   .int()
   .min(0)
-  .max(1_000_000)
+  .max(MAX_PRIORITY)
   .optional()
   .meta(
     kube({

@@ -55,6 +55,12 @@ paths:
         group: mezzo.dev
         version: v1alpha1
         kind: MaintenanceWindow
+  /apis/mezzo.dev/v1alpha1/namespaces/{namespace}/podsets:
+    get:
+      x-kubernetes-group-version-kind:
+        group: mezzo.dev
+        version: v1alpha1
+        kind: PodSet
 definitions:
   mezzo.dev.v1alpha1.Role:
     type: object
@@ -280,6 +286,17 @@ definitions:
       - group: mezzo.dev
         version: v1alpha1
         kind: MaintenanceWindow
+    properties:
+      metadata:
+        $ref: '#/definitions/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'
+      spec:
+        type: object
+  mezzo.dev.v1alpha1.PodSet:
+    type: object
+    x-kubernetes-group-version-kind:
+      - group: mezzo.dev
+        version: v1alpha1
+        kind: PodSet
     properties:
       metadata:
         $ref: '#/definitions/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'

@@ -6,11 +6,11 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { agentOfPod, neverRuns } from '../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../tasks/endCause.ts';
 import { podRequests } from '../tasks/podRequests.ts';
-import { chargedTaskOf, isCreatedByMezzo, type TaskView } from '../tasks/taskView.ts';
+import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
 
 /** The allocated resources of nodes, always computed from live Pods. */
 export interface Ledger {
-  /** Mezzo's tasks that use resources, and that their roles pay for. */
+  /** The tasks and guests that use resources, and that their roles pay for. */
   readonly tasks: readonly TaskView[];
   /**
    * Tasks that are lost with their node, by agent. They count towards no quota or share. They
@@ -18,8 +18,8 @@ export interface Ledger {
    */
   readonly lost: ReadonlyMap<AgentId, readonly TaskView[]>;
   /**
-   * Requests of non-Mezzo Pods on each agent. Includes Pods that kube-scheduler has nominated for
-   * the agent.
+   * Requests of the Pods on each agent that no role pays for. Includes Pods that kube-scheduler has
+   * nominated for the agent.
    */
   readonly foreign: ReadonlyMap<AgentId, Resources>;
   /** Number of Pods of any kind on each agent, needed for the kubelet's Pod limit. */
@@ -48,7 +48,7 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
     else tasks.push(task);
   };
   for (const pod of pods) {
-    if (assumed.length > 0 && isCreatedByMezzo(pod)) known.add(launchKeyOf(pod));
+    if (assumed.length > 0 && chargedTaskOf(pod) !== undefined) known.add(launchKeyOf(pod));
     count(pod);
   }
   for (const pod of assumed) if (!known.has(launchKeyOf(pod))) count(pod);
@@ -57,9 +57,11 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
 
 /**
  * Returns a key that identifies one launch. The Pod name is not enough: a framework may reuse a
- * task id, and thus a Pod name, while the old Pod still exists.
+ * task id, and thus a Pod name, while the old Pod still exists. The launch of a guest is its release.
  */
-export function launchKeyOf({ metadata: { namespace = '', name, annotations } }: Pod): string {
+export function launchKeyOf({ guest, metadata }: Pod): string {
+  const { namespace = '', name, uid, annotations } = metadata;
+  if (guest !== undefined) return `${uid}/${guest.isGated}`;
   return `${namespace}/${name}/${annotations?.[ANNOTATION.launch] ?? ''}`;
 }
 

@@ -8,6 +8,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
+import { withGuest } from '../guests/guestBook.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
@@ -163,7 +164,11 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
       log,
       metrics,
       pods: () => world.pods.list(),
-      ledgerOf: (pods) => ledgerOf(pods, []),
+      ledgerOf: (pods) =>
+        ledgerOf(
+          pods.map((pod) => withGuest(world, pod)),
+          [],
+        ),
       allocator: () => loop.audit(),
       relist: options.relistPods,
     }),

@@ -25,6 +25,7 @@ import type {
 import * as kinds from '../../../common/schema/mezzoKinds.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/deviceBook.ts';
+import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
 import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
 import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
@@ -72,8 +73,9 @@ export class Watches {
 
   constructor(options: WatchesOptions) {
     this.#options = options;
+    const nodesAndPods = this.#nodesAndPods();
     this.world = {
-      ...this.#nodesAndPods(),
+      ...nodesAndPods,
       namespaces: this.#cache(NAMESPACES),
       budgets: this.#cache<DisruptionBudget>(DISRUPTION_BUDGETS, BUDGET_CACHE),
       services: this.#cache(SERVICES, { decode: identityOf }),
@@ -86,7 +88,9 @@ export class Watches {
       frameworks: this.#cache<kinds.FrameworkObject>(kinds.FRAMEWORKS),
       agents: this.#cache<kinds.AgentObject>(kinds.AGENTS),
       maintenanceWindows: this.#cache<kinds.MaintenanceWindowObject>(kinds.MAINTENANCE_WINDOWS),
+      podSets: this.#cache<kinds.PodSetObject>(kinds.POD_SETS),
     };
+    followGuests(this.world, nodesAndPods.pods);
     this.causes = new ChangeCauses(mezzoCaches(this.world));
   }
 
@@ -176,14 +180,15 @@ export class Watches {
     return new Map(this.#reflectors.map((entry) => [entry.kind, entry.reflector.stalenessMs()]));
   }
 
-  #nodesAndPods(): Pick<World, 'nodes' | 'pods' | 'devices'> {
+  #nodesAndPods(): Pick<World, 'nodes' | 'devices'> & { readonly pods: Cache<Pod> } {
+    const podCache = podCacheIn(() => this.world);
     const { deviceResources: byClass = {}, log } = this.#options;
     if (Object.keys(byClass).length === 0)
-      return { nodes: this.#cache<Node>(NODES), pods: this.#cache<Pod>(PODS, POD_CACHE) };
+      return { nodes: this.#cache<Node>(NODES), pods: this.#cache<Pod>(PODS, podCache) };
     const nodes = this.#cache<Node>(NODES, { decode: (raw) => devices.withCapacity(raw) });
     const pods = this.#cache<Pod>(PODS, {
-      ...POD_CACHE,
-      decode: (raw, former) => devices.withCharge(withEarlierEnds(raw as Pod, former)),
+      ...podCache,
+      decode: (raw, former) => devices.withCharge(podCache.decode(raw, former)),
     });
     const devices: DeviceBook = new DeviceBook({
       byClass,
@@ -258,6 +263,7 @@ export class Watches {
 
 /** The kinds that the RBAC roles of an earlier release do not cover, or that a cluster may lack. */
 const MAY_BE_FORBIDDEN: ReadonlySet<ResourceRef> = new Set([
+  kinds.POD_SETS,
   NAMESPACES,
   DISRUPTION_BUDGETS,
   SERVICES,
@@ -275,6 +281,7 @@ const keyOf = (ref: ResourceRef): string => `${ref.group}/${ref.plural}`;
 
 /** Indexes of Pods. */
 export const POD_INDEXERS = {
+  ...GUEST_INDEXERS,
   node: (pod: Pod) => valuesOf(agentOfPod(pod)),
   jobUid: (pod: Pod) => valuesOf(jobOfPod(pod)?.uid),
   /** Index by job key, so that the Pods of a deleted job can still be found. */
@@ -294,10 +301,11 @@ export const POD_INDEXERS = {
 };
 
 /** Options of the Pod cache. */
-export const POD_CACHE: Pick<CacheOptions<Pod>, 'decode' | 'indexers'> = {
-  decode: (raw, former) => withEarlierEnds(raw as Pod, former),
+export const podCacheIn = (world: () => World) => ({
+  decode: (raw: KubeObject, former: Pod | undefined): Pod =>
+    withGuest(world(), withEarlierEnds(raw as Pod, former)),
   indexers: POD_INDEXERS,
-};
+});
 
 /** Options of the cache of PodDisruptionBudgets. */
 export const BUDGET_CACHE: Pick<CacheOptions<DisruptionBudget>, 'indexers'> = {

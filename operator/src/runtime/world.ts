@@ -12,6 +12,7 @@ import type {
   CronJobObject,
   FrameworkObject,
   MaintenanceWindowObject,
+  PodSetObject,
   QuotaObject,
   ReservationObject,
   RoleObject,
@@ -30,7 +31,7 @@ export interface World {
   readonly budgets: CacheReader<DisruptionBudget>;
   /** Only names and versions. Empty if the operator lacks permission to watch Services. */
   readonly services: CacheReader<KubeObject>;
-  /** Indexed by `node` (`agentOfPod`) and `jobUid`. */
+  /** Indexed by `node` (`agentOfPod`), `jobUid`, and `podSet` for guests. */
   readonly pods: CacheReader<Pod>;
   readonly roles: CacheReader<RoleObject>;
   readonly quotas: CacheReader<QuotaObject>;
@@ -41,6 +42,8 @@ export interface World {
   readonly frameworks: CacheReader<FrameworkObject>;
   readonly agents: CacheReader<AgentObject>;
   readonly maintenanceWindows: CacheReader<MaintenanceWindowObject>;
+  /** Empty if the CRD or the permission is missing. */
+  readonly podSets: CacheReader<PodSetObject>;
   /** Unset unless `--device-resources` maps a device class to a resource. */
   readonly devices?: CountedDevices;
 }
@@ -55,7 +58,7 @@ export interface CountedDevices {
   readonly claims: CacheReader<ResourceClaim>;
 }
 
-/** The caches of Mezzo's own kinds. */
+/** The caches of the kinds of Mezzo that users write. */
 export const mezzoCaches = ({
   roles,
   quotas,

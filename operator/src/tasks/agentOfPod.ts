@@ -1,3 +1,4 @@
+import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { AGENT_GATE, ANNOTATION } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ownerOf } from './jobOfPod.ts';
@@ -6,17 +7,21 @@ import { ownerOf } from './jobOfPod.ts';
  * Returns the agent that a Pod is charged to: the node it is bound to. Before binding, a Mezzo task
  * is charged to the agent that Mezzo chose, and any other Pod to the node that kube-scheduler
  * nominated. Mezzo's tasks have a nominated node too, but Mezzo's choice takes precedence, so each
- * Pod counts once.
+ * Pod counts once. A gated guest is charged nowhere.
  */
 export const agentOfPod = (pod: Pod): string | undefined =>
-  pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || undefined;
+  pod.guest?.isGated
+    ? undefined
+    : pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || undefined;
 
 /**
  * Returns the agent that Mezzo chose. Applies only to Pods that a job owns, because the job stops
- * such Pods if they are not bound in time.
+ * such Pods if they are not bound in time, and to released guests, which may be bound at any time.
+ * kube-scheduler may nominate another node for a guest.
  */
 function chosenAgentOf(pod: Pod): string | undefined {
   const chosen = pod.metadata.annotations?.[ANNOTATION.agent];
+  if (pod.guest !== undefined) return chosen && (pod.status?.nominatedNodeName || chosen);
   return chosen === undefined || ownerOf(pod) === undefined ? undefined : chosen;
 }
 
@@ -42,7 +47,7 @@ export const isGated = ({ spec }: Pod): boolean =>
  * Returns the name of another controller's scheduling gate on the Pod; undefined if there is none.
  */
 export const foreignGateOf = ({ spec }: Pod): string | undefined =>
-  spec.schedulingGates?.find(({ name }) => name !== AGENT_GATE)?.name;
+  spec.schedulingGates?.find(({ name }) => name !== AGENT_GATE && name !== ADMISSION_GATE)?.name;
 
 /**
  * True for a Pod that was deleted before it had a node. Such a Pod is never bound, so no kubelet

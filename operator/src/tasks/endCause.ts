@@ -99,7 +99,9 @@ export const AGENT_UNREACHABLE = 'its agent was unreachable';
  * still run, but it may be replaced, so no role pays for it.
  */
 export const isLostWithNode = (pod: Pod): boolean =>
-  isLost(pod) || pod.metadata.annotations?.[ANNOTATION.killReason] === AGENT_UNREACHABLE;
+  pod.guest?.isLost === true ||
+  isLost(pod) ||
+  pod.metadata.annotations?.[ANNOTATION.killReason] === AGENT_UNREACHABLE;
 
 /** The information in a Pod about a task that has ended. */
 interface Evidence {
@@ -229,14 +231,15 @@ const DISRUPTIONS = new Map<string, Omit<Disruption, 'message'>>([
 ]);
 
 /** Returns the disruption that Kubernetes has recorded on the Pod, if there is one. */
-export function disruptionOf({ status }: Pod): Disruption | undefined {
-  const { reason = '', message = reason } =
-    status?.conditions?.find(
-      (condition) => condition.type === 'DisruptionTarget' && condition.status === 'True',
-    ) ?? {};
+export function disruptionOf(pod: Pod): Disruption | undefined {
+  const { reason = '', message = reason } = disruptionTargetOf(pod) ?? {};
   const disruption = DISRUPTIONS.get(reason);
   return disruption && { ...disruption, message };
 }
+
+/** Returns the condition by which Kubernetes announces that it evicts or preempts a Pod. */
+export const disruptionTargetOf = ({ status }: Pod) =>
+  status?.conditions?.find((it) => it.type === 'DisruptionTarget' && it.status === 'True');
 
 function stopOf(pod: Pod, state: ContainerState | undefined): TaskEnd {
   const annotations = pod.metadata.annotations ?? {};

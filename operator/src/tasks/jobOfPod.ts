@@ -1,3 +1,4 @@
+import { podSetKeyOf } from '../../../common/model/guest.ts';
 import { type JobKind, jobKeyOf } from '../../../common/model/job.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { OwnerReference } from '../../../common/ports/kubeApi.ts';
@@ -19,10 +20,17 @@ const SLOT = /-(\d+)-(\d+)$/;
  * Returns the job, instance and generation of a Pod; undefined for Pods that belong to no job.
  *
  * Uses the Pod's owner and name, because they cannot change, whereas users can edit labels. Labels
- * are used only for a Pod without an owner, as after `kubectl delete --cascade=orphan`.
+ * are used only for a Pod without an owner, as after `kubectl delete --cascade=orphan`. The job of
+ * a guest is its PodSet, once the guest is released or bound.
  */
 export function jobOfPod(pod: Pod): JobOfPod | undefined {
   const { name: podName, namespace = '', labels = {} } = pod.metadata;
+  if (pod.guest !== undefined) {
+    const { set, instance, releasedAtMs } = pod.guest;
+    const key = podSetKeyOf(namespace, set);
+    const isPlaced = releasedAtMs !== undefined || Boolean(pod.spec.nodeName);
+    return isPlaced ? { key, uid: key, instance, generation: 0 } : undefined;
+  }
   const owner = ownerOf(pod);
   const kind = owner?.kind ?? labels[LABEL.jobKind];
   const name = owner?.name ?? labels[LABEL.job];

@@ -65,7 +65,8 @@ const mayRestartAll = ({ spec: { containers, initContainers = [] } }: Pod): bool
  * - Any other task ends with the first container that fails, or else with the last.
  */
 export function programEndOf(pod: Pod): ContainerStatus | undefined {
-  if (pod.spec.containers.length < 2) return undefined;
+  // Mezzo stops no sidecar of a guest, so a guest ends only with its Pod.
+  if (pod.spec.containers.length < 2 || pod.guest !== undefined) return undefined;
   const { annotations, labels, deletionTimestamp } = pod.metadata;
   const recorded = statusOf(pod, annotations?.[ANNOTATION.programEnded] ?? '');
   if (recorded?.state?.terminated !== undefined) return recorded;

@@ -1,3 +1,4 @@
+import type { Guest } from '../../../common/model/guest.ts';
 import {
   type AgentId,
   agentId,
@@ -72,7 +73,7 @@ const views = new WeakMap<Pod, TaskView>();
  * if no role pays; the Pod then only reduces its agent's capacity.
  */
 export const chargedTaskOf = (pod: Pod): TaskView | undefined =>
-  isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
+  (pod.guest === undefined ? isCreatedByMezzo(pod) : jobOfPod(pod)) ? taskViewOf(pod) : undefined;
 
 /**
  * True if the Pod has Mezzo's framework label, or a job or framework owns it. Mezzo manages the
@@ -86,14 +87,28 @@ export function isCreatedByMezzo(pod: Pod): boolean {
   );
 }
 
-/** The task of one of Mezzo's Pods. Objects are immutable, so each is read once. */
+/** The task of one of Mezzo's Pods, or of a guest. Objects are immutable, so each is read once. */
 export function taskViewOf(pod: Pod): TaskView {
   const known = views.get(pod);
   if (known) return known;
-  const view = readTask(pod);
+  const view = pod.guest === undefined ? readTask(pod) : asGuest(readTask(pod), pod.guest);
   views.set(pod, view);
   return view;
 }
+
+/** The lent CPU that a revocable guest is charged if it does not request `REVOCABLE_CPU`. */
+const DEFAULT_LENT: Resources = { cpus: 100 };
+
+/** Pods of different namespaces may have the same name, so the task id has both. */
+const asGuest = (task: TaskView, { role, tier, priority }: Guest): TaskView => ({
+  ...task,
+  task: taskId(`${task.pod.metadata.namespace}.${task.pod.metadata.name}`),
+  framework: JOBS_FRAMEWORK,
+  role,
+  tier,
+  priority,
+  revocable: tier === 'revocable' ? { ...DEFAULT_LENT, ...task.revocable } : task.revocable,
+});
 
 function readTask(pod: Pod): TaskView {
   const labels = pod.metadata.labels ?? {};

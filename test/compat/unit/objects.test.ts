@@ -23,8 +23,9 @@ describe.each(stored)('stored by $release', ({ objects }) => {
     },
   );
 
-  test('all nine kinds are among them', () => {
+  test('all nine kinds of that release are among them', () => {
     const kinds = new Set(objects.map(({ kind }) => kind));
-    expect(KIND_TABLE.filter(({ ref }) => !kinds.has(ref.kind))).toEqual([]);
+    const newer = KIND_TABLE.map(({ ref }) => ref.kind).filter((kind) => !kinds.has(kind));
+    expect(newer).toEqual(['PodSet']);
   });
 });

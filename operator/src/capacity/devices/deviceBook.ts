@@ -1,4 +1,5 @@
 import { equalJson } from '../../../../common/model/hash.ts';
+import { keyOf } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { amountOf, fits, max, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { ObjectKey } from '../../../../common/ports/kubeApi.ts';
@@ -14,7 +15,7 @@ import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { Cache, CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import type { CountedDevices } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
-import { annotatedResources, isCreatedByMezzo } from '../../tasks/taskView.ts';
+import { annotatedResources, chargedTaskOf } from '../../tasks/taskView.ts';
 import { advertisedCapacity } from '../agents.ts';
 import { hasEnded } from '../ledger.ts';
 import { devicesOf, driverOf, ONE_DEVICE, takenBy } from './devices.ts';
@@ -68,8 +69,10 @@ export class DeviceBook implements CountedDevices {
       this.#revise(ids.flatMap((id) => slices.byIndex('device', id)));
     });
     pods.subscribe(({ object }) => {
-      if (object.spec.resourceClaims !== undefined)
-        nodes.revise({ name: agentOfPod(object) ?? '' }, this.withCapacity);
+      if (object.spec.resourceClaims === undefined) return;
+      // A running Pod may have become a guest.
+      pods.revise(keyOf(object), this.withCharge);
+      nodes.revise({ name: agentOfPod(object) ?? '' }, this.withCapacity);
     });
   }
 
@@ -94,7 +97,7 @@ export class DeviceBook implements CountedDevices {
    * their class was mapped, or have a claim without a fixed count.
    */
   readonly withCharge = (pod: Pod): Pod => {
-    if (pod.spec.resourceClaims === undefined || !isCreatedByMezzo(pod)) return pod;
+    if (pod.spec.resourceClaims === undefined || chargedTaskOf(pod) === undefined) return pod;
     const { metadata } = pod;
     const own = this.#devicesOn(agentOfPod(pod) ?? '').filter(({ claim }) =>
       claim?.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid),
@@ -111,7 +114,7 @@ export class DeviceBook implements CountedDevices {
     const owner = podKeyOf(claim);
     if (owner === undefined) return true;
     const pod = this.#sources.pods.get(owner);
-    return pod !== undefined && !hasEnded(pod) && !isCreatedByMezzo(pod);
+    return pod !== undefined && !hasEnded(pod) && chargedTaskOf(pod) === undefined;
   }
 
   #devicesOn(node: string): readonly NodeDevice[] {

@@ -5,6 +5,7 @@ import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts'
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
+import { MAX_LISTED, namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { decideGangFault, type GangPolicy } from '../gang/decideGangFault.ts';
 import { isMadeUpBy, usableBy } from './rules/limitExcess.ts';
@@ -42,9 +43,6 @@ export function decideJobFault(
   return undefined;
 }
 
-/** Maximum number of roles or namespaces that a message lists. */
-const MAX_LISTED = 8;
-
 function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable) {
   const { role } = group;
   if (table.roleOf.has(role) || role === DEFAULT_ROLE) return undefined;
@@ -64,22 +62,11 @@ function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable) {
 }
 
 function namespaceNotAllowed(job: JobObject, { role }: TaskGroup, { roleOf }: RoleTable) {
-  const { namespace = '' } = job.metadata;
-  const allowed = roleOf.get(role)?.spec.namespaces ?? [];
-  if (allowed.length === 0 || allowed.includes(namespace)) return undefined;
-  return {
-    reason: 'NamespaceNotAllowed',
-    message: `role \`${role}\` may not be used from namespace ${namespace}; its spec.namespaces allows: ${allowed.slice(0, MAX_LISTED).join(', ')}`,
-  };
+  return namespaceFault(roleOf.get(role), job.metadata.namespace ?? '');
 }
 
 function tierNotAllowed(_job: JobObject, { role, tier }: TaskGroup, { roleOf }: RoleTable) {
-  const allowed = roleOf.get(role)?.spec.tiers ?? [];
-  if (allowed.length === 0 || allowed.includes(tier)) return undefined;
-  return {
-    reason: 'TierNotAllowed',
-    message: `spec.tier \`${tier}\` is not allowed in role \`${role}\`; its spec.tiers allows: ${allowed.join(', ')}`,
-  };
+  return tierFault(roleOf.get(role), tier, 'spec.tier');
 }
 
 /** The numbers of a job with `perAgent` come and go with the agents, so they cannot be strict. */

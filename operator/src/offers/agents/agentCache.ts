@@ -19,7 +19,7 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import type { Launcher } from '../../tasks/launcher.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { isCreatedByMezzo } from '../../tasks/taskView.ts';
+import { chargedTaskOf } from '../../tasks/taskView.ts';
 
 export interface AgentCacheSources {
   readonly world: World;
@@ -281,7 +281,9 @@ export class AgentCache {
     const { namespace = '', name } = pod.metadata;
     const cached = this.#sources.world.pods.get({ namespace, name });
     return (
-      cached !== undefined && isCreatedByMezzo(cached) && launchKeyOf(cached) === launchKeyOf(pod)
+      cached !== undefined &&
+      chargedTaskOf(cached) !== undefined &&
+      launchKeyOf(cached) === launchKeyOf(pod)
     );
   }
 

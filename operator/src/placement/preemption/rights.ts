@@ -95,6 +95,7 @@ export class Rights {
     const { forecast, order } = this.#state;
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || task.deleting || task.jobKey === this.#group.jobKey) return undefined;
+    if (task.pod.guest?.isEvictable === false) return undefined;
     if (forecast.isAnchor(task, this.#group)) return undefined;
     if (this.taker === undefined) return ruleFor(this.#group, order.standingOf(task));
     const rule = this.#ruleForClass(forecast.index.classOf(task));

@@ -1,0 +1,92 @@
+import type { RolePath } from './ids.ts';
+import type { JobFault, Tier } from './job.ts';
+import type { Resources } from './resources.ts';
+
+/** The scheduling gate behind which a guest waits for Mezzo. */
+export const ADMISSION_GATE = 'mezzo.dev/admission';
+
+/** The annotation that makes the Pods of a namespace count in a role. */
+export const NAMESPACE_ROLE = 'mezzo.dev/role';
+/** The label that makes the new Pods of a namespace wait for Mezzo, if its value is `true`. */
+export const NAMESPACE_ADMIT = 'mezzo.dev/admit';
+
+/** The settings of a guest. Each may be a label or an annotation of the Pod; the label wins. */
+export const GUEST_SETTING = {
+  role: 'mezzo.dev/role',
+  tier: 'mezzo.dev/tier',
+  priority: 'mezzo.dev/priority',
+  gang: 'mezzo.dev/gang',
+  gangSize: 'mezzo.dev/gang-size',
+  gangTimeout: 'mezzo.dev/gang-timeout-seconds',
+  children: 'mezzo.dev/children',
+  childRequests: 'mezzo.dev/child-requests',
+} as const;
+
+/** The label of a Pod that Mezzo has released, with the value `true`. */
+export const ADMITTED_LABEL = 'mezzo.dev/admitted';
+/** The annotation that stores the terms of the release as JSON. Later labels do not change them. */
+export const ADMITTED_AS = 'mezzo.dev/admitted-as';
+
+/** The `instance` of a guest that has no number, because Mezzo did not place it. */
+export const NO_INSTANCE = -1;
+
+/** The workload by which users know a guest, such as a Deployment. */
+export interface GuestOwner {
+  readonly kind: string;
+  readonly name: string;
+}
+
+/** The owner of all Pods of a namespace that have no controller. */
+export const UNOWNED: GuestOwner = { kind: 'Pod', name: 'unowned' };
+
+/** The Pods that a guest must start with. */
+export interface GuestGang {
+  /** The number of members, including the guest. */
+  readonly size: number;
+  /** Set if the guest creates the other members itself: the resources of each. */
+  readonly childResources?: Resources;
+  readonly timeoutMs?: number;
+}
+
+/** The terms of a guest: a Pod that another controller created, and that a role pays for. */
+export interface Guest {
+  readonly role: RolePath;
+  readonly tier: Tier;
+  readonly priority: number;
+  readonly owner: GuestOwner;
+  /** The name of its PodSet. */
+  readonly set: string;
+  /** Its number in the PodSet, by which room is held for it. Users never see it. */
+  readonly instance: number;
+  /** True while it has `ADMISSION_GATE`. It is then charged nowhere. */
+  readonly isGated: boolean;
+  /** When Mezzo released it; undefined if it started without Mezzo. */
+  readonly releasedAtMs?: number | undefined;
+  readonly isEvictable: boolean;
+  /** True if it was deleted while its node is not ready, so that nothing will report its end. */
+  readonly isLost: boolean;
+  readonly gang?: GuestGang | undefined;
+  /** Why its settings are refused. A gated guest stays gated; any other counts as production. */
+  readonly fault?: (JobFault & { readonly unknownRole?: string }) | undefined;
+}
+
+/** Returns the key of a PodSet, which also serves as the job uid of its tasks. */
+export const podSetKeyOf = (namespace: string, set: string): string => `PodSet/${namespace}/${set}`;
+
+export const isPodSetKey = (key: string): boolean => key.startsWith('PodSet/');
+
+interface PodOutline {
+  readonly metadata: {
+    readonly namespace?: string | undefined;
+    readonly annotations?: { readonly [key: string]: string } | undefined;
+    readonly ownerReferences?: readonly { readonly kind: string }[] | undefined;
+  };
+  readonly spec: { readonly priorityClassName?: string | undefined };
+}
+
+/** True for a Pod that its node or the cluster needs. Mezzo neither gates nor evicts it. */
+export const isSystemPod = ({ metadata, spec }: PodOutline): boolean =>
+  metadata.namespace?.startsWith('kube-') === true ||
+  metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined ||
+  metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet') === true ||
+  spec.priorityClassName?.startsWith('system-') === true;

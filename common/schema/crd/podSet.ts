@@ -1,0 +1,47 @@
+import { z } from 'zod';
+import {
+  bornUnobserved,
+  PendingExplanation,
+  Preempted,
+  Preemptions,
+  StatusBase,
+  Tier,
+} from './common.ts';
+import { count, text, time } from './fields.ts';
+import { GatheringRecord } from './gathering.ts';
+
+const PodSetSpec = z
+  .object({
+    owner: z
+      .object({
+        kind: text(
+          253,
+          'Kind of the owner, such as Deployment. Pod if the Pods have no controller.',
+        ),
+        name: text(253, 'Name of the owner; unowned if the Pods have no controller.'),
+      })
+      .describe('Workload that the Pods belong to.'),
+    role: text(253, 'Role that pays for the Pods.'),
+    tier: Tier,
+    priority: count('Priority of the Pods within the role.'),
+  })
+  .describe('What the Pods have in common. It is read from the Pods; change it there.');
+
+const PodSetStatus = StatusBase.extend({
+  pending: PendingExplanation.optional(),
+  preemptions: Preemptions,
+  preempted: Preempted,
+  gathering: GatheringRecord.optional(),
+  gang: z
+    .object({
+      incompleteSince: time('Since when a part of the gang is released while members wait.'),
+    })
+    .optional()
+    .describe('Set while a gang is incomplete.'),
+});
+
+export const PodSet = z
+  .object({ spec: PodSetSpec, status: bornUnobserved(PodSetStatus) })
+  .describe(
+    'Why Pods of another controller wait, and their preemptions. The operator creates it when there is something to record, and deletes it afterwards.',
+  );

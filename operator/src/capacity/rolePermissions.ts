@@ -1,0 +1,32 @@
+import type { JobFault, Tier } from '../../../common/model/job.ts';
+import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
+
+/** Maximum number of roles or namespaces that a message lists. */
+export const MAX_LISTED = 8;
+
+/** Returns why work of a namespace may not use the role. */
+export function namespaceFault(
+  role: RoleObject | undefined,
+  namespace: string,
+): JobFault | undefined {
+  const { path, namespaces: allowed = [] } = role?.spec ?? {};
+  if (allowed.length === 0 || allowed.includes(namespace)) return undefined;
+  return {
+    reason: 'NamespaceNotAllowed',
+    message: `role \`${path}\` may not be used from namespace ${namespace}; its spec.namespaces allows: ${allowed.slice(0, MAX_LISTED).join(', ')}`,
+  };
+}
+
+/** Returns why work of the role may not have the tier. `source` names where the tier comes from. */
+export function tierFault(
+  role: RoleObject | undefined,
+  tier: Tier,
+  source: string,
+): JobFault | undefined {
+  const { path, tiers: allowed = [] } = role?.spec ?? {};
+  if (allowed.length === 0 || allowed.includes(tier)) return undefined;
+  return {
+    reason: 'TierNotAllowed',
+    message: `${source} \`${tier}\` is not allowed in role \`${path}\`; its spec.tiers allows: ${allowed.join(', ')}`,
+  };
+}

@@ -1,0 +1,115 @@
+import { type Guest, isSystemPod, NO_INSTANCE } from '../../../common/model/guest.ts';
+import { shortHash, stableJson } from '../../../common/model/hash.ts';
+import { rolePath } from '../../../common/model/ids.ts';
+import { parseTime } from '../../../common/model/timestamps.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
+import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
+import { hasNode } from '../tasks/agentOfPod.ts';
+import { requestsAsked } from '../tasks/podRequests.ts';
+import { chargedTaskOf } from '../tasks/taskView.ts';
+import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
+import { controllerOf, guestOwnerOf, ordinalOf, SPARK_RUN } from './rules/owners.ts';
+import { readSettings, type Settings } from './rules/settings.ts';
+
+/** The other objects on which the terms of a guest depend. */
+export interface GuestFacts {
+  /** The role that the Pod's namespace names. */
+  readonly namespaceRole: string | undefined;
+  /** True if new Pods of the namespace are gated. */
+  readonly admits: boolean;
+  readonly roles: () => RoleTable['roleOf'];
+  /** The Pod that owns this Pod. */
+  readonly parent: Pod | undefined;
+  readonly isNodeDown: boolean;
+}
+
+type Terms = Pick<Guest, 'role' | 'tier' | 'priority'>;
+
+/**
+ * Returns the terms of a Pod that Mezzo did not create; undefined if no role pays for it.
+ * Guarantees: only a bound Pod is evictable, and only if its replacement would wait for Mezzo.
+ */
+export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
+  const [isGated, admitted] = [hasAdmissionGate(pod), admittedAsOf(pod)];
+  const isManaged = isGated || admitted !== undefined || (facts.admits && !isSystemPod(pod));
+  if (!isManaged && !facts.admits && facts.namespaceRole === undefined) return undefined;
+  const settings = readSettings(pod);
+  const { role, tier, priority, fault } = admitted
+    ? { ...admitted, role: rolePath(admitted.role), fault: undefined }
+    : decideTerms(pod, settings, { ...facts, isManaged, isGated });
+  const isReplaceable = controllerOf(pod) !== undefined || tier !== 'production';
+  const joinsGang = isGated || admitted !== undefined;
+  return {
+    role,
+    tier,
+    priority,
+    owner: guestOwnerOf(pod),
+    set: admitted?.set ?? setNameOf(pod, { role, tier, priority }, gangOf(pod, settings, facts)),
+    instance: admitted?.instance ?? ordinalOf(pod) ?? NO_INSTANCE,
+    isGated,
+    releasedAtMs: admitted && parseTime(admitted.at),
+    isEvictable: isManaged && !fault && isReplaceable && hasNode(pod) && !isSystemPod(pod),
+    isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
+    gang: joinsGang ? settings.gang : undefined,
+    fault,
+  };
+}
+
+/** The first valid role applies: that of the Pod, of its parent, of its namespace, or `*`. */
+function decideTerms(
+  pod: Pod,
+  settings: Settings,
+  facts: GuestFacts & Pick<Guest, 'isGated'> & { readonly isManaged: boolean },
+): Terms & Pick<Guest, 'fault'> {
+  const roles = facts.roles();
+  const inherited = facts.parent && chargedTaskOf(facts.parent)?.role;
+  const named = [
+    { name: settings.role, by: 'Pod' },
+    { name: inherited && roles.has(inherited) ? inherited : undefined, by: 'Pod' },
+    { name: facts.namespaceRole, by: 'namespace' },
+  ] as const;
+  const verdicts = named.flatMap(({ name, by }) =>
+    name === undefined ? [] : decideRole(roles, { name, by }, pod.metadata.namespace ?? ''),
+  );
+  const role = verdicts.find((verdict) => verdict.ok)?.value ?? DEFAULT_ROLE;
+  const roleFault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
+  if (!facts.isManaged) return { role, tier: 'production', priority: 0, fault: roleFault };
+  const tier = settings.tier ?? (controllerOf(pod) === undefined ? 'production' : 'preemptible');
+  const fault = roleFault ?? decideGuestFault({ pod, settings, role: roles.get(role), tier });
+  if (fault !== undefined && !facts.isGated)
+    return { role, tier: 'production', priority: 0, fault };
+  return { role, tier, priority: settings.priority ?? 0, fault };
+}
+
+/** Returns the name of the Pod's gang. A Pod joins the gang of a parent that expects children. */
+function gangOf(
+  pod: Pod,
+  { gangName, gang }: Settings,
+  { parent }: GuestFacts,
+): string | undefined {
+  if (gangName !== undefined) return gangName;
+  if (parent?.guest?.gang?.childResources !== undefined) return readSettings(parent).gangName;
+  const { kind, name } = guestOwnerOf(pod);
+  return gang && [kind, name, pod.metadata.labels?.[SPARK_RUN] ?? []].flat().join('/');
+}
+
+/**
+ * Pods share a PodSet if they are one gang, or if they wait for the same thing. The size does not
+ * separate the Pods of a StatefulSet, because a resized successor takes its predecessor's place.
+ */
+function setNameOf(pod: Pod, terms: Terms, gang: string | undefined): string {
+  if (gang !== undefined) return objectName(`gang-${gang}`, terms.role);
+  const { kind, name } = guestOwnerOf(pod);
+  const size = kind === 'StatefulSet' ? undefined : requestsAsked(pod.spec);
+  return objectName(`${kind}-${name}`, [terms, size, pod.metadata.labels?.[SPARK_RUN]]);
+}
+
+function objectName(title: string, identity: unknown): string {
+  const words =
+    title
+      .slice(0, 50)
+      .toLowerCase()
+      .match(/[a-z0-9]+/g) ?? [];
+  return [...words, shortHash(stableJson([title, identity]), 8)].join('-');
+}

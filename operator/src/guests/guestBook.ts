@@ -1,0 +1,138 @@
+import {
+  ADMITTED_AS,
+  GUEST_SETTING,
+  type Guest,
+  NAMESPACE_ADMIT,
+  NAMESPACE_ROLE,
+  podSetKeyOf,
+} from '../../../common/model/guest.ts';
+import { equalJson } from '../../../common/model/hash.ts';
+import { keyOf } from '../../../common/model/keys.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isNodeReady } from '../capacity/agents.ts';
+import { roleTableOf } from '../capacity/roleTable.ts';
+import type { Cache } from '../runtime/cache.ts';
+import { isSpecChange } from '../runtime/controller.ts';
+import { cacheKey } from '../runtime/objectIndex.ts';
+import type { World } from '../runtime/world.ts';
+import { roleLabel } from '../tasks/buildTaskPod.ts';
+import { disruptionTargetOf } from '../tasks/endCause.ts';
+import { isCreatedByMezzo } from '../tasks/taskView.ts';
+import { decideGuest } from './decideGuest.ts';
+import { ordinalOf, parentNameOf } from './rules/owners.ts';
+import { settingOf } from './rules/settings.ts';
+
+type Sources = Pick<World, 'namespaces' | 'roles' | 'quotas' | 'nodes' | 'pods'>;
+
+/** Returns the key of a guest's PodSet, or no key for any other Pod. */
+export const podSetKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
+  guest === undefined ? [] : [podSetKeyOf(metadata.namespace ?? '', guest.set)];
+
+export const GUEST_INDEXERS = {
+  podSet: podSetKeysOf,
+  /** Guests without a node, as `gated` or `released`. */
+  unboundGuest: ({ guest, spec, metadata }: Pod) => {
+    if (guest === undefined || spec.nodeName || metadata.deletionTimestamp) return [];
+    if (guest.isGated) return ['gated'];
+    return guest.releasedAtMs === undefined ? [] : ['released'];
+  },
+  /** The objects whose changes may change the terms of a Pod. */
+  dependsOn: (pod: Pod) => {
+    if (isCreatedByMezzo(pod)) return [];
+    const { namespace } = pod.metadata;
+    const [role, parent] = [settingOf(pod, GUEST_SETTING.role), parentNameOf(pod)];
+    return [
+      `Namespace/${namespace}`,
+      ...[role ?? [], pod.guest?.role ?? []].flat().map((name) => `Role/${roleLabel(name)}`),
+      ...(parent === undefined ? [] : [`Pod/${namespace}/${parent}`]),
+    ];
+  },
+};
+
+const settingsOf = (namespace: KubeObject | undefined) => {
+  const { labels, annotations } = namespace?.metadata ?? {};
+  return {
+    namespaceRole: (annotations?.[NAMESPACE_ROLE] ?? labels?.[NAMESPACE_ROLE])?.trim() || undefined,
+    admits: labels?.[NAMESPACE_ADMIT] === 'true',
+  };
+};
+
+/**
+ * Returns the Pod with a current `guest`, by which the rest of the operator treats it as a task.
+ * Returns the same object if nothing changed.
+ */
+export function withGuest(world: Sources, pod: Pod): Pod {
+  if (isCreatedByMezzo(pod)) return pod;
+  const { namespace = '' } = pod.metadata;
+  const parent = parentNameOf(pod);
+  const node = world.nodes.get({ name: pod.spec.nodeName ?? '' });
+  const guest = decideGuest(pod, {
+    ...settingsOf(world.namespaces.get({ name: namespace })),
+    roles: () => roleTableOf(world.roles.list(), world.quotas.list()).roleOf,
+    parent: parent === undefined ? undefined : rootPod(world, { namespace, name: parent }),
+    isNodeDown: node !== undefined && !isNodeReady(node),
+  });
+  if (equalJson(guest, pod.guest)) return pod;
+  if (guest === undefined) return { ...pod, guest };
+  return { ...pod, guest, metadata: { ...pod.metadata, annotations: annotationsOf(pod, guest) } };
+}
+
+/** A Pod that has a parent passes nothing on, so a cycle of owners cannot be revised for ever. */
+function rootPod({ pods }: Sources, key: { namespace: string; name: string }): Pod | undefined {
+  const pod = pods.get(key);
+  return pod !== undefined && parentNameOf(pod) === undefined ? pod : undefined;
+}
+
+const OF_TASKS: ReadonlySet<string> = new Set([...Object.values(ANNOTATION), ADMITTED_AS]);
+const OF_GATED: readonly string[] = [ANNOTATION.priority];
+const OF_COUNTED = [...OF_GATED, ANNOTATION.endedFirst, ANNOTATION.resources];
+const OF_RELEASED = [...OF_COUNTED, ADMITTED_AS, ANNOTATION.agent, ANNOTATION.reserved];
+
+/**
+ * Leaves out the annotations of tasks that Mezzo cannot have written, such as `mezzo.dev/lost`. A
+ * Pod that its StatefulSet deletes is marked as restarting, so that its place is kept.
+ */
+function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
+  const { annotations = {}, deletionTimestamp } = pod.metadata;
+  const ungated = guest.releasedAtMs === undefined ? OF_COUNTED : OF_RELEASED;
+  const valid = guest.isGated ? OF_GATED : ungated;
+  const kept = Object.entries(annotations).filter(
+    ([key]) => !OF_TASKS.has(key) || valid.includes(key),
+  );
+  const isReplaced = deletionTimestamp !== undefined && disruptionTargetOf(pod) === undefined;
+  if (isReplaced && guest.isEvictable && ordinalOf(pod) !== undefined)
+    kept.push([ANNOTATION.intent, 'restart']);
+  return Object.fromEntries(kept);
+}
+
+/** Revises the cached Pods when an object changes on which their terms depend. */
+export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): void {
+  const revise = (index: string, value: string): void => {
+    for (const pod of world.pods.byIndex(index, value))
+      pods.revise(keyOf(pod), (held) => withGuest(world, held));
+  };
+  world.namespaces.subscribe((event) => {
+    const before = event.kind === 'modified' ? event.previous : undefined;
+    if (!equalJson(settingsOf(before), settingsOf(event.object)))
+      revise('dependsOn', `Namespace/${event.object.metadata.name}`);
+  });
+  world.roles.subscribe((event) => {
+    if (!isSpecChange(event)) return;
+    const { path } = event.object.spec;
+    const names: readonly unknown[] = [path, roleLabel(path)];
+    revise('dependsOn', `Role/${roleLabel(path)}`);
+    for (const namespace of world.namespaces.list())
+      if (names.includes(settingsOf(namespace).namespaceRole))
+        revise('dependsOn', `Namespace/${namespace.metadata.name}`);
+  });
+  world.nodes.subscribe((event) => {
+    const wasReady = event.kind !== 'modified' || isNodeReady(event.previous);
+    if (wasReady !== isNodeReady(event.object)) revise('node', event.object.metadata.name);
+  });
+  world.pods.subscribe((event) => {
+    if (event.kind !== 'modified' || !equalJson(event.object.guest, event.previous.guest))
+      revise('dependsOn', `Pod/${cacheKey(event.object.metadata)}`);
+  });
+}

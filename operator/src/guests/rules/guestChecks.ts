@@ -1,0 +1,95 @@
+import { GUEST_SETTING, type Guest, NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
+import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
+import type { Tier } from '../../../../common/model/job.ts';
+import { amountOf } from '../../../../common/model/resources.ts';
+import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import { namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
+import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
+import { roleLabel } from '../../tasks/buildTaskPod.ts';
+import { podRequests } from '../../tasks/podRequests.ts';
+import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
+import { controllerOf } from './owners.ts';
+import type { Settings } from './settings.ts';
+
+type Fault = NonNullable<Guest['fault']>;
+type Roles = RoleTable['roleOf'];
+
+/** Finds the role that a Pod or its namespace names, by its path or by its form in a label. */
+export function decideRole(
+  roles: Roles,
+  named: { readonly name: string; readonly by: 'Pod' | 'namespace' },
+  namespace: string,
+): Result<RolePath, Fault> {
+  const name = rolePath(named.name);
+  // A Pod cannot name the default role, or it could leave the limit of its namespace's role.
+  if (named.by === 'namespace' && name === DEFAULT_ROLE) return ok(name);
+  const path = roles.has(name) ? name : pathsByLabel(roles).get(name);
+  if (path === undefined) {
+    const quoted = name.slice(0, 253);
+    const message = `role \`${quoted}\` in ${NAMESPACE_ROLE} of the ${named.by} does not exist; correct the name, or create the Role`;
+    return refuse({ reason: 'RoleNotFound', message, unknownRole: quoted });
+  }
+  const fault = namespaceFault(roles.get(path), namespace);
+  return fault === undefined ? ok(path) : refuse(fault);
+}
+
+const labelled = new WeakMap<Roles, ReadonlyMap<string, RolePath>>();
+
+function pathsByLabel(roles: Roles): ReadonlyMap<string, RolePath> {
+  const paths = labelled.get(roles) ?? new Map([...roles.keys()].map((it) => [roleLabel(it), it]));
+  labelled.set(roles, paths);
+  return paths;
+}
+
+interface CheckInput {
+  readonly pod: Pod;
+  readonly settings: Settings;
+  readonly role: RoleObject | undefined;
+  readonly tier: Tier;
+}
+
+/** The reasons to refuse a guest whose role is valid, in the order in which they are reported. */
+const GUEST_CHECKS: readonly ((input: CheckInput) => Fault | undefined)[] = [
+  ({ settings }) => (settings.error === undefined ? undefined : invalid(settings.error)),
+  tierNotAllowed,
+  revocableWithRequests,
+  ({ settings, tier }) =>
+    settings.gang !== undefined && tier === 'revocable'
+      ? invalid('a gang cannot have tier revocable, as agents revoke Pods one by one')
+      : undefined,
+  ({ pod, settings: { gang, gangName } }) =>
+    gang !== undefined && gangName === undefined && controllerOf(pod) === undefined
+      ? invalid(`a Pod without a controller must name its gang in ${GUEST_SETTING.gang}`)
+      : undefined,
+];
+
+export function decideGuestFault(input: CheckInput): Fault | undefined {
+  for (const check of GUEST_CHECKS) {
+    const fault = check(input);
+    if (fault !== undefined) return fault;
+  }
+  return undefined;
+}
+
+const invalid = (error: string): Fault => ({
+  reason: 'InvalidSetting',
+  message: `${error}; correct the Pod's labels or annotations, and those of its template`,
+});
+
+function tierNotAllowed({ role, tier, settings }: CheckInput): Fault | undefined {
+  const fault = tierFault(role, tier, settings.tier ? 'tier' : "the Pod's default tier");
+  const message = `${fault?.message}; name one of them in the label ${GUEST_SETTING.tier}`;
+  return fault && { ...fault, message };
+}
+
+function revocableWithRequests({ pod, tier }: CheckInput): Fault | undefined {
+  if (tier !== 'revocable') return undefined;
+  const requests = podRequests(pod);
+  if (amountOf(requests, 'cpus') + amountOf(requests, 'mem') === 0) return undefined;
+  return {
+    reason: 'RevocableHasRequests',
+    message: `a Pod of tier revocable runs on lent CPU, but this Pod has requests of cpu or memory; set its requests and limits of both to 0 and ask for ${REVOCABLE_CPU} instead, or choose another tier`,
+  };
+}

@@ -1,0 +1,33 @@
+import { z } from 'zod';
+import { ADMISSION_GATE, ADMITTED_AS } from '../../../common/model/guest.ts';
+import { TIERS } from '../../../common/model/job.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+
+const AdmittedAs = z.object({
+  /** The uid of the Pod, so that a copy of the Pod does not inherit the terms. */
+  uid: z.string(),
+  role: z.string().min(1).max(253),
+  tier: z.enum(TIERS),
+  priority: z.int().min(0),
+  set: z.string().regex(/^[a-z0-9-]{1,63}$/),
+  instance: z.int().min(0),
+  at: z.iso.datetime(),
+});
+
+/** The terms on which a guest was released: the value of `ADMITTED_AS`. */
+export type AdmittedAs = z.infer<typeof AdmittedAs>;
+
+export const hasAdmissionGate = ({ spec }: Pod): boolean =>
+  spec.schedulingGates?.some(({ name }) => name === ADMISSION_GATE) === true;
+
+/** Returns the terms of a Pod's release; undefined if Mezzo has not released this Pod. */
+export function admittedAsOf(pod: Pod): AdmittedAs | undefined {
+  const text = pod.metadata.annotations?.[ADMITTED_AS];
+  if (text === undefined || hasAdmissionGate(pod)) return undefined;
+  try {
+    const terms = AdmittedAs.parse(JSON.parse(text));
+    return terms.uid === pod.metadata.uid ? terms : undefined;
+  } catch {
+    return undefined;
+  }
+}
