@@ -1,6 +1,7 @@
 import { parseJobKey, parseKey } from '../common/model/keys.ts';
 import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
 import type { Field, FilterTable } from './filter.ts';
+import { byRole } from './roleShares.ts';
 
 /** The fields of the filters, named as on the pages. */
 export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRows[Table]> } = {
@@ -12,7 +13,7 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
   },
   jobs: {
     fields: {
-      role: { kind: 'path', of: (row) => row.role },
+      role: { kind: 'path', of: (row) => byRole(row).map(({ role }) => role) },
       namespace: { kind: 'whole', of: (row) => parseJobKey(row.job).namespace },
       kind: { kind: 'whole', of: (row) => parseJobKey(row.job).kind },
       tier: { kind: 'whole', of: (row) => row.tier },
@@ -64,7 +65,7 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
       framework: { kind: 'part', of: (row) => row.framework },
       agent: { kind: 'part', of: (row) => row.agent },
       tier: { kind: 'whole', of: (row) => row.tier },
-      instance: { kind: 'whole', of: (row) => String(row.instance) },
+      instance: { kind: 'whole', of: (row) => row.instance?.toString() },
       reason: { kind: 'part', of: (row) => row.reason },
       older: { kind: 'before', of: (row) => row.created },
       younger: { kind: 'after', of: (row) => row.created },

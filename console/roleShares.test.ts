@@ -24,3 +24,12 @@ test("a role with no tasks and no pending instances does not reduce its siblings
     ['ml', 0.75],
   ]);
 });
+
+test('the gated Pods of an owner wait in their own roles', () => {
+  const roles = [
+    { role: 'a', allocated: {}, counts: { pending: 1 } },
+    { role: 'b', allocated: {}, counts: { pending: 2 } },
+  ];
+  const row = { role: 'a', counts: { pending: 3 }, guests: { isAdmitted: true, sets: [], roles } };
+  expect(Object.fromEntries(waitsByRole([row]))).toEqual({ a: 1, b: 2 });
+});

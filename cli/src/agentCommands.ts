@@ -118,7 +118,7 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'agent drain <agent>',
-    does: 'moves all tasks off the agent (creates a MaintenanceWindow)',
+    does: 'moves the tasks of jobs and frameworks off the agent (creates a MaintenanceWindow); for other Pods use kubectl drain',
     options: [
       ['--force', 'drain even if service jobs drop below sla.minAvailable'],
       MESSAGE_OPTION,

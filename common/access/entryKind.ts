@@ -1,3 +1,4 @@
+import { isOwnerKind } from '../model/ownerKey.ts';
 import type { ResourceRef } from '../ports/kubeApi.ts';
 import { PODS } from '../schema/kubeKinds.ts';
 import {
@@ -32,6 +33,10 @@ export const JOB_KINDS: ReadonlyMap<string, ResourceRef> = new Map(
   [SERVICE_JOBS, CRON_JOBS, ADHOC_JOBS].map((ref) => [ref.kind, ref]),
 );
 
+/** Returns the resource that guards the jobs of a kind. Guests are guarded as the Pods they are. */
+export const guardOfJobs = (kind: string): ResourceRef | undefined =>
+  isOwnerKind(kind) || kind === 'PodSet' ? PODS : JOB_KINDS.get(kind);
+
 /**
  * Returns the resource that guards an entry: a caller must be allowed to list that resource to see
  * the entry. Returns undefined if all callers may see the entry.
@@ -39,5 +44,5 @@ export const JOB_KINDS: ReadonlyMap<string, ResourceRef> = new Map(
 export function kindOfEntry({ kind, job }: EntryScope): ResourceRef | undefined {
   if (kind === 'gap') return undefined;
   const [jobKind = ''] = job.split('/', 1);
-  return KINDS.get(kind) ?? JOB_KINDS.get(jobKind) ?? ROLES;
+  return KINDS.get(kind) ?? guardOfJobs(jobKind) ?? ROLES;
 }

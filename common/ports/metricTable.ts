@@ -117,10 +117,17 @@ export const OPERATOR_METRICS = {
     'Other allocatable resources of the agents that back guarantees.',
     ['resource'],
   ),
-  mezzo_pending_tasks: gauge('Pending instances of jobs.', ['role', 'tier']),
-  mezzo_pending_oldest_seconds: gauge('Longest current waiting time of any pending job.', [
+  mezzo_pending_tasks: gauge('Pending instances of jobs, and gated Pods that wait for resources.', [
     'role',
     'tier',
+  ]),
+  mezzo_pending_oldest_seconds: gauge(
+    'Longest current waiting time of any pending job or such Pod.',
+    ['role', 'tier'],
+  ),
+  mezzo_refused_pods: gauge('Pods that stay gated because of a fault, such as an unknown role.', [
+    'namespace',
+    'reason',
   ]),
   mezzo_missed_runs_total: counter(
     'Scheduled starts of a CronJob that never happened although it was not suspended.',

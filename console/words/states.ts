@@ -57,6 +57,9 @@ interface JobCase {
 const count = (job: JobRow, state: string): number => job.counts?.[state] ?? 0;
 const shown = (mark: Mark, label: string) => (): Shown => ({ mark, label });
 
+/** True if a fault keeps Pods of this owner gated. */
+export const isRefused = ({ guests }: JobRow): boolean => (guests?.fault?.gated ?? 0) > 0;
+
 /** Job states, ordered by urgency. A row shows the first case that matches. */
 const JOB_CASES: readonly JobCase[] = [
   {
@@ -69,6 +72,7 @@ const JOB_CASES: readonly JobCase[] = [
     holds: ({ stalled }) => stalled !== undefined && stalled.reason !== 'RolledBack',
     show: shown('failed', 'Stalled'),
   },
+  { holds: isRefused, show: shown('failed', 'Pods refused') },
   { holds: ({ approval }) => approval !== undefined, show: shown('pending', 'Waits for approval') },
   {
     holds: (job) => count(job, 'throttled') > 0,
@@ -84,6 +88,7 @@ const JOB_CASES: readonly JobCase[] = [
       label: countText(count(job, 'pending'), 'waits', 'wait'),
     }),
   },
+  { holds: (job) => count(job, 'unscheduled') > 0, show: shown('pending', 'Not scheduled') },
   { holds: ({ update }) => update === 'ROLLED_BACK', show: shown('failed', 'Rolled back') },
   { holds: ({ update }) => update === 'ROLLING_FORWARD', show: shown('starting', 'Updating') },
   {
@@ -95,6 +100,11 @@ const JOB_CASES: readonly JobCase[] = [
   { holds: (job) => count(job, 'starting') > 0, show: shown('starting', 'Starting') },
   { holds: (job) => count(job, 'running') > 0, show: shown('running', 'Running') },
   { holds: ({ job }) => isCronJob(job), show: shown('finished', 'Scheduled') },
+  {
+    holds: (job) => job.guests !== undefined && count(job, 'killing') > 0,
+    show: shown('stopping', 'Stopping'),
+  },
+  { holds: ({ guests }) => guests !== undefined, show: shown('finished', 'Ended') },
   { holds: (job) => count(job, 'desired') === 0, show: shown('finished', 'Scaled to 0') },
 ];
 

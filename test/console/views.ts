@@ -69,6 +69,13 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
       shows: 'main a:has-text("ml/chat")',
     },
     { name: 'job-cron', path: 'jobs/CronJob/data/nightly' },
+    { name: 'owner', path: 'jobs/Deployment/tools/wiki', shows: 'a:text("wiki-7d9f-b2x8k")' },
+    { name: 'owner-waits', path: 'jobs/Job/reports/yearly' },
+    {
+      name: 'owner-refused',
+      path: 'jobs/StatefulSet/reports/cache',
+      shows: 'h2:text("1 Pod is refused")',
+    },
     { name: 'job-missing', path: 'jobs/ServiceJob/shop/none' },
     { name: 'forbidden', path: JOB, user: GUEST },
   ],

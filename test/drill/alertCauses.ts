@@ -2,6 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SchedulerClient } from '../../client/index.ts';
+import { ADMISSION_GATE, GUEST_SETTING } from '../../common/model/guest.ts';
 import { TASK_FINALIZER } from '../../common/model/labels.ts';
 import { isKubeError } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
@@ -73,6 +74,22 @@ export const unreadableQuota = (all: OperatorCluster): Cause => ({
   end: async () => {
     await all.remove(QUOTAS, 'odd');
     await all.cluster.kubectl(['replace', '-f', join(REPOSITORY, 'crds/mezzo.dev_quotas.yaml')]);
+  },
+});
+
+/** A gated Pod names a role that does not exist. */
+export const refusedPod = ({ cluster }: OperatorCluster): Cause => ({
+  begin: async () => {
+    const labels = { [GUEST_SETTING.role]: 'unknown' };
+    const spec = {
+      schedulingGates: [{ name: ADMISSION_GATE }],
+      containers: [{ name: 'app', image: 'app:1' }],
+    };
+    const metadata = { namespace: 'default', name: 'refused', labels };
+    await cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec }));
+  },
+  end: async () => {
+    await cluster.kubectl(['delete', 'pod', 'refused', '--namespace=default']);
   },
 });
 

@@ -59,6 +59,10 @@ const HARMLESS: { readonly [name: string]: Notes } = {
   },
   NodeAgentSilent: { values: NODE },
   OffersHoarded: { commands: { 'kubectl get mfw -A': { findsNothing: 'no framework runs' } } },
+  PodsRefused: {
+    values: { NAMESPACE: 'default', REASON: 'RoleNotFound' },
+    commands: { 'kubectl get events…': { findsNothing: 'no Pod is refused' } },
+  },
   PreemptionStorm: {
     commands: { 'kubectl get events…': { findsNothing: 'no task was preempted' } },
   },

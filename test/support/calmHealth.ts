@@ -4,6 +4,7 @@ import type { ProcessHealth } from '../../operator/src/views/types.ts';
 /** Health data of a cluster with no problems. */
 export const CALM_CLUSTER: ClusterHealth = {
   waiting: [],
+  refusedPods: [],
   owedTasks: new Map(),
   guaranteed: {},
   liveCapacity: {},

@@ -158,8 +158,8 @@ groups:
           summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.job }} requests more than twice what it needs.'
           description: >-
             Measured for a whole week, {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.job }} never
-            used half of what it requests. More than a core, or 4 GiB, would be free for others; its
-            status.sizing has the suggested request.
+            used half of what it requests. More than a core, or 4 GiB, would be free for others;
+            mezzo top sizes shows the suggested request.
           runbook: docs/runbooks/JobOversized.md
       - alert: GuaranteesAboveCapacity
         expr: >-
@@ -217,6 +217,17 @@ groups:
             For a quarter of an hour {{ $value }} instances of tier production have been pending in role {{
             $labels.role }}, although they may preempt others.
           runbook: docs/runbooks/ProductionPending.md
+      - alert: PodsRefused
+        expr: max by (namespace, reason) (mezzo_refused_pods and on (instance) (mezzo_leader == 1)) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} Pods in namespace {{ $labels.namespace }} stay gated: {{ $labels.reason }}.'
+          description: >-
+            For ten minutes a fault has kept Pods in namespace {{ $labels.namespace }} behind the scheduling gate of
+            Mezzo. They do not start until it is corrected, however much the cluster has free.
+          runbook: docs/runbooks/PodsRefused.md
       - alert: SlowAssignment
         expr: >-
           histogram_quantile(0.5, sum by (le) (increase(mezzo_task_assigned_seconds_bucket{tier="production"}[1h]))) > 30

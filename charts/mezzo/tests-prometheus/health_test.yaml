@@ -116,3 +116,22 @@ tests:
               description: Another operator took over 6 times in an hour. Each time nothing is started or replaced for some seconds.
               runbook: docs/runbooks/MezzoLeaderChanges.md
       - {eval_time: 190m, alertname: MezzoLeaderChanges, exp_alerts: []}
+
+  - name: Pods name an unknown role for half an hour
+    interval: 1m
+    input_series:
+      - {series: 'mezzo_leader{instance="a"}', values: '1x60'}
+      - {series: 'mezzo_leader{instance="b"}', values: '0x60'}
+      - {series: 'mezzo_refused_pods{instance="a",namespace="apps",reason="RoleNotFound"}', values: '3x30 stale'}
+      - {series: 'mezzo_refused_pods{instance="b",namespace="apps",reason="RoleNotFound"}', values: '4x60'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: PodsRefused, exp_alerts: []}
+      - eval_time: 15m
+        alertname: PodsRefused
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: apps, reason: RoleNotFound}
+            exp_annotations:
+              summary: '3 Pods in namespace apps stay gated: RoleNotFound.'
+              description: For ten minutes a fault has kept Pods in namespace apps behind the scheduling gate of Mezzo. They do not start until it is corrected, however much the cluster has free.
+              runbook: docs/runbooks/PodsRefused.md
+      - {eval_time: 35m, alertname: PodsRefused, exp_alerts: []}

@@ -22,7 +22,7 @@ tests:
           - exp_labels: {severity: info, kind: ServiceJob, namespace: apps, job: idle, role: eng}
             exp_annotations:
               summary: ServiceJob apps/idle requests more than twice what it needs.
-              description: Measured for a whole week, ServiceJob apps/idle never used half of what it requests. More than a core, or 4 GiB, would be free for others; its status.sizing has the suggested request.
+              description: Measured for a whole week, ServiceJob apps/idle never used half of what it requests. More than a core, or 4 GiB, would be free for others; mezzo top sizes shows the suggested request.
               runbook: docs/runbooks/JobOversized.md
       - {eval_time: 190m, alertname: JobOversized, exp_alerts: []}
 

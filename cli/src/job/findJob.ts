@@ -19,6 +19,8 @@ export const isJob = (object: KubeObject): object is JobObject =>
 export const resourceOf = (job: { readonly kind: string }): string =>
   KINDS[job.kind as JobKind].resource;
 
+export class JobNotFound extends Error {}
+
 /**
  * Finds a job by its name: `web`, or `sj/web` as in kubectl.
  * Errors: no job has the name, or two jobs of different kinds have it.
@@ -30,7 +32,9 @@ export async function findJob(cluster: Cluster, name: string): Promise<JobObject
   );
   const [job, other] = found;
   if (job === undefined)
-    throw new Error(`there is no job ${plain} in this namespace; mezzo job list -A shows all`);
+    throw new JobNotFound(
+      `there is no job ${plain} in this namespace; mezzo job list -A shows all`,
+    );
   if (other !== undefined)
     throw new Error(
       `a ServiceJob and an AdhocJob are named ${plain}; write sj/${plain} or aj/${plain}`,
@@ -38,20 +42,25 @@ export async function findJob(cluster: Cluster, name: string): Promise<JobObject
   return job;
 }
 
-export function parseJobName(name: string): {
-  readonly kinds: readonly JobKind[];
-  readonly plain: string;
-} {
+/** Returns the kinds of job that a name may refer to. There are none for `deployment/web`. */
+export function jobKindsIn(name: string): readonly JobKind[] {
   const slash = name.indexOf('/');
-  if (slash < 0) return { kinds: ALL, plain: name };
+  if (slash < 0) return ALL;
   const prefix = name
     .slice(0, slash)
     .toLowerCase()
     .replace(/\.mezzo\.dev$/, '');
-  const kinds = ALL.filter((kind) => (KINDS[kind].names as readonly string[]).includes(prefix));
+  return ALL.filter((kind) => (KINDS[kind].names as readonly string[]).includes(prefix));
+}
+
+export function parseJobName(name: string): {
+  readonly kinds: readonly JobKind[];
+  readonly plain: string;
+} {
+  const kinds = jobKindsIn(name);
   if (kinds.length === 0)
     throw new Error(
       `${name} is not a valid job reference; write NAME, sj/NAME for a ServiceJob or aj/NAME for an AdhocJob`,
     );
-  return { kinds, plain: name.slice(slash + 1) };
+  return { kinds, plain: name.slice(name.indexOf('/') + 1) };
 }

@@ -9,9 +9,10 @@ import { findJob, JOBS, resourceOf } from './findJob.ts';
 import { HISTORY_COMMAND } from './historyCommand.ts';
 import { podsOf } from './podsOf.ts';
 import { setImage } from './setImage.ts';
-import { describeJob, explainJob, jobColumns } from './show.ts';
+import { describeJob, jobColumns } from './show.ts';
 import { UPDATE_COMMAND } from './updateCommand.ts';
 import { WAIT_COMMAND } from './waitCommand.ts';
+import { WHY_COMMAND } from './whyCommand.ts';
 
 const ROLLBACK_OPTIONS: readonly OptionEntry[] = [
   [
@@ -41,14 +42,7 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
       return { text: describeJob(job, await podsOf(cluster, job), now), data: job };
     },
   },
-  {
-    usage: 'job why <job>',
-    does: 'why a job is in its state, and why instances wait',
-    run: async ({ cluster, args: [name = ''] }) => {
-      const job = await findJob(cluster, name);
-      return { text: explainJob(job), data: job.status?.conditions ?? [] };
-    },
-  },
+  WHY_COMMAND,
   DIFF_COMMAND,
   UPDATE_COMMAND,
   {

@@ -2,7 +2,8 @@ import { LABEL } from '../../../common/model/labels.ts';
 import { runIn } from '../../../common/schema/cronRun.ts';
 import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, type Options, UsageError } from '../command.ts';
-import { type JobKind, parseJobName } from '../job/findJob.ts';
+import { parseOwnerName } from '../guest/ownerName.ts';
+import { jobKindsIn, parseJobName } from '../job/findJob.ts';
 import type { KubeObject } from '../objects.ts';
 import { type Ask, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
 import { type Column, formatTable } from '../table.ts';
@@ -32,7 +33,7 @@ const MAX_RUNS = 100;
 
 const COLUMNS: readonly Column<JournalEntry>[] = [
   ['ENDED', ({ timestamp }) => timestamp.replace(/\.\d+Z$/, 'Z')],
-  ['INSTANCE', ({ details }) => details['instance']],
+  ['INSTANCE', ({ details }) => details['instance'] ?? details['pod']],
   ['STATE', ({ status }) => status],
   ['REASON', ({ details }) => details['reason']],
   ['AGENT', ({ details }) => details['agent']],
@@ -139,13 +140,18 @@ function numberOf(option: string, text: Options[string], least: number): number 
  * without a kind may refer to a cron job.
  */
 async function history(call: Call) {
-  const { kinds, plain } = parseJobName(call.args[0] ?? '');
+  const [name = ''] = call.args;
+  const owner = parseOwnerName(name);
+  const isOwner = jobKindsIn(name).length === 0 && /^[A-Z]/.test(owner.kind);
+  const { kinds, plain } = isOwner
+    ? { kinds: [owner.kind], plain: owner.name }
+    : parseJobName(name);
   const wanted = {
     count: numberOf('last', call.options['last'], 1) ?? DEFAULT_COUNT,
     instance: numberOf('instance', call.options['instance'], 0),
   };
   const namespace = await call.cluster.namespace();
-  const keyOf = (kind: JobKind): string => `${kind}/${namespace}/${plain}`;
+  const keyOf = (kind: string): string => `${kind}/${namespace}/${plain}`;
   const found = await withOperator(call, {
     work: async (ask) => {
       const own = await Promise.all(kinds.map((kind) => endsIn(ask, keyOf(kind), wanted)));
@@ -157,7 +163,7 @@ async function history(call: Call) {
   const ends = found
     .toSorted((left, right) => (left.timestamp < right.timestamp ? 1 : -1))
     .slice(0, wanted.count);
-  const none = `no task of ${plain} in namespace ${namespace} has ended since the journal was enabled`;
+  const none = `no ${isOwner ? 'admitted Pod' : 'task'} of ${plain} in namespace ${namespace} has ended since the journal was enabled`;
   const isOfRuns = ends.some(({ job }) => !job.endsWith(`/${plain}`));
   const text = formatEnds(ends, isOfRuns ? [RUN, ...COLUMNS] : COLUMNS);
   return { text: ends.length === 0 ? none : text, data: ends };
@@ -165,7 +171,7 @@ async function history(call: Call) {
 
 export const HISTORY_COMMAND: CommandEntry = {
   usage: 'task history <job>',
-  does: 'when and why tasks ended, with their last log lines; works for deleted Pods and jobs too, and for all runs of a cron job',
+  does: 'when and why tasks ended, with their last log lines; works for deleted Pods and jobs too, for all runs of a cron job, and for the admitted Pods of an owner such as deployment/web',
   options: [
     ['--last <count>', `number of tasks; default ${DEFAULT_COUNT}`],
     ['--instance <number>', 'one instance only'],

@@ -21,13 +21,25 @@ const VIEWS: { readonly [path: string]: object } = {
     jobs: ['apps', 'data'].map((namespace) => ({ namespace, job: 'web', tasks: 1, used })),
   },
   '/api/jobs?namespace=closed': { jobs: [], partial: true },
+  '/api/jobs?namespace=shop': {
+    jobs: [
+      {
+        namespace: 'shop',
+        job: 'web',
+        kind: 'Deployment',
+        tasks: 1,
+        gated: { pods: 2, why: 'no agent fits' },
+        sizing: { requested: used, peak: { cpus: '200m' }, suggested: { cpus: '230m' } },
+      },
+    ],
+  },
   '/api/agents': { agents: [], partial: true },
   '/api/tasks': {
     tasks: [
       task('apps', 'web'),
       task('apps', 'web', 'AdhocJob'),
       task('data', 'web'),
-      task('apps', 'webs'),
+      task('apps', 'webs', 'Deployment'),
     ],
   },
 };
@@ -63,6 +75,7 @@ test.each([
   ['jobs of one', ['-n', 'data'], 1],
   ['tasks of all jobs', ['tasks'], 4],
   ['tasks of the jobs of a name', ['tasks', 'web'], 3],
+  ['Pods of a Deployment', ['tasks', 'deploy/webs'], 1],
   ['tasks of one job', ['tasks', 'sj/web', '-n', 'apps'], 1],
 ])('%s', async (_what, args, count) => {
   const { stdout, stderr } = await top(...args, '--output', 'json');
@@ -86,4 +99,11 @@ test.each([
   [['--sort', 'name'], '--sort name is unknown; use cpu, mem or unused'],
 ])('rejects %j and suggests the correct command', async (args, said) => {
   expect(await top(...args)).toMatchObject({ code: 2, stderr: expect.stringContaining(said) });
+});
+
+test.each([
+  ['jobs', /\n\nDeployment shop\/web: 2 Pods wait: no agent fits\n$/],
+  ['sizes', /web +Deployment +1 +1 +200m +230m /],
+])('top %s shows a Deployment', async (view, text) => {
+  expect((await top(view, '-n', 'shop')).stdout).toMatch(text);
 });

@@ -1,8 +1,12 @@
+import { parseJobKey } from '../../../common/model/keys.ts';
 import { type Answer, type Call, type CommandEntry, listOf, UsageError } from '../command.ts';
-import { parseJobName } from '../job/findJob.ts';
+import { podsWait } from '../guest/explainPods.ts';
+import { isNamedBy } from '../guest/ownerName.ts';
+import { jobKindsIn } from '../job/findJob.ts';
 import type { RoleObject } from '../objects.ts';
 import { OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
 import type { Column } from '../table.ts';
+import { formatSizes, type SizedJob } from './sizes.ts';
 import { formatUses, isOrder, type Order, type ResourceUsage, usesOf } from './use.ts';
 
 /** Rows of the operator's views, limited to the fields used here. */
@@ -10,7 +14,10 @@ interface JobUse extends ResourceUsage {
   readonly namespace: string;
   readonly job: string;
   readonly kind: string;
+  readonly role: string;
   readonly tasks: number;
+  readonly gated?: { readonly pods: number; readonly why?: string };
+  readonly sizing?: SizedJob['sizing'];
 }
 
 interface TaskUse extends ResourceUsage {
@@ -89,9 +96,33 @@ const itself = (row: ResourceUsage): ResourceUsage => row;
 async function topJobs({ call, order }: TopRequest): Promise<Answer> {
   const { rows, proviso } = await viewOf<JobUse>(call, 'jobs');
   const uses = usesOf(rows.filter(inNamespace(call)), itself, order);
+  const jobs = uses.map(({ of }) => of);
   const text =
-    uses.length === 0 ? `no job has tasks here${proviso}` : formatUses(JOB_COLUMNS, uses);
-  return { text, data: uses.map(({ of }) => of) };
+    uses.length === 0 ? `no job has tasks here${proviso}` : formatUses(columnsOf(jobs), uses);
+  return { text: [text, ...gatedLines(jobs)].join('\n'), data: jobs };
+}
+
+/** An owner of guests has a row for each role. Only then is the role needed to distinguish rows. */
+function columnsOf(jobs: readonly JobUse[]): readonly Column<JobUse>[] {
+  const keys = new Set(jobs.map(({ kind, namespace, job }) => `${kind}/${namespace}/${job}`));
+  return keys.size === jobs.length ? JOB_COLUMNS : [...JOB_COLUMNS, ['ROLE', ({ role }) => role]];
+}
+
+function gatedLines(jobs: readonly JobUse[]): readonly string[] {
+  const lines = jobs.flatMap(({ kind, namespace, job, gated }) =>
+    gated === undefined
+      ? []
+      : `${kind} ${namespace}/${job}: ${podsWait(gated.pods)}${gated.why ? `: ${gated.why}` : ''}`,
+  );
+  return lines.length === 0 ? [] : ['', ...lines];
+}
+
+async function topSizes({ call, order }: TopRequest): Promise<Answer> {
+  const { rows, proviso } = await viewOf<JobUse>(call, 'jobs');
+  const sized = rows.filter(inNamespace(call)).filter(({ sizing }) => sizing !== undefined);
+  const jobs = usesOf(sized, itself, order).map(({ of }) => of);
+  const none = `no running job has been measured here${proviso}`;
+  return { text: jobs.length === 0 ? none : formatSizes(columnsOf(jobs), jobs), data: jobs };
 }
 
 async function topTasks({ call, order, name }: TopRequest): Promise<Answer> {
@@ -103,9 +134,10 @@ async function topTasks({ call, order, name }: TopRequest): Promise<Answer> {
   return { text, data: uses.map(({ of }) => of) };
 }
 
-function isOfJob(name: string): (task: Pick<TaskUse, 'namespace' | 'job'>) => boolean {
-  const { kinds, plain } = parseJobName(name);
-  return ({ namespace, job }) => kinds.some((kind) => job === `${kind}/${namespace}/${plain}`);
+function isOfJob(name: string): (task: Pick<TaskUse, 'job'>) => boolean {
+  const plain = name.slice(name.indexOf('/') + 1);
+  const names = [name, ...jobKindsIn(name).map((kind) => `${kind}/${plain}`)];
+  return ({ job = '' }) => names.some((text) => isNamedBy(text, parseJobKey(job)));
 }
 
 async function topAgents({ call, order }: TopRequest): Promise<Answer> {
@@ -126,7 +158,13 @@ async function topRoles({ call, order }: TopRequest): Promise<Answer> {
   return { text, data: listOf(uses.map(({ of }) => of)) };
 }
 
-const VIEWS = { jobs: topJobs, tasks: topTasks, roles: topRoles, agents: topAgents } as const;
+const VIEWS = {
+  jobs: topJobs,
+  tasks: topTasks,
+  roles: topRoles,
+  agents: topAgents,
+  sizes: topSizes,
+} as const;
 const isView = (text: string): text is keyof typeof VIEWS => Object.hasOwn(VIEWS, text);
 
 async function top(call: Call): Promise<Answer> {
@@ -136,7 +174,7 @@ async function top(call: Call): Promise<Answer> {
     throw new UsageError(`--sort ${String(order)} is unknown; use cpu, mem or unused`);
   if (!isView(view))
     throw new UsageError(
-      `mezzo top shows jobs, tasks, roles or agents; to see the tasks of a job: mezzo top tasks ${view}`,
+      `mezzo top shows jobs, tasks, roles, agents or sizes; to see the tasks of a job: mezzo top tasks ${view}`,
     );
   if (name !== undefined && view !== 'tasks')
     throw new UsageError(`mezzo top ${view} takes no name; only mezzo top tasks takes a job name`);
@@ -144,8 +182,8 @@ async function top(call: Call): Promise<Answer> {
 }
 
 export const TOP_COMMAND: CommandEntry = {
-  usage: 'top [jobs|tasks|roles|agents] [job]',
-  does: 'current usage compared with requests (default: jobs); without -n, covers all namespaces that the service account may list',
+  usage: 'top [jobs|tasks|roles|agents|sizes] [job]',
+  does: 'current usage compared with requests (default: jobs, which includes Deployments and other owners of counted Pods), or the suggested sizes; without -n, covers all namespaces that the service account may list',
   options: [
     ['--sort <by>', 'cpu (default), mem, or unused (CPU that is requested but not used)'],
     ...OPERATOR_OPTIONS,

@@ -1,4 +1,5 @@
 import type { Resources } from '../../model/resources.ts';
+import type { ServiceJobObject } from '../mezzoKinds.ts';
 
 /** Path on the operator where the console reads all rows, followed by a stream of changes. */
 export const FEED_PATH = '/console/feed';
@@ -66,6 +67,21 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   readonly result?: string | undefined;
   /** Time of the next scheduled run. */
   readonly next?: number | undefined;
+  /** Set if the row stands for the guests of one owner, such as a Deployment. */
+  readonly guests?: GuestsCell | undefined;
+}
+
+/** An owner has no object of Mezzo, so its row carries the details for its page. */
+interface GuestsCell {
+  /** False if Mezzo only counts the Pods. */
+  readonly isAdmitted: boolean;
+  /** Names of PodSet objects of the Pods. Those with gated Pods come first. */
+  readonly sets: readonly string[];
+  /** A fault in the settings of a Pod, and the number of Pods that faults keep gated. */
+  readonly fault?: { readonly message: string; readonly gated: number } | undefined;
+  /** Set if several roles pay for the Pods: the part of each. */
+  readonly roles?: readonly Pick<JobRow, 'role' | 'allocated' | 'counts'>[] | undefined;
+  readonly sizing?: NonNullable<ServiceJobObject['status']>['sizing'];
 }
 
 interface AgentRow extends FeedSums {
@@ -80,6 +96,8 @@ interface AgentRow extends FeedSums {
   readonly closed?: string | undefined;
   /** When the agent's tasks will be declared lost and replaced, unless the node responds first. */
   readonly lostAt?: number | undefined;
+  /** The number of guests among the tasks. Mezzo neither drains nor replaces them. */
+  readonly guests?: number | undefined;
 }
 
 interface FrameworkRow extends FeedSums, VersionedRow {
@@ -111,7 +129,8 @@ interface TaskRow {
   readonly framework: string;
   readonly role: string;
   readonly job?: string | undefined;
-  readonly instance: number;
+  /** Absent for a guest. */
+  readonly instance?: number | undefined;
   readonly generation: number;
   /** Hash of the template that the task was created from, as in its job's status. */
   readonly template?: string | undefined;
@@ -176,8 +195,20 @@ export const FEED_COLUMNS = {
     ...SUMS,
     'approval',
     'stalled',
+    'guests',
   ],
-  agents: ['agent', 'zone', 'rack', 'capacity', 'lent', 'closed', 'lostAt', ...SUMS, 'offered'],
+  agents: [
+    'agent',
+    'zone',
+    'rack',
+    'capacity',
+    'lent',
+    'closed',
+    'lostAt',
+    ...SUMS,
+    'offered',
+    'guests',
+  ],
   frameworks: [
     'framework',
     'namespace',

@@ -29,7 +29,7 @@ export function taskHandler(context: ApiContext): Handler {
       task,
       row,
       siblings:
-        row?.job === undefined
+        row?.job === undefined || row.instance === undefined
           ? []
           : [...feed.tables.tasks.values()].filter(
               (other) => other.job === row.job && other.instance === row.instance,

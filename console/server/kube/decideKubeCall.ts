@@ -6,6 +6,7 @@ import {
   FRAMEWORKS,
   GROUP,
   MAINTENANCE_WINDOWS,
+  POD_SETS,
   QUOTAS,
   RESERVATIONS,
   ROLES,
@@ -36,6 +37,7 @@ const PLURALS = [
 ].map(({ plural }) => plural);
 const MEZZO = `apis/${GROUP}/${VERSION}/(?:namespaces/${NAME}/)?(?:${PLURALS.join('|')})`;
 const POD = `api/v1/namespaces/${NAME}/pods/${NAME}`;
+const POD_SET = `apis/${GROUP}/${VERSION}/namespaces/${NAME}/${POD_SETS.plural}/${NAME}`;
 /** The previous templates of a job. */
 const TEMPLATES = `apis/apps/v1/namespaces/${NAME}/controllerrevisions`;
 const WRITE_QUERY = ['dryRun', 'fieldManager', 'fieldValidation', 'force'];
@@ -55,6 +57,7 @@ const RULES: readonly Rule[] = [
   { methods: ['DELETE'], path: whole(`${MEZZO}/${NAME}`), query: ['dryRun', 'propagationPolicy'] },
   { methods: ['GET'], path: whole(TEMPLATES), query: ['labelSelector'] },
   { methods: ['GET'], path: whole(POD), query: [] },
+  { methods: ['GET'], path: whole(POD_SET), query: [] },
   {
     methods: ['DELETE'],
     path: whole(POD),

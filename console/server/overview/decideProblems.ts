@@ -1,8 +1,10 @@
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
+import { byRole } from '../../roleShares.ts';
 import type { Link, OperatorState, Problem } from '../../wire.ts';
 import { jobName } from '../../words/jobKey.ts';
 import { countText } from '../../words/numbers.ts';
+import { isRefused } from '../../words/states.ts';
 import { silentText } from './silentText.ts';
 
 /**
@@ -79,6 +81,16 @@ const stalledJobs: Rule = ({ jobs }) =>
     link: linkTo(job),
   }));
 
+const refusedPods: Rule = ({ jobs }) =>
+  jobs.filter(isRefused).map((job) => ({
+    mark: 'failed',
+    title: 'Pods refused',
+    about: nameOf(job),
+    text: job.guests?.fault?.message ?? '',
+    since: job.waitingSince ?? null,
+    link: { ...linkTo(job), text: 'Why' },
+  }));
+
 const awaitedApprovals: Rule = ({ jobs }) =>
   jobs.flatMap((job) => {
     if (job.approval === undefined || job.stalled !== undefined) return [];
@@ -131,15 +143,20 @@ const silentAgents: Rule = ({ agents, nowMs }) => {
 };
 
 const waitingFor = ({ jobs, nowMs }: Facts): readonly FeedRows['jobs'][] =>
-  jobs.filter((job) => !job.paused && nowMs - (job.waitingSince ?? nowMs) >= WAITS_MS);
+  jobs
+    .filter(
+      (job) => !job.paused && !isRefused(job) && nowMs - (job.waitingSince ?? nowMs) >= WAITS_MS,
+    )
+    .flatMap(byRole)
+    .filter((job) => job.guests === undefined || instancesThatWait(job) > 0);
 
 /**
  * Reports all jobs that are blocked by the same role limit as one problem. The problem links to the
  * role's page.
  */
 const fullRoles: Rule = (facts) => {
-  const byRole = Map.groupBy(waitingFor(facts), (job) => fullRoleOf(job.role, facts.roles)?.role);
-  return [...byRole].flatMap(([role, jobs]) => {
+  const blocked = Map.groupBy(waitingFor(facts), (job) => fullRoleOf(job.role, facts.roles)?.role);
+  return [...blocked].flatMap(([role, jobs]) => {
     if (role === undefined) return [];
     const full = fullRoleOf(role, facts.roles);
     const waiting = jobs.reduce((all, job) => all + instancesThatWait(job), 0);
@@ -200,6 +217,7 @@ const RULES: readonly Rule[] = [
   operatorSilent,
   failedUpdates,
   stalledJobs,
+  refusedPods,
   silentAgents,
   awaitedApprovals,
   fullRoles,

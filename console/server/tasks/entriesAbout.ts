@@ -1,3 +1,4 @@
+import { isOwnerKey } from '../../../common/model/ownerKey.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import type { ActivityEntry } from '../../wire.ts';
 import { type JournalRequest, readJournalIfThere } from '../activity/readJournal.ts';
@@ -29,6 +30,8 @@ export async function entriesAbout(
   const ofTask = { subject: pod, limit: OWN_ENTRIES };
   // If the Pod was deleted, take the job's name from the task's journal entries.
   const job = row === undefined ? (await ask(ofTask))[0]?.job : row.job;
+  // A guest has no instance, and so no other attempts.
+  if (isOwnerKey(job)) return await ask(ofTask);
   if (job) {
     // Read the task's entries separately, because the newest entries of a large job may all be
     // about other tasks.

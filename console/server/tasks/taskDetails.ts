@@ -27,7 +27,10 @@ export function decideTaskDetails(facts: TaskFacts): TaskDetails | undefined {
   const job = row?.job ?? own?.job;
   const instance = row?.instance ?? own?.details['instance'];
   const isOfInstance = (entry: ActivityEntry): boolean =>
-    Boolean(job) && entry.job === job && entry.details['instance'] === instance;
+    Boolean(job) &&
+    instance !== undefined &&
+    entry.job === job &&
+    entry.details['instance'] === instance;
   const live = row === undefined ? siblings : [row, ...siblings];
   const attempts = new Map<string, Attempt>(live.map((sibling) => [sibling.task, ofRow(sibling)]));
   for (const entry of entries) {

@@ -10,6 +10,8 @@ const ROWS = {
   'job in shop': ['jobs', row({ job: 'ServiceJob/shop/web' })],
   'cron job in shop': ['jobs', row({ job: 'CronJob/shop/tick' })],
   'job in ml': ['jobs', row({ job: 'ServiceJob/ml/train' })],
+  'Deployment in shop': ['jobs', row({ job: 'Deployment/shop/wiki' })],
+  'Deployment in ml': ['jobs', row({ job: 'Deployment/ml/wiki' })],
   'task in shop': ['tasks', row({ task: 'shop/web-0-0' })],
   'task in ml': ['tasks', row({ task: 'ml/train-0-0' })],
   'framework in ml': ['frameworks', row({ framework: 'f-1', namespace: 'ml' })],
@@ -43,7 +45,7 @@ test('a user without permissions sees no rows and is told which permissions are 
   expect(isWhole).toBe(false);
   expect(missing).toMatchObject({
     tasks: 'list pods',
-    jobs: 'list servicejobs.mezzo.dev, list cronjobs.mezzo.dev, list adhocjobs.mezzo.dev',
+    jobs: 'list servicejobs.mezzo.dev, list cronjobs.mezzo.dev, list adhocjobs.mezzo.dev, list pods',
   });
 });
 
@@ -51,6 +53,7 @@ test('users see only the kinds and namespaces they may list', async () => {
   expect((await seenWith('pods shop', 'servicejobs *')).seen).toEqual([
     'job in shop',
     'job in ml',
+    'Deployment in shop',
     'task in shop',
   ]);
   const { seen, missing } = await seenWith('agents *', 'frameworks ml');

@@ -1,4 +1,4 @@
-import { JOB_KINDS } from '../../../common/access/entryKind.ts';
+import { guardOfJobs, JOB_KINDS } from '../../../common/access/entryKind.ts';
 import { type PermissionCheck, reviewScopes } from '../../../common/access/visibility.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
 import { FEED_TABLES, type FeedRows, type FeedTable } from '../../../common/schema/http/feed.ts';
@@ -22,7 +22,7 @@ export interface Visibility {
  */
 const KINDS: { readonly [Table in FeedTable]: readonly AccessScope['ref'][] } = {
   roles: [ROLES],
-  jobs: [...JOB_KINDS.values()],
+  jobs: [...JOB_KINDS.values(), PODS],
   agents: [AGENTS],
   frameworks: [FRAMEWORKS],
   offers: [AGENTS],
@@ -65,7 +65,7 @@ function scopeOf(table: FeedTable, row: AnyRow): AccessScope {
       return { ref: AGENTS };
     case 'jobs': {
       const [kind = '', namespace] = (row as FeedRows['jobs']).job.split('/', 2);
-      return { ref: JOB_KINDS.get(kind) ?? SERVICE_JOBS, namespace };
+      return { ref: guardOfJobs(kind) ?? SERVICE_JOBS, namespace };
     }
     case 'frameworks': {
       const { namespace } = row as FeedRows['frameworks'];

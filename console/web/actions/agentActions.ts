@@ -1,4 +1,5 @@
 import { LABEL } from '../../../common/model/labels.ts';
+import { guestsText, ownTasksOn } from '../../words/guests.ts';
 import { countText } from '../../words/numbers.ts';
 import type { Action, Field, Plan, Values } from './plan.ts';
 import { created, MESSAGE, rightTo } from './writes.ts';
@@ -20,35 +21,42 @@ const DURATION: Field = {
 interface AgentOccupancy {
   readonly agent: string;
   readonly tasks: number;
+  readonly guests?: number | undefined;
   /** Names of the jobs that have tasks on the agent. */
   readonly jobs: readonly string[];
   readonly nowMs: number;
 }
 
+function drainWarnings(of: AgentOccupancy): readonly string[] {
+  const { agent, jobs, guests = 0 } = of;
+  const tasks = ownTasksOn(of);
+  const more = jobs.length > 5 ? ` and ${jobs.length - 5} more` : '';
+  const moving = [
+    `${countText(tasks, 'task moves', 'tasks move')}: ${jobs.slice(0, 5).join(', ')}${more}`,
+    'the drain waits for jobs at their sla.minAvailable',
+  ];
+  const staying = `${guestsText(guests)} not moved; use kubectl drain ${agent}`;
+  return [...(tasks > 0 ? moving : []), ...(guests > 0 ? [staying] : [])];
+}
+
 /** Plans a maintenance window with a fixed duration, so that the agent reopens automatically. */
 function window(mode: 'Freeze' | 'Drain', of: AgentOccupancy, values: Values): Plan {
-  const { agent, tasks, jobs, nowMs } = of;
+  const { agent, nowMs } = of;
   const hours = Number(values['hours'] ?? DURATION.value);
   // Truncate the node name, which may already have the maximum length of an object name.
   const start = agent.slice(0, 200).replace(/[.-]+$/, '');
   const name = `${mode.toLowerCase()}-${start}-${Math.floor(nowMs / 1_000)}`;
   const isDrain = mode === 'Drain';
-  const more = jobs.length > 5 ? ` and ${jobs.length - 5} more` : '';
+  const drained = of.guests ? 'is drained' : 'is emptied';
   return {
     changes: [
       {
         what: agent,
         before: 'takes tasks',
-        after: `${isDrain ? 'is emptied' : 'takes no new ones'} for ${countText(hours, 'hour')}`,
+        after: `${isDrain ? drained : 'takes no new ones'} for ${countText(hours, 'hour')}`,
       },
     ],
-    warnings:
-      isDrain && tasks > 0
-        ? [
-            `${countText(tasks, 'task moves', 'tasks move')}: ${jobs.slice(0, 5).join(', ')}${more}`,
-            'the drain waits for jobs at their sla.minAvailable',
-          ]
-        : [],
+    warnings: isDrain ? drainWarnings(of) : [],
     ...created(
       { kind: 'MaintenanceWindow', name },
       {

@@ -1,4 +1,5 @@
 import { useMemo } from 'preact/hooks';
+import { isOwnerKey } from '../../../common/model/ownerKey.ts';
 import { jobName } from '../../words/jobKey.ts';
 import { useTasks } from './live.ts';
 import type { TaskRow } from './taskList.ts';
@@ -9,9 +10,11 @@ export interface OwnTasks {
   readonly revision: number;
 }
 
-/** Returns the distinct job names of the given tasks. */
+/** Returns the distinct job names of the given tasks, without the owners of guests. */
 export const jobsOf = (tasks: OwnTasks['tasks']): readonly string[] =>
-  [...new Set([...(tasks?.values() ?? [])].flatMap(({ job }) => job ?? []))].map(jobName);
+  [...new Set([...(tasks?.values() ?? [])].flatMap(({ job }) => job ?? []))]
+    .filter((job) => !isOwnerKey(job))
+    .map(jobName);
 
 /**
  * Returns the tasks of one job or agent. The server's filter matches substrings, so inexact matches

@@ -2,6 +2,7 @@ import { type Guest, isSystemPod, NO_INSTANCE } from '../../../common/model/gues
 import { shortHash, stableJson } from '../../../common/model/hash.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
+import { controllerOf, guestOwnerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -9,7 +10,7 @@ import { hasNode } from '../tasks/agentOfPod.ts';
 import { requestsAsked } from '../tasks/podRequests.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
-import { controllerOf, guestOwnerOf, ordinalOf, SPARK_RUN } from './rules/owners.ts';
+import { ordinalOf } from './rules/owners.ts';
 import { readSettings, type Settings } from './rules/settings.ts';
 
 /** The other objects on which the terms of a guest depend. */

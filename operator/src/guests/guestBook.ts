@@ -23,6 +23,7 @@ import { isCreatedByMezzo } from '../tasks/taskView.ts';
 import { decideGuest } from './decideGuest.ts';
 import { ordinalOf, parentNameOf } from './rules/owners.ts';
 import { settingOf } from './rules/settings.ts';
+import { ownerKeyOfPod } from './shownJob.ts';
 
 type Sources = Pick<World, 'namespaces' | 'roles' | 'quotas' | 'nodes' | 'pods'>;
 
@@ -32,6 +33,7 @@ export const podSetKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
 
 export const GUEST_INDEXERS = {
   podSet: podSetKeysOf,
+  guestOwner: (pod: Pod) => [ownerKeyOfPod(pod) ?? []].flat(),
   /** Guests without a node, as `gated` or `released`. */
   unboundGuest: ({ guest, spec, metadata }: Pod) => {
     if (guest === undefined || spec.nodeName || metadata.deletionTimestamp) return [];

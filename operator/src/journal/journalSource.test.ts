@@ -1,12 +1,17 @@
 import { expect, test } from '@jest/globals';
+import { kindOfEntry } from '../../../common/access/entryKind.ts';
+import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { frameworkId } from '../../../common/model/ids.ts';
+import { keyOf } from '../../../common/model/keys.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
-import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import { POD_SETS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
+import { namespaceIn, ownedPod } from '../../../test/support/ownedPod.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
 import type { EventInput } from '../runtime/eventSeries.ts';
 import { OwnDeletions } from '../runtime/ownDeletions.ts';
@@ -171,4 +176,68 @@ test('records who deleted a Pod, even if the task ended before the kill reason w
     'its Pod was deleted by somebody else',
     'its job was deleted',
   ]);
+});
+
+test('records admitted guests under their owner, and an event of many Pods once', () => {
+  const { all, entries, source } = setUp();
+  all.api.create(NAMESPACES, namespaceIn('*', { admits: true }));
+  all.api.create(NAMESPACES, namespaceIn('*', { name: 'counted' }));
+  source.follow(all.world);
+  all.pod(ownedPod('web-a', { namespace: 'counted' }));
+  all.pod(ownedPod('web-a'));
+  for (const name of ['web-b', 'web-c']) {
+    const regarding = { ref: PODS, ...keyOf(all.pod(ownedPod(name, { gates: [ADMISSION_GATE] }))) };
+    source.event({ ...killed('no agent fits'), reason: 'Pending', regarding });
+  }
+  const name = all.world.pods.get({ namespace: 'apps', name: 'web-a' })?.guest?.set ?? '';
+  source.event({
+    ...killed('preempted'),
+    reason: 'TaskPreempted',
+    regarding: { ref: POD_SETS, namespace: 'apps', name },
+  });
+  expect(entries.map(({ kind, status }) => `${kind} ${status}`)).toEqual([
+    'task ASSIGNED',
+    'task RUNNING',
+    'job Pending',
+    'preemption TaskPreempted',
+  ]);
+  for (const entry of entries)
+    expect([entry.job, entry.details['instance'], kindOfEntry(entry)]).toEqual([
+      'Deployment/apps/web',
+      undefined,
+      PODS,
+    ]);
+});
+
+test('the end of a preempted guest names the preemptor', async () => {
+  const { all, clock, entries, source } = setUp();
+  all.api.create(NAMESPACES, namespaceIn('*', { admits: true }));
+  source.follow(all.world);
+  const key = keyOf(all.pod(ownedPod('web-a')));
+  await clock.advance(5_000);
+  const { set = '', owner } = all.world.pods.get(key)?.guest ?? {};
+  const made = all.make(POD_SETS, set, { owner, role: '*', tier: 'preemptible', priority: 0 });
+  const record = {
+    id: '1',
+    pod: 'apps/web-a',
+    by: 'ServiceJob/apps/shop',
+    rule: 'Tier',
+    at: isoTime(clock.nowMs()),
+  };
+  all.api.patch(
+    POD_SETS,
+    keyOf(made),
+    'merge',
+    { status: { preempted: [record] } },
+    { subresource: 'status' },
+  );
+  all.report('web-a', {
+    ...RUNNING,
+    conditions: [{ type: 'DisruptionTarget', status: 'True', reason: 'EvictionByEvictionAPI' }],
+  });
+  all.api.delete(PODS, key, {});
+  expect(entries.at(-1)).toMatchObject({
+    status: 'KILLING',
+    details: { reason: 'preempted by ServiceJob/apps/shop' },
+  });
 });

@@ -1,8 +1,10 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
+import { isPodSetKey } from '../../../common/model/guest.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isAdmittedGuest } from '../guests/shownJob.ts';
 import { findJob } from '../jobs/shared/jobWorkloads.ts';
 import type { WrittenCall } from '../mesos/calls/types.ts';
 import type { ActingFramework, FrameworkAction } from '../mesos/frameworks/types.ts';
@@ -12,13 +14,16 @@ import { type EventInput, seriesKey } from '../runtime/eventSeries.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import type { OwnDeletions } from '../runtime/ownDeletions.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
-import { isCreatedByMezzo, type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { disruptionTargetOf } from '../tasks/endCause.ts';
+import { timeOf } from '../tasks/podTimes.ts';
+import { chargedTaskOf, isCreatedByMezzo, type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { decideActionEntry } from './entries/decideActionEntry.ts';
 import { decideEventEntry } from './entries/decideEventEntry.ts';
 import { decideObjectEntry, type SpecObject } from './entries/decideObjectEntry.ts';
 import { decideSharedPodEntries, isGroupPod } from './entries/decideSharedPodEntries.ts';
 import { decideRemovalEntry, decideTaskEntry } from './entries/decideTaskEntry.ts';
 import { decideWriteEntries } from './entries/decideWriteEntries.ts';
+import { ownerOfEvent } from './ownerOfEvent.ts';
 
 export interface JournalSourceOptions {
   /** Records an entry. Must not throw or block. */
@@ -54,14 +59,18 @@ export class JournalSource {
   readonly #options: JournalSourceOptions;
   /** When each entry that may repeat was last recorded, by its key. */
   readonly #recent = new BoundedMap<string, number>(MAX_RECENT);
+  #world: World | undefined;
 
   constructor(options: JournalSourceOptions) {
     this.#options = options;
   }
 
   event(event: EventInput): void {
-    if (this.#isRepeat(seriesKey(event))) return;
-    this.#options.record(decideEventEntry({ event, ...this.#here() }));
+    const owner = ownerOfEvent(this.#world, event.regarding);
+    // Thousands of Pods of one owner may get the same event.
+    const key = owner === undefined ? seriesKey(event) : `${owner} ${event.reason} ${event.note}`;
+    if (this.#isRepeat(key)) return;
+    this.#options.record(decideEventEntry({ event, owner, ...this.#here() }));
   }
 
   action(framework: ActingFramework, action: FrameworkAction): void {
@@ -83,6 +92,7 @@ export class JournalSource {
    * caches are complete.
    */
   follow(world: World): () => void {
+    this.#world = world;
     const stops = [
       this.#follow(world.pods, (event, here) => this.#recordPod(world, event, here)),
       ...mezzoCaches(world).map((cache) => this.#followSpecs(cache)),
@@ -124,6 +134,7 @@ export class JournalSource {
 
   #recordPod(world: World, event: CacheEvent<Pod>, here: EntryContext): void {
     const pod = event.object;
+    if (isAdmittedGuest(pod) && chargedTaskOf(pod)) this.#recordTask(world, event, here);
     if (!isCreatedByMezzo(pod)) return;
     if (!isGroupPod(pod)) this.#recordTask(world, event, here);
     this.#recordAll(decideSharedPodEntries({ ...changeIn(event), pod, ...here }));
@@ -131,10 +142,12 @@ export class JournalSource {
 
   #recordTask(world: World, event: CacheEvent<Pod>, here: EntryContext): void {
     const task = taskViewOf(event.object);
+    const previous = event.kind === 'modified' ? chargedTaskOf(event.previous) : undefined;
     const change = {
-      ...(event.kind === 'modified' ? { previous: taskViewOf(event.previous) } : {}),
+      ...(previous && { previous }),
       task,
       isJobGone: isJobGone(world, task),
+      preemptedBy: preemptorOfGuest(world, task),
       ...here,
     };
     const entry = event.kind === 'deleted' ? decideRemovalEntry(change) : decideTaskEntry(change);
@@ -175,7 +188,20 @@ function* inBatches<T>(objects: readonly T[], take: (object: T) => void): Genera
 
 /** Whether the task's job was deleted or is being deleted. */
 function isJobGone(world: World, { jobKey, jobUid }: TaskView): boolean {
-  if (jobKey === undefined) return false;
+  if (jobKey === undefined || isPodSetKey(jobKey)) return false;
   const { metadata } = findJob(world, jobKey) ?? {};
   return metadata?.uid !== jobUid || metadata?.deletionTimestamp !== undefined;
+}
+
+/** Mezzo writes nothing to a guest that it evicts, so the cause is only in the PodSet. */
+function preemptorOfGuest(
+  { podSets }: World,
+  { pod, key, createdAtMs }: TaskView,
+): string | undefined {
+  if (pod.guest === undefined || disruptionTargetOf(pod) === undefined) return undefined;
+  const set = podSets.get({ namespace: pod.metadata.namespace ?? '', name: pod.guest.set });
+  // A StatefulSet reuses the names of its Pods.
+  return set?.status?.preempted?.find(
+    (record) => record.pod === key && (timeOf(record.at) ?? 0) > createdAtMs,
+  )?.by;
 }

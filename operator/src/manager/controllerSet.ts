@@ -173,7 +173,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
       relist: options.relistPods,
     }),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
-    feed: new Feed({ world, allocation, usage, clock, log, config, epoch }),
+    feed: new Feed({ world, allocation, usage, sizing, clock, log, config, epoch }),
     whatIf: (imagined) =>
       whatIf({ world, kube, clock, allocation, preemption, priorityClasses }, imagined),
   };

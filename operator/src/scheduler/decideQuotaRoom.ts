@@ -85,7 +85,8 @@ function limitsOf(spec: Pod['spec']): Resources {
   });
 }
 
-const isBestEffort = ({ spec }: Pod): boolean =>
+/** True if the Pod has neither requests nor limits of CPU or memory. */
+export const isBestEffort = ({ spec }: Pod): boolean =>
   [requestsAsked(spec), limitsOf(spec)].every(
     (amounts) => amountOf(amounts, 'cpus') + amountOf(amounts, 'mem') === 0,
   );

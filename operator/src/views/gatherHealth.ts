@@ -1,4 +1,5 @@
 import { rolePath } from '../../../common/model/ids.ts';
+import { parseKey } from '../../../common/model/keys.ts';
 import { TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { RoleConsumption } from '../allocator/types.ts';
@@ -7,11 +8,12 @@ import { roleTableOf } from '../capacity/roleTable.ts';
 import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import { GuaranteeTree } from '../platform/role/judgeQuotas.ts';
 import type { World } from '../runtime/world.ts';
-import { requestsAsked } from '../tasks/podRequests.ts';
+import { podRequests, requestsAsked } from '../tasks/podRequests.ts';
 import { podTemplateOf } from '../tasks/podTemplateOf.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { needsOf } from '../tasks/shortTemplate.ts';
 import { decideOwedTasks, type WaitingInstances } from './decideOwedTasks.ts';
+import { type GatedGuest, gatedGuests } from './gatedGuests.ts';
 
 /** Pending instances of a role. */
 export interface WaitingTasks {
@@ -25,6 +27,12 @@ export interface WaitingTasks {
 /** Values for the platform team's alerts, read from the cluster's objects. */
 export interface ClusterHealth {
   readonly waiting: readonly WaitingTasks[];
+  /** Guests that stay gated because of a fault. `waiting` does not count them. */
+  readonly refusedPods: readonly {
+    readonly namespace: string;
+    readonly reason: string;
+    readonly pods: number;
+  }[];
   /**
    * For each role with a guarantee, the number of pending instances that fit in that guarantee.
    * Includes instances of descendant roles.
@@ -69,9 +77,19 @@ export function clusterHealth(
 ): ClusterHealth {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   const values = new Map(specs.map((spec) => [spec.path, spec]));
+  const gated = gatedGuests(world);
+  const demands = [
+    ...demandsOfJobs(world),
+    ...gated.filter(({ needsRoom }) => needsRoom).map(demandOfGuest),
+  ];
   return {
-    waiting: waitingTasks(world, nowMs),
-    owedTasks: decideOwedTasks(consumption, waitingInstances(world)),
+    waiting: waitingTasks(demands, nowMs),
+    refusedPods: refusedPods(gated),
+    // Guarantees do not cover revocable tasks.
+    owedTasks: decideOwedTasks(
+      consumption,
+      demands.filter(({ tier }) => tier !== 'revocable'),
+    ),
     guaranteed: new GuaranteeTree(values).ofAll(),
     liveCapacity: liveCapacity(world, agentsInMaintenance(world, nowMs)),
     missedRuns: world.cronJobs.list().map(({ metadata, status }) => ({
@@ -97,29 +115,47 @@ const agentsWith = ({ agents }: World, reasons: ReadonlySet<string>): number =>
     .list()
     .filter(({ status }) => status?.conditions?.some(({ reason }) => reasons.has(reason))).length;
 
-/**
- * Returns the pending instances of all jobs. Excludes revocable jobs, because guarantees do not
- * cover them.
- */
-const waitingInstances = ({ serviceJobs, adhocJobs }: World): readonly WaitingInstances[] =>
+/** The pending instances of one job, or one gated guest. */
+interface Demand extends WaitingInstances {
+  readonly tier: string;
+  readonly sinceMs: number | undefined;
+}
+
+const demandsOfJobs = ({ serviceJobs, adhocJobs }: World): readonly Demand[] =>
   [...serviceJobs.list(), ...adhocJobs.list()].flatMap(({ spec, status }) => {
     const tasks = status?.counts?.pending ?? 0;
-    if (tasks === 0 || spec.tier === 'revocable') return [];
+    if (tasks === 0) return [];
     const resources =
       spec.template === undefined
         ? requestsAsked(podTemplateOf(spec).spec)
         : needsOf(spec.template, spec.tier).resources;
-    return [{ role: rolePath(spec.role), tasks, resources }];
+    const { role, tier = 'preemptible' } = spec;
+    return [
+      { role: rolePath(role), tier, tasks, resources, sinceMs: timeOf(status?.pending?.since) },
+    ];
   });
 
-function waitingTasks({ serviceJobs, adhocJobs }: World, nowMs: number): readonly WaitingTasks[] {
+const demandOfGuest = ({ pod, guest: { role, tier }, sinceMs }: GatedGuest): Demand => ({
+  role,
+  tier,
+  tasks: 1,
+  resources: podRequests(pod),
+  sinceMs,
+});
+
+function refusedPods(gated: readonly GatedGuest[]): ClusterHealth['refusedPods'] {
+  const refused = gated.filter(({ fault }) => fault !== undefined);
+  const groups = Map.groupBy(refused, ({ pod, fault }) => `${pod.metadata.namespace}/${fault}`);
+  return [...groups].map(([key, { length }]) => {
+    const { namespace, name: reason } = parseKey(key);
+    return { namespace, reason, pods: length };
+  });
+}
+
+function waitingTasks(demands: readonly Demand[], nowMs: number): readonly WaitingTasks[] {
   const found = new Map<string, WaitingTasks>();
-  for (const { spec, status } of [...serviceJobs.list(), ...adhocJobs.list()]) {
-    const tasks = status?.counts?.pending ?? 0;
-    if (tasks === 0) continue;
-    const { role, tier = 'preemptible' } = spec;
+  for (const { role, tier, tasks, sinceMs = nowMs } of demands) {
     const key = `${tier} ${role}`;
-    const sinceMs = timeOf(status?.pending?.since) ?? nowMs;
     const before = found.get(key);
     found.set(key, {
       role,

@@ -12,10 +12,13 @@ import type { RoleView } from '../capacity/roleView.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { countSums, withSubRoles } from '../capacity/sums.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import type { JobSizing, SizingBook } from '../jobs/sizing/sizingBook.ts';
+import { ownerKeyOfPod, shownJobOf } from '../guests/shownJob.ts';
+import type { JobSizing } from '../jobs/sizing/measurements.ts';
+import type { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import type { World } from '../runtime/world.ts';
 import type { ShareBook } from '../sharing/shareBook.ts';
 import type { TaskView } from '../tasks/taskView.ts';
+import { gatedGuests, whyGated } from './gatedGuests.ts';
 import type { AgentView, JobView, TaskRow } from './types.ts';
 
 export interface ViewInput {
@@ -23,7 +26,7 @@ export interface ViewInput {
   readonly gathered: GatheredSnapshot;
   readonly usage: UsageBoard;
   /** If omitted, the usage of jobs is not measured. */
-  readonly sizing?: Pick<SizingBook, 'of' | 'savesOf'>;
+  readonly sizing?: Pick<SizingBook, 'of' | 'savesOf' | 'guests'>;
   /** Returns undefined while this process does not know the waiting tasks. */
   readonly shares?: () => ShareBook | undefined;
 }
@@ -77,8 +80,12 @@ export function roleViews(
 
 function savesOf(tasks: readonly TaskView[], sizing: ViewInput['sizing']): Resources {
   if (sizing === undefined) return NO_RESOURCES;
-  const byJob = Map.groupBy(tasks, (task) => task.jobKey ?? '');
-  return sumOf([...byJob].map(([key, { length }]) => times(sizing.savesOf(key), length)));
+  const { own = [], guests = [] } = byOrigin(tasks);
+  const byJob = Map.groupBy(own, (task) => task.jobKey ?? '');
+  return sumOf([
+    ...[...byJob].map(([key, { length }]) => times(sizing.savesOf(key), length)),
+    ...guests.map((task) => sizing.guests.savesOf(task)),
+  ]);
 }
 
 function reservedByRole({ agents }: AllocatorSnapshot): ReadonlyMap<string, Resources> {
@@ -88,11 +95,38 @@ function reservedByRole({ agents }: AllocatorSnapshot): ReadonlyMap<string, Reso
   return sums.withSubRoles();
 }
 
-export function jobViews({ gathered, usage, sizing }: ViewInput): readonly JobView[] {
-  const byJob = Map.groupBy(
-    gathered.ledger.tasks,
-    (task) => task.jobKey ?? `Framework//${task.framework}`,
-  );
+const byOrigin = (tasks: readonly TaskView[]) =>
+  Object.groupBy(tasks, ({ pod }) => (pod.guest === undefined ? 'own' : 'guests'));
+
+export function jobViews(input: ViewInput): readonly JobView[] {
+  const { own = [], guests = [] } = byOrigin(input.gathered.ledger.tasks);
+  return [...ownJobViews(input, own), ...ownerViews(input, guests)];
+}
+
+/** Returns one row for each owner of guests and role, even if all its Pods are gated. */
+function ownerViews(
+  { world, usage, sizing }: ViewInput,
+  guests: readonly TaskView[],
+): readonly JobView[] {
+  const rowOf = ({ pod }: Pick<TaskView, 'pod'>) => `${ownerKeyOfPod(pod)}/${pod.guest?.role}`;
+  const [tasksOf, gatedOf] = [Map.groupBy(guests, rowOf), Map.groupBy(gatedGuests(world), rowOf)];
+  return [...new Set([...tasksOf.keys(), ...gatedOf.keys()])].map((row) => {
+    const [kind = '', namespace = '', job = '', ...role] = row.split('/');
+    const [tasks = [], gated] = [tasksOf.get(row), gatedOf.get(row)];
+    return {
+      kind,
+      namespace,
+      job,
+      role: role.join('/'),
+      ...countSums(tasks, [], usage),
+      ...sizingOf(sizing?.guests.of(tasks)),
+      ...(gated && { gated: { pods: gated.length, why: whyGated(gated) } }),
+    };
+  });
+}
+
+function ownJobViews({ usage, sizing }: ViewInput, own: readonly TaskView[]): readonly JobView[] {
+  const byJob = Map.groupBy(own, (task) => task.jobKey ?? `Framework//${task.framework}`);
   return [...byJob].map(([key, tasks]) => {
     const [kind = '', namespace = '', ...name] = key.split('/');
     return {
@@ -132,7 +166,7 @@ export function taskRows({ gathered, usage }: ViewInput): readonly TaskRow[] {
     name: task.pod.metadata.name,
     framework: task.framework,
     role: task.role,
-    job: task.jobKey,
+    job: shownJobOf(task),
     agent: task.agent,
     state: task.state.state,
     message: task.state.message,

@@ -77,6 +77,7 @@ const views = (
     liveCapacity: { cpus: 4000 },
     missedRuns: [{ namespace: 'apps', cronJob: 'tick', runs: 3 }],
     heldTasks: 1,
+    refusedPods: [{ namespace: 'apps', reason: 'RoleNotFound', pods: 2 }],
     silentAgents: 1,
     suspectAgents: 2,
   }),
@@ -136,7 +137,7 @@ describe('metric names', () => {
   test('end in a base unit or in a noun for the items counted', () => {
     for (const name of Object.keys(OPERATOR_METRICS))
       expect(name).toMatch(
-        /^mezzo_.*(total|seconds|bytes|cores|units|ratio|tasks|leader|objects|frameworks|streams|agents)$/,
+        /^mezzo_.*(total|seconds|bytes|cores|units|ratio|tasks|leader|objects|frameworks|streams|agents|pods)$/,
       );
   });
 });

@@ -185,6 +185,7 @@ class StateFigures {
     for (const role of views.roles()) this.#readRole(role);
     const jobs = views
       .jobs()
+      .filter(({ tasks }) => tasks > 0)
       .toSorted((left, right) => cores(right.allocated) - cores(left.allocated));
     for (const job of jobs.slice(0, JOB_SERIES_LIMIT)) {
       const labels = { namespace: job.namespace, job: job.job, kind: job.kind, role: job.role };
@@ -233,6 +234,8 @@ class StateFigures {
       this.#set('mezzo_pending_tasks', { role, tier }, tasks);
       this.#set('mezzo_pending_oldest_seconds', { role, tier }, oldestSeconds);
     }
+    for (const { pods, ...labels } of health.refusedPods.slice(0, JOB_SERIES_LIMIT))
+      this.#set('mezzo_refused_pods', labels, pods);
     for (const [role, tasks] of health.owedTasks)
       this.#set('mezzo_role_owed_tasks', { role }, tasks);
     for (const { namespace, cronJob, runs } of health.missedRuns.slice(0, JOB_SERIES_LIMIT))
@@ -241,13 +244,17 @@ class StateFigures {
 
   #readSizing(
     labels: Labels,
-    { median, usual, peak, suggestion }: NonNullable<JobView['sizing']>,
+    { median, usual, peak, suggestion, instances }: NonNullable<JobView['sizing']>,
     tasks: number,
   ): void {
     for (const [quantile, used] of Object.entries({ '0.5': median, '0.95': usual, '1': peak }))
       this.#pair('mezzo_job_instance', { ...labels, quantile }, used);
     this.#pair('mezzo_job_suggested', labels, suggestion?.suggested);
-    this.#pair('mezzo_job_saves', labels, suggestion && times(suggestion.saves, tasks));
+    this.#pair(
+      'mezzo_job_saves',
+      labels,
+      suggestion && times(suggestion.saves, instances ?? tasks),
+    );
   }
 
   #readRole(role: ReturnType<Views['roles']>[number]): void {

@@ -2,7 +2,7 @@ import type { Resources } from '../../../common/model/resources.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
 import type { RoleView } from '../capacity/roleView.ts';
 import type { Sums } from '../capacity/sums.ts';
-import type { JobSizing } from '../jobs/sizing/sizingBook.ts';
+import type { JobSizing } from '../jobs/sizing/measurements.ts';
 import type { RoleReasons } from '../offers/decideOfferReasons.ts';
 import type { FoundDrifts } from '../offers/ledgerAudit.ts';
 import type { ClusterHealth } from './gatherHealth.ts';
@@ -14,6 +14,8 @@ export interface JobView extends Sums {
   readonly role: string;
   /** Absent while nothing was measured. */
   readonly sizing?: JobSizing;
+  /** The Pods of an owner of guests that wait for Mezzo. Absent if there are none. */
+  readonly gated?: { readonly pods: number; readonly why: string | undefined };
 }
 
 export interface AgentView extends Sums {

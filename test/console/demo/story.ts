@@ -17,6 +17,7 @@ import { timestamp } from '../../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { type OperatorAddress, startFramework } from './frameworks.ts';
+import { addCountedPods, addGatedPods } from './guests.ts';
 
 type Api = FakeApiServer;
 type Act = (api: Api, operator: OperatorAddress) => Promise<void> | void;
@@ -39,6 +40,7 @@ export const STORY: Story = [
   [59.9, addHardware],
   [59.9, (api) => make(api, ADHOC_JOBS, 'ml/finetune', FINETUNE)],
   [59.8, addJobs],
+  [59.7, addCountedPods],
   [52, (api) => release(api, 'checkout', '4.13.0', 'new payment form')],
   [41, (api) => release(api, 'landing', '2.1.0', 'dark theme')],
   [35, addMaintenance],
@@ -49,6 +51,7 @@ export const STORY: Story = [
   // The GPUs are taken, so `chat` preempts `finetune`, and `train-large` waits.
   [6, (api) => make(api, SERVICE_JOBS, 'ml/chat', work('chat:1.0.0', 'ml/serve', 4, GPU_TASK))],
   [6, (api) => make(api, ADHOC_JOBS, 'ml/train-large', TRAIN_LARGE)],
+  [6, addGatedPods],
   [2, async (_, operator) => void (await startFramework(operator, 'spark', 6))],
   [2, async (_, operator) => (await startFramework(operator, 'flink', 2)).stop()],
   [1, (api) => silence(api, 'node-07', 'node-08')],

@@ -8,6 +8,7 @@ import {
   resourceName,
   resourcesText,
 } from '../../../words/amounts.ts';
+import { ownTasksOn } from '../../../words/guests.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
 import { ActionButtons } from '../../actions/actionButton.tsx';
@@ -211,12 +212,14 @@ export function AgentPage({ params }: PageProps) {
 }
 
 /** Time left until the tasks on an unresponsive agent are replaced. */
-function ReplacedIn({ row: { lostAt, tasks } }: { readonly row: AgentRow }) {
+function ReplacedIn({ row }: { readonly row: AgentRow }) {
+  const [{ lostAt }, tasks] = [row, ownTasksOn(row)];
   if (lostAt === undefined || tasks === 0) return null;
   const left = lostAt - now.value;
   return (
     <>
-      ; its {countText(tasks, 'task')} {tasks === 1 ? 'is' : 'are'} replaced
+      ; {row.guests ? `${tasks} of its tasks` : `its ${countText(tasks, 'task')}`}{' '}
+      {tasks === 1 ? 'is' : 'are'} replaced
       {left > 0 ? ` in ${durationText(left)}` : ' now'}
     </>
   );

@@ -47,6 +47,7 @@ const kindOf = ({ state, template }: TaskRow, newest: string | undefined): Block
 export function newestTasks(tasks: Iterable<TaskRow>): ReadonlyMap<number, TaskRow> {
   const newest = new Map<number, TaskRow>();
   for (const task of tasks) {
+    if (task.instance === undefined) continue;
     const known = newest.get(task.instance);
     if (known === undefined || known.generation < task.generation) newest.set(task.instance, task);
   }

@@ -92,9 +92,13 @@ const grouped = (text: string): string =>
  * Explains why instances of a job are pending. `agents` is the total number of agents; `needs` is
  * the request of one instance.
  */
-export function decideWhy(pending: Pending, agents: number, needs: Needs = {}): Why {
-  const { instances, summary, heldBack = [] } = pending;
-  const waits = countText(instances, 'instance waits', 'instances wait');
+export function decideWhy(
+  pending: Pending & { readonly noun?: 'instance' | 'Pod' },
+  agents: number,
+  needs: Needs = {},
+): Why {
+  const { instances, summary, heldBack = [], noun = 'instance' } = pending;
+  const waits = countText(instances, `${noun} waits`, `${noun}s wait`);
   const limit = LIMIT.exec(summary);
   const cut = limit === null ? summary.indexOf('; ') : summary.indexOf(': ');
   const first = cut < 0 ? summary : summary.slice(0, cut);

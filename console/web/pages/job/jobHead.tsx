@@ -57,9 +57,11 @@ export function JobFacts(props: {
           <State {...jobShown(row)} />
         </Fact>
       )}
-      <Fact name="Role">
-        <a href={hrefOf(`roles/${role}`)}>{role}</a>
-      </Fact>
+      {(row?.guests?.roles ?? [{ role }]).map(({ role: path }) => (
+        <Fact key={path} name="Role">
+          <a href={hrefOf(`roles/${path}`)}>{path}</a>
+        </Fact>
+      ))}
       {row === undefined ? null : (
         <Fact name="Tier, priority">
           {row.tier}, {numberText(row.priority)}

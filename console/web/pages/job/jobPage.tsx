@@ -1,3 +1,5 @@
+import { isPodSetKey } from '../../../../common/model/guest.ts';
+import { isOwnerKey } from '../../../../common/model/ownerKey.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Kind } from '../../data/kinds.ts';
@@ -7,6 +9,7 @@ import { Answer, Empty, isNotFound } from '../../parts/states.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
 import { AdhocJobView } from './adhocJobView.tsx';
 import { CronJobView } from './cronJobView.tsx';
+import { OwnerPage } from './ownerPage.tsx';
 import { ServiceJobView } from './serviceJobView.tsx';
 
 type JobKind = Extract<Kind, 'ServiceJob' | 'AdhocJob' | 'CronJob'>;
@@ -31,6 +34,16 @@ const Deleting = ({ name }: { readonly name: string }) => (
 );
 
 export function JobPage({ params }: PageProps) {
+  const { kind = '', namespace = '', name = '' } = params;
+  const key = `${kind}/${namespace}/${name}`;
+  return isOwnerKey(key) || isPodSetKey(key) ? (
+    <OwnerPage job={key} />
+  ) : (
+    <OwnJobPage params={params} />
+  );
+}
+
+function OwnJobPage({ params }: Pick<PageProps, 'params'>) {
   const { kind = '', namespace = '', name = '' } = params;
   const key = `${kind}/${namespace}/${name}`;
   const row = useRows('jobs')?.get(key);

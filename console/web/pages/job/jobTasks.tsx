@@ -1,4 +1,5 @@
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { isOwnerKey } from '../../../../common/model/ownerKey.ts';
 import type { OwnTasks } from '../../data/ownTasks.ts';
 import type { TaskRow } from '../../data/taskList.ts';
 import { Empty, Loading } from '../../parts/states.tsx';
@@ -7,7 +8,7 @@ import { drawnText } from '../../parts/text/drawnText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { MAX_LOGS } from '../task/log/mostLogs.ts';
-import { INSTANCE_COLUMNS, usualTaskOrder } from '../tasks/taskColumns.tsx';
+import { GUEST_COLUMNS, INSTANCE_COLUMNS, usualTaskOrder } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
 
 /**
@@ -33,6 +34,7 @@ export const LogsLink = ({ tasks }: Pick<OwnTasks, 'tasks'>) =>
 function Tasks({ job, own }: { readonly job: string; readonly own: OwnTasks }) {
   const { tasks, revision } = own;
   if (tasks === undefined) return <Loading what="Loading tasks" />;
+  if (tasks.size === 0 && isOwnerKey(job)) return <Empty title="No Pod runs" />;
   if (tasks.size === 0)
     return (
       <Empty title="No task runs">
@@ -43,7 +45,13 @@ function Tasks({ job, own }: { readonly job: string; readonly own: OwnTasks }) {
         .
       </Empty>
     );
-  return <TaskGrid rows={tasks} revision={revision} columns={INSTANCE_COLUMNS} />;
+  return (
+    <TaskGrid
+      rows={tasks}
+      revision={revision}
+      columns={isOwnerKey(job) ? GUEST_COLUMNS : INSTANCE_COLUMNS}
+    />
+  );
 }
 
 /** The first tab of a job: its tasks and recent failures. */

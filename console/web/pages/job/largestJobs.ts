@@ -1,5 +1,6 @@
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
+import { byRole } from '../../../roleShares.ts';
 
 type JobRow = FeedRows['jobs'];
 
@@ -20,6 +21,7 @@ export function largestJobs(
 ): LargestJobs {
   const amountOf = ({ allocated }: JobRow): number => allocated[resource] ?? 0;
   const holding = [...jobs]
+    .flatMap(byRole)
     .filter((job) => isWithin(job.role, role) && amountOf(job) > 0)
     .toSorted((left, right) => amountOf(right) - amountOf(left) || (left.job < right.job ? -1 : 1));
   const others = holding.slice(maxJobs);

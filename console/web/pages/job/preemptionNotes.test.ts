@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { isJob, nameOf, preemptionNotes } from './preemptionNotes.ts';
+import { pageOf, preemptionNotes } from './preemptionNotes.ts';
 
 const NOW = Date.parse('2026-12-24T03:10:00Z');
 const CHECKOUT = 'ServiceJob/shop/checkout';
@@ -41,10 +41,17 @@ test('shows the share of the preempting role before and after', () => {
   ]);
 });
 
-test('only jobs have a job page; Pods and agents do not', () => {
-  expect([CHECKOUT, 'Pod/shop/db-0', 'Agent/node-7'].map(isJob)).toEqual([true, false, false]);
-});
-
-test('displays a job without its kind prefix, and other objects with their kind prefix', () => {
-  expect([nameOf(CHECKOUT), nameOf('Agent/node-7')]).toEqual(['shop/checkout', 'Agent/node-7']);
+test('jobs have a page, and a PodSet has that of its owner', () => {
+  const jobs = [{ job: 'Deployment/shop/web', guests: { isAdmitted: true, sets: ['web-1'] } }];
+  const parties = [
+    CHECKOUT,
+    'PodSet/shop/web-1',
+    'PodSet/data/web-1',
+    'Pod/shop/db-0',
+    'Agent/node-7',
+  ];
+  expect(parties.flatMap((who) => pageOf(who, jobs) ?? [])).toEqual([
+    CHECKOUT,
+    'Deployment/shop/web',
+  ]);
 });

@@ -1,4 +1,6 @@
-import { jobName } from '../../../words/jobKey.ts';
+import { isPodSetKey } from '../../../../common/model/guest.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { countText } from '../../../words/numbers.ts';
 
 const HOUR = 3_600_000;
@@ -106,6 +108,17 @@ export function preemptionNotes(
   return notes.toSorted((left, right) => right.atMs - left.atMs);
 }
 
-/** Jobs have a page; other causes of an eviction, such as an agent or a Pod, have only a name. */
-export const isJob = (who: string): boolean => /^(Service|Adhoc|Cron)Job\//.test(who);
-export const nameOf = (who: string): string => (isJob(who) ? jobName(who) : who);
+/**
+ * Returns the key of the page for one side of a preemption. A PodSet is shown on the page of its
+ * owner. Other causes of an eviction, such as an agent or a Pod, have only a name.
+ */
+export function pageOf(
+  who: string,
+  jobs: Iterable<Pick<FeedRows['jobs'], 'job' | 'guests'>> = [],
+): string | undefined {
+  if (!isPodSetKey(who)) return /^(Service|Adhoc|Cron)Job\//.test(who) ? who : undefined;
+  const { namespace, name } = parseJobKey(who);
+  return [...jobs].find(
+    ({ job, guests }) => guests?.sets.includes(name) && parseJobKey(job).namespace === namespace,
+  )?.job;
+}

@@ -12,7 +12,7 @@ const PAGE = 100;
  * Shows a job's activity from the journal. If there is no journal, uses the events in the job's
  * status.
  */
-export function Timeline(props: { readonly job: string; readonly status: StatusHistory }) {
+export function Timeline(props: { readonly job: string; readonly status?: StatusHistory }) {
   const [limit, setLimit] = useState(PAGE);
   const path = `api/activity?job=${encodeURIComponent(props.job)}&limit=${limit}`;
   const answer = useLoaded<Activity>(path, { everyMs: 10_000 });
@@ -26,10 +26,14 @@ export function Timeline(props: { readonly job: string; readonly status: StatusH
     <Answer
       of={answer}
       missing={
-        <>
-          <p class="muted">The operator has no journal: this is from the status of the job.</p>
-          {rows(entriesOfStatus(props.job, props.status))}
-        </>
+        props.status === undefined ? (
+          <Empty title="The operator has no journal" />
+        ) : (
+          <>
+            <p class="muted">The operator has no journal: this is from the status of the job.</p>
+            {rows(entriesOfStatus(props.job, props.status))}
+          </>
+        )
       }
     >
       {({ entries, next }) => (

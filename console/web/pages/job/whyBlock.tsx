@@ -1,3 +1,4 @@
+import { isOwnerKey } from '../../../../common/model/ownerKey.ts';
 import { positionText } from '../../../../common/model/queuePosition.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { usedOf } from '../../../resources.ts';
@@ -70,7 +71,7 @@ function RoleLimitUsage({
   if (role === undefined || jobs === undefined || limitAmount === undefined) return null;
   const { shown, others } = largestJobs(jobs.values(), limit.role, resource);
   const row = (name: string, amount: number, job?: FeedRows['jobs']) => (
-    <tr key={name}>
+    <tr key={`${job?.job} ${job?.role}`}>
       <td>
         {job === undefined ? name : <a href={hrefOf(`jobs/${job.job}`)}>{name}</a>}
         {job?.job === self ? <span class="muted"> this job</span> : null}
@@ -129,7 +130,7 @@ export function WhyBlock(props: {
   if (pending === undefined || pending.instances === 0) return null;
   const held = (pending.heldBack ?? []).reduce((sum, entry) => sum + entry.agents, 0);
   const all = Math.max(agents, held);
-  const why = decideWhy(pending, all, needs);
+  const why = decideWhy({ ...pending, noun: isOwnerKey(job) ? 'Pod' : 'instance' }, all, needs);
   return (
     <Block title={why.title}>
       {why.text === '' ? null : <p class="note">{why.text}.</p>}

@@ -73,7 +73,11 @@ const COLUMNS: readonly Column<JobRow>[] = [
     width: 100,
     from: 900,
     sort: ({ job }) => parseJobKey(job).kind,
-    cell: ({ job }) => <span class="muted">{parseJobKey(job).kind}</span>,
+    cell: ({ job }) => (
+      <span class="muted" title={parseJobKey(job).kind}>
+        {parseJobKey(job).kind}
+      </span>
+    ),
   },
   {
     name: 'role',
@@ -81,7 +85,12 @@ const COLUMNS: readonly Column<JobRow>[] = [
     width: 140,
     from: 600,
     sort: ({ role }) => role,
-    cell: ({ role }) => <a href={hrefOf(`roles/${role}`)}>{role}</a>,
+    cell: ({ role, guests }) =>
+      guests?.roles === undefined ? (
+        <a href={hrefOf(`roles/${role}`)}>{role}</a>
+      ) : (
+        countText(guests.roles.length, 'role')
+      ),
   },
   {
     name: 'cpus',

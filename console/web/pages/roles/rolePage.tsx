@@ -8,6 +8,7 @@ import type {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { isPartlyMeasured, usedOf } from '../../../resources.ts';
+import { byRole } from '../../../roleShares.ts';
 import {
   amountText,
   orderedResources,
@@ -31,6 +32,7 @@ import { barAmounts } from '../../parts/decideBar.ts';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { LoadingRows } from '../../parts/loadingRows.tsx';
 import { State } from '../../parts/mark.tsx';
+import { OwnerKind } from '../../parts/ownerKind.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty, Loading } from '../../parts/states.tsx';
 import { WarningList } from '../../parts/warningList.tsx';
@@ -135,6 +137,7 @@ function Jobs({
   const jobs = useRows('jobs');
   if (jobs === undefined) return <Loading />;
   const own = [...jobs.values()]
+    .flatMap(byRole)
     .filter((job) => isWithin(job.role, role))
     .map((job) => ({ job, share: shareOf(job.allocated, total) ?? 0 }))
     .toSorted((left, right) => right.share - left.share || (left.job.job < right.job.job ? -1 : 1));
@@ -146,9 +149,10 @@ function Jobs({
       <table>
         <tbody>
           {own.slice(0, 30).map(({ job, share }) => (
-            <tr key={job.job}>
+            <tr key={`${job.job} ${job.role}`}>
               <td>
                 <RowLink href={hrefOf(`jobs/${job.job}`)}>{jobName(job.job)}</RowLink>
+                <OwnerKind job={job.job} />
               </td>
               <td>
                 <State {...jobShown(job)} />

@@ -1,5 +1,6 @@
 import { useRef } from 'preact/hooks';
 import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
+import { isOwnerKey } from '../../../../common/model/ownerKey.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { TaskDetails } from '../../../wire.ts';
@@ -16,6 +17,7 @@ import type { TaskRow } from '../../data/taskList.ts';
 import { CopyButton } from '../../parts/copyButton.tsx';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { Mark } from '../../parts/mark.tsx';
+import { OwnerKind } from '../../parts/ownerKind.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
 import { drawnText } from '../../parts/text/drawnText.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
@@ -62,8 +64,9 @@ const TaskFacts = ({ row, uid }: Parameters<typeof UsedFacts>[0]) => (
       </a>
     </Fact>
     {row.job === undefined ? null : (
-      <Fact name="Job, instance">
-        <a href={hrefOf(`jobs/${row.job}`)}>{jobName(row.job)}</a>, {row.instance}
+      <Fact name={isOwnerKey(row.job) ? 'Owner' : 'Job, instance'}>
+        <a href={hrefOf(`jobs/${row.job}`)}>{jobName(row.job)}</a>
+        {isOwnerKey(row.job) ? <OwnerKind job={row.job} /> : `, ${row.instance}`}
       </Fact>
     )}
     <Fact name="Role">
@@ -163,7 +166,8 @@ export function TaskPage({ params }: PageProps) {
       what="Loading the task"
       missing={
         <Empty isPage title={`There is no task ${task}`}>
-          Its Pod does not exist, and the journal has no entry of it.{' '}
+          Its Pod does not exist, still waits or counts in no role, and the journal has no entry of
+          it.{' '}
           <a class="link" href={hrefOf('tasks')}>
             All tasks
           </a>

@@ -122,6 +122,9 @@ export const TASK_COLUMNS: readonly Column<TaskRow>[] = [
   { ...MESSAGE, from: 600 },
 ];
 
+/** Columns for the guests of one owner, which have names instead of numbers. */
+export const GUEST_COLUMNS = TASK_COLUMNS.filter(({ name }) => name !== 'job');
+
 interface CellProps {
   readonly task: TaskRow;
   readonly resource: string;

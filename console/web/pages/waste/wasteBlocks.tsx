@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { Waste } from '../../../wire.ts';
 import { jobName } from '../../../words/jobKey.ts';
 import { Block } from '../../parts/layout.tsx';
+import { OwnerKind } from '../../parts/ownerKind.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { WasteTable } from './wasteTable.tsx';
@@ -29,7 +30,10 @@ export const WasteBlocks = (props: {
             resource={resource}
             title="Job"
             link={(name) => (
-              <RowLink href={hrefOf(`jobs/${name}`, { tab: 'size' })}>{jobName(name)}</RowLink>
+              <>
+                <RowLink href={hrefOf(`jobs/${name}`, { tab: 'size' })}>{jobName(name)}</RowLink>
+                <OwnerKind job={name} />
+              </>
             )}
           />
         </Block>

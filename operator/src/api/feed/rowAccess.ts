@@ -1,4 +1,4 @@
-import { JOB_KINDS } from '../../../../common/access/entryKind.ts';
+import { guardOfJobs } from '../../../../common/access/entryKind.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import type { AccessScope } from '../../../../common/ports/access.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
@@ -28,6 +28,6 @@ export function podKeyOf(text: string): { readonly namespace: string; readonly n
  * as one job.
  */
 export function jobAccess({ kind, namespace, job }: JobView, frameworks: Frameworks): AccessScope {
-  const ref = JOB_KINDS.get(kind);
+  const ref = guardOfJobs(kind);
   return ref === undefined ? (frameworks.get(job) ?? { ref: FRAMEWORKS }) : { ref, namespace };
 }

@@ -1,5 +1,5 @@
 import type { Response } from 'express';
-import { JOB_KINDS } from '../../../../common/access/entryKind.ts';
+import { guardOfJobs } from '../../../../common/access/entryKind.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import type { AccessScope } from '../../../../common/ports/access.ts';
 import { ImaginedPolicy, type ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
@@ -61,6 +61,6 @@ async function sendVisible(context: RouteContext, caller: RouteCaller, preview: 
 
 function jobKeyAccess(key = ''): AccessScope {
   const [kind = '', namespace] = key.split('/');
-  const ref = JOB_KINDS.get(kind);
+  const ref = guardOfJobs(kind);
   return ref === undefined ? { ref: SERVICE_JOBS } : { ref, namespace };
 }

@@ -4,7 +4,7 @@ import { AGENTS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import type { Sums } from '../../capacity/sums.ts';
-import type { JobSizing } from '../../jobs/sizing/sizingBook.ts';
+import type { JobSizing } from '../../jobs/sizing/measurements.ts';
 import type { AgentView, JobView, TaskRow } from '../../views/types.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed } from '../errors.ts';
@@ -77,7 +77,9 @@ const showRole = (role: RoleView): object => ({
 const showJob = (job: JobView): object => ({
   ...job,
   ...amounts(job),
-  ...(job.sizing === undefined ? {} : { sizing: sizingText(job.sizing, job.tasks) }),
+  ...(job.sizing === undefined
+    ? {}
+    : { sizing: sizingText(job.sizing, job.sizing.instances ?? job.tasks) }),
 });
 
 const showAgent = (agent: AgentView): object => ({

@@ -1,16 +1,15 @@
 import { GUEST_SETTING, type Guest, NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
 import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { Tier } from '../../../../common/model/job.ts';
-import { amountOf } from '../../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
+import { isBestEffort } from '../../scheduler/decideQuotaRoom.ts';
 import { roleLabel } from '../../tasks/buildTaskPod.ts';
-import { podRequests } from '../../tasks/podRequests.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
-import { controllerOf } from './owners.ts';
 import type { Settings } from './settings.ts';
 
 type Fault = NonNullable<Guest['fault']>;
@@ -85,11 +84,10 @@ function tierNotAllowed({ role, tier, settings }: CheckInput): Fault | undefined
 }
 
 function revocableWithRequests({ pod, tier }: CheckInput): Fault | undefined {
-  if (tier !== 'revocable') return undefined;
-  const requests = podRequests(pod);
-  if (amountOf(requests, 'cpus') + amountOf(requests, 'mem') === 0) return undefined;
+  // Node agents treat only BestEffort Pods as borrowers.
+  if (tier !== 'revocable' || isBestEffort(pod)) return undefined;
   return {
     reason: 'RevocableHasRequests',
-    message: `a Pod of tier revocable runs on lent CPU, but this Pod has requests of cpu or memory; set its requests and limits of both to 0 and ask for ${REVOCABLE_CPU} instead, or choose another tier`,
+    message: `a Pod of tier revocable runs on lent CPU, but this Pod has requests or limits of cpu or memory; set its requests and limits of both to 0 and ask for ${REVOCABLE_CPU} instead, or choose another tier`,
   };
 }

@@ -13,7 +13,8 @@ export interface Ceiling {
 
 /** For a Pod that must be read in every report. */
 export const ALWAYS_READ: Ceiling = { cpuMillis: -1, memoryBytes: -1 };
-const NEVER_READ: Ceiling = {
+/** For a Pod that is not measured. */
+export const NEVER_READ: Ceiling = {
   cpuMillis: Number.POSITIVE_INFINITY,
   memoryBytes: Number.POSITIVE_INFINITY,
 };

@@ -9,27 +9,20 @@ import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { PodUsage } from '../../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { isCreatedByMezzo, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import { decideMemoryShares } from './decideMemoryShares.ts';
-import { ceilingOf, killedAtBytes, needOf } from './podSigns.ts';
+import { GuestSizing } from './guestSizing.ts';
 import {
-  ALWAYS_READ,
-  type Ceiling,
-  fractionOf,
-  type Reading,
-  ReportSampler,
-} from './reportSampler.ts';
-import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
-import {
-  highestOf,
-  PERIODS,
-  type Peak,
-  type UseHistory,
-  usualUse,
-  withRequest,
-  withTime,
-  withUse,
-} from './rules/useHistory.ts';
+  type JobSizing,
+  type Measurements,
+  type Pace,
+  recordSample,
+  type SampleStanding,
+  sizingOf,
+  suggestionOf,
+} from './measurements.ts';
+import { type Ceiling, fractionOf, type Reading, ReportSampler } from './reportSampler.ts';
+import { highestOf, PERIODS, type Peak, usualUse, withTime } from './rules/useHistory.ts';
 import { historyOf, type MeasuredUsage, measuredOf } from './sizingStatus.ts';
 
 export interface SizingBookOptions {
@@ -50,35 +43,20 @@ export interface SizingBookOptions {
  */
 export type SizedKind = 'ServiceJob' | 'CronJob';
 
-/** Usage of one instance of a job, and its requests. */
-export interface JobSizing {
-  readonly requested: Resources;
-  readonly median: Resources | undefined;
-  readonly usual: Resources | undefined;
-  readonly peak: Resources;
-  readonly suggestion: Suggestion | undefined;
-}
-
 interface Subject {
   readonly kind: SizedKind;
   readonly key: string;
   readonly object: ServiceJobObject | CronJobObject;
 }
 
-interface Entry {
+interface Entry extends Measurements {
   readonly uid: string | undefined;
-  history: UseHistory;
   /** How long this process has measured the job. */
   measuredMs: number;
   seenMs: number | undefined;
   reported: MeasuredUsage | undefined;
   reportedPeak: Peak | undefined;
   dueMs: number;
-  /** The suggestion, cached until its inputs change, because roles read it twice a second. */
-  suggestion?: {
-    readonly from: readonly unknown[];
-    readonly is: Suggestion | undefined;
-  };
 }
 
 /** A gap after a sample was due counts as measured time only up to this length. */
@@ -105,10 +83,10 @@ const EARLY_REPORT_FACTOR = 1.1;
  * each job's status.
  */
 export class SizingBook {
+  readonly guests: GuestSizing;
   readonly #options: SizingBookOptions;
   readonly #periodMs: number;
-  readonly #startMs: number;
-  readonly #sampleMs: number;
+  readonly #pace: Pace;
   readonly #sampler: ReportSampler;
   readonly #entries = new Map<string, Entry>();
   /**
@@ -119,9 +97,11 @@ export class SizingBook {
   constructor(options: SizingBookOptions) {
     this.#options = options;
     this.#periodMs = options.windowMs / PERIODS;
-    this.#startMs = Math.max(MIN_START_MS, this.#periodMs / STARTS_PER_PERIOD);
-    this.#sampleMs = Math.min(MAX_GAP_MS, this.#periodMs / SAMPLES_PER_PERIOD);
-    this.#sampler = new ReportSampler(options.world, this.#sampleMs);
+    const startMs = Math.max(MIN_START_MS, this.#periodMs / STARTS_PER_PERIOD);
+    const sampleMs = Math.min(MAX_GAP_MS, this.#periodMs / SAMPLES_PER_PERIOD);
+    this.#sampler = new ReportSampler(options.world, sampleMs);
+    this.#pace = { periodMs: this.#periodMs, startMs, maxGapMs: MAX_GAP_MS + sampleMs };
+    this.guests = new GuestSizing(options.world.pods, options.clock, this.#pace);
   }
 
   /** Returns how a node's memory is shared; undefined if the node does not lend memory. */
@@ -156,18 +136,25 @@ export class SizingBook {
     const ceilings = new Map<string, Ceiling>();
     const seen = new Map<string, Subject>();
     for (const pod of world.pods.byIndex('node', node)) {
-      if (!isCreatedByMezzo(pod)) continue;
-      const task = taskViewOf(pod);
+      const task = chargedTaskOf(pod);
       // Revocable tasks request no resources that could be freed for other tasks.
-      if (task.jobKey === undefined || task.tier === 'revocable') continue;
-      const subject = this.#subjectOf(task.jobKey);
+      if (task?.jobKey === undefined || task.tier === 'revocable') continue;
       const { uid = '' } = pod.metadata;
+      const used = usage.get(uid);
+      const sample = { task, used, reading, nowMs: clock.nowMs() };
+      if (pod.guest !== undefined) {
+        ceilings.set(uid, this.guests.record(sample));
+        continue;
+      }
+      const subject = this.#subjectOf(task.jobKey);
       if (subject === undefined) continue;
       const entry = this.#entryOf(subject);
-      const used = usage.get(uid);
       if (used !== undefined) this.#passTime(entry, subject, task);
       seen.set(subject.key, subject);
-      ceilings.set(uid, this.#take(entry, subject, task, used && { used, reading }));
+      ceilings.set(
+        uid,
+        recordSample(entry, { ...sample, ...standingIn(subject, task) }, this.#pace),
+      );
     }
     const nowMs = clock.monotonicMs();
     for (const subject of seen.values()) this.#maybeReport(subject, nowMs);
@@ -194,15 +181,7 @@ export class SizingBook {
   /** Returns a job's sizing data. For a run of a CronJob, returns the data of all its runs. */
   of(jobKey: string): JobSizing | undefined {
     const entry = this.#known(jobKey);
-    if (entry === undefined) return undefined;
-    const { history } = entry;
-    return {
-      requested: history.requested,
-      median: usualUse(history, 500),
-      usual: this.#usualOf(entry),
-      peak: highestOf(history).used,
-      suggestion: suggestionOf(entry),
-    };
+    return entry && { ...sizingOf(entry), usual: this.#usualOf(entry) };
   }
 
   /**
@@ -238,6 +217,7 @@ export class SizingBook {
       const object = serviceJobs.get({ namespace, name });
       return object && { kind, key: jobKey, object };
     }
+    if (kind !== 'AdhocJob') return undefined;
     const cron = adhocJobs.get({ namespace, name })?.metadata.labels?.[LABEL.cronJob];
     const object = cron === undefined ? undefined : cronJobs.get({ namespace, name: cron });
     return object && { kind: 'CronJob', key: `CronJob/${namespace}/${cron}`, object };
@@ -272,8 +252,7 @@ export class SizingBook {
     const nowMs = this.#options.clock.monotonicMs();
     const gapMs =
       entry.seenMs === undefined ? this.#gapBefore(entry, subject, task) : nowMs - entry.seenMs;
-    const passedMs =
-      subject.kind === 'CronJob' ? gapMs : Math.min(gapMs, MAX_GAP_MS + this.#sampleMs);
+    const passedMs = subject.kind === 'CronJob' ? gapMs : Math.min(gapMs, this.#pace.maxGapMs);
     entry.seenMs = nowMs;
     entry.measuredMs += passedMs;
     entry.history = withTime(entry.history, passedMs, this.#periodMs);
@@ -290,35 +269,6 @@ export class SizingBook {
     const nowMs = this.#options.clock.nowMs();
     const lastMs = timeOf((object as CronJobObject).status?.lastSuccessfulTime) ?? nowMs;
     return Math.max(0, nowMs - lastMs);
-  }
-
-  /** Records one instance, and returns the usage up to which it need not be recorded again. */
-  #take(
-    entry: Entry,
-    { kind, object }: Subject,
-    task: TaskView,
-    measured: { readonly used: PodUsage; readonly reading: Reading } | undefined,
-  ): Ceiling {
-    const nowMs = this.#options.clock.nowMs();
-    const killed = killedAtBytes(task.pod, nowMs - this.#periodMs);
-    if (measured === undefined && killed === undefined) return ALWAYS_READ;
-    const isCurrent =
-      kind === 'CronJob' || task.templateHash === (object as ServiceJobObject).status?.templateHash;
-    if (isCurrent) entry.history = withRequest(entry.history, task.resources);
-    // A run may be shorter than the time between two samples.
-    const isRun = kind === 'CronJob';
-    const isSteady = isRun || nowMs - (task.startedAtMs ?? nowMs) >= this.#startMs;
-    entry.history = withUse(
-      entry.history,
-      {
-        used: measured && needOf(task, measured.used, measured.reading.isFull),
-        killedAtBytes: killed,
-        isSteady,
-        isSample: isRun || measured?.reading.isSample === true,
-      },
-      { nowMs, periodMs: this.#periodMs },
-    );
-    return isRun || !isSteady ? ALWAYS_READ : ceilingOf(task, entry.history.peaks[0]?.used ?? {});
   }
 
   /**
@@ -355,16 +305,11 @@ export class SizingBook {
   }
 }
 
-function suggestionOf(entry: Entry): Suggestion | undefined {
-  const { peaks, starts, requested } = entry.history;
-  const from = [peaks, starts, requested];
-  const known = entry.suggestion;
-  if (known !== undefined && from.every((input, index) => input === known.from[index]))
-    return known.is;
-  const is = decideSuggestion(requested, entry.history);
-  entry.suggestion = { from, is };
-  return is;
-}
+const standingIn = ({ kind, object }: Subject, { templateHash }: TaskView): SampleStanding => ({
+  isRun: kind === 'CronJob',
+  isCurrent:
+    kind === 'CronJob' || templateHash === (object as ServiceJobObject).status?.templateHash,
+});
 
 function isTooLow({ history, reportedPeak, reported }: Entry): boolean {
   const peaks = history.peaks.slice(0, 1);

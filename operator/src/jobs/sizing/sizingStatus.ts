@@ -81,7 +81,7 @@ export function withSizing<T extends SizedStatus>(
   },
 ): T {
   if (measured === undefined) return status;
-  const { sizing, oversized } = judge(measured, now.requested, now.instances);
+  const { sizing, oversized } = judgeSizing(measured, now.requested, now.instances);
   const others = status.conditions?.filter(({ type }) => type !== OVERSIZED);
   const hadCondition = others?.length !== status.conditions?.length;
   // A job that was never oversized does not get the condition.
@@ -95,7 +95,8 @@ export function withSizing<T extends SizedStatus>(
   };
 }
 
-function judge(
+/** Adds the suggestion to the measured usage, and decides the Oversized condition. */
+export function judgeSizing(
   measured: MeasuredUsage,
   requested: Resources,
   instances: number,

@@ -13,6 +13,8 @@ export interface RecordedEvent {
     readonly reason: string;
     readonly note: string;
   };
+  /** The key of the owner, if the event is about guests. */
+  readonly owner?: string | undefined;
   readonly nowMs: number;
   readonly scheduler: string;
 }
@@ -21,10 +23,13 @@ export interface RecordedEvent {
 const PREEMPTION = /^(Preemption|TaskPreempted)/;
 
 /** The journal entry for an event: what the operator did to an object, and why. */
-export function decideEventEntry({ event, nowMs, scheduler }: RecordedEvent): JournalEntry {
+export function decideEventEntry({ event, owner, nowMs, scheduler }: RecordedEvent): JournalEntry {
   const { regarding, reason, note, type } = event;
   const { name, namespace = '', ref } = regarding;
-  const subject = objectSubject(ref.kind, name, namespace);
+  const subject = {
+    ...objectSubject(ref.kind, name, namespace),
+    ...(owner === undefined ? {} : { kind: 'job' as const, job: owner }),
+  };
   return {
     ...subject,
     // Includes the note, since several tasks of a job may be stopped in the same millisecond.

@@ -1,5 +1,6 @@
 import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
+import { shownJobOf } from '../../guests/shownJob.ts';
 import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
 import { exitOf } from '../../tasks/program.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../tasks/rules/podState.ts';
@@ -14,6 +15,8 @@ export interface TaskChange {
    * True if the task's job was deleted. Unset if the job still exists, or if the task has no job.
    */
   readonly isJobGone?: boolean;
+  /** The workload for which a guest was evicted. */
+  readonly preemptedBy?: string | undefined;
   readonly nowMs: number;
   readonly scheduler: string;
 }
@@ -57,14 +60,15 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
   const { task, nowMs, scheduler } = change;
   const { uid = task.key, namespace = '', name } = task.pod.metadata;
   const { exitCode, message: output } = exitOf(task.pod) ?? {};
+  const isGuest = task.pod.guest !== undefined;
   const startedAtMs = state === 'RUNNING' ? task.startedAtMs : undefined;
   return {
     id: ['task', uid, state, ...(startedAtMs === undefined ? [] : [startedAtMs])].join('/'),
     timestampMs: task.terminalAtMs ?? startedAtMs ?? nowMs,
     kind: 'task',
     namespace,
-    subject: task.task,
-    job: task.jobKey ?? '',
+    subject: isGuest ? name : task.task,
+    job: shownJobOf(task) ?? '',
     role: task.role,
     status: state,
     message,
@@ -73,8 +77,8 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
       pod: name,
       framework: task.framework,
       agent: task.agent,
-      reason: reason === UNEXPLAINED ? whyDeleted(change) : reason,
-      ...(task.jobKey === undefined ? {} : { instance: task.instance }),
+      reason: reasonOf(change, reason),
+      ...(task.jobKey === undefined || isGuest ? {} : { instance: task.instance }),
       ...(task.terminal && exitCode !== undefined ? { exitCode } : {}),
       ...(task.terminal && output !== undefined
         ? { lastLines: output.slice(-MAX_OUTPUT_LENGTH) }
@@ -83,12 +87,18 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
   };
 }
 
+function reasonOf(change: TaskChange, reason: string): string {
+  if (change.preemptedBy !== undefined) return `preempted by ${change.preemptedBy}`;
+  return reason === UNEXPLAINED ? whyDeleted(change) : reason;
+}
+
 /**
  * Returns why a task was stopped, for a Pod that has no recorded reason. Mezzo records its own
  * reason on a Pod before deleting the Pod. If another client deletes the Pod, the reason is
  * recorded afterwards, possibly after this entry is made.
  */
 function whyDeleted({ task, isJobGone = false }: TaskChange): string {
+  if (task.pod.guest !== undefined) return 'its Pod was deleted';
   if (task.jobKey === undefined || !isUnexplainedDeletion(task.pod)) return UNEXPLAINED;
   return isJobGone ? 'its job was deleted' : DELETED_BY_OTHERS;
 }

@@ -1,8 +1,10 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
 import { TASK_STATES } from '../../../../common/model/taskState.ts';
+import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   AGENTS,
@@ -15,6 +17,7 @@ import {
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { namespaceIn, ownedPod } from '../../../../test/support/ownedPod.ts';
 import { frameworkObjectName } from '../frameworks/names.ts';
 import type { FrameworkSummary } from '../frameworks/types.ts';
 import { gatherClusterView } from './gatherClusterView.ts';
@@ -416,4 +419,22 @@ test('a quota shows its latest spec, or the values still in effect if the latest
 test("a role's dominant share includes the resources offered to the role, as in Mesos", async () => {
   await operator.hoard(clock, 'idle');
   expect(gather().roles.find(({ role }) => role === 'idle')?.sorterSharePpm).toBeGreaterThan(0);
+});
+
+test('a guest is a task in all totals unless it is gated, and does not delay a drain', () => {
+  all.api.create(NAMESPACES, namespaceIn('web'));
+  const pod = ownedPod('web-a');
+  all.pod({ ...pod, spec: { ...pod.spec, nodeName: 'node-2' } });
+  all.pod(ownedPod('web-b', { gates: [ADMISSION_GATE] }));
+  all.make(MAINTENANCE_WINDOWS, 'now', {
+    agents: ['node-2'],
+    start: inHours(-1),
+    durationSeconds: 7_200,
+  });
+  const { tasks, agents, frameworks } = gather();
+  expect(tasks.filter(({ isGuest }) => isGuest)).toMatchObject([
+    { id: 'apps.web-a', name: 'web', container: 'app', state: 'TASK_RUNNING' },
+  ]);
+  expect(agents[1]).toMatchObject({ drain: 'DRAINED', allocated: { resources: { cpus: 1000 } } });
+  expect(frameworks[0]?.allocated.resources['cpus']).toBe(1500);
 });

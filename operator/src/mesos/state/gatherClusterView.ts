@@ -176,7 +176,7 @@ function viewedAgents(
           reservations,
         ),
       ),
-      drain: draining ? (here.length === 0 ? 'DRAINED' : 'DRAINING') : undefined,
+      drain: draining ? (here.every(({ isGuest }) => isGuest) ? 'DRAINED' : 'DRAINING') : undefined,
       hasObject: world.agents.get({ name: agent.id }) !== undefined,
     };
   });

@@ -1,3 +1,4 @@
+import { type Guest, UNOWNED } from '../../../../common/model/guest.ts';
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
@@ -39,7 +40,7 @@ export function sentStates(summaries: readonly FrameworkSummary[]): SentStates {
   );
 }
 
-/** The tasks of all Pods of Mezzo; ended tasks are listed until their Pod is removed. */
+/** The tasks of all Pods that a role pays for; ended tasks are listed until their Pod is removed. */
 export function viewedTasks(
   pods: readonly Pod[],
   sent: SentStates,
@@ -47,6 +48,7 @@ export function viewedTasks(
 ): readonly ViewedTask[] {
   return pods.flatMap((pod) => {
     if (chargedTaskOf(pod) === undefined) return [];
+    if (pod.guest !== undefined) return [guestTask(pod, pod.guest, usage)];
     const executor = executorViewOf(pod);
     if (executor !== undefined) return executorTasks(pod, executor, sent, usage);
     const members = podTasks(pod);
@@ -54,6 +56,14 @@ export function viewedTasks(
     return members.map((member, index) => groupTask(pod, member, { index, sent, usage }));
   });
 }
+
+/** A guest is named after its owner. Its first container provides its logs. */
+const guestTask = (pod: Pod, { owner }: Guest, usage: UsageBoard): ViewedTask => ({
+  ...singleTask(pod, new Map(), usage),
+  ...sharedOf(pod, taskViewOf(pod), pod.spec.containers[0]?.name ?? ''),
+  name: owner.kind === UNOWNED.kind ? pod.metadata.name : owner.name,
+  isGuest: true,
+});
 
 function singleTask(pod: Pod, sent: SentStates, usage: UsageBoard): ViewedTask {
   const task = taskViewOf(pod);

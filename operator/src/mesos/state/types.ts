@@ -172,6 +172,8 @@ export interface ViewedTask extends Holding {
   readonly containerId?: string | undefined;
   /** Measured usage; undefined if not measured yet. */
   readonly used: Resources | undefined;
+  /** True if another controller created its Pod. A drain does not stop it. */
+  readonly isGuest?: true;
 }
 
 /** A role in the cluster view. Amounts include all sub-roles. */

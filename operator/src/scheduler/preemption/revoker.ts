@@ -95,7 +95,7 @@ export class Revoker {
     const annotations = { [ANNOTATION.cpuLimited]: isoTime(clock.nowMs()) };
     const checked = this.#borrowing(node).filter(({ task: { pod, jobKey } }) => {
       const isNoted = pod.metadata.annotations?.[ANNOTATION.cpuLimited] !== undefined;
-      return jobKey !== undefined && hasHealthCheck(pod) && !isNoted;
+      return jobKey !== undefined && pod.guest === undefined && hasHealthCheck(pod) && !isNoted;
     });
     await tryEach(checked, async ({ task: { pod } }) => {
       const { uid, resourceVersion } = pod.metadata;

@@ -79,7 +79,8 @@ export class AgentRows {
       return;
     }
     const sums = countSums(figures.ledger.tasks, figures.offers, usage);
-    const row = { ...agentRow(figures.agent, roundedSums(sums)), lostAt: lostAt(agent) };
+    const guests = figures.ledger.tasks.filter(({ pod }) => pod.guest).length || undefined;
+    const row = { ...agentRow(figures.agent, roundedSums(sums)), lostAt: lostAt(agent), guests };
     tables.set('agents', agent, { row, access: { ref: AGENTS } });
   }
 

@@ -12,6 +12,7 @@ import type {
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorAgent, RoleSpec } from '../../allocator/types.ts';
 import type { Sums } from '../../capacity/sums.ts';
+import { shownJobOf } from '../../guests/shownJob.ts';
 import type { Offer } from '../../offers/types.ts';
 import { ZONE } from '../../placement/jobPlaces.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -21,7 +22,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 // changes.
 
 /** Maximum length of a task's or job's message in a row. The object has the full text. */
-const MAX_MESSAGE_LENGTH = 300;
+export const MAX_MESSAGE_LENGTH = 300;
 
 /** Precision of usage values in bits: the rounding step is at most 1/32 of the value. */
 const USE_BITS = 5;
@@ -46,8 +47,8 @@ export const taskRow = (task: TaskView): FeedRows['tasks'] => ({
   task: task.key,
   framework: task.framework,
   role: task.role,
-  job: task.jobKey,
-  instance: task.instance,
+  job: shownJobOf(task),
+  instance: task.pod.guest === undefined ? task.instance : undefined,
   generation: task.generation,
   template: task.templateHash || undefined,
   agent: task.agent,

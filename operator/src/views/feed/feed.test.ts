@@ -1,8 +1,10 @@
 import { beforeEach, expect, test } from '@jest/globals';
+import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
+import { keyOf } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { FEED_COLUMNS, type FeedTable } from '../../../../common/schema/http/feed.ts';
-import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
-import { CRON_JOBS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { NAMESPACES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { CRON_JOBS, POD_SETS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import {
@@ -12,6 +14,7 @@ import {
   RUNNING,
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
+import { namespaceIn, ownedPod } from '../../../../test/support/ownedPod.ts';
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
 import type { FeedRun } from './feedRun.ts';
 
@@ -139,4 +142,39 @@ test('the feed keeps running for two minutes without a reader, then stops', asyn
   second.stop();
   await clock.advance(121_000);
   expect(feed.follow(() => undefined).run.id).not.toBe(first.run.id);
+});
+
+test('the row of an owner follows its Pods, and is guarded as they are', async () => {
+  const [web, role] = ['Deployment/apps/web', 'eng'];
+  all.api.create(NAMESPACES, namespaceIn(role));
+  all.pod(ownedPod('web-a'));
+  all.pod(ownedPod('db-0', { owner: 'StatefulSet/db', gates: [] }));
+  const { run } = await follow();
+  expect(rowOf(run, 'jobs', web)).toMatchObject({
+    role,
+    allocated: { cpus: 1000 },
+    guests: { isAdmitted: false },
+  });
+  expect(rowOf(run, 'jobs', 'StatefulSet/apps/db')).toMatchObject({ counts: { unscheduled: 1 } });
+  expect(run.tables.row('jobs', web)?.access).toEqual({ ref: PODS, namespace: 'apps' });
+  expect(rowOf(run, 'tasks', 'apps/web-a')).toMatchObject({ job: web, instance: null });
+  expect(rowOf(run, 'agents', 'node-1')).toMatchObject({ tasks: 1, guests: 1 });
+
+  all.pod(ownedPod('web-b', { gates: [ADMISSION_GATE], requests: { cpu: '9' } }));
+  await clock.advance(LOOP_MS);
+  const { set = '', owner } = all.world.pods.get({ namespace: 'apps', name: 'web-b' })?.guest ?? {};
+  const made = all.make(POD_SETS, set, { owner, role, tier: 'preemptible', priority: 0 });
+  const status = { pending: { instances: 1, summary: 'no agent fits' } };
+  all.api.patch(POD_SETS, keyOf(made), 'merge', { status }, { subresource: 'status' });
+  await clock.advance(1_000);
+  expect(rowOf(run, 'jobs', web)).toMatchObject({
+    counts: { running: 1, pending: 1, desired: 2 },
+    why: 'no agent fits',
+    guests: { sets: [set] },
+  });
+
+  all.api.patch(NAMESPACES, { name: 'apps' }, 'merge', { metadata: { annotations: null } });
+  await clock.advance(LOOP_MS);
+  expect(rowOf(run, 'jobs', 'StatefulSet/apps/db')).toBeUndefined();
+  expect(rowOf(run, 'jobs', web)).toMatchObject({ tasks: 0, counts: { desired: 1 } });
 });

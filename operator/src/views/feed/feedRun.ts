@@ -2,6 +2,7 @@ import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/cl
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { notReadySinceMs } from '../../capacity/notReadySinceMs.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
+import { SizingBook } from '../../jobs/sizing/sizingBook.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
@@ -18,6 +19,7 @@ export interface FeedOptions {
   readonly world: World;
   readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures'>;
   readonly usage: Pick<UsageBoard, 'usedBy'>;
+  readonly sizing: Pick<SizingBook, 'guests'>;
   readonly clock: Clock;
   readonly log: Logger;
   /** How long a node may be unreachable before its tasks are replaced. */
@@ -55,6 +57,7 @@ export class FeedRun {
   readonly #history = new FeedHistory(CHANGES_KEPT);
   readonly #tasks: TaskRows;
   readonly #agents: AgentRows;
+  readonly #jobs: JobRows;
   /** The row sources, in refresh order: later rows show sums over earlier rows. */
   readonly #parts: readonly {
     readonly follow: () => () => void;
@@ -82,8 +85,8 @@ export class FeedRun {
     };
     this.#agents = new AgentRows({ allocation, clock, usage, tables, sums, frameworks, lostAt });
     const roles = new RoleRows({ world, tables, sums });
-    const jobs = new JobRows({ world, tables, sums });
-    this.#parts = [this.#tasks, this.#agents, roles, jobs, frameworks];
+    this.#jobs = new JobRows({ world, tables, sums, sizing: options.sizing.guests });
+    this.#parts = [this.#tasks, this.#agents, roles, this.#jobs, frameworks];
     // All parts subscribe before the first read, because a task's access rule depends on its
     // framework.
     this.#stops = this.#parts.map((part) => part.follow());
@@ -130,6 +133,7 @@ export class FeedRun {
   *#refresh(): Generator<void, void> {
     for (const tasks of this.#agents.takeTurn(USE_TURNS)) {
       for (const task of tasks) this.#tasks.measure(task);
+      for (const { pod } of tasks) this.#jobs.markOwnerOf(pod);
       yield;
     }
     for (const part of this.#parts)

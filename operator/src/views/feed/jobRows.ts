@@ -1,15 +1,23 @@
+import { podSetKeyOf } from '../../../../common/model/guest.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { ownerKeyOfPod } from '../../guests/shownJob.ts';
+import { GuestSizing } from '../../jobs/sizing/guestSizing.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { adhocJobRow, cronJobRow, serviceJobRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
+import { gatherOwnerRow } from './gatherOwnerRow.ts';
 import type { RunningSums } from './runningSums.ts';
 
 interface JobRowsOptions {
-  readonly world: Pick<World, 'serviceJobs' | 'adhocJobs' | 'cronJobs'>;
+  readonly world: Pick<World, 'serviceJobs' | 'adhocJobs' | 'cronJobs' | 'pods' | 'podSets'>;
+  readonly sizing: Pick<GuestSizing, 'statusOf'>;
   readonly tables: FeedTables;
   readonly sums: RunningSums;
 }
@@ -41,12 +49,14 @@ function kindOf<T extends KubeObject>(
   };
 }
 
-/** Updates the rows of jobs of all three kinds. */
+/** Updates the rows of jobs of all three kinds, and of the owners of guests. */
 export class JobRows {
   readonly #options: JobRowsOptions;
   readonly #kinds: ReadonlyMap<string, JobKind>;
   /** Keys (`kind/namespace/name`) of the jobs whose rows need a refresh. */
   readonly #marked = new Set<string>();
+  /** Pods that existed at startup, and whose owners have not been marked yet. */
+  #unread: Iterable<Pod> = [];
 
   constructor(options: JobRowsOptions) {
     const { serviceJobs, adhocJobs, cronJobs } = options.world;
@@ -69,13 +79,41 @@ export class JobRows {
         this.#marked.add(`${kind}/${namespace}/${name}`),
       ),
     );
+    stops.push(...this.#followGuests());
     return () => {
       for (const stop of stops) stop();
     };
   }
 
+  #followGuests(): readonly (() => void)[] {
+    const { pods, podSets } = this.#options.world;
+    this.#unread = pods.list().values();
+    return [
+      pods.subscribeToChanges((event) => {
+        if (event.kind === 'modified') this.markOwnerOf(event.previous);
+        this.markOwnerOf(event.object);
+      }),
+      podSets.subscribeToChanges(({ object: { metadata, spec } }) => {
+        const { namespace = '', name } = metadata;
+        this.#marked.add(ownerKeyOf(namespace, spec.owner));
+        // The members of a gang may have different owners.
+        for (const pod of pods.byIndex('podSet', podSetKeyOf(namespace, name)))
+          this.markOwnerOf(pod);
+      }),
+    ];
+  }
+
+  markOwnerOf(pod: Pod): void {
+    const key = ownerKeyOfPod(pod);
+    if (key !== undefined) this.#marked.add(key);
+  }
+
   /** Updates the rows of jobs that are marked or whose sums changed. */
   *refresh(): Generator<void, void> {
+    for (const pod of this.#unread) {
+      this.markOwnerOf(pod);
+      yield;
+    }
     for (const key of this.#options.sums.jobs.takeChanged()) this.#marked.add(key);
     for (const key of this.#marked) {
       this.#marked.delete(key);
@@ -88,8 +126,11 @@ export class JobRows {
     const { tables, sums } = this.#options;
     const { kind, namespace, name } = parseJobKey(key);
     const of = this.#kinds.get(kind);
-    const row = of?.row({ namespace, name }, sums.jobs.of(key));
-    if (of === undefined || row === undefined) tables.delete('jobs', key);
-    else tables.set('jobs', key, { row, access: { ref: of.ref, namespace } });
+    const row =
+      of === undefined
+        ? gatherOwnerRow(this.#options, key, sums.jobs.of(key))
+        : of.row({ namespace, name }, sums.jobs.of(key));
+    if (row === undefined) tables.delete('jobs', key);
+    else tables.set('jobs', key, { row, access: { ref: of?.ref ?? PODS, namespace } });
   }
 }

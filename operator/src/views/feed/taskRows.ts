@@ -5,6 +5,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { type Sums, taskSums } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
+import { shownJobOf } from '../../guests/shownJob.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
@@ -112,6 +113,7 @@ export class TaskRows {
 
   #add(task: TaskView, sign: 1 | -1): void {
     if (hasEnded(task.pod) || isLostWithNode(task.pod)) return;
-    this.#options.sums.add(task, taskSums(task, this.#used.get(task)), sign);
+    const owners = { role: task.role, framework: task.framework, jobKey: shownJobOf(task) };
+    this.#options.sums.add(owners, taskSums(task, this.#used.get(task)), sign);
   }
 }

@@ -1,0 +1,74 @@
+import { ADMISSION_GATE } from '../../../common/model/guest.ts';
+import { positionText } from '../../../common/model/queuePosition.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import type { KubeObject } from '../objects.ts';
+
+export interface PodEvent extends KubeObject {
+  readonly message?: string;
+  readonly reportingComponent?: string;
+  readonly eventTime?: string;
+  readonly series?: { readonly lastObservedTime?: string };
+}
+
+export interface PodFacts {
+  readonly pods: readonly Pod[];
+  /** The pending PodSets that account for the gated Pods. */
+  readonly sets: readonly PodSetObject[];
+  /** The events of one gated Pod, if the PodSets alone do not give its reason. */
+  readonly events: readonly PodEvent[];
+}
+
+export const podsWait = (count: number): string =>
+  count === 1 ? '1 Pod waits' : `${count} Pods wait`;
+
+const gatesOf = ({ spec }: Pod): readonly string[] =>
+  (spec.schedulingGates ?? []).map(({ name }) => name);
+
+/** Mezzo considers a Pod only when no other gate is left. */
+export const waitsForMezzo = (pod: Pod): boolean => gatesOf(pod).join() === ADMISSION_GATE;
+
+const NO_REASON =
+  'the operator has given no reason yet; if this does not change, check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo';
+
+/** Explains why the Pods that have no node wait, with one line for each reason. */
+export function explainPods({ pods, ...facts }: PodFacts): string {
+  const unbound = pods.filter(({ spec, status }) => !spec.nodeName && status?.phase !== 'Failed');
+  if (unbound.length === 0) {
+    const phases = Map.groupBy(pods, ({ status }) => status?.phase ?? 'Pending');
+    const counts = [...phases].map(([phase, { length }]) => `${length} ${phase}`);
+    return `no Pod waits for a node (${counts.join(', ')})`;
+  }
+  const others = Map.groupBy(
+    unbound.filter((pod) => !waitsForMezzo(pod)),
+    otherObstacleOf,
+  );
+  return [
+    ...gatedLines({ ...facts, pods: unbound.filter(waitsForMezzo) }),
+    ...[...others].map(([obstacle, { length }]) => `${podsWait(length)} for ${obstacle}`),
+  ].join('\n');
+}
+
+function otherObstacleOf(pod: Pod): string {
+  const gate = gatesOf(pod).find((name) => name !== ADMISSION_GATE);
+  if (gate !== undefined) return `the scheduling gate ${gate}`;
+  const { message } = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled') ?? {};
+  return `kube-scheduler, not for Mezzo${message ? `: ${message}` : ''}`;
+}
+
+const timeOf = ({ series, eventTime = '' }: PodEvent): string =>
+  series?.lastObservedTime ?? eventTime;
+
+function gatedLines({ pods, sets, events }: PodFacts): readonly string[] {
+  if (pods.length === 0) return [];
+  const [latest] = events
+    .filter(({ reportingComponent }) => reportingComponent?.startsWith('mezzo'))
+    .toSorted((left, right) => (timeOf(left) < timeOf(right) ? 1 : -1));
+  if (latest !== undefined || sets.length === 0)
+    return [`${podsWait(pods.length)}: ${latest?.message ?? NO_REASON}`];
+  return sets.flatMap(({ status }) => {
+    const { instances = 0, summary, position } = status?.pending ?? {};
+    const why = `${podsWait(sets.length === 1 ? pods.length : instances)}: ${summary}`;
+    return position === undefined ? why : [why, positionText(position)];
+  });
+}

@@ -1,0 +1,47 @@
+import { expect, test } from '@jest/globals';
+import { ADMISSION_GATE } from '../../../common/model/guest.ts';
+import { ownedPod } from '../../../test/support/ownedPod.ts';
+import { Cluster } from '../cluster.ts';
+import { whyPods } from './whyPods.ts';
+
+const gates = [ADMISSION_GATE];
+const event = (eventTime: string, message: string) => ({
+  eventTime,
+  message,
+  reportingComponent: 'mezzo.dev/operator',
+});
+const OBJECTS: Readonly<Record<string, readonly object[]>> = {
+  pods: [
+    ownedPod('web-a'),
+    ownedPod('web-b', { gates }),
+    ownedPod('web-c', { gates }),
+    ownedPod('web-d', { gates: [...gates, 'example.com/other'] }),
+    ownedPod('db-0', { owner: 'StatefulSet/db', gates: [] }),
+    ownedPod('build', { owner: '', gates }),
+  ],
+  'podsets.mezzo.dev': [
+    {
+      spec: { owner: { kind: 'Deployment', name: 'web' } },
+      status: { pending: { instances: 2, summary: 'no agent fits' } },
+    },
+  ],
+  events: [
+    event('2026-01-01T00:00:00Z', 'an earlier reason'),
+    event('2026-01-02T00:00:00Z', 'its gang is incomplete'),
+  ],
+};
+const cluster = { list: (kind: string) => Promise.resolve(OBJECTS[kind]) } as unknown as Cluster;
+
+test.each([
+  [
+    'deployments.apps/web',
+    '2 Pods wait: no agent fits\n1 Pod waits for the scheduling gate example.com/other',
+  ],
+  ['pod/web-b', '1 Pod waits: no agent fits'],
+  ['web-a', 'no Pod waits for a node (1 Running)'],
+  ['sts/db', '1 Pod waits for kube-scheduler, not for Mezzo'],
+  ['build', '1 Pod waits: its gang is incomplete'],
+  ['job/web', undefined],
+])('explains %s', async (name, text) => {
+  expect((await whyPods(cluster, name))?.text).toBe(text);
+});

@@ -1,0 +1,45 @@
+import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
+import { guestOwnerOf } from '../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { Cluster } from '../cluster.ts';
+import type { Answer } from '../command.ts';
+import type { KubeObject } from '../objects.ts';
+import { explainPods, type PodEvent, waitsForMezzo } from './explainPods.ts';
+import { isNamedBy } from './ownerName.ts';
+
+type Listed<T> = T & KubeObject;
+
+/**
+ * Explains why a Pod, or the Pods of an owner, wait. Returns undefined if the name matches no Pod.
+ * It reads only what the user may read, and does not call the operator.
+ */
+export async function whyPods(cluster: Cluster, name: string): Promise<Answer | undefined> {
+  const pods = (await cluster.list<Listed<Pod>>('pods')).filter(
+    (pod) =>
+      isNamedBy(name, { kind: 'Pod', name: pod.metadata.name }) ||
+      isNamedBy(name, guestOwnerOf(pod)),
+  );
+  if (pods.length === 0) return undefined;
+  const gated = pods.filter(waitsForMezzo);
+  const sets = gated.length === 0 ? [] : await pendingSetsOf(cluster, gated);
+  // Only the operator knows the PodSet of a gated Pod, and the PodSet of a gang names one owner.
+  const isUnclear = sets.length === 0 || (sets.length > 1 && pods.length === 1);
+  const selector = `--field-selector=involvedObject.uid=${gated[0]?.metadata.uid}`;
+  const events =
+    gated.length > 0 && isUnclear ? await cluster.list<PodEvent>('events', selector) : [];
+  const text = explainPods({ pods, sets, events });
+  return { text, data: { pods: pods.length, gated: gated.length, why: text, podSets: sets } };
+}
+
+async function pendingSetsOf(
+  cluster: Cluster,
+  pods: readonly Pod[],
+): Promise<readonly PodSetObject[]> {
+  const owners = new Set(pods.map((pod) => ownerKeyOf('', guestOwnerOf(pod))));
+  // A user who may not list PodSets still gets the reason from the events.
+  const sets = await cluster.list<Listed<PodSetObject>>('podsets.mezzo.dev').catch(() => []);
+  return sets.filter(
+    ({ spec, status }) => status?.pending && owners.has(ownerKeyOf('', spec.owner)),
+  );
+}

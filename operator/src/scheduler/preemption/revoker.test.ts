@@ -1,0 +1,41 @@
+import { expect, test } from '@jest/globals';
+import { ADMISSION_GATE, GUEST_SETTING } from '../../../../common/model/guest.ts';
+import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
+import { namespaceIn, ownedPod } from '../../../../test/support/ownedPod.ts';
+
+test('the actuator learns of a revocable guest only where Pods are admitted, and nothing is written', async () => {
+  const clock = new FakeClock();
+  const all = new OperatorWorld(clock);
+  const [, admitted] = [false, true].map((admits) => {
+    const namespace = admits ? 'admitted' : 'counted';
+    all.api.create(NAMESPACES, namespaceIn('*', { name: namespace, admits }));
+    const pod = ownedPod('crunch', { namespace, labels: { [GUEST_SETTING.tier]: 'revocable' } });
+    const probe = { exec: { command: ['true'] } };
+    const containers = [{ name: 'task', image: 'app:1', livenessProbe: probe }];
+    return all.pod({ ...pod, spec: { ...pod.spec, containers } });
+  });
+  const writes: unknown[] = [];
+  all.api.onCommit((commit) => writes.push(commit));
+  const { revoker } = new ControllersByHand(all, clock).set;
+  const { borrowers } = revoker.answer({ node: 'node-1', isLimiting: true });
+  await clock.advance(100);
+  expect(borrowers).toEqual([{ uid: admitted?.metadata.uid, terminating: false }]);
+  expect(writes).toEqual([]);
+});
+
+test('a revocable guest with a limit is refused, because the actuator would take it for an owner', () => {
+  const all = new OperatorWorld(new FakeClock());
+  const pod = ownedPod('crunch', {
+    gates: [ADMISSION_GATE],
+    labels: { [GUEST_SETTING.tier]: 'revocable' },
+  });
+  const resources = { requests: { memory: '0' }, limits: { memory: '1Gi' } };
+  all.pod({
+    ...pod,
+    spec: { ...pod.spec, containers: [{ name: 'app', image: 'app:1', resources }] },
+  });
+  expect(all.world.pods.list()[0]?.guest?.fault?.reason).toBe('RevocableHasRequests');
+});

@@ -1,0 +1,106 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { hasEnded, ledgerOf } from '../../capacity/ledger.ts';
+import { countSums } from '../../capacity/sums.ts';
+import { isAdmittedGuest } from '../../guests/shownJob.ts';
+import { GuestSizing } from '../../jobs/sizing/guestSizing.ts';
+import type { World } from '../../runtime/world.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { type GatedGuest, gatedGuests, whyGated } from '../gatedGuests.ts';
+import { MAX_MESSAGE_LENGTH } from './decideRows.ts';
+
+type JobRow = FeedRows['jobs'];
+
+interface Sources {
+  readonly world: Pick<World, 'pods' | 'podSets'>;
+  readonly sizing: Pick<GuestSizing, 'statusOf'>;
+}
+
+/** Maximum number of PodSets, and of roles, that a row lists. */
+const MAX_LISTED = 16;
+
+/**
+ * Builds the row of the guests of one owner; undefined if it has none. Role, tier and priority are
+ * taken from its newest Pod.
+ */
+export function gatherOwnerRow(
+  { world, sizing }: Sources,
+  key: string,
+  sums: FeedSums,
+): JobRow | undefined {
+  const pods = world.pods.byIndex('guestOwner', key);
+  const newest = pods.length === 0 ? undefined : pods.reduce(newerOf).guest;
+  if (newest === undefined) return undefined;
+  const gated = gatedGuests(world, pods);
+  const sets = setsOf(world, parseJobKey(key).namespace, [...gated, ...pods]);
+  const sinceMs = gated.reduce((first, pod) => Math.min(first, pod.sinceMs ?? first), Infinity);
+  return {
+    ...sums,
+    job: key,
+    role: newest.role,
+    tier: newest.tier,
+    priority: newest.priority,
+    paused: false,
+    counts: countsOf(pods),
+    waitingSince: Number.isFinite(sinceMs) ? sinceMs : undefined,
+    why: whyGated(gated)?.slice(0, MAX_MESSAGE_LENGTH),
+    version: sets.map(({ metadata }) => metadata.resourceVersion).join(),
+    guests: {
+      isAdmitted: pods.some(isAdmittedGuest),
+      sets: sets.map(({ metadata }) => metadata.name),
+      fault: faultOf(pods, gated),
+      roles: rolesOf(pods),
+      sizing: sizing.statusOf(liveTasksOf(pods)),
+    },
+  };
+}
+
+const newerOf = (left: Pod, right: Pod): Pod =>
+  (left.metadata.creationTimestamp ?? '') > (right.metadata.creationTimestamp ?? '') ? left : right;
+
+const liveTasksOf = (pods: readonly Pod[]): readonly TaskView[] => ledgerOf(pods, []).tasks;
+
+const setsOf = (
+  { podSets }: Sources['world'],
+  namespace: string,
+  pods: readonly Pick<Pod, 'guest'>[],
+) =>
+  [...new Set(pods.map(({ guest }) => guest?.set ?? ''))]
+    .flatMap((name) => podSets.get({ namespace, name }) ?? [])
+    .slice(0, MAX_LISTED);
+
+/** A `pending` Pod waits for Mezzo, and an `unscheduled` Pod for kube-scheduler. */
+function stateOf(pod: Pod) {
+  if (hasEnded(pod)) return 'ended';
+  if (pod.metadata.deletionTimestamp !== undefined) return 'killing';
+  if (pod.guest?.isGated) return 'pending';
+  if (!hasNode(pod)) return 'unscheduled';
+  return taskViewOf(pod).state.state === 'RUNNING' ? 'running' : 'starting';
+}
+
+function countsOf(pods: readonly Pod[]): JobRow['counts'] {
+  const counts = { pending: 0, unscheduled: 0, starting: 0, running: 0, killing: 0, ended: 0 };
+  for (const pod of pods) counts[stateOf(pod)] += 1;
+  return { ...counts, desired: pods.length - counts.killing - counts.ended };
+}
+
+function faultOf(pods: readonly Pod[], gated: readonly GatedGuest[]) {
+  const refused = gated.filter(({ fault }) => fault !== undefined);
+  const faulty = pods.find((pod) => pod.guest?.fault !== undefined && !hasEnded(pod));
+  const message = (refused[0]?.why ?? faulty?.guest?.fault?.message)?.slice(0, MAX_MESSAGE_LENGTH);
+  return message === undefined ? undefined : { message, gated: refused.length };
+}
+
+function rolesOf(pods: readonly Pod[]) {
+  const byRole = Map.groupBy(pods, ({ guest }) => guest?.role ?? '');
+  if (byRole.size < 2) return undefined;
+  return [...byRole.keys()]
+    .toSorted()
+    .slice(0, MAX_LISTED)
+    .map((role) => {
+      const own = byRole.get(role) ?? [];
+      return { role, counts: countsOf(own), allocated: countSums(liveTasksOf(own), []).allocated };
+    });
+}
