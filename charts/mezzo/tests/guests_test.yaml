@@ -14,19 +14,19 @@ tests:
         - {apiVersion: v1, kind: Secret, metadata: {name: mezzo-webhook, namespace: mezzo-system}, data: {tls.crt: Y3J0, tls.key: a2V5}}
     asserts:
       - {documentIndex: 1, equal: {path: data, value: {tls.crt: Y3J0, tls.key: a2V5}}}
-      - {documentIndex: 2, equal: {path: 'webhooks[1].clientConfig.caBundle', value: Y3J0}}
+      - {documentIndex: 2, equal: {path: 'webhooks[0].clientConfig.caBundle', value: Y3J0}}
   - it: leaves the certificate to cert-manager
     template: templates/guests/gate-webhook.yaml
     set: {guests.webhook.certManager: true}
     documentSelector: {path: kind, value: MutatingWebhookConfiguration}
     asserts:
       - equal: {path: 'metadata.annotations["cert-manager.io/inject-ca-from"]', value: mezzo-system/mezzo-webhook}
-      - notExists: {path: 'webhooks[1].clientConfig.caBundle'}
+      - notExists: {path: 'webhooks[0].clientConfig.caBundle'}
   - it: trusts the CA of the user's own certificate
     template: templates/guests/gate-webhook.yaml
     set: {guests.webhook: {secretName: own, caBundle: crt}}
     asserts:
-      - {documentIndex: 1, equal: {path: 'webhooks[1].clientConfig.caBundle', value: Y3J0}}
+      - {documentIndex: 1, equal: {path: 'webhooks[0].clientConfig.caBundle', value: Y3J0}}
   - it: refuses the user's own certificate without its CA
     template: templates/guests/gate-webhook.yaml
     set: {guests.webhook.secretName: own}

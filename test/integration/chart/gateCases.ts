@@ -42,6 +42,7 @@ export const GATED: readonly [string, PodParts, readonly object[]][] = [
 
 export const EXEMPT: readonly [string, PodParts][] = [
   ['a Pod with a nodeName', { spec: { nodeName: 'node-1' } }],
+  ['an exported Pod with its node', { metadata: RECORD, spec: { nodeName: 'node-1' } }],
   ['a Pod of a DaemonSet', { metadata: ownedBy('DaemonSet') }],
   [
     'a mirror Pod',

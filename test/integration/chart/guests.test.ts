@@ -180,11 +180,6 @@ describe('the admission policies', () => {
 
   test('the platform team may remove the gate', () =>
     check('gated', ALLOWED, (pod) => patch(pod, UNGATE, dryRunAs('platform'))));
-
-  test('a new Pod may have a record only behind the gate', async () => {
-    await expect(tryCreate(PODS_BY_STATE.running)).rejects.toThrow('already admitted; remove');
-    await tryCreate({ ...PODS_BY_STATE.gated, metadata: RECORD });
-  });
 });
 
 describe('without an operator', () => {
@@ -227,15 +222,6 @@ function gateSuite(): void {
   test.each(EXEMPT)('does not gate %s', async (_name, parts) => {
     expect((await tryCreate(parts)).spec.schedulingGates).toBeUndefined();
   });
-
-  test.each(['team', 'plain'])(
-    'removes the record from an exported Pod in namespace %s',
-    async (namespace) => {
-      const metadata = { ...RECORD, annotations: { 'mezzo.dev/admitted-as': '{}', other: 'kept' } };
-      const copy = await tryCreate({ ...PODS_BY_STATE.running, namespace, metadata });
-      expect({ ...copy.metadata.labels, ...copy.metadata.annotations }).toEqual({ other: 'kept' });
-    },
-  );
 
   test('is removed by the uninstall hook, which then lets 50 gated Pods through and stops none', async () => {
     const gated = await Promise.all(Array.from({ length: 50 }, () => create({})));

@@ -57,59 +57,33 @@ defaults are repeated here.
 {{- end -}}
 
 {{/*
-The changes to new Pods, by name. The policy and the webhook both take their selectors and conditions from here, so the API server
-decides the exemptions and an exempt Pod never depends on the webhook. `patch` is for the policy; the webhook serves it at /NAME.
+Which Pods get the gate. The policy and the webhook both take this, so the API server decides the exemptions and an exempt Pod never
+depends on the webhook.
 */}}
-{{- define "mezzo.guests.mutations" -}}
-gate:
-  failurePolicy: {{ if include "mezzo.guests.releaseAfter" . }}Ignore{{ else }}Fail{{ end }}
-  selectors:
-    namespaceSelector:
-      matchExpressions:
-        - {key: mezzo.dev/admit, operator: In, values: ["true"]}
-        - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
-        {{- with .Values.operator.watchNamespaces }}
-        - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
-        {{- end }}
-    objectSelector:
-      matchExpressions:
-        - {key: mezzo.dev/framework, operator: DoesNotExist}
-  conditions:
-    - name: not-in-kube-namespace
-      expression: "!request.namespace.startsWith('kube-')"
-    # The API server refuses a gate on a Pod that has a node. Mirror Pods always have one.
-    - name: no-node
-      expression: object.spec.?nodeName.orValue('') == ''
-    - name: not-of-daemon-set
-      expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
-    - name: not-critical
-      expression: "!object.spec.?priorityClassName.orValue('').startsWith('system-')"
-    - name: not-gated
-      expression: "!{{ include "mezzo.guests.isGated" "object" }}"
-  patch: >-
-    has(object.spec.schedulingGates) ?
-    [JSONPatch{op: 'add', path: '/spec/schedulingGates/-', value: {'name': 'mezzo.dev/admission'}}] :
-    [JSONPatch{op: 'add', path: '/spec/schedulingGates', value: [{'name': 'mezzo.dev/admission'}]}]
-# A Pod from an exported manifest or a backup loses the record of the original's release.
-copies:
-  failurePolicy: Ignore
-  selectors:
-    namespaceSelector:
-      matchExpressions:
-        - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
-    objectSelector:
-      matchExpressions:
-        - {key: mezzo.dev/framework, operator: DoesNotExist}
-        - {key: mezzo.dev/admitted, operator: Exists}
-  conditions:
-    - name: not-in-kube-namespace
-      expression: "!request.namespace.startsWith('kube-')"
-  patch: >-
-    (['labels/mezzo.dev~1admitted'] + {{ include "mezzo.guests.record" . }}
-    .filter(k, k in object.metadata.?annotations.orValue({})).map(k, 'annotations/' + jsonpatch.escapeKey(k)))
-    .map(p, JSONPatch{op: 'remove', path: '/metadata/' + p})
-{{- end -}}
-
-{{- define "mezzo.guests.newPods" -}}
-[{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
+{{- define "mezzo.guests.match" -}}
+rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
+failurePolicy: {{ if include "mezzo.guests.releaseAfter" . }}Ignore{{ else }}Fail{{ end }}
+selectors:
+  namespaceSelector:
+    matchExpressions:
+      - {key: mezzo.dev/admit, operator: In, values: ["true"]}
+      - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
+      {{- with .Values.operator.watchNamespaces }}
+      - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
+      {{- end }}
+  objectSelector:
+    matchExpressions:
+      - {key: mezzo.dev/framework, operator: DoesNotExist}
+conditions:
+  - name: not-in-kube-namespace
+    expression: "!request.namespace.startsWith('kube-')"
+  # The API server refuses a gate on a Pod that has a node. Mirror Pods always have one.
+  - name: no-node
+    expression: object.spec.?nodeName.orValue('') == ''
+  - name: not-of-daemon-set
+    expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
+  - name: not-critical
+    expression: "!object.spec.?priorityClassName.orValue('').startsWith('system-')"
+  - name: not-gated
+    expression: "!{{ include "mezzo.guests.isGated" "object" }}"
 {{- end -}}

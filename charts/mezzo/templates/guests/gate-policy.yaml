@@ -1,9 +1,8 @@
 {{- if eq (include "mezzo.guests.gate" .) "policy" }}
 {{- $apiVersion := include "mezzo.mutatingPolicyVersion" . | default "admissionregistration.k8s.io/v1" }}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "gate") }}
-{{- range $suffix, $mutation := include "mezzo.guests.mutations" . | fromYaml }}
-{{- $name := printf "%s-%s" (include "mezzo.clusterName" $) $suffix }}
----
+{{- $match := include "mezzo.guests.match" . | fromYaml }}
+{{- $name := printf "%s-gate" (include "mezzo.clusterName" .) }}
 apiVersion: {{ $apiVersion }}
 kind: MutatingAdmissionPolicy
 metadata:
@@ -11,17 +10,20 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 spec:
-  failurePolicy: {{ $mutation.failurePolicy }}
+  failurePolicy: {{ $match.failurePolicy }}
   reinvocationPolicy: IfNeeded
   matchConstraints:
-    resourceRules: {{ include "mezzo.guests.newPods" $ }}
-    {{- toYaml $mutation.selectors | nindent 4 }}
+    resourceRules: {{ toJson $match.rules }}
+    {{- toYaml $match.selectors | nindent 4 }}
   matchConditions:
-    {{- toYaml $mutation.conditions | nindent 4 }}
+    {{- toYaml $match.conditions | nindent 4 }}
   mutations:
     - patchType: JSONPatch
       jsonPatch:
-        expression: {{ $mutation.patch | quote }}
+        expression: >-
+          has(object.spec.schedulingGates) ?
+          [JSONPatch{op: 'add', path: '/spec/schedulingGates/-', value: {'name': 'mezzo.dev/admission'}}] :
+          [JSONPatch{op: 'add', path: '/spec/schedulingGates', value: [{'name': 'mezzo.dev/admission'}]}]
 ---
 apiVersion: {{ $apiVersion }}
 kind: MutatingAdmissionPolicyBinding
@@ -31,5 +33,4 @@ metadata:
     {{- $labels | nindent 4 }}
 spec:
   policyName: {{ $name }}
-{{- end }}
 {{- end }}

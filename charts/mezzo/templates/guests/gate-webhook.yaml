@@ -4,7 +4,7 @@
 {{- $cluster := include "mezzo.clusterName" . }}
 {{- $host := printf "%s.%s.svc" $name .Release.Namespace }}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "gate") }}
-{{- $mutations := include "mezzo.guests.mutations" . | fromYaml }}
+{{- $match := include "mezzo.guests.match" . | fromYaml }}
 {{- $caBundle := "" }}
 {{- if and $values.caBundle (or $values.certManager (not $values.secretName)) }}
 {{- fail "guests.webhook.caBundle is only for your own certificate: set guests.webhook.secretName, and leave guests.webhook.certManager off" }}
@@ -82,23 +82,21 @@ metadata:
     cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
   {{- end }}
 webhooks:
-  {{- range $path, $mutation := $mutations }}
-  - name: {{ $path }}.mezzo.dev
+  - name: gate.mezzo.dev
     admissionReviewVersions: [v1]
     sideEffects: None
     timeoutSeconds: 10
-    failurePolicy: {{ $mutation.failurePolicy }}
+    failurePolicy: {{ $match.failurePolicy }}
     reinvocationPolicy: IfNeeded
     clientConfig:
-      service: {namespace: {{ $.Release.Namespace | quote }}, name: {{ $name }}, path: /{{ $path }}}
+      service: {namespace: {{ .Release.Namespace | quote }}, name: {{ $name }}, path: /gate}
       {{- with $caBundle }}
       caBundle: {{ . }}
       {{- end }}
-    rules: {{ include "mezzo.guests.newPods" $ }}
-    {{- toYaml $mutation.selectors | nindent 4 }}
+    rules: {{ toJson $match.rules }}
+    {{- toYaml $match.selectors | nindent 4 }}
     matchConditions:
-      {{- toYaml $mutation.conditions | nindent 6 }}
-  {{- end }}
+      {{- toYaml $match.conditions | nindent 6 }}
 {{- if .Values.admissionPolicy.enabled }}
 ---
 # The API server ignores a failed webhook silently. A Pod that still meets the webhook's conditions after it has missed its gate.
@@ -111,10 +109,10 @@ metadata:
 spec:
   failurePolicy: Ignore
   matchConstraints:
-    resourceRules: {{ include "mezzo.guests.newPods" . }}
-    {{- toYaml $mutations.gate.selectors | nindent 4 }}
+    resourceRules: {{ toJson $match.rules }}
+    {{- toYaml $match.selectors | nindent 4 }}
   matchConditions:
-    {{- toYaml $mutations.gate.conditions | nindent 4 }}
+    {{- toYaml $match.conditions | nindent 4 }}
   validations:
     - expression: "false"
       message: >-

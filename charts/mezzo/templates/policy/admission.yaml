@@ -17,7 +17,7 @@ spec:
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
-        operations: [CREATE, UPDATE]
+        operations: [UPDATE]
         resources: [pods]
     namespaceSelector:
       matchExpressions:
@@ -30,23 +30,21 @@ spec:
       expression: >-
         request.userInfo.username != 'system:serviceaccount:{{ .Release.Namespace }}:{{ include "mezzo.operator.serviceAccount" . }}' &&
         !request.namespace.startsWith('kube-') && ({{ include "mezzo.guests.hasRecord" "object" }} ||
-        (request.operation == 'UPDATE' && ({{ include "mezzo.guests.hasRecord" "oldObject" }} || {{ include "mezzo.guests.isGated" "oldObject" }})))
+        {{ include "mezzo.guests.hasRecord" "oldObject" }} || {{ include "mezzo.guests.isGated" "oldObject" }})
   variables:
     - name: isGated
       expression: {{ include "mezzo.guests.isGated" "object" }}
     - name: mayAdmit
       expression: authorizer.group('mezzo.dev').resource('podsets').namespace(request.namespace).check('admit').allowed()
-  # The operator ignores the record of a gated Pod, and replaces it at the release.
+  # The operator ignores the record of a gated Pod, and replaces it at the release. New Pods need no check: a record counts only
+  # if it names the uid of its Pod, which the API server chooses.
   validations:
-    - expression: request.operation == 'UPDATE' || variables.isGated || variables.mayAdmit
-      reason: Forbidden
-      message: {{ $who }} may create a Pod that is already admitted; remove {{ $record }}
     - expression: >-
-        request.operation == 'CREATE' || variables.isGated || !{{ include "mezzo.guests.isGated" "oldObject" }} || variables.mayAdmit
+        variables.isGated || !{{ include "mezzo.guests.isGated" "oldObject" }} || variables.mayAdmit
       reason: Forbidden
       message: {{ $who }} may remove the gate mezzo.dev/admission; kubectl describe pod shows why the Pod waits
     - expression: >-
-        request.operation == 'CREATE' || variables.isGated ||
+        variables.isGated ||
         (object.metadata.?labels[?'mezzo.dev/admitted'] == oldObject.metadata.?labels[?'mezzo.dev/admitted'] &&
         {{ include "mezzo.guests.record" . }}.all(k, object.metadata.?annotations[?k] == oldObject.metadata.?annotations[?k])) ||
         variables.mayAdmit
@@ -54,7 +52,6 @@ spec:
       message: {{ $who }} may change {{ $record }}; for another role, tier or priority, replace the Pod
     # With that label the Pod would leave this policy.
     - expression: >-
-        request.operation == 'CREATE' ||
         object.metadata.?labels[?'mezzo.dev/framework'] == oldObject.metadata.?labels[?'mezzo.dev/framework'] || variables.mayAdmit
       reason: Forbidden
       message: {{ $who }} may change the label mezzo.dev/framework of a gated or admitted Pod
