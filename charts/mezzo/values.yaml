@@ -35,7 +35,7 @@ image:
 imagePullSecrets: []
 
 crds:
-  # Install and upgrade the nine CRDs of mezzo.dev with the release.
+  # Install and upgrade the ten CRDs of mezzo.dev with the release.
   enabled: true
   # On uninstall keep the CRDs, and with them every Mezzo object (and, see uninstall.tasks, the tasks).
   keep: true

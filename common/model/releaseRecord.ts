@@ -1,9 +1,5 @@
+import { ADMITTED_AS, ADMITTED_LABEL } from './guest.ts';
 import { ANNOTATION } from './labels.ts';
-
-export const ADMISSION_GATE = 'mezzo.dev/admission';
-export const NAMESPACE_ADMIT = 'mezzo.dev/admit';
-export const ADMITTED_LABEL = 'mezzo.dev/admitted';
-const ADMITTED_AS = 'mezzo.dev/admitted-as';
 
 /**
  * The metadata that Mezzo writes when it releases a guest. The chart's policies list the same keys

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { loadAll } from 'js-yaml';
-import { ADMISSION_GATE, NAMESPACE_ADMIT } from '../../common/model/releaseRecord.ts';
+import { ADMISSION_GATE, NAMESPACE_ADMIT } from '../../common/model/guest.ts';
 import { adminAccess, apiCall } from '../apiProbe.ts';
 import type { AssetOptions } from '../assets/types.ts';
 import type { ControlPlane } from '../controlPlane.ts';

@@ -14,6 +14,7 @@ const kinds = [
   'frameworks',
   'agents',
   'maintenancewindows',
+  'podsets',
 ];
 const deadline = Date.now() + 90_000;
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));

@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { z } from 'zod';
 import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
-import { ADMISSION_GATE } from '../../../common/model/releaseRecord.ts';
+import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { pathOf, refuseMethod, sendError, sendThrownError } from './errors.ts';
 

@@ -1,4 +1,5 @@
-import { ADMISSION_GATE, RELEASE_RECORD } from '../../../common/model/releaseRecord.ts';
+import { ADMISSION_GATE } from '../../../common/model/guest.ts';
+import { RELEASE_RECORD } from '../../../common/model/releaseRecord.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 
 export interface PodParts {

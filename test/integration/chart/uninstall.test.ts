@@ -122,6 +122,12 @@ async function installSomething(): Promise<void> {
   await cluster.apply(
     toYaml([
       job('web'),
+      {
+        apiVersion: 'mezzo.dev/v1alpha1',
+        kind: 'PodSet',
+        metadata: { name: 'guests', namespace: 'default' },
+        spec: { owner: { kind: 'Job', name: 'a' }, role: 'eng', tier: 'preemptible', priority: 0 },
+      },
       task('task-ended'),
       task('task-alive'),
       { apiVersion: 'v1', kind: 'Node', metadata: { name: 'node-a' } },
@@ -199,6 +205,7 @@ describe('uninstall', () => {
       nodesCleaned: 1,
       gatesRemoved: 0,
     });
+    expect(await names('podsets.mezzo.dev', 'default')).toEqual([]);
     expect(await names('pods', NAMESPACE)).toEqual([]);
     expect(await field('pod', 'task-alive', '["{.metadata.deletionTimestamp}"]')).toEqual(['']);
     expect(await field('pod', 'task-alive', '{.metadata.finalizers}')).toEqual([

@@ -1,5 +1,6 @@
+import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
-import { ADMISSION_GATE, RELEASE_RECORD } from '../../../../common/model/releaseRecord.ts';
+import { RELEASE_RECORD } from '../../../../common/model/releaseRecord.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { EVENTS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -32,6 +33,7 @@ export async function* unboundPods(api: KubeApi, namespaces?: Namespaces) {
     yield* pagesOf<Pod>(api, PODS, { ...scope, limit: PAGE_SIZE, fieldSelector: 'spec.nodeName=' });
 }
 
+/** The same as `hasAdmissionGate`, whose module would load the schemas into the watchdog. */
 export const isGated = ({ spec }: Pod): boolean =>
   spec.schedulingGates?.some(({ name }) => name === ADMISSION_GATE) === true;
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ADMISSION_GATE } from '../../../../common/model/releaseRecord.ts';
+import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
 import { microTime } from '../../../../common/model/timestamps.ts';
 import { LEASES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';

@@ -1,5 +1,5 @@
 import { ok, type Result } from '../../../../common/model/result.ts';
-import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import { BATCH_JOBS } from '../../../../common/schema/kubeKinds.ts';
 import {
   type Command,
   type Environment,
@@ -111,14 +111,6 @@ interface UninstallJob extends UninstallOptions {
   readonly job?: { readonly name: string; readonly seconds: number } | undefined;
 }
 
-const JOBS: ResourceRef = {
-  group: 'batch',
-  version: 'v1',
-  plural: 'jobs',
-  kind: 'Job',
-  namespaced: true,
-};
-
 /**
  * Extends the deadline of the Job that runs this command. The initial deadline is short, so that
  * the Job fails quickly if its image cannot be pulled.
@@ -126,5 +118,5 @@ const JOBS: ResourceRef = {
 async function prolongJob({ api }: CommandTools, { job, namespace }: UninstallJob): Promise<void> {
   if (job === undefined) return;
   const body = { spec: { activeDeadlineSeconds: job.seconds } };
-  await ignoreMissing(api.patch(JOBS, { namespace, name: job.name }, 'merge', body));
+  await ignoreMissing(api.patch(BATCH_JOBS, { namespace, name: job.name }, 'merge', body));
 }

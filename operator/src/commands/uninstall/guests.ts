@@ -1,5 +1,5 @@
+import { ADMISSION_GATE, ADMITTED_LABEL } from '../../../../common/model/guest.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { ADMISSION_GATE, ADMITTED_LABEL } from '../../../../common/model/releaseRecord.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';

@@ -16,6 +16,7 @@ import {
   FRAMEWORKS,
   GROUP,
   MAINTENANCE_WINDOWS,
+  POD_SETS,
   QUOTAS,
   RESERVATIONS,
   ROLES,
@@ -100,6 +101,7 @@ export async function uninstall(
   const finalizersRemoved = await removeFinalizers(tools);
   const nodesCleaned = await cleanNodes(tools);
   await ignoreMissing(tools.api.delete(LEASES, lease));
+  await deleteAll(tools, [POD_SETS], undefined);
   const gatesRemoved = await releaseGuests(tools);
   return { jobsDeleted, tasksLeftAfterStop: left, finalizersRemoved, nodesCleaned, gatesRemoved };
 }
