@@ -69,6 +69,10 @@ export interface PendingTask {
   /** Name of its Pod: deterministic, so that it is created only once. */
   readonly podName: string;
   readonly sinceMs: number;
+  /** Set if the Pod exists and waits behind a gate: its uid. */
+  readonly gatedUid?: string;
+  /** True for a member of a gang that another program has yet to create. It is never placed. */
+  readonly isExpected?: boolean;
 }
 
 export const jobKeyOf = (kind: JobKind, namespace: string, name: string): string =>

@@ -43,6 +43,18 @@ export const OPERATOR_METRICS = {
     'Time from when a job instance could start until it was running.',
     ['tier'],
   ),
+  mezzo_pod_release_seconds: histogram(
+    'Time from the choice of an agent for a gated Pod until its gate was removed.',
+    [],
+  ),
+  mezzo_gated_pods_deleted_total: counter(
+    'Pods that were deleted while they waited for Mezzo. Kinds beyond the first 32 count as Other.',
+    ['owner_kind'],
+  ),
+  mezzo_kube_scheduler_preemptions_total: counter(
+    'Pods that kube-scheduler preempted for a Pod that Mezzo had released.',
+    [],
+  ),
   mezzo_preemptions_total: counter('Preemptions by phase reached.', ['phase']),
   mezzo_node_refusals_total: counter('Pods a kubelet refused to admit, by reason.', ['reason']),
   mezzo_illegal_transitions_total: counter('Illegal task transitions; each is a bug.', [

@@ -22,6 +22,11 @@ export interface Metrics {
   taskAssigned(tier: string, tookMs: number): void;
   /** An instance of a job started running, `tookMs` after it became eligible to start. */
   taskRunning(tier: string, tookMs: number): void;
+  /** The gate of a guest was removed, `tookMs` after the guest was placed. */
+  podReleased(tookMs: number): void;
+  gatedPodDeleted(ownerKind: string): void;
+  /** kube-scheduler preempted a Pod for a guest that Mezzo had released. */
+  kubeSchedulerPreemption(): void;
   preemption(phase: 'Intended' | 'Completed' | 'Abandoned'): void;
   reconcile(controller: string, outcome: 'ok' | 'error', durationMs: number): void;
   kubeRequest(verb: string, resource: string, code: string, durationMs: number): void;

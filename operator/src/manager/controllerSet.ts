@@ -9,6 +9,9 @@ import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { withGuest } from '../guests/guestBook.ts';
+import { PodSetController } from '../guests/podSetController.ts';
+import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWorkloads.ts';
+import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
@@ -30,7 +33,7 @@ import { createReservationController } from '../reservations/reservationControll
 import { reservedNow } from '../reservations/reservedByAgent.ts';
 import { createVolumeController } from '../reservations/volumes/volumeController.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
-import { Channel, type Controller } from '../runtime/controller.ts';
+import { Channel, type Controller, watch } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import type { World } from '../runtime/world.ts';
@@ -44,6 +47,7 @@ import {
 } from '../scheduler/preemption/preemptionController.ts';
 import { Revoker } from '../scheduler/preemption/revoker.ts';
 import { wireScheduler } from '../scheduler/wireScheduler.ts';
+import type { Workloads } from '../scheduler/workload.ts';
 import type { WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
@@ -109,7 +113,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     options;
   const { priorityClasses } = config;
   const jobChanges = new Channel();
-  const workloads = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
+  const jobs = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
+  const workloads = new PodSetWorkloads(jobs, options);
   const { loop, launcher, suspects, scheduler, preemption } = createAllocation(options, workloads);
   const { scheduling, state: allocation } = loop;
   const sizing = new SizingBook({
@@ -148,13 +153,14 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
         allocation,
         scheduler,
         preemption,
-        workloads,
+        workloads: jobs,
         sizing,
         lateCreates,
         jobChanges,
         retentionMs: config.retentionMs,
         updateWebhooks: config.updateWebhooks,
       }),
+      ...guestControllers(options, parts, workloads),
       ...platformControllers(options, parts, shares),
       preemption,
     ],
@@ -195,7 +201,7 @@ function shownShares(
 }
 
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
-function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads) {
+function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
   const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
   const launcher = createLauncher({
     kube,
@@ -205,6 +211,7 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
     signal,
     retentionMs: config.retentionMs,
     observe: options.observePod,
+    onReleased: (tookMs) => metrics.podReleased(tookMs),
     cached: (pod) => world.pods.get(pod.metadata),
   });
   const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
@@ -257,7 +264,11 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
     claims,
     rooms,
     transientHolds,
-    watches: [...watchOpenPreemptions(world), takers.watch()],
+    watches: [
+      ...watchOpenPreemptions(world),
+      takers.watch(),
+      watch(world.podSets, ({ object }) => (isPreempting(object) ? [keyOfPodSet(object)] : [])),
+    ],
     delayMs: config.preemptionDelayMs,
     fairnessExclude: config.fairnessExclude,
   });
@@ -275,6 +286,27 @@ const frameworkParts = (
   isLaunchingOn: (agent) => [...launcher.assumed(agent)].length > 0,
   trigger: () => loop.trigger(),
 });
+
+const guestControllers = (
+  options: ControllerSetOptions,
+  {
+    allocation,
+    launcher,
+    scheduler,
+    preemption,
+  }: Pick<ControllerSet, 'allocation' | 'launcher' | 'scheduler' | 'preemption'>,
+  workloads: PodSetWorkloads,
+): readonly Controller[] => [
+  new PodSetController({
+    ...options,
+    workloads,
+    scheduler,
+    preemption,
+    snapshot: () => allocation.snapshot(),
+    coming: () => launcher.assumed(),
+  }),
+  createSchedulerVictimRecorder({ ...options, workloads }),
+];
 
 function platformControllers(
   { world, kube, clock, log, recorder, usage, config }: ControllerSetOptions,

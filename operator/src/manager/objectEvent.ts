@@ -1,8 +1,9 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { GROUP, VERSION } from '../../../common/schema/mezzoKinds.ts';
 import type { EventInput } from '../runtime/eventSeries.ts';
 
-/** An event about one of Mezzo's own objects. */
+/** An event about one of Mezzo's own objects, or about a guest. */
 export function objectEvent(
   object: KubeObject,
   type: 'Normal' | 'Warning',
@@ -12,7 +13,7 @@ export function objectEvent(
   const { name, namespace, uid } = object.metadata;
   return {
     regarding: {
-      ref: { group: GROUP, version: VERSION, kind: object.kind ?? '' },
+      ref: 'guest' in object ? PODS : { group: GROUP, version: VERSION, kind: object.kind ?? '' },
       name,
       ...(namespace === undefined ? {} : { namespace }),
       ...(uid === undefined ? {} : { uid }),

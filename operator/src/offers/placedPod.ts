@@ -11,7 +11,7 @@ import type { LaunchRequest } from './types.ts';
  * Returns the Pod to create for a launch. The Pod has `nodeName` set; if kube-scheduler binds it
  * later, an annotation names the chosen agent instead. The Pod gets its tier's priority class
  * unless it specifies its own. Annotations record the resources that come from reservations and
- * volumes.
+ * volumes. The spec of a guest stays as it is.
  */
 export function placedPod(
   launch: LaunchRequest,
@@ -20,7 +20,7 @@ export function placedPod(
   priorityClasses: PriorityClasses = {},
 ): Pod {
   const { volumes = [], pod } = launch;
-  const isBoundLater = isGated(pod);
+  const isBoundLater = isGated(pod) || pod.guest !== undefined;
   const annotations = {
     ...pod.metadata.annotations,
     ...(isEmpty(reserved)
@@ -29,8 +29,9 @@ export function placedPod(
     ...(volumes.length === 0 ? {} : { [ANNOTATION.volumes]: JSON.stringify(volumes) }),
     ...(isBoundLater ? { [ANNOTATION.agent]: agent } : {}),
   };
-  const spec = isBoundLater ? specToBind(launch, agent) : { ...pod.spec, nodeName: agent };
   const metadata = { ...pod.metadata, annotations };
+  if (pod.guest !== undefined) return { ...pod, metadata };
+  const spec = isBoundLater ? specToBind(launch, agent) : { ...pod.spec, nodeName: agent };
   return withPriorityClass({ ...pod, metadata, spec }, priorityClasses);
 }
 

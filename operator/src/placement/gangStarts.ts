@@ -9,8 +9,9 @@ export interface GangInput {
 }
 
 /**
- * Leaves out the members of gangs that must not start yet. The first members start only in held
- * room, and only when that covers the minimum: offers never suffice, because competing roles each
+ * Leaves out the members of gangs that must not start yet, or that do not exist yet.
+ * The first members start only in held room,
+ * and only when that covers the minimum: offers never suffice, because competing roles each
  * see a part of the free room. Further members start like any task.
  */
 export function withoutWaitingGangs({
@@ -19,7 +20,7 @@ export function withoutWaitingGangs({
   hasStayingTask,
 }: GangInput): readonly PendingTask[] {
   const members = pending.filter(({ group }) => group.gang !== undefined);
-  if (members.length === 0) return pending;
+  if (members.length === 0) return pending.filter((task) => !task.isExpected);
   const usable = Map.groupBy(
     holds.filter(({ isPremature }) => !isPremature),
     ({ jobKey }) => jobKey,
@@ -35,7 +36,7 @@ export function withoutWaitingGangs({
       if (!(held.has(task.instance) ? isCovered : hasBegun && isPinned(task.group)))
         waiting.add(task);
   }
-  return pending.filter((task) => !waiting.has(task));
+  return pending.filter((task) => !waiting.has(task) && !task.isExpected);
 }
 
 /** A job constrains its instances to the domain of its first tasks only after it has seen them. */

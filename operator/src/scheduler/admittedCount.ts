@@ -9,12 +9,13 @@ import { withPriorityClass } from '../offers/placedPod.ts';
 import { dryRunPod } from '../tasks/dryRunPod.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { podRefusal } from '../tasks/podRefusal.ts';
+import { releaseRefusal } from '../tasks/releaseGuest.ts';
 import { decideQuotaRoom, type ResourceQuota } from './decideQuotaRoom.ts';
 import { isOpen } from './preemption/records.ts';
 import type { Demand, Workload, Workloads } from './workload.ts';
 
 export interface AdmissionOptions {
-  readonly kube: Pick<KubeApi, 'create' | 'list'>;
+  readonly kube: Pick<KubeApi, 'create' | 'list' | 'patch'>;
   readonly clock: Clock;
   readonly workloads: Workloads;
   readonly priorityClasses?: PriorityClasses | undefined;
@@ -91,6 +92,13 @@ export class AdmissionCheck {
 
   async #limit(workload: Workload, demand: Demand, wanted: number): Promise<Limit | undefined> {
     const written = this.#podOf(workload, demand);
+    // A guest exists, so the ResourceQuotas have counted it. Only its release can be refused.
+    if (written.guest !== undefined) {
+      const failure = demand.task.isExpected
+        ? undefined
+        : await releaseRefusal(this.#options.kube, written);
+      return failure && { pods: 0, failure };
+    }
     const answer = await dryRunPod(this.#options.kube, written);
     if (answer.kind === 'failed') return { pods: 0, failure: answer.failure };
     const promised = this.#promisedToOthers(workload);
@@ -116,7 +124,7 @@ export class AdmissionCheck {
       const open = other.records.preemptions.filter(isOpen);
       const instances = new Set(open.map(({ instance }) => instance));
       return other.pending
-        .filter(({ task }) => instances.has(task.instance))
+        .filter(({ task }) => instances.has(task.instance) && task.gatedUid === undefined)
         .map((demand) => this.#podOf(other, demand));
     });
   }
@@ -132,5 +140,5 @@ export class AdmissionCheck {
   }
 }
 
-const keyOf = ({ key, object }: Workload, templateHash: string): string =>
-  `${key}/${object.metadata.uid ?? ''}/${templateHash}`;
+const keyOf = ({ key, uid }: Workload, templateHash: string): string =>
+  `${key}/${uid}/${templateHash}`;

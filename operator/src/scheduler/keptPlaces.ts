@@ -10,12 +10,14 @@ import type { AllocationState } from '../offers/allocationState.ts';
 import { POD_LIMIT } from '../placement/fitChecks.ts';
 import type { World } from '../runtime/world.ts';
 import { type Successor, successorOf } from '../tasks/successor.ts';
-import { isCreatedByMezzo, type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { chargedTaskOf, type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import type { Claim } from './claims.ts';
 import type { Workload, Workloads } from './workload.ts';
 
 /** Maximum time for which a place waits for the successor after the old task has ended. */
 const MAX_VACANT_MS = 10_000;
+/** The same for the Pod of a StatefulSet, whose successor another controller creates. */
+const MAX_GUEST_VACANT_MS = 60_000;
 /**
  * Maximum time for which a task that is slow to stop has a claim. After that, the additional room
  * of a larger successor is free again until the task has ended.
@@ -79,6 +81,7 @@ export class KeptPlaces {
     pods.subscribe((event) => {
       const isNews =
         event.kind === 'added' ||
+        (event.kind === 'modified' && event.previous.guest?.isGated === true) ||
         (event.kind === 'modified' && isReplaced(event.object) && !isReplaced(event.previous));
       if (isNews) this.#see(event.object);
     });
@@ -94,13 +97,13 @@ export class KeptPlaces {
         const { instance } = place.old;
         const live = this.#liveTask(place);
         if (live === undefined) place.endedMs ??= this.#options.clock.monotonicMs();
-        if (workload === undefined || this.#isOver(place, workload, pending.has(instance))) {
+        if (this.#isOver(place, workload, pending.has(instance))) {
           this.release({ jobKey, instance });
           continue;
         }
         // The template may have changed again since the task was stopped.
         const { resources, revocable } = pending.get(instance) ?? place.successor;
-        const { role, tier } = workload;
+        const { role, tier } = workload ?? place.old;
         const { agent } = place.successor;
         const hold = { agent, role, tier, jobKey, instance, resources, revocable };
         claims.push(...this.#claimOf(hold, place, live));
@@ -112,6 +115,8 @@ export class KeptPlaces {
   /** If the successor does not fit yet, the room of the old task is kept while it preempts. */
   #claimOf(hold: CapacityHold, place: Place, live: TaskView | undefined): readonly Claim[] {
     const victims = live === undefined ? [] : [live];
+    // No update has checked the quota for a guest that has grown, so it waits like a new Pod.
+    if (place.old.pod.guest !== undefined && !fits(hold.resources, place.old.resources)) return [];
     if (this.#hasRoom(hold))
       return live === undefined || this.#mayHoldBeside(live, place) ? [{ hold, victims }] : [];
     const { agent, resources } = place.old;
@@ -128,7 +133,7 @@ export class KeptPlaces {
 
   /** Opens a place for a Pod that an update stops, and closes the place that a new Pod fills. */
   #see(pod: Pod): void {
-    const task = isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
+    const task = chargedTaskOf(pod);
     if (task?.jobKey === undefined) return;
     const { jobKey } = task;
     const key = holdKey({ jobKey, instance: task.instance });
@@ -145,10 +150,15 @@ export class KeptPlaces {
     return task.terminal ? undefined : task;
   }
 
-  #isOver({ old, endedMs }: Place, workload: Workload, isPending: boolean): boolean {
-    if (workload.object.metadata.uid !== old.jobUid) return true;
+  #isOver({ old, endedMs }: Place, workload: Workload | undefined, isPending: boolean): boolean {
+    const vacantMs = endedMs === undefined ? 0 : this.#options.clock.monotonicMs() - endedMs;
+    if (old.pod.guest !== undefined) {
+      // A successor with another role or tier cannot use the place.
+      const next = this.#options.world.pods.get(old.pod.metadata) ?? old.pod;
+      return vacantMs >= MAX_GUEST_VACANT_MS || next.guest?.set !== old.pod.guest.set;
+    }
+    if (workload === undefined || workload.uid !== old.jobUid) return true;
     if (endedMs === undefined) return false;
-    const vacantMs = this.#options.clock.monotonicMs() - endedMs;
     return vacantMs >= MAX_VACANT_MS || !(isPending || workload.needs(old.instance));
   }
 

@@ -25,7 +25,7 @@ export class NodeNames {
   /** Adds a scheduling gate to the Pod if its namespace refuses Pods that set nodeName. */
   fit(pod: Pod): Pod {
     const isFree = this.#refused.get(pod.metadata.namespace ?? '') === undefined;
-    if (isFree || isGated(pod)) return pod;
+    if (isFree || isGated(pod) || pod.guest !== undefined) return pod;
     return { ...pod, spec: { ...pod.spec, schedulingGates: [{ name: AGENT_GATE }] } };
   }
 }

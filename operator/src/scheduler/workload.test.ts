@@ -38,6 +38,7 @@ let leader: ReturnType<typeof startLeader>;
 /** A kind of workload that Mezzo does not have: one Pod, which needs a whole agent. */
 class Notebook implements Workload {
   readonly key: string;
+  readonly uid: string;
   readonly object: Workload['object'];
   readonly role = rolePath('research');
   readonly tier: Tier;
@@ -50,7 +51,8 @@ class Notebook implements Workload {
 
   constructor(name: string, tier: Tier) {
     this.key = `Notebook/apps/${name}`;
-    this.object = { metadata: { name, namespace: 'apps', uid: `uid-${name}` } };
+    this.uid = `uid-${name}`;
+    this.object = { metadata: { name, namespace: 'apps', uid: this.uid } };
     this.tier = tier;
     this.#group = {
       jobKey: this.key,

@@ -16,7 +16,10 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 export interface Workload<Task extends Demand = Demand> {
   /** `kind/namespace/name`. */
   readonly key: string;
-  /** The object that receives events. Its uid distinguishes workloads that reuse a key. */
+  /** Distinguishes workloads that reuse a key. */
+  readonly uid: string;
+  readonly createdAtMs?: number | undefined;
+  /** The object that receives events. */
   readonly object: KubeObject;
   readonly role: RolePath;
   /** Set for an external framework, which gets its room as an offer. */

@@ -76,6 +76,7 @@ function setPending(key: string, pending: readonly Demand[]): void {
   const { name, namespace } = parseJobKey(key);
   workloads.set(key, {
     key,
+    uid: key,
     object: { metadata: { name, namespace } },
     role: pending[0]?.task.group.role ?? WEB,
     tier: 'preemptible',

@@ -415,12 +415,14 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /**
-   * True if the task's Pod is in the cache. The launch is then complete, and the workload's
-   * controller decides the next step.
+   * True if the task's Pod is in the cache, or a guest has left its gate. The launch is then
+   * complete, and the workload's controller decides the next step.
    */
   #exists(task: PendingTask): boolean {
     const namespace = namespaceOf(task.group.jobKey);
-    if (this.#options.world.pods.get({ name: task.podName, namespace }) === undefined) return false;
+    const pod = this.#options.world.pods.get({ name: task.podName, namespace });
+    const isGated = pod?.guest?.isGated === true && pod.metadata.uid === task.gatedUid;
+    if (task.gatedUid === undefined ? pod === undefined : isGated) return false;
     this.#started(taskKey(task), task.group);
     return true;
   }

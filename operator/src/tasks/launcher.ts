@@ -17,11 +17,12 @@ import { dryRunPod } from './dryRunPod.ts';
 import { isNodeRefused } from './isNodeRefused.ts';
 import { jobOfPod } from './jobOfPod.ts';
 import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
+import { releaseGuest } from './releaseGuest.ts';
 import { annotatedResources } from './taskView.ts';
 
 export interface Launch {
   readonly task: TaskId;
-  /** The complete Pod, including `spec.nodeName`. */
+  /** The complete Pod, including `spec.nodeName`. A guest exists already, and is released. */
   readonly pod: Pod;
   /**
    * Resources that defaults and webhooks will add to the Pod's requests. The ledger counts them
@@ -81,6 +82,8 @@ export interface LauncherOptions {
    * How long to remember an unanswered create request. Must exceed the longest possible request.
    */
   readonly retentionMs: number;
+  /** Called when a guest was released, with the time since its launch. */
+  readonly onReleased?: (tookMs: number) => void;
 }
 
 const RETRY: BackOff = { firstMs: 200, longestMs: 5_000 };
@@ -144,7 +147,8 @@ async function withNodeRefusalFlag(
 ): Promise<LaunchResult> {
   const mayBeNode =
     result.kind === 'failed' && ['Forbidden', 'Invalid'].includes(result.failure.reason);
-  if (!mayBeNode || jobOfPod(pod) === undefined || !(await isNodeRefused(kube, pod))) return result;
+  const isOfJob = pod.guest === undefined && jobOfPod(pod) !== undefined;
+  if (!mayBeNode || !isOfJob || !(await isNodeRefused(kube, pod))) return result;
   return { kind: 'failed', failure: { ...result.failure, isForNode: true } };
 }
 
@@ -204,9 +208,24 @@ async function started(
   launch: Launch,
   places: Semaphore,
 ): Promise<LaunchResult> {
+  if (launch.pod.guest !== undefined) return await released(options, launch.pod, places);
   if (launch.instead === undefined) return await attempt(options, launch, places);
   const failure = await launch.instead(launch.pod);
   return failure === undefined ? { kind: 'created', pod: launch.pod } : { kind: 'failed', failure };
+}
+
+async function released(
+  options: LauncherOptions,
+  pod: Pod,
+  places: Semaphore,
+): Promise<LaunchResult> {
+  const startedMs = options.clock.monotonicMs();
+  const leave = await places.acquire();
+  const outcome = await releaseGuest(options, pod).finally(leave);
+  if (outcome === 'stopped') return { kind: 'stopped' };
+  if (outcome !== 'released') return { kind: 'failed', failure: outcome };
+  options.onReleased?.(options.clock.monotonicMs() - startedMs);
+  return { kind: 'created', pod };
 }
 
 interface AttemptOptions extends LauncherOptions {

@@ -23,7 +23,7 @@ const QUOTA = /(?<verdict>exceeded|failed) quota: (?<name>[^\s,:]+)[,:] (?<why>.
 
 /** Matches the request, the HTTP status and the Pod's name, which precede the server's reason. */
 const REQUEST =
-  /^POST \S+: \d{3} (?:(?:Forbidden|Invalid|BadRequest|NotFound|InternalError) )?(?:[Pp]ods? "[^"]*" is \w+: )?/;
+  /^(?:POST|PATCH) \S+: \d{3} (?:(?:Forbidden|Invalid|BadRequest|NotFound|InternalError) )?(?:[Pp]ods? "[^"]*" is \w+: )?/;
 
 /** Remedies for other refusals. The first match applies. */
 const REMEDIES: readonly (readonly [RegExp, string])[] = [

@@ -39,6 +39,7 @@ export async function killTask(
   order: KillTaskOrder,
 ): Promise<KillOutcome> {
   try {
+    if (task.pod.guest !== undefined) return await evictGuest(kube, task, order);
     return IS_EVICTION[order.intent]
       ? await evictTask(kube, task, order)
       : await deleteTask(kube, task, order);
@@ -148,13 +149,36 @@ async function evictTask(
   }
 }
 
+/** Evicts a guest. Nothing is written to its Pod, and it is never deleted. */
+async function evictGuest(
+  kube: EvictionApi,
+  task: TaskView,
+  order: KillTaskOrder,
+): Promise<KillOutcome> {
+  const message = await evictionRefusal(kube, task);
+  if (message !== undefined) return { kind: 'blocked', message };
+  await order.onAllowed?.();
+  try {
+    const { resourceVersion: _version, ...options } = deletionOf(task.pod, order);
+    await kube.evict(keyOf(task.pod), options);
+    return { kind: 'stopped' };
+  } catch (error) {
+    if (!isEvictionRefused(error)) throw error;
+    return { kind: 'blocked', message: missingRight(error.message) };
+  }
+}
+
+const NOT_EVICTABLE =
+  'Mezzo evicts no Pod that is only counted, has no node yet, or is production without a controller';
+
 /** Tries a preemption in a dry run. Returns the answer of the API server if it is a refusal. */
 export async function evictionRefusal(
   kube: EvictionApi,
   { pod }: TaskView,
 ): Promise<string | undefined> {
+  if (pod.guest?.isEvictable === false) return NOT_EVICTABLE;
   try {
-    await evictPod(kube, pod, { overridesSla: true, dryRun: true });
+    await evictPod(kube, pod, { overridesSla: pod.guest === undefined, dryRun: true });
     return undefined;
   } catch (error) {
     if (isEvictionRefused(error)) return missingRight(error.message);

@@ -66,6 +66,28 @@ function makersIn(registry: Registry) {
   };
 }
 
+/** Users choose the kind of a Pod's owner, so the number of its values needs a limit. */
+const MAX_OWNER_KINDS = 32;
+const RELEASE_BUCKETS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30];
+
+function guestMetrics(
+  registry: Registry,
+): Pick<Metrics, 'podReleased' | 'gatedPodDeleted' | 'kubeSchedulerPreemption'> {
+  const { counter, histogram } = makersIn(registry);
+  const released = histogram('mezzo_pod_release_seconds', RELEASE_BUCKETS);
+  const deleted = counter('mezzo_gated_pods_deleted_total');
+  const preempted = counter('mezzo_kube_scheduler_preemptions_total');
+  const kinds = new Set<string>();
+  return {
+    podReleased: (tookMs) => released.observe(tookMs / 1000),
+    gatedPodDeleted(kind) {
+      if (kinds.size < MAX_OWNER_KINDS) kinds.add(kind);
+      deleted.inc({ owner_kind: kinds.has(kind) ? kind : 'Other' });
+    },
+    kubeSchedulerPreemption: () => preempted.inc(),
+  };
+}
+
 /**
  * Creates the metrics with their own registry, so that several operators can run in one process.
  */
@@ -104,6 +126,7 @@ export function createMetrics(figures = processFigures): PromMetrics {
 
   return {
     contentType: registry.contentType,
+    ...guestMetrics(registry),
     allocationCycle(durationMs, count) {
       cycle.observe(durationMs / 1000);
       planned.inc(count);

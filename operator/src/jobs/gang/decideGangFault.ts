@@ -27,19 +27,33 @@ export function decideGangFault(
       reason: 'GangAboveInstances',
       message: `spec.gang.minCount (${spec.gang.minCount}) is above spec.instances (${instances}); lower minCount or raise instances`,
     };
-  return (
-    exceedsLimit(group, group.gang.minCount, policy) ??
-    exceedsCluster(group.gang, policy.gangRoom(group))
-  );
+  return gangExcess(group, policy, {
+    field: 'spec.gang.minCount',
+    count: 'minCount',
+    members: 'instances',
+  });
 }
 
-function exceedsLimit(group: TaskGroup, count: number, policy: GangPolicy): JobFault | undefined {
+/** The words for the size and the members of a gang in a message. */
+type Words = Readonly<Record<'field' | 'count' | 'members', string>>;
+
+/** Returns the limit, or the size of the cluster, that a gang exceeds. */
+export const gangExcess = (
+  group: TaskGroup,
+  policy: GangPolicy,
+  words: Words,
+): JobFault | undefined =>
+  group.gang &&
+  (exceedsLimit(group, policy, words) ?? exceedsCluster(group.gang, policy.gangRoom(group), words));
+
+function exceedsLimit(group: TaskGroup, policy: GangPolicy, words: Words): JobFault | undefined {
+  const count = group.gang?.minCount ?? 1;
   const resources = times(group.resources, count);
   const fault = (name: string, limit: number, owner: string): JobFault => {
     const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '0';
     return {
       reason: 'QuotaExceeded',
-      message: `spec.gang.minCount: ${count} instances need ${name} ${text(amountOf(resources, name))} together, the limit of ${owner} is ${text(limit)}; lower minCount or the requests, or raise the Quota`,
+      message: `${words.field}: ${count} ${words.members} need ${name} ${text(amountOf(resources, name))} together, the limit of ${owner} is ${text(limit)}; lower ${words.count} or the requests, or raise the Quota`,
     };
   };
   for (const { path, limits } of policy.specs.filter((spec) => isWithin(group.role, spec.path)))
@@ -60,6 +74,7 @@ function exceedsLimit(group: TaskGroup, count: number, policy: GangPolicy): JobF
 function exceedsCluster(
   { minCount, topologyKey }: NonNullable<TaskGroup['gang']>,
   room: number | undefined,
+  words: Words,
 ): JobFault | undefined {
   if (room === undefined)
     return {
@@ -70,6 +85,6 @@ function exceedsCluster(
   const where = topologyKey === undefined ? '' : ` within one value of \`${topologyKey}\``;
   return {
     reason: 'GangTooLarge',
-    message: `spec.gang.minCount: ${minCount} instances must run together, but the agents that match the job could hold at most ${room}${where} even when empty; lower minCount or the requests, or add nodes`,
+    message: `${words.field}: ${minCount} ${words.members} must run together, but the agents that match the job could hold at most ${room}${where} even when empty; lower ${words.count} or the requests, or add nodes`,
   };
 }

@@ -18,6 +18,7 @@ import type { World } from '../../runtime/world.ts';
 import { isOpen } from '../../scheduler/preemption/records.ts';
 import type { Demand, Workload, Workloads } from '../../scheduler/workload.ts';
 import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { gangOf } from '../gang/gangOf.ts';
 import { deadlineOf } from './decideRunTime.ts';
@@ -113,6 +114,8 @@ export class JobWorkloads implements Workloads {
     const pending = this.#pending.get(key) ?? [];
     return {
       key,
+      uid: metadata.uid ?? '',
+      createdAtMs: timeOf(metadata.creationTimestamp),
       object: job,
       role: rolePath(spec.role),
       tier: spec.tier ?? 'preemptible',

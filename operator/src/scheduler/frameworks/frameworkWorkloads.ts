@@ -14,6 +14,7 @@ import { filterOnce } from '../../runtime/filterOnce.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import { isOpen } from '../preemption/records.ts';
 import type { Preemption, Workload, Workloads } from '../workload.ts';
 import { decideBackOff } from './decideBackOff.ts';
@@ -113,6 +114,8 @@ export class FrameworkWorkloads implements Workloads {
     const task = open && standInOf(object, role, parseResources(open.resources));
     return {
       key,
+      uid: object.metadata.uid ?? '',
+      createdAtMs: timeOf(object.metadata.creationTimestamp),
       object,
       role,
       framework: idOf(object),

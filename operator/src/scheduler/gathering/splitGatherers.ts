@@ -38,10 +38,10 @@ export function splitGatherers(
 }
 
 /** Whether the workload is older than `ms`, began to wait only after it, and not as a victim. */
-function hasRunWholeSince({ object, pending, records }: Workload, ms: number): boolean {
+function hasRunWholeSince({ createdAtMs, pending, records }: Workload, ms: number): boolean {
   const sinceMs = pending[0]?.task.sinceMs ?? 0;
   return (
-    (timeOf(object.metadata.creationTimestamp) ?? ms) < ms &&
+    (createdAtMs ?? ms) < ms &&
     sinceMs > ms &&
     records.preempted.every(({ at }) => parseTime(at) < sinceMs - MAX_WAIT_MS)
   );

@@ -201,16 +201,18 @@ function newRecord(
   nowMs: number,
 ): Preemption {
   const { agent, victims, rule = victims.length > 0 ? 'TierAboveVictims' : 'NoVictims' } = plan;
+  // An id may be no longer than the longest name of a Pod.
+  const podName = task.podName.slice(0, 245);
   // Attempt numbers come from the ids, because older attempts may have left the list.
   const attempts = workload.records.preemptions
-    .filter((former) => podNameOf(former) === task.podName)
+    .filter((former) => podNameOf(former) === podName)
     .map(attemptOf);
   const awaited = plan.awaitsQuota
     ? forecast.leaving()
     : [...victims, ...forecast.leavingFrom(agent.id)];
   const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to make room on';
   return {
-    id: `${task.podName}.${Math.max(0, ...attempts) + 1}`,
+    id: `${podName}.${Math.max(0, ...attempts) + 1}`,
     phase: 'Intended',
     preemptor: task.group.jobKey,
     instance: task.instance,

@@ -1,3 +1,4 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { Preemption } from '../workload.ts';
@@ -51,9 +52,15 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   };
 }
 
-/** Names the task for which room is made. A framework has no instances. */
+/** The tasks of these kinds have no numbers that users know. */
+const SUBJECTS: Readonly<Record<string, string>> = {
+  Framework: 'a task of the framework',
+  PodSet: 'a Pod',
+};
+
+/** Names the task for which room is made. */
 export const subjectOf = (preemptor: string, instance: number): string =>
-  preemptor.startsWith('Framework/') ? 'a task of the framework' : `instance ${instance}`;
+  SUBJECTS[parseJobKey(preemptor).kind] ?? `instance ${instance}`;
 
 /** Ends a preemption. `outcome` completes a sentence about its instance. */
 export function finished(

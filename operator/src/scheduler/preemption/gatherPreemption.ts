@@ -238,7 +238,7 @@ function groupOfHold(
   workloads: Workloads,
   { jobKey, role, resources }: Pick<CapacityHold, 'jobKey' | 'role' | 'resources'>,
 ): TaskGroup {
-  const { object, tier = 'preemptible', priority = 0, pending } = workloads.get(jobKey) ?? {};
-  const like = pending?.[0]?.task.group ?? { jobUid: object?.metadata.uid ?? '', constraints: [] };
+  const { uid = '', tier = 'preemptible', priority = 0, pending } = workloads.get(jobKey) ?? {};
+  const like = pending?.[0]?.task.group ?? { jobUid: uid, constraints: [] };
   return { ...like, jobKey, role, tier, priority, resources, revocable: NO_RESOURCES };
 }

@@ -113,7 +113,7 @@ async function drive(
   const workload = workloads.get(key);
   const open = workload?.records.preemptions.filter(isOpen) ?? [];
   if (workload === undefined || open.length === 0) return { kind: 'awaitChange' };
-  const tasks = world.pods.byIndex('jobUid', workload.object.metadata.uid ?? '').map(taskViewOf);
+  const tasks = world.pods.byIndex('jobUid', workload.uid).map(taskViewOf);
   const agents = new Map(
     tasks.filter((task) => !task.terminal).map((task) => [task.instance, task.agent]),
   );

@@ -7,7 +7,7 @@ import { withPreempted } from './records.ts';
 export interface Loss {
   readonly task: TaskView;
   readonly record: Omit<Preempted, 'pod'>;
-  /** The event on the workload that loses the task. */
+  /** The event on the workload that loses the task, or on the Pod of a guest. */
   readonly event: { readonly reason: string; readonly why: string };
 }
 
@@ -27,8 +27,10 @@ export async function recordLoss(
     .saveRecords({ preempted: withPreempted(preempted, { ...record, pod: task.key }) })
     .catch((error: unknown) => {
       // A workload whose status cannot be written must not be immune to preemption.
-      if (!isKubeError(error, 'invalid')) throw error;
+      if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;
     });
-  const note = `instance ${task.instance} on ${task.agent} was ${event.why}`;
-  recorder.event(workload.object, 'Warning', event.reason, note);
+  const [object, subject] = task.pod.guest
+    ? [task.pod, `Pod ${task.pod.metadata.name}`]
+    : [workload.object, `instance ${task.instance}`];
+  recorder.event(object, 'Warning', event.reason, `${subject} on ${task.agent} was ${event.why}`);
 }

@@ -32,19 +32,21 @@ function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => St
   const byJob = new Map<string, Standing | undefined>();
   const ofJob = (jobKey: string, jobUid: string): Standing | undefined => {
     const workload = workloads.get(jobKey);
-    if (workload?.object.metadata.uid !== jobUid) return undefined;
+    if (workload?.uid !== jobUid) return undefined;
     const { role, tier, priority, gang, minAvailable = 0 } = workload;
     const serving = () => world.pods.byIndex('jobUid', jobUid).map(taskViewOf).filter(isServing);
     const spare = minAvailable > 0 ? serving().length - minAvailable : Number.POSITIVE_INFINITY;
     return { role, tier, priority, spare, ...(gang && { gang }) };
   };
-  return ({ jobKey, jobUid, role, tier, priority }) => {
+  return ({ pod, jobKey, jobUid, role, tier, priority }) => {
     let job = jobUid === undefined ? undefined : byJob.get(jobUid);
     if (job === undefined && jobKey !== undefined && jobUid !== undefined && !byJob.has(jobUid)) {
       job = ofJob(jobKey, jobUid);
       byJob.set(jobUid, job);
     }
     if (job === undefined) return { role, tier, priority, spare: Number.POSITIVE_INFINITY };
+    // The members of a gang of guests may differ in rank.
+    if (pod.guest !== undefined) return { ...job, role, tier, priority };
     const isSame = job.role === role && (job.tier === 'revocable') === (tier === 'revocable');
     const isLent = tier === 'revocable' || job.tier === 'revocable';
     return isSame ? job : { ...job, role, tier: isLent ? tier : job.tier };

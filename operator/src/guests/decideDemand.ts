@@ -1,0 +1,107 @@
+import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
+import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
+import type { Demand } from '../scheduler/workload.ts';
+import { foreignGateOf } from '../tasks/agentOfPod.ts';
+import type { GuestGangPlan } from './decideGuestGang.ts';
+import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
+import type { GuestPod } from './rules/members.ts';
+import { needsOf } from './rules/needs.ts';
+
+/** A gated Pod that may be placed. For an expected member, `pod` is the head of the gang. */
+export interface GuestDemand extends Demand {
+  readonly pod: GuestPod;
+}
+
+export interface DemandFacts extends Pick<Tickets, 'tickets' | 'unused'> {
+  readonly promised: TicketFacts['promised'];
+  readonly gang: GuestGangPlan | undefined;
+  /** By shape. */
+  readonly claims: ReadonlyMap<string, ClaimsVerdict | undefined>;
+  readonly nowMs: number;
+}
+
+export interface PodSetDemand {
+  readonly pending: readonly GuestDemand[];
+  /** The gated Pods that cannot start, whatever room there is. */
+  readonly blocked: ReadonlyMap<GuestPod, JobFault>;
+}
+
+/** The reason of a Pod that waits without a fault. */
+export const PENDING = 'Pending';
+
+/** Decides which gated Pods of a PodSet ask for offers. */
+export function decideDemand(facts: DemandFacts): PodSetDemand {
+  const { tickets, gang, claims } = facts;
+  const blocked = new Map<GuestPod, JobFault>();
+  const shapes = new Map<string, { readonly group: TaskGroup; starts: number }>();
+  const pending: GuestDemand[] = [];
+  for (const ticket of tickets.values()) {
+    const { shape, group } = needsOf(ticket.pod);
+    const verdict = claims.get(shape);
+    const like = shapes.get(shape) ?? {
+      group: { ...withClaims(group, verdict), ...(gang?.gang && { gang: gang.gang }) },
+      // A gang cannot start one by one, so kube-scheduler sorts out the claims of its members.
+      starts: (gang?.gang ? undefined : startsOf(verdict).starts) ?? Number.POSITIVE_INFINITY,
+    };
+    shapes.set(shape, like);
+    const fault = whyBlocked(ticket.pod, verdict) ?? (like.starts > 0 ? undefined : AWAITS_CLAIMS);
+    if (fault !== undefined) blocked.set(ticket.pod, fault);
+    else {
+      like.starts -= 1;
+      pending.push(demandOf(ticket, like.group, shape));
+    }
+  }
+  if (gang === undefined) return { pending, blocked };
+  const [first] = blocked.keys();
+  const isShort = pending.length + gang.expected < (gang.gang?.minCount ?? 0);
+  if (first === undefined || !gang.isForming || !isShort)
+    return { pending: [...pending, ...expectedMembers(facts, gang, pending[0])], blocked };
+  const message = `its gang waits for member ${first.metadata.name}: ${blocked.get(first)?.message}`;
+  for (const { pod } of pending) blocked.set(pod, { reason: PENDING, message });
+  return { pending: [], blocked };
+}
+
+const AWAITS_CLAIMS: JobFault = {
+  reason: PENDING,
+  message: 'earlier Pods of its owner get their volumes and devices first',
+};
+
+function whyBlocked(pod: GuestPod, claims: ClaimsVerdict | undefined): JobFault | undefined {
+  if (pod.guest.fault !== undefined) return pod.guest.fault;
+  const gate = foreignGateOf(pod);
+  const message = gate
+    ? `waits until its scheduling gate ${gate} is removed by the program that set it`
+    : (claims?.fault ?? claims?.busy)?.replaceAll('spec.podTemplate.', "the Pod's ");
+  return message === undefined ? undefined : { reason: PENDING, message };
+}
+
+function demandOf(
+  { pod, instance, sinceMs }: Ticket,
+  group: TaskGroup,
+  shape: string,
+): GuestDemand {
+  const { name: podName, uid: gatedUid = '' } = pod.metadata;
+  const task = { group, instance, generation: 0, podName, sinceMs, gatedUid };
+  return { pod, task, templateHash: shape, notBeforeMs: undefined };
+}
+
+/** Returns tasks for the members that do not exist yet. Room is held for them, and none is placed. */
+function expectedMembers(
+  { unused, promised, nowMs }: DemandFacts,
+  { head, gang, isForming, expected, holdUntilMs }: GuestGangPlan,
+  first: GuestDemand | undefined,
+): readonly GuestDemand[] {
+  if (nowMs >= holdUntilMs) return [];
+  const { group: like } = needsOf(head);
+  const resources = head.guest.gang?.childResources ?? like.resources;
+  const group = { ...like, resources, ...(gang && { gang }) };
+  // They come after the first member that exists.
+  const sinceMs = (first?.task.sinceMs ?? head.guest.releasedAtMs ?? nowMs) + 1;
+  return Array.from({ length: expected }, () => unused.next().value)
+    .filter((instance) => isForming || promised.has(instance))
+    .map((instance) => {
+      const podName = `${head.guest.set}-${instance}`;
+      const task = { group, instance, generation: 0, podName, sinceMs, isExpected: true };
+      return { pod: head, task, templateHash: 'expected', notBeforeMs: undefined };
+    });
+}

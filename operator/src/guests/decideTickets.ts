@@ -1,0 +1,76 @@
+import { NO_INSTANCE } from '../../../common/model/guest.ts';
+import { comparePaths } from '../../../common/model/rolePaths.ts';
+import { timeOf } from '../tasks/podTimes.ts';
+import type { GuestPod, Members } from './rules/members.ts';
+
+/** The place of a gated Pod in the queue. */
+export interface Ticket {
+  readonly pod: GuestPod;
+  /** The number by which room is held for it. */
+  readonly instance: number;
+  /** The start of its wait, or of the wait of a deleted Pod that it replaces. */
+  readonly sinceMs: number;
+  /** When this process first saw it. */
+  readonly seenMs: number;
+}
+
+export interface TicketFacts {
+  readonly members: Members;
+  /** The tickets of the last decision, by Pod uid. */
+  readonly former: ReadonlyMap<string, Ticket>;
+  /** The numbers for which stored records hold room, each with its Pod's name if that is stored. */
+  readonly promised: ReadonlyMap<number, string | undefined>;
+  /** The `sinceMs` of Pods that were deleted while they waited, oldest first. */
+  readonly vacated: readonly number[];
+  readonly nowMs: number;
+}
+
+export interface Tickets {
+  /** By Pod uid, in the order of the queue. */
+  readonly tickets: ReadonlyMap<string, Ticket>;
+  readonly vacated: readonly number[];
+  /** The numbers that no Pod has: first the promised ones, then all others from 0. */
+  readonly unused: Iterator<number, never>;
+}
+
+/**
+ * Numbers the gated Pods of a PodSet. Held room and the place in the queue belong to the set, so a
+ * new Pod takes those of a Pod that was deleted or only expected, and a new leader needs no memory.
+ */
+export function decideTickets({ members, former, promised, vacated, nowMs }: TicketFacts): Tickets {
+  const used = new Set([...members.staying, ...members.leaving].map(({ guest }) => guest.instance));
+  const byName = new Map(Array.from(promised, ([instance, name]) => [name, instance]));
+  const [kept, added]: [Ticket[], Ticket[]] = [[], []];
+  for (const pod of members.gated) {
+    const { uid = '', name, creationTimestamp } = pod.metadata;
+    const known = former.get(uid);
+    const wanted = known?.instance ?? byName.get(name) ?? pod.guest.instance;
+    const instance = used.has(wanted) ? NO_INSTANCE : wanted;
+    used.add(instance);
+    if (known !== undefined) kept.push({ ...known, pod, instance });
+    else {
+      const sinceMs = Math.min(nowMs, timeOf(creationTimestamp) ?? nowMs);
+      added.push({ pod, instance, sinceMs, seenMs: nowMs });
+    }
+  }
+  const heirs = added
+    .sort(byAge)
+    .map((ticket, at) => ({ ...ticket, sinceMs: vacated[at] ?? ticket.sinceMs }));
+  const unused = unusedNumbers(used, promised);
+  const numbered = (ticket: Ticket): Ticket =>
+    ticket.instance === NO_INSTANCE ? { ...ticket, instance: unused.next().value } : ticket;
+  const queue = [...kept, ...heirs].sort(byAge).map(numbered);
+  const tickets = new Map(queue.map((ticket) => [ticket.pod.metadata.uid ?? '', ticket]));
+  return { tickets, vacated: vacated.slice(heirs.length), unused };
+}
+
+const byAge = (left: Ticket, right: Ticket): number =>
+  left.sinceMs - right.sinceMs || comparePaths(left.pod.metadata.name, right.pod.metadata.name);
+
+function* unusedNumbers(
+  used: ReadonlySet<number>,
+  promised: TicketFacts['promised'],
+): Generator<number, never> {
+  yield* [...promised.keys()].filter((it) => !used.has(it)).sort((left, right) => left - right);
+  for (let next = 0; ; next += 1) if (!used.has(next) && !promised.has(next)) yield next;
+}

@@ -1,0 +1,118 @@
+import { GUEST_SETTING, type Guest } from '../../../common/model/guest.ts';
+import type { JobFault } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import { namespaceFault } from '../capacity/rolePermissions.ts';
+import { gangExcess } from '../jobs/gang/decideGangFault.ts';
+import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
+import { MAX_SUMMARY, type PendingReport } from '../placement/decidePendingReport.ts';
+import type { World } from '../runtime/world.ts';
+import type { ClusterSources } from '../scheduler/explainWaiting.ts';
+import { inOneGroup } from '../scheduler/preemption/gangs.ts';
+import type { PreemptionAnswers } from '../scheduler/preemption/preemptionController.ts';
+import { recentReport } from '../scheduler/recentReports.ts';
+import { isStuckTerminating } from '../tasks/terminating.ts';
+import { type GuestDemand, PENDING } from './decideDemand.ts';
+import type { PodSetStatus } from './podSetObjects.ts';
+import type { PodSetQueue } from './podSetQueues.ts';
+import type { GuestPod } from './rules/members.ts';
+import { nearestNames } from './rules/nearestNames.ts';
+
+export interface ExplainSources extends ClusterSources {
+  readonly preemption: PreemptionAnswers;
+  /** Why the API server refused the last release. */
+  readonly rejection: JobFault | undefined;
+  readonly status: PodSetStatus;
+}
+
+/** Why some gated Pods wait. */
+export interface Explanation extends JobFault, Partial<Pick<PendingReport, 'fits' | 'heldBack'>> {
+  readonly pods: readonly GuestPod[];
+}
+
+/** Most Pods are released within this time, and get no event. A gang needs two passes. */
+export const FIRST_REPORT_MS = 1_000;
+const FIRST_GANG_REPORT_MS = 4_000;
+/** A report evaluates every agent, so a PodSet gets only so many. */
+const MAX_REPORTS = 20;
+
+/** Explains why the gated Pods of a PodSet wait, in the words used for jobs. Faults come first. */
+export function explainGated(sources: ExplainSources, queue: PodSetQueue): readonly Explanation[] {
+  const { namespace } = parseJobKey(queue.key);
+  const releasing = new Set(sources.coming().map(({ metadata }) => metadata.uid));
+  const seenBy = sources.nowMs - (queue.gang?.isForming ? FIRST_GANG_REPORT_MS : FIRST_REPORT_MS);
+  const isDue = ({ metadata: { uid = '' } }: GuestPod): boolean =>
+    !releasing.has(uid) && (queue.tickets.get(uid)?.seenMs ?? sources.nowMs) <= seenBy;
+  const blocked = Map.groupBy(
+    [...queue.blocked.keys()].filter(isDue),
+    (pod) => queue.blocked.get(pod)?.message,
+  );
+  const faults = Array.from(blocked.values(), (pods) => {
+    const fault = queue.blocked.get(pods[0] as GuestPod) as JobFault;
+    return { ...withNearestRoles(sources.world, namespace, fault), pods };
+  });
+  const due = queue.pending.filter(({ pod, task }) => !task.isExpected && isDue(pod));
+  const shapes = [...Map.groupBy(due, ({ templateHash }) => templateHash).values()];
+  const reports = shapes.map((demands, at) => ({
+    ...(at < MAX_REPORTS ? explainShape(sources, queue, demands[0] as GuestDemand) : behind(due)),
+    pods: demands.map(({ pod }) => pod),
+  }));
+  return [...faults, ...reports];
+}
+
+const behind = ([first]: readonly GuestDemand[]): JobFault => ({
+  reason: PENDING,
+  message: `earlier Pods of its owner wait too; kubectl describe pod ${first?.task.podName} says why`,
+});
+
+/** Adds the likely corrections to the fault of an unknown role. */
+export function withNearestRoles(
+  { roles }: World,
+  namespace: string,
+  fault: NonNullable<Guest['fault']>,
+): JobFault {
+  if (fault.unknownRole === undefined) return fault;
+  const usable = roles.list().filter((role) => namespaceFault(role, namespace) === undefined);
+  const names = nearestNames(
+    fault.unknownRole,
+    usable.map(({ spec }) => spec.path),
+  );
+  if (names.length === 0) return fault;
+  const hint = names.some((name) => name.includes('/')) ? ' (in a label, write . for /)' : '';
+  const message = `${fault.message}; the nearest roles that the namespace may use: ${names.join(', ')}${hint}`;
+  return { ...fault, message };
+}
+
+function explainShape(
+  sources: ExplainSources,
+  queue: PodSetQueue,
+  { task, templateHash }: GuestDemand,
+): Omit<Explanation, 'pods'> {
+  const { world, rejection, preemption, status } = sources;
+  if (rejection?.templateHash === templateHash) return rejection;
+  const members = queue.gang?.isForming ? inOneGroup(queue.pending.map((it) => it.task)) : [];
+  const { group } = members[0] ?? task;
+  const field =
+    GUEST_SETTING[queue.gang?.head.guest.gang?.childResources ? 'children' : 'gangSize'];
+  const words = { field, count: 'that number', members: 'Pods the size of the largest member' };
+  const excess = members[0] && gangExcess(group, gatherJobPolicy(world), words);
+  if (excess !== undefined) return excess;
+  const { preemptions = [], gathering } = status;
+  const { summary, fits, heldBack } = recentReport(sources, {
+    group,
+    sinceMs: task.sinceMs,
+    preemptions,
+    gathering,
+    preemption,
+  });
+  const message = [summary, ...notesOn(queue, sources.nowMs)].join('; ').slice(0, MAX_SUMMARY);
+  return { reason: PENDING, message, fits, heldBack };
+}
+
+function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<string> {
+  const stuck = members.leaving.find((pod) => !pod.guest.isLost && isStuckTerminating(pod, nowMs));
+  if (stuck !== undefined)
+    yield `Pod ${stuck.metadata.name} is stuck in Terminating, and holds its resources until it ends`;
+  if (gang?.incomplete && members.staying.some(({ guest }) => guest.isEvictable))
+    yield `the running members of its gang are evicted unless ${gang.gang?.minCount} have started by ${isoTime(gang.incomplete.untilMs)}`;
+}

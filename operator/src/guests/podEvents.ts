@@ -1,0 +1,56 @@
+import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
+import type { JobFault } from '../../../common/model/job.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Recorder } from '../runtime/recorder.ts';
+import { PENDING } from './decideDemand.ts';
+
+const EVENTS_PER_SECOND = 50;
+const BURST = 400;
+/** The pause before a Pod gets another message with the same reason. */
+const CHANGE_PAUSE: BackOff = { firstMs: 2_000, longestMs: 300_000 };
+/** The API server drops an event after an hour. */
+const REPEAT_MS = 1_800_000;
+const MAX_REMEMBERED = 100_000;
+
+/** Keeps the latest event of each waiting Pod current, at a rate that the API server can bear. */
+export class PodEvents {
+  readonly #clock: Clock;
+  readonly #recorder: Recorder;
+  readonly #last = new BoundedMap<string, JobFault & { atMs: number; count: number }>(
+    MAX_REMEMBERED,
+  );
+  #tokens = BURST;
+  #filledMs = 0;
+
+  constructor({ clock, recorder }: { readonly clock: Clock; readonly recorder: Recorder }) {
+    this.#clock = clock;
+    this.#recorder = recorder;
+  }
+
+  /** Records the event if it is due, so call it again while it holds. Each topic has its own latest event. */
+  report(pod: Pod, { reason, message }: JobFault, topic: 'wait' | 'deadline' = 'wait'): void {
+    const key = `${pod.metadata.uid} ${topic}`;
+    const [last, atMs] = [this.#last.get(key), this.#clock.monotonicMs()];
+    const isRepeat = last?.reason === reason;
+    if (isRepeat) {
+      const pauseMs = last.message === message ? REPEAT_MS : backOffMs(CHANGE_PAUSE, last.count);
+      if (atMs - last.atMs < pauseMs) return;
+    }
+    this.#tokens = Math.min(
+      BURST,
+      this.#tokens + ((atMs - this.#filledMs) * EVENTS_PER_SECOND) / 1000,
+    );
+    this.#filledMs = atMs;
+    // Half of the burst is kept for Pods that have no reason yet.
+    if (this.#tokens < (isRepeat ? BURST / 2 : 1)) return;
+    this.#tokens -= 1;
+    this.#last.set(key, { reason, message, atMs, count: isRepeat ? last.count + 1 : 1 });
+    this.#recorder.event(pod, reason === PENDING ? 'Normal' : 'Warning', reason, message);
+  }
+
+  forget({ metadata }: Pod): void {
+    for (const topic of ['wait', 'deadline']) this.#last.delete(`${metadata.uid} ${topic}`);
+  }
+}

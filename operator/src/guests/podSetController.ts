@@ -1,0 +1,159 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import { isKubeError } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import type { CacheEvent } from '../runtime/cache.ts';
+import { type Controller, type Watch, watch } from '../runtime/controller.ts';
+import { tryEach } from '../runtime/tryEach.ts';
+import type { WorkResult } from '../runtime/workQueue.ts';
+import { nominate } from '../tasks/handOver.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
+import { killTask } from '../tasks/taskWrites.ts';
+import { FIRST_REPORT_MS } from './explainGated.ts';
+import { podSetKeysOf } from './guestBook.ts';
+import { deletePodSet, neededUntilMs, savePodSet, waitingStatus } from './podSetObjects.ts';
+import { type PodSetQueue, PodSetQueues, type QueueOptions } from './podSetQueues.ts';
+import { PodSetReports, type ReportOptions } from './podSetReports.ts';
+import { keyOfPodSet } from './podSetWorkloads.ts';
+import { isGuestPod, stateOf } from './rules/members.ts';
+import { hasStaleNomination } from './rules/nominations.ts';
+
+type Options = QueueOptions &
+  ReportOptions & { readonly log: Logger; readonly metrics: Pick<Metrics, 'gatedPodDeleted'> };
+
+/** A PodSet that waits is reconciled at a quarter of its wait so far, within these bounds. */
+const REFRESH_MS = { min: FIRST_REPORT_MS, max: 5_000 };
+/** With many stored PodSets the interval grows, so that at most 50 are refreshed each second. */
+const REFRESH_MS_PER_SET = 20;
+/** A reconcile reads every Pod of the set, so a large set rests in between. */
+const PODS_PER_REST_MS = 10;
+const MAX_SETS = 10_000;
+
+/** Queues the gated Pods of each PodSet, reports why they wait, and keeps the PodSet's object. */
+export class PodSetController implements Controller {
+  readonly name = 'podSet';
+  readonly watches: readonly Watch[];
+  readonly #options: Options;
+  readonly #queues: PodSetQueues;
+  readonly #reports: PodSetReports;
+  readonly #justReported: ExpiringCache<true>;
+
+  constructor(options: Options) {
+    const { world, workloads, clock } = options;
+    this.#options = options;
+    this.#queues = new PodSetQueues(options);
+    this.#reports = new PodSetReports(options);
+    this.#justReported = new ExpiringCache(clock, MAX_SETS);
+    this.watches = [
+      watch(world.pods, (event) => this.#see(event)),
+      watch(world.podSets, ({ object }) => [keyOfPodSet(object)]),
+      watch(workloads.changes, (key) => [key]),
+    ];
+  }
+
+  async reconcile(key: string): Promise<WorkResult> {
+    const queue = await this.#queues.update(key);
+    const steps = [this.#clearNominations, this.#report, this.#stopIncomplete];
+    // A refused write must not put the set into a back-off, in which its reasons would grow old.
+    const hasFailed = await tryEach(steps, (step) => step(queue)).catch((error: unknown) => {
+      if (!isKubeError(error, 'forbidden', 'invalid', 'notFound', 'undecided')) throw error;
+      this.#options.log.warn('a write for a PodSet was refused', {
+        key,
+        error: errorMessage(error),
+      });
+      return true;
+    });
+    const delayMs = Math.min(
+      this.#nextCheckMs(queue),
+      hasFailed ? REFRESH_MS.max : Number.POSITIVE_INFINITY,
+    );
+    const restMs = Math.floor(Object.values(queue.members).flat().length / PODS_PER_REST_MS);
+    return Number.isFinite(delayMs)
+      ? { kind: 'requeueAfter', delayMs, restMs }
+      : { kind: 'awaitChange', restMs };
+  }
+
+  #see(event: CacheEvent<Pod>): readonly string[] {
+    const { kind, object: pod } = event;
+    const before = kind === 'modified' ? event.previous : pod;
+    const isDeleted = kind === 'deleted' || pod.metadata.deletionTimestamp !== undefined;
+    if (isDeleted && isGuestPod(before)) {
+      this.#reports.events.forget(before);
+      for (const key of stateOf(before) === 'gated' ? podSetKeysOf(before) : []) {
+        this.#queues.vacate(key, before);
+        this.#options.metrics.gatedPodDeleted(before.guest.owner.kind);
+      }
+    }
+    return [...new Set([...podSetKeysOf(before), ...podSetKeysOf(pod)])];
+  }
+
+  readonly #clearNominations = async ({ members }: PodSetQueue): Promise<void> => {
+    const { world, kube, coming } = this.#options;
+    const stale = [...members.gated, ...members.staying].filter((pod) =>
+      hasStaleNomination(pod, (node) => world.pods.byIndex('node', node)),
+    );
+    await tryEach(stale, async (pod) => {
+      const isReleasing = coming().some(({ metadata }) => metadata.uid === pod.metadata.uid);
+      if (!isReleasing && world.pods.get(pod.metadata) === pod)
+        await nominate(kube, pod, undefined);
+    });
+  };
+
+  readonly #report = async (queue: PodSetQueue): Promise<void> => {
+    const { kube, clock, workloads } = this.#options;
+    const { key, tickets, gang } = queue;
+    const { status = {} } = workloads.objectOf(key) ?? {};
+    this.#reports.reportUngated(queue, status);
+    if (tickets.size > 0) {
+      if (this.#justReported.get(key)) return;
+      this.#justReported.set(key, true, REFRESH_MS.min);
+    }
+    const waiting = await this.#reports.reportGated(queue, status);
+    const object = workloads.objectOf(key);
+    if (object === undefined) return;
+    // Gated Pods keep their stored reason until they have another.
+    const keeps = waiting === undefined && tickets.size > 0;
+    const parts = {
+      ...(keeps ? {} : waitingStatus(object, waiting, clock.nowMs())),
+      gang: gang?.incomplete && { incompleteSince: isoTime(gang.incomplete.sinceMs) },
+    };
+    if (neededUntilMs({ ...object.status, ...parts }) > clock.nowMs())
+      await savePodSet(kube, object, parts);
+    else if (tickets.size === 0) await deletePodSet(kube, object);
+  };
+
+  /** Evicts the released part of a gang whose other members have got no room in time. */
+  readonly #stopIncomplete = async ({ members, gang }: PodSetQueue): Promise<void> => {
+    const { kube, clock } = this.#options;
+    const nowMs = clock.nowMs();
+    if (gang?.incomplete === undefined || nowMs < gang.incomplete.untilMs) return;
+    const why = `its gang has had fewer than ${gang.gang?.minCount} members since ${isoTime(gang.incomplete.sinceMs)}`;
+    await tryEach(members.staying, async (pod) => {
+      const outcome = await killTask(kube, taskViewOf(pod), { intent: 'preempt', why, nowMs });
+      const message =
+        outcome.kind === 'stopped'
+          ? `the Pod is evicted, because ${why}; the gang waits again as a whole`
+          : `${why}, but the Pod cannot be evicted: ${outcome.message}`;
+      this.#reports.events.report(pod, { reason: 'GangIncomplete', message }, 'deadline');
+    });
+  };
+
+  #nextCheckMs({ key, tickets, pending, gang }: PodSetQueue): number {
+    const { world, clock } = this.#options;
+    const nowMs = clock.nowMs();
+    const stored = world.podSets.get(parseJobKey(key));
+    const newestMs = [...tickets.values()].reduce((last, { seenMs }) => Math.max(last, seenMs), 0);
+    const longestMs = Math.max(REFRESH_MS.max, world.podSets.size * REFRESH_MS_PER_SET);
+    const times = [
+      tickets.size > 0 && nowMs + Math.min((nowMs - newestMs) / 4, longestMs),
+      pending.length > 0 && gang !== undefined && gang.holdUntilMs > nowMs && gang.holdUntilMs,
+      gang?.incomplete !== undefined && gang.incomplete.untilMs > nowMs && gang.incomplete.untilMs,
+      tickets.size === 0 && stored !== undefined && neededUntilMs(stored.status ?? {}),
+    ];
+    return Math.max(REFRESH_MS.min, Math.min(...times.filter((ms) => ms !== false)) - nowMs);
+  }
+}

@@ -1,0 +1,77 @@
+import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
+import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { API_VERSION, POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { withCondition } from '../runtime/rules/conditions.ts';
+import { writeStatus } from '../runtime/statusWriter.ts';
+import { isOpen } from '../scheduler/preemption/records.ts';
+import type { GuestPod } from './rules/members.ts';
+
+export type PodSetStatus = NonNullable<PodSetObject['status']>;
+
+/** How long the object stays for its finished preemptions: as long as Kubernetes keeps events. */
+const RECORDS_KEPT_MS = 3_600_000;
+
+/** Returns the object of a PodSet that is not stored yet. */
+export function newPodSet(key: string, { guest }: GuestPod): PodSetObject {
+  const { namespace, name } = parseJobKey(key);
+  const { owner, role, tier, priority } = guest;
+  const spec = { owner, role, tier, priority };
+  return { apiVersion: API_VERSION, kind: POD_SETS.kind, metadata: { namespace, name }, spec };
+}
+
+/** Changes parts of the status, and creates the object first if it is not stored. */
+export async function savePodSet(
+  kube: KubeApi,
+  object: PodSetObject,
+  parts: PodSetStatus,
+): Promise<void> {
+  const stored = object.metadata.uid === undefined ? await kube.create(POD_SETS, object) : object;
+  const entries = Object.entries({ ...stored.status, ...parts }).filter(
+    ([, it]) => it !== undefined,
+  );
+  await writeStatus(kube, POD_SETS, stored, Object.fromEntries(entries));
+}
+
+/** Returns until when a status has something to say; infinity while anything is open. */
+export function neededUntilMs(status: PodSetStatus): number {
+  const { pending, gathering, gang, preemptions = [], preempted = [] } = status;
+  if (pending || gathering || gang || preemptions.some(isOpen)) return Number.POSITIVE_INFINITY;
+  const times = [
+    ...preemptions.map((it) => it.finishedAt ?? it.startedAt),
+    ...preempted.map(({ at }) => at),
+  ];
+  return Math.max(...times.map(parseTime)) + RECORDS_KEPT_MS;
+}
+
+/** Returns the parts of the status that say whether Pods wait. */
+export function waitingStatus(
+  { metadata: { generation = 1 }, status }: PodSetObject,
+  waiting:
+    | { readonly reason: string; readonly pending: NonNullable<PodSetStatus['pending']> }
+    | undefined,
+  nowMs: number,
+): PodSetStatus {
+  const ready = waiting
+    ? { status: 'False' as const, reason: waiting.reason, message: waiting.pending.summary }
+    : { status: 'True' as const, reason: 'NoPodHeldBack', message: 'Mezzo holds no Pod back' };
+  return {
+    observedGeneration: generation,
+    conditions: withCondition(
+      status?.conditions,
+      { type: 'Ready', ...ready },
+      generation,
+      isoTime(nowMs),
+    ),
+    pending: waiting?.pending,
+  };
+}
+
+/** Deletes the object, unless a record was added since it was read. */
+export async function deletePodSet(kube: KubeApi, object: PodSetObject): Promise<void> {
+  const { uid, resourceVersion } = object.metadata;
+  if (uid === undefined || resourceVersion === undefined) return;
+  await kube.delete(POD_SETS, keyOf(object), { uid, resourceVersion }).catch((error: unknown) => {
+    if (!isKubeError(error, 'notFound', 'conflict')) throw error;
+  });
+}

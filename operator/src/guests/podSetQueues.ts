@@ -1,0 +1,144 @@
+import { parseJobKey } from '../../../common/model/keys.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
+import { gatherClaims } from '../jobs/claims/gatherClaims.ts';
+import type { RevisionSpec } from '../jobs/shared/revision.ts';
+import type { World } from '../runtime/world.ts';
+import { placesOf } from '../scheduler/gathering/records.ts';
+import { podNameOf } from '../scheduler/preemption/decidePause.ts';
+import { isOpen } from '../scheduler/preemption/records.ts';
+import type { WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
+import { timeOf } from '../tasks/podTimes.ts';
+import { decideDemand, type PodSetDemand } from './decideDemand.ts';
+import { decideGuestGang, type GuestGangPlan } from './decideGuestGang.ts';
+import { decideTickets, type Tickets } from './decideTickets.ts';
+import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
+import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
+import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
+import { isService, needsOf } from './rules/needs.ts';
+
+export interface QueueOptions {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly workloads: PodSetWorkloads;
+  readonly scheduler: Pick<WorkloadScheduler, 'sync'>;
+}
+
+/** The Pods of a PodSet, and what the gated ones wait for. */
+export interface PodSetQueue extends PodSetDemand, Pick<Tickets, 'tickets'> {
+  readonly key: string;
+  readonly members: Members;
+  readonly gang: GuestGangPlan | undefined;
+}
+
+/** How long the place of a Pod that was deleted while it waited is kept for a new Pod. */
+const VACATED_MS = 120_000;
+/** No watch reports a change of a claim, so claims are read again after this time. */
+const CLAIMS_MS = 5_000;
+const MAX_REMEMBERED = 10_000;
+
+/** Turns the Pods of each PodSet into the pending tasks of its workload. */
+export class PodSetQueues {
+  readonly #options: QueueOptions;
+  readonly #tickets = new Map<string, Tickets['tickets']>();
+  readonly #vacated: ExpiringCache<number[]>;
+  readonly #claims: ExpiringCache<{ readonly verdict: ClaimsVerdict | undefined }>;
+
+  constructor(options: QueueOptions) {
+    this.#options = options;
+    this.#vacated = new ExpiringCache(options.clock, MAX_REMEMBERED);
+    this.#claims = new ExpiringCache(options.clock, MAX_REMEMBERED);
+  }
+
+  /** Keeps the place of a Pod that was deleted while it waited. */
+  vacate(key: string, { metadata }: GuestPod): void {
+    const ticket = this.#tickets.get(key)?.get(metadata.uid ?? '');
+    const places = this.#vacated.get(key) ?? [];
+    if (ticket !== undefined) places.push(ticket.sinceMs);
+    this.#vacated.set(key, places, VACATED_MS);
+  }
+
+  async update(key: string): Promise<PodSetQueue> {
+    const { world, clock, workloads, scheduler } = this.#options;
+    const members = membersAmong(world.pods.byIndex('podSet', key));
+    const claims = await this.#claimsOf(key, members);
+    const nowMs = clock.nowMs();
+    const status = workloads.objectOf(key)?.status ?? {};
+    const promised = promisedIn(status);
+    const former = this.#tickets.get(key) ?? new Map();
+    const places = this.#vacated.get(key)?.sort((left, right) => left - right) ?? [];
+    const { tickets, vacated, unused } = decideTickets({
+      members,
+      former,
+      promised,
+      vacated: places,
+      nowMs,
+    });
+    places.splice(0, places.length - vacated.length);
+    if (tickets.size === 0) this.#tickets.delete(key);
+    else this.#tickets.set(key, tickets);
+    const incompleteSinceMs = timeOf(status.gang?.incompleteSince);
+    const gang = decideGuestGang({ members, incompleteSinceMs, nowMs });
+    const demand = decideDemand({ tickets, unused, promised, gang, claims, nowMs });
+    const queue = { ...demand, key, members, gang, tickets };
+    workloads.set(key, this.#viewOf(queue));
+    scheduler.sync(key);
+    return queue;
+  }
+
+  #viewOf({ key, members, gang, pending }: PodSetQueue): PodSetView | undefined {
+    const live = [...members.gated, ...members.staying, ...members.leaving];
+    const first = gang?.head ?? live[0];
+    const object = first
+      ? newPodSet(key, first)
+      : this.#options.world.podSets.get(parseJobKey(key));
+    const needed = [...pending.map(({ task }) => task), ...members.staying.map((it) => it.guest)];
+    const times = members.staying.map(({ metadata }) => metadata.creationTimestamp);
+    return (
+      object && {
+        object,
+        pending,
+        gang: gang?.gang,
+        needed: new Set(needed.map(({ instance }) => instance)),
+        deadlineMs: live.some(isService) ? undefined : (startMs) => lastEndOf(live, startMs),
+        createdAtMs: timeOf(times.sort()[0]),
+      }
+    );
+  }
+
+  async #claimsOf(key: string, { gated, staying }: Members) {
+    const verdicts = new Map<string, ClaimsVerdict | undefined>();
+    for (const pod of gated) {
+      const { shape } = needsOf(pod);
+      if (verdicts.has(shape)) continue;
+      // A Pod that was released may have taken a claim.
+      const id = `${key} ${shape} ${staying.length}`;
+      let known = this.#claims.get(id);
+      if (known === undefined) {
+        const template = { podTemplate: { spec: pod.spec } } as unknown as RevisionSpec;
+        known = {
+          verdict: await gatherClaims(this.#options, pod.metadata.namespace ?? '', template),
+        };
+        this.#claims.set(id, known, CLAIMS_MS);
+      }
+      verdicts.set(shape, known.verdict);
+    }
+    return verdicts;
+  }
+}
+
+const promisedIn = ({ gathering, preemptions = [] }: PodSetStatus) =>
+  new Map<number, string | undefined>([
+    ...(gathering ? placesOf(gathering) : []).map((it) => [it.instance, undefined] as const),
+    ...preemptions.filter(isOpen).map((it) => [it.instance, podNameOf(it)] as const),
+  ]);
+
+/** Returns when the kubelets stop the last of the Pods, if those that wait start at `startMs`. */
+const lastEndOf = (pods: readonly GuestPod[], startMs: number): number =>
+  pods.reduce((last, { spec, status }) => {
+    const { activeDeadlineSeconds: seconds = Number.POSITIVE_INFINITY } = spec;
+    return Math.max(last, (timeOf(status?.startTime) ?? startMs) + seconds * 1000);
+  }, 0);

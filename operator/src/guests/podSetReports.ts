@@ -1,0 +1,127 @@
+import { GUEST_SETTING } from '../../../common/model/guest.ts';
+import type { JobFault } from '../../../common/model/job.ts';
+import { roundedPosition } from '../../../common/model/queuePosition.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
+import type { Recorder } from '../runtime/recorder.ts';
+import { placesOf } from '../scheduler/gathering/records.ts';
+import type { WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
+import { timeOf } from '../tasks/podTimes.ts';
+import { type ExplainSources, explainGated, withNearestRoles } from './explainGated.ts';
+import { PodEvents } from './podEvents.ts';
+import type { PodSetStatus } from './podSetObjects.ts';
+import type { PodSetQueue } from './podSetQueues.ts';
+import type { GuestPod } from './rules/members.ts';
+import { isUnschedulable } from './rules/nominations.ts';
+
+export interface ReportOptions
+  extends Pick<ExplainSources, 'world' | 'snapshot' | 'coming' | 'preemption'> {
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+  readonly scheduler: Pick<WorkloadScheduler, 'rejectionOf' | 'positionOf'>;
+}
+
+interface BatchJob extends KubeObject {
+  readonly spec?: { readonly activeDeadlineSeconds?: number };
+  readonly status?: { readonly startTime?: string };
+}
+
+/** A Pod that has room is reported only after this time, and not while releases are under way. */
+const OFFER_PATIENCE_MS = 10_000;
+const DEADLINE_CACHE_MS = 300_000;
+const MAX_JOBS = 10_000;
+
+/** Reports in events on the Pods of a PodSet why they do not run. */
+export class PodSetReports {
+  readonly events: PodEvents;
+  readonly #options: ReportOptions;
+  readonly #deadlines: ExpiringCache<{ readonly warning: JobFault | undefined }>;
+  #busyAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: ReportOptions) {
+    this.#options = options;
+    this.events = new PodEvents(options);
+    this.#deadlines = new ExpiringCache(options.clock, MAX_JOBS);
+  }
+
+  /** Returns the first reason in the form of the status; undefined if no Pod is held back. */
+  async reportGated(queue: PodSetQueue, status: PodSetStatus) {
+    const { scheduler, clock, coming } = this.#options;
+    const [oldest] = queue.tickets.values();
+    if (oldest === undefined) return undefined;
+    const nowMs = clock.nowMs();
+    if (coming().length > 0) this.#busyAtMs = nowMs;
+    const isOverdue = nowMs - Math.max(oldest.seenMs, this.#busyAtMs) >= OFFER_PATIENCE_MS;
+    const rejection = scheduler.rejectionOf(queue.key);
+    const all = explainGated({ ...this.#options, rejection, status, nowMs }, queue);
+    const reported = all.filter(({ fits }) => fits !== true || isOverdue);
+    for (const explanation of reported) {
+      const warning = await this.#deadlineOf(explanation.pods[0] as GuestPod);
+      for (const pod of explanation.pods) {
+        this.events.report(pod, explanation);
+        if (warning !== undefined) this.events.report(pod, warning, 'deadline');
+      }
+    }
+    if (reported[0] === undefined) return undefined;
+    const { reason, message, heldBack } = reported[0];
+    const position = heldBack && scheduler.positionOf(queue.key);
+    const pending = {
+      instances: queue.tickets.size,
+      since: isoTime(oldest.sinceMs),
+      summary: message.slice(0, MAX_SUMMARY),
+      ...(heldBack && { heldBack: heldBack.map((row) => ({ ...row })) }),
+      ...(position !== undefined && { position: roundedPosition(position) }),
+    };
+    return { reason, pending };
+  }
+
+  /** Reports what is wrong with the Pods that have no gate. */
+  reportUngated({ members: { staying }, gang }: PodSetQueue, { gathering }: PodSetStatus): void {
+    const { world, clock } = this.#options;
+    const refused = staying.find(({ guest }) => guest.fault !== undefined);
+    if (refused?.guest.fault !== undefined) {
+      const fault = withNearestRoles(world, refused.metadata.namespace ?? '', refused.guest.fault);
+      const message = `the Pod counts as production in role \`${refused.guest.role}\`, because ${fault.message}`;
+      this.events.report(refused, { ...fault, message });
+    }
+    for (const pod of staying.filter(isUnschedulable))
+      this.events.report(pod, {
+        reason: 'NotBound',
+        message: `Mezzo has released the Pod, but kube-scheduler finds no node for it (see FailedScheduling); it counts in role \`${pod.guest.role}\` while kube-scheduler keeps trying`,
+      });
+    if (gang && gathering && gang.expected > 0 && clock.nowMs() >= gang.holdUntilMs) {
+      const count = Math.min(gang.expected, placesOf(gathering).length);
+      const message = `${count} of the expected members were not created by ${isoTime(gang.holdUntilMs)}, so their room is no longer held; expect fewer, or raise ${GUEST_SETTING.gangTimeout}`;
+      this.events.report(gang.head, { reason: 'GangHoldExpired', message }, 'deadline');
+    }
+  }
+
+  /** Source: Kubernetes `pkg/controller/job/job_controller.go`, `pastActiveDeadline`. */
+  async #deadlineOf(pod: GuestPod): Promise<JobFault | undefined> {
+    const { apiVersion, kind, name = '', uid = '' } = controllerOf(pod) ?? {};
+    if (apiVersion !== 'batch/v1' || kind !== BATCH_JOBS.kind) return undefined;
+    const known = this.#deadlines.get(uid);
+    if (known !== undefined) return known.warning;
+    const key = { namespace: pod.metadata.namespace ?? '', name };
+    // The warning is advice, so a failed read must not delay the Pods.
+    const job = await this.#options.kube.get<BatchJob>(BATCH_JOBS, key).catch(() => undefined);
+    const warning = job && deadlineWarning(job);
+    this.#deadlines.set(uid, { warning }, DEADLINE_CACHE_MS);
+    return warning;
+  }
+}
+
+function deadlineWarning({ metadata, spec, status }: BatchJob): JobFault | undefined {
+  const startMs = timeOf(status?.startTime ?? metadata.creationTimestamp);
+  if (startMs === undefined || spec?.activeDeadlineSeconds === undefined) return undefined;
+  return {
+    reason: 'JobDeadline',
+    message: `the deadline of Job ${metadata.name} ends at ${isoTime(startMs + spec.activeDeadlineSeconds * 1000)}, and waiting counts; to limit only the run time, move activeDeadlineSeconds into the Job's Pod template`,
+  };
+}

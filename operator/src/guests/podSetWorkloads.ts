@@ -1,0 +1,110 @@
+import { isPodSetKey, podSetKeyOf } from '../../../common/model/guest.ts';
+import { rolePath } from '../../../common/model/ids.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { Channel } from '../runtime/controller.ts';
+import { filterOnce } from '../runtime/filterOnce.ts';
+import type { World } from '../runtime/world.ts';
+import { isOpen } from '../scheduler/preemption/records.ts';
+import type { Workload, Workloads } from '../scheduler/workload.ts';
+import type { GuestDemand } from './decideDemand.ts';
+import { savePodSet } from './podSetObjects.ts';
+import { releasedPod } from './rules/needs.ts';
+
+/** A PodSet as its last reconcile saw it. */
+export interface PodSetView extends Pick<Workload, 'gang' | 'deadlineMs' | 'createdAtMs'> {
+  /** Stands in for the object while it is not stored. */
+  readonly object: PodSetObject;
+  readonly pending: readonly GuestDemand[];
+  /** The instances that are pending or have a Pod that stays. */
+  readonly needed: ReadonlySet<number>;
+}
+
+interface Options {
+  readonly world: Pick<World, 'podSets'>;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+}
+
+export const keyOfPodSet = ({ metadata }: PodSetObject): string =>
+  podSetKeyOf(metadata.namespace ?? '', metadata.name);
+
+export const isPreempting = ({ status }: PodSetObject): boolean =>
+  status?.preemptions?.some(isOpen) === true;
+
+const preemptingAmong = filterOnce(isPreempting);
+const gatheringAmong = filterOnce(({ status }: PodSetObject) => status?.gathering !== undefined);
+
+/** Adds the PodSets to other workloads. */
+export class PodSetWorkloads implements Workloads {
+  /** The keys of the PodSets whose reason for waiting may have changed. */
+  readonly changes = new Channel();
+  readonly #others: Workloads;
+  readonly #options: Options;
+  readonly #views = new Map<string, PodSetView>();
+  #version = 0;
+
+  constructor(others: Workloads, options: Options) {
+    this.#others = others;
+    this.#options = options;
+  }
+
+  get version(): number {
+    return this.#others.version + this.#version;
+  }
+
+  set(key: string, view: PodSetView | undefined): void {
+    if (view?.gang?.minCount !== this.#views.get(key)?.gang?.minCount) this.#version += 1;
+    if (view === undefined) this.#views.delete(key);
+    else this.#views.set(key, view);
+  }
+
+  /** Returns the stored object of a PodSet, or the one that would be stored. */
+  objectOf(key: string): PodSetObject | undefined {
+    return this.#options.world.podSets.get(parseJobKey(key)) ?? this.#views.get(key)?.object;
+  }
+
+  get(key: string): Workload | undefined {
+    if (!isPodSetKey(key)) return this.#others.get(key);
+    const object = this.objectOf(key);
+    return object && this.#workloadOf(object);
+  }
+
+  preempting(): readonly Workload[] {
+    const own = preemptingAmong(this.#options.world.podSets.list());
+    return [...this.#others.preempting(), ...own.map((it) => this.#workloadOf(it))];
+  }
+
+  gathering(): readonly Workload[] {
+    const own = gatheringAmong(this.#options.world.podSets.list());
+    return [...this.#others.gathering(), ...own.map((it) => this.#workloadOf(it))];
+  }
+
+  #workloadOf(object: PodSetObject): Workload<GuestDemand> {
+    const { kube, clock } = this.#options;
+    const key = keyOfPodSet(object);
+    const view = this.#views.get(key);
+    const { role, tier, priority } = (view?.object ?? object).spec;
+    const { preemptions = [], preempted = [], gathering } = object.status ?? {};
+    return {
+      key,
+      uid: key,
+      object,
+      role: rolePath(role),
+      tier,
+      priority,
+      gang: view?.gang,
+      deadlineMs: view?.deadlineMs,
+      createdAtMs: view?.createdAtMs,
+      isPendingKnown: view !== undefined,
+      pending: view?.pending ?? [],
+      buildPod: ({ pod, task }) => releasedPod(pod, task, clock.nowMs()),
+      requestReport: () => this.changes.send(key),
+      needs: (instance) => view?.needed.has(instance) ?? true,
+      records: { preemptions, preempted, gathering },
+      saveRecords: (records) => savePodSet(kube, object, records),
+    };
+  }
+}

@@ -1,0 +1,26 @@
+import type { Guest } from '../../../../common/model/guest.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+
+export type GuestPod = Pod & { readonly guest: Guest };
+
+/** The Pods of a PodSet by state. */
+export type Members = Readonly<
+  Record<'gated' | 'staying' | 'leaving' | 'ended', readonly GuestPod[]>
+>;
+
+export const isGuestPod = (pod: Pod): pod is GuestPod => pod.guest !== undefined;
+
+export function stateOf(pod: GuestPod): keyof Members {
+  if (hasEnded(pod)) return 'ended';
+  if (pod.metadata.deletionTimestamp !== undefined) return 'leaving';
+  return pod.guest.isGated ? 'gated' : 'staying';
+}
+
+export const membersAmong = (pods: readonly Pod[]): Members => ({
+  gated: [],
+  staying: [],
+  leaving: [],
+  ended: [],
+  ...Object.groupBy(pods.filter(isGuestPod), stateOf),
+});

@@ -1,0 +1,67 @@
+import { ADMITTED_AS, ADMITTED_LABEL, podSetKeyOf } from '../../../../common/model/guest.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
+import { readPlacement } from '../../placement/podRules/placementOf.ts';
+import type { AdmittedAs } from '../../tasks/admittedAs.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import type { GuestPod } from './members.ts';
+
+/** What a gated guest needs of an agent, apart from its claims and its gang. */
+interface Needs {
+  /** Equal for the Pods of a PodSet that one decision about placement can stand for. */
+  readonly shape: string;
+  readonly group: TaskGroup;
+}
+
+const known = new WeakMap<Pod, Needs>();
+
+export function needsOf(pod: GuestPod): Needs {
+  const needs = known.get(pod) ?? readNeeds(pod);
+  known.set(pod, needs);
+  return needs;
+}
+
+/** True for a Pod that never ends by itself. */
+export const isService = ({ spec }: Pod): boolean => (spec.restartPolicy ?? 'Always') === 'Always';
+
+function readNeeds(pod: GuestPod): Needs {
+  const { namespace = '' } = pod.metadata;
+  const { role, tier, priority, resources, revocable } = taskViewOf(pod);
+  const jobKey = podSetKeyOf(namespace, pod.guest.set);
+  const placement = readPlacement(pod, namespace);
+  const terms = { role, tier, priority, resources, revocable, spread: isService(pod) };
+  const claims = pod.spec.volumes?.flatMap((it) => it.persistentVolumeClaim ?? it.ephemeral ?? []);
+  // Controllers give each Pod labels of its own, such as an index, which would split the group.
+  const rules = { ...placement, labels: controllerOf(pod)?.uid ?? placement.labels };
+  return {
+    shape: shortHash(JSON.stringify([terms, rules, claims, pod.spec.resourceClaims]), 10),
+    group: { ...terms, jobKey, jobUid: jobKey, constraints: [], placement },
+  };
+}
+
+/** Returns the guest as it will be after its release, except for its agent. */
+export function releasedPod(pod: GuestPod, { instance, group }: PendingTask, nowMs: number): Pod {
+  const { role, tier, priority, set } = pod.guest;
+  const { uid = '', labels, annotations } = pod.metadata;
+  const terms: AdmittedAs = { uid, role, tier, priority, set, instance, at: isoTime(nowMs) };
+  const devices = group.devices && JSON.stringify(formatResources(group.devices));
+  return {
+    ...pod,
+    guest: { ...pod.guest, instance, isGated: false, releasedAtMs: nowMs },
+    metadata: {
+      ...pod.metadata,
+      labels: { ...labels, [ADMITTED_LABEL]: 'true' },
+      annotations: {
+        ...annotations,
+        [ADMITTED_AS]: JSON.stringify(terms),
+        ...(devices && { [ANNOTATION.resources]: devices }),
+      },
+    },
+    status: { phase: 'Pending' },
+  };
+}

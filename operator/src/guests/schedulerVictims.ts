@@ -1,0 +1,100 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { formatResources } from '../../../common/schema/quantity.ts';
+import { type Controller, watch } from '../runtime/controller.ts';
+import { cacheKey } from '../runtime/objectIndex.ts';
+import { recordLoss } from '../scheduler/preemption/recordLoss.ts';
+import { type RecordTools, withRecords } from '../scheduler/preemption/records.ts';
+import type { Preemption } from '../scheduler/workload.ts';
+import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
+import { isSchedulersVictim } from './rules/nominations.ts';
+
+interface Sighting {
+  readonly victim: Pod;
+  /** The released guests of a higher Pod priority that had no node when the victim was chosen. */
+  readonly suspects: readonly Pod[];
+  readonly untilMs: number;
+}
+
+const RULE = 'KubeSchedulerPriority';
+/** kube-scheduler may nominate the preemptor after it has marked the victims. */
+const NOMINATION_MS = 10_000;
+const MAX_SIGHTINGS = 1_000;
+
+/**
+ * Records the Pods that kube-scheduler preempts for a released guest. It does so by PriorityClass,
+ * if the guest's room is taken between its release and its binding.
+ */
+export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
+  const { world, clock } = tools;
+  const sightings = new BoundedMap<string, Sighting>(MAX_SIGHTINGS);
+  const see = (victim: Pod): readonly string[] => {
+    const suspects = world.pods
+      .byIndex('unboundGuest', 'released')
+      .filter(({ spec }) => (spec.priority ?? 0) > (victim.spec.priority ?? 0));
+    if (suspects.length === 0) return [];
+    const key = cacheKey(victim.metadata);
+    sightings.set(key, { victim, suspects, untilMs: clock.nowMs() + NOMINATION_MS });
+    return [key];
+  };
+  return {
+    name: 'schedulerVictim',
+    concurrency: 1,
+    watches: [
+      watch(world.pods, (event) =>
+        event.kind === 'modified' &&
+        isSchedulersVictim(event.object) &&
+        !isSchedulersVictim(event.previous)
+          ? see(event.object)
+          : [],
+      ),
+    ],
+    async reconcile(key) {
+      const { victim, suspects = [], untilMs = 0 } = sightings.get(key) ?? {};
+      const preemptor = suspects
+        .flatMap((pod) => chargedTaskOf(world.pods.get(pod.metadata) ?? pod) ?? [])
+        .find(({ agent }) => agent === victim?.spec.nodeName);
+      if (victim && preemptor) await record(tools, preemptor, victim);
+      else if (clock.nowMs() < untilMs) return { kind: 'requeueAfter', delayMs: 1_000 };
+      sightings.delete(key);
+      return { kind: 'awaitChange' };
+    },
+  };
+}
+
+async function record(tools: RecordTools, preemptor: TaskView, victim: Pod): Promise<void> {
+  const { jobKey: by = '', agent, instance, resources } = preemptor;
+  const [pod, uid, task] = [
+    cacheKey(victim.metadata),
+    victim.metadata.uid ?? '',
+    chargedTaskOf(victim),
+  ];
+  const [id, at] = [`kube-scheduler.${uid}`, isoTime(tools.clock.nowMs())];
+  const message = `kube-scheduler preempted ${pod} on ${agent} for ${preemptor.key}, whose room was taken after its release; a PriorityClass with preemptionPolicy Never prevents this`;
+  const event = {
+    reason: 'TaskPreempted',
+    why: `preempted by kube-scheduler for ${preemptor.key}`,
+  };
+  if (task) await recordLoss(tools, { task, record: { id, by, rule: RULE, at, message }, event });
+  const completed: Preemption = {
+    id,
+    phase: 'Completed',
+    preemptor: by,
+    instance,
+    rule: RULE,
+    agent,
+    victims: [{ pod, uid, job: task?.jobKey ?? `Pod/${pod}`, role: task?.role ?? '' }],
+    resources: formatResources(resources),
+    graceDeadline: at,
+    startedAt: at,
+    finishedAt: at,
+    message,
+  };
+  const workload = tools.workloads.get(by);
+  await workload?.saveRecords({
+    preemptions: withRecords(workload.records.preemptions, [completed]),
+  });
+  tools.recorder.event(preemptor.pod, 'Warning', 'KubeSchedulerPreempted', message);
+  tools.metrics.kubeSchedulerPreemption();
+}

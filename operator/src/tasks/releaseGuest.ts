@@ -1,0 +1,98 @@
+import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
+import { ADMISSION_GATE } from '../../../common/model/guest.ts';
+import { keyOf } from '../../../common/model/keys.ts';
+import { RELEASE_RECORD } from '../../../common/model/releaseRecord.ts';
+import { equal } from '../../../common/model/resources.ts';
+import { type Clock, sleep } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { toOperatorError } from '../../../common/system/errors.ts';
+import { agentOfPod } from './agentOfPod.ts';
+import { nominate, versionOf } from './handOver.ts';
+import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
+import { podRequests } from './podRequests.ts';
+
+interface ReleaseOptions {
+  readonly kube: Pick<KubeApi, 'get' | 'patch'>;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly observe: (pod: Pod) => void;
+  readonly cached: (pod: Pod) => Pod | undefined;
+}
+
+const RETRY: BackOff = { firstMs: 50, longestMs: 5_000 };
+const CHANGED: LaunchFailure = {
+  reason: 'Unavailable',
+  message: 'the Pod changed while it was being released, and is placed again',
+};
+
+/**
+ * Nominates the agent of a placed guest, then removes its gate and records its terms in one patch.
+ * Guarantees: every write names the Pod's version, so a repeated or late request releases nothing
+ * twice. The call ends only when the outcome is known, so the ledger counts the Pod until then.
+ */
+export async function releaseGuest(
+  options: ReleaseOptions,
+  placed: Pod,
+): Promise<'released' | 'stopped' | LaunchFailure> {
+  const { kube, clock, signal, observe, cached } = options;
+  for (let tries = 1; !signal.aborted; tries += 1) {
+    try {
+      if (tries > 1) observe(await kube.get<Pod>(PODS, keyOf(placed)));
+      const pod = cached(placed);
+      if (pod === undefined || pod.metadata.uid !== placed.metadata.uid) return CHANGED;
+      if (pod.guest?.isGated !== true) return 'released';
+      if (!isAsPlaced(pod, placed)) return CHANGED;
+      const nominated = await nominate(kube, pod, agentOfPod(placed));
+      await kube.patch(PODS, keyOf(pod), 'merge', releasePatch(nominated, placed));
+      return 'released';
+    } catch (error) {
+      if (toOperatorError(error).code === 'notLeader') break;
+      if (!isKubeError(error)) throw error;
+      const failure = error.code === 'notFound' ? CHANGED : refusalOfCreate(error);
+      if (failure !== undefined) return failure;
+      const pauseMs = Math.max(backOffMs(RETRY, tries), error.retryAfterMs ?? 0);
+      await sleep(clock, pauseMs, signal).catch(() => undefined);
+    }
+  }
+  return 'stopped';
+}
+
+/** Tries a release in a dry run. Returns the answer of the API server if it is a refusal. */
+export async function releaseRefusal(
+  kube: Pick<KubeApi, 'patch'>,
+  released: Pod,
+): Promise<LaunchFailure | undefined> {
+  try {
+    await kube.patch(PODS, keyOf(released), 'merge', releasePatch(released, released), {
+      dryRun: true,
+    });
+    return undefined;
+  } catch (error) {
+    if (!isKubeError(error)) throw error;
+    const failure = isKubeError(error, 'conflict', 'notFound') ? CHANGED : refusalOfCreate(error);
+    return failure ?? { reason: 'Unavailable', message: error.message };
+  }
+}
+
+const isAsPlaced = (pod: Pod, placed: Pod): boolean =>
+  pod.metadata.deletionTimestamp === undefined &&
+  pod.guest?.fault === undefined &&
+  pod.guest?.set === placed.guest?.set &&
+  equal(podRequests(pod), podRequests(placed));
+
+/** Keys of the record that `placed` lacks are removed, because the Pod's author may have set them. */
+function releasePatch(current: Pod, { metadata }: Pod): object {
+  const recorded = (part: keyof typeof RELEASE_RECORD) =>
+    Object.fromEntries(RELEASE_RECORD[part].map((key) => [key, metadata[part]?.[key] ?? null]));
+  const { schedulingGates = [] } = current.spec;
+  return {
+    metadata: {
+      ...versionOf(current),
+      labels: recorded('labels'),
+      annotations: recorded('annotations'),
+    },
+    spec: { schedulingGates: schedulingGates.filter(({ name }) => name !== ADMISSION_GATE) },
+  };
+}
