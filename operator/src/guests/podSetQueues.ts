@@ -96,7 +96,7 @@ export class PodSetQueues {
       ? newPodSet(key, first)
       : this.#options.world.podSets.get(parseJobKey(key));
     const needed = [...pending.map(({ task }) => task), ...members.staying.map((it) => it.guest)];
-    const times = members.staying.map(({ metadata }) => metadata.creationTimestamp);
+    const times = members.staying.map(({ metadata }) => timeOf(metadata.creationTimestamp) ?? 0);
     return (
       object && {
         object,
@@ -104,7 +104,7 @@ export class PodSetQueues {
         gang: gang?.gang,
         needed: new Set(needed.map(({ instance }) => instance)),
         deadlineMs: live.some(isService) ? undefined : (startMs) => lastEndOf(live, startMs),
-        createdAtMs: timeOf(times.sort()[0]),
+        createdAtMs: times.sort((left, right) => left - right)[0],
       }
     );
   }
