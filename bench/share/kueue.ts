@@ -1,5 +1,5 @@
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
+import { BATCH_JOBS, PODS } from '../../common/schema/kubeKinds.ts';
 import { startTestCluster, type TestClusterOptions } from '../../local-cluster/testCluster.ts';
 import { startScheduler } from '../launch/startScheduler.ts';
 import { startKueueManager } from './kueueManager.ts';
@@ -9,18 +9,11 @@ import { POD, type System } from './system.ts';
 const GROUP = 'kueue.x-k8s.io';
 const NAME_LABEL = 'workload';
 const FLAVOR = 'default';
-const JOBS: ResourceRef = {
-  group: 'batch',
-  version: 'v1',
-  plural: 'jobs',
-  kind: 'Job',
-  namespaced: true,
-};
 
 /** The ways to submit a workload. Each object already has what Kueue's webhook would add. */
 const INTEGRATIONS = {
   pod: { framework: 'pod', ref: PODS, build: gatedPod, replacesPods: false },
-  job: { framework: 'batch/job', ref: JOBS, build: suspendedJob, replacesPods: true },
+  job: { framework: 'batch/job', ref: BATCH_JOBS, build: suspendedJob, replacesPods: true },
 } as const;
 
 export async function startKueue(

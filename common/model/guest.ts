@@ -62,6 +62,8 @@ export interface Guest {
   readonly isGated: boolean;
   /** When Mezzo released it; undefined if it started without Mezzo. */
   readonly releasedAtMs?: number | undefined;
+  /** True if this process saw it being created with a node. Its replacement would have no gate. */
+  readonly hasOwnNode: boolean;
   readonly isEvictable: boolean;
   /** True if it was deleted while its node is not ready, so that nothing will report its end. */
   readonly isLost: boolean;

@@ -23,6 +23,7 @@ export interface GuestFacts {
   /** The Pod that owns this Pod. */
   readonly parent: Pod | undefined;
   readonly isNodeDown: boolean;
+  readonly hasOwnNode: boolean;
 }
 
 type Terms = Pick<Guest, 'role' | 'tier' | 'priority'>;
@@ -39,7 +40,10 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   const { role, tier, priority, fault } = admitted
     ? { ...admitted, role: rolePath(admitted.role), fault: undefined }
     : decideTerms(pod, settings, { ...facts, isManaged, isGated });
-  const isReplaceable = controllerOf(pod) !== undefined || tier !== 'production';
+  const isReplaceable =
+    controllerOf(pod) === undefined
+      ? tier !== 'production'
+      : !facts.hasOwnNode || tier === 'revocable';
   const joinsGang = isGated || admitted !== undefined;
   return {
     role,
@@ -50,6 +54,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     instance: admitted?.instance ?? ordinalOf(pod) ?? NO_INSTANCE,
     isGated,
     releasedAtMs: admitted && parseTime(admitted.at),
+    hasOwnNode: facts.hasOwnNode,
     isEvictable: isManaged && !fault && isReplaceable && hasNode(pod) && !isSystemPod(pod),
     isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
     gang: joinsGang ? settings.gang : undefined,

@@ -2,6 +2,7 @@ import { GUEST_SETTING, type Guest } from '../../../common/model/guest.ts';
 import type { JobFault } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { namespaceFault } from '../capacity/rolePermissions.ts';
 import { gangExcess } from '../jobs/gang/decideGangFault.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
@@ -15,8 +16,9 @@ import { isStuckTerminating } from '../tasks/terminating.ts';
 import { type GuestDemand, PENDING } from './decideDemand.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
-import type { GuestPod } from './rules/members.ts';
+import { type GuestPod, membersAmong } from './rules/members.ts';
 import { nearestNames } from './rules/nearestNames.ts';
+import { ownerKeyOfPod } from './shownJob.ts';
 
 export interface ExplainSources extends ClusterSources {
   readonly preemption: PreemptionAnswers;
@@ -86,7 +88,7 @@ export function withNearestRoles(
 function explainShape(
   sources: ExplainSources,
   queue: PodSetQueue,
-  { task, templateHash }: GuestDemand,
+  { pod, task, templateHash }: GuestDemand,
 ): Omit<Explanation, 'pods'> {
   const { world, rejection, preemption, status } = sources;
   if (rejection?.templateHash === templateHash) return rejection;
@@ -105,7 +107,13 @@ function explainShape(
     gathering,
     preemption,
   });
-  const message = [summary, ...notesOn(queue, sources.nowMs)].join('; ').slice(0, MAX_SUMMARY);
+  const message = [
+    summary,
+    ...notesOn(queue, sources.nowMs),
+    ...(fits ? [] : rolloutNote(world, pod)),
+  ]
+    .join('; ')
+    .slice(0, MAX_SUMMARY);
   return { reason: PENDING, message, fits, heldBack };
 }
 
@@ -115,4 +123,16 @@ function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<stri
     yield `Pod ${stuck.metadata.name} is stuck in Terminating, and holds its resources until it ends`;
   if (gang?.incomplete && members.staying.some(({ guest }) => guest.isEvictable))
     yield `the running members of its gang are evicted unless ${gang.gang?.minCount} have started by ${isoTime(gang.incomplete.untilMs)}`;
+}
+
+/** A Deployment that may stop no Pod before a new one runs needs room for both. */
+function rolloutNote({ pods }: World, pod: GuestPod): readonly string[] {
+  if (pod.guest.owner.kind !== 'Deployment') return [];
+  const { staying, leaving } = membersAmong(pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? ''));
+  const isOld = (other: GuestPod): boolean => controllerOf(other)?.name !== controllerOf(pod)?.name;
+  return leaving.length === 0 && staying.length > 0 && staying.every(isOld)
+    ? [
+        'Pods of another revision still run; a higher maxUnavailable of the Deployment lets them make room',
+      ]
+    : [];
 }

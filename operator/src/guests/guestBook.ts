@@ -65,7 +65,7 @@ const settingsOf = (namespace: KubeObject | undefined) => {
  * Returns the Pod with a current `guest`, by which the rest of the operator treats it as a task.
  * Returns the same object if nothing changed.
  */
-export function withGuest(world: Sources, pod: Pod): Pod {
+export function withGuest(world: Sources, pod: Pod, former?: Pod): Pod {
   if (isCreatedByMezzo(pod)) return pod;
   const { namespace = '' } = pod.metadata;
   const parent = parentNameOf(pod);
@@ -75,11 +75,16 @@ export function withGuest(world: Sources, pod: Pod): Pod {
     roles: () => roleTableOf(world.roles.list(), world.quotas.list()).roleOf,
     parent: parent === undefined ? undefined : rootPod(world, { namespace, name: parent }),
     isNodeDown: node !== undefined && !isNodeReady(node),
+    hasOwnNode: former === undefined ? isCreatedOnNode(pod) : former.guest?.hasOwnNode === true,
   });
   if (equalJson(guest, pod.guest)) return pod;
   if (guest === undefined) return { ...pod, guest };
   return { ...pod, guest, metadata: { ...pod.metadata, annotations: annotationsOf(pod, guest) } };
 }
+
+/** A binding sets the node together with the condition PodScheduled. */
+const isCreatedOnNode = ({ spec, status }: Pod): boolean =>
+  Boolean(spec.nodeName) && (status?.conditions ?? []).length === 0;
 
 /** A Pod that has a parent passes nothing on, so a cycle of owners cannot be revised for ever. */
 function rootPod({ pods }: Sources, key: { namespace: string; name: string }): Pod | undefined {
@@ -113,7 +118,7 @@ function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
 export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): void {
   const revise = (index: string, value: string): void => {
     for (const pod of world.pods.byIndex(index, value))
-      pods.revise(keyOf(pod), (held) => withGuest(world, held));
+      pods.revise(keyOf(pod), (held) => withGuest(world, held, held));
   };
   world.namespaces.subscribe((event) => {
     const before = event.kind === 'modified' ? event.previous : undefined;

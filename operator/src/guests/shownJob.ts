@@ -10,6 +10,10 @@ export const ownerKeyOfPod = ({ guest, metadata }: Pod): string | undefined =>
 export const shownJobOf = ({ pod, jobKey }: TaskView): string | undefined =>
   ownerKeyOfPod(pod) ?? jobKey;
 
-/** True for a guest that Mezzo starts or may evict; false if Mezzo only counts it. */
+/** True for a guest that Mezzo starts, ranks by tier or may evict; false if Mezzo only counts it. */
 export const isAdmittedGuest = ({ guest }: Pod): boolean =>
-  guest !== undefined && (guest.isGated || guest.isEvictable || guest.releasedAtMs !== undefined);
+  guest !== undefined &&
+  (guest.isGated ||
+    guest.isEvictable ||
+    guest.tier !== 'production' ||
+    guest.releasedAtMs !== undefined);

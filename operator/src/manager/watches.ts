@@ -303,7 +303,7 @@ export const POD_INDEXERS = {
 /** Options of the Pod cache. */
 export const podCacheIn = (world: () => World) => ({
   decode: (raw: KubeObject, former: Pod | undefined): Pod =>
-    withGuest(world(), withEarlierEnds(raw as Pod, former)),
+    withGuest(world(), withEarlierEnds(raw as Pod, former), former),
   indexers: POD_INDEXERS,
 });
 
