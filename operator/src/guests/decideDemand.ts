@@ -1,4 +1,6 @@
+import { equalJson } from '../../../common/model/hash.ts';
 import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
+import { fits, max } from '../../../common/model/resources.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
@@ -52,13 +54,48 @@ export function decideDemand(facts: DemandFacts): PodSetDemand {
     }
   }
   if (gang === undefined) return { pending, blocked };
-  const [first] = blocked.keys();
+  const message = whyGangWaits(gang, { pending, blocked });
+  if (message !== undefined) {
+    for (const { pod } of pending) blocked.set(pod, { reason: PENDING, message });
+    return { pending: [], blocked };
+  }
+  const members = [...pending, ...expectedMembers(facts, gang, pending[0])];
+  return { pending: gang.isForming ? withSameRules(members) : members, blocked };
+}
+
+/** Returns why no member of the gang may start. */
+function whyGangWaits(gang: GuestGangPlan, { pending, blocked }: PodSetDemand): string | undefined {
+  if (gang.unbound !== undefined)
+    return `its gang waits for member ${gang.unbound.metadata.name}, for which kube-scheduler finds no node`;
+  if (gang.incomplete?.isStopping) return 'its gang is being stopped, and then waits as a whole';
+  const [first] = blocked;
   const isShort = pending.length + gang.expected < (gang.gang?.minCount ?? 0);
-  if (first === undefined || !gang.isForming || !isShort)
-    return { pending: [...pending, ...expectedMembers(facts, gang, pending[0])], blocked };
-  const message = `its gang waits for member ${first.metadata.name}: ${blocked.get(first)?.message}`;
-  for (const { pod } of pending) blocked.set(pod, { reason: PENDING, message });
-  return { pending: [], blocked };
+  if (first === undefined || !gang.isForming || !isShort) return undefined;
+  return `its gang waits for member ${first[0].metadata.name}: ${first[1].message}`;
+}
+
+/**
+ * Gives all members the placement rules of the largest, because the places of a gang are planned as
+ * one group. kube-scheduler moves a member whose own rules or volumes need another node.
+ */
+function withSameRules(members: readonly GuestDemand[]): readonly GuestDemand[] {
+  const groups = [...new Set(members.map(({ task }) => task.group))];
+  if (groups.length < 2) return members;
+  const most = groups.map(({ resources }) => resources).reduce(max);
+  const largest = groups.find(({ resources }) => fits(most, resources)) ?? (groups[0] as TaskGroup);
+  const isShared = members.every(
+    ({ task }) => task.isExpected || equalJson(task.group.constraints, largest.constraints),
+  );
+  const { placement } = largest;
+  const rules = {
+    constraints: isShared ? largest.constraints : [],
+    ...(placement && { placement }),
+  };
+  const same = new Map(groups.map((group) => [group, { ...group, ...rules }]));
+  return members.map((it) => ({
+    ...it,
+    task: { ...it.task, group: same.get(it.task.group) as TaskGroup },
+  }));
 }
 
 const AWAITS_CLAIMS: JobFault = {

@@ -26,11 +26,13 @@ export interface GuestFacts {
   readonly hasOwnNode: boolean;
 }
 
+const GANG_PREFIX = 'gang-';
+
 type Terms = Pick<Guest, 'role' | 'tier' | 'priority'>;
 
 /**
  * Returns the terms of a Pod that Mezzo did not create; undefined if no role pays for it.
- * Guarantees: only a bound Pod is evictable, and only if its replacement would wait for Mezzo.
+ * Guarantees: only a bound Pod is evictable, and only if Mezzo released it or admits its namespace.
  */
 export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   const [isGated, admitted] = [hasAdmissionGate(pod), admittedAsOf(pod)];
@@ -44,7 +46,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     controllerOf(pod) === undefined
       ? tier !== 'production'
       : !facts.hasOwnNode || tier === 'revocable';
-  const joinsGang = isGated || admitted !== undefined;
+  const joinsGang = isGated || admitted?.set.startsWith(GANG_PREFIX) === true;
   return {
     role,
     tier,
@@ -105,7 +107,7 @@ function gangOf(
  * separate the Pods of a StatefulSet, because a resized successor takes its predecessor's place.
  */
 function setNameOf(pod: Pod, terms: Terms, gang: string | undefined): string {
-  if (gang !== undefined) return objectName(`gang-${gang}`, terms.role);
+  if (gang !== undefined) return objectName(GANG_PREFIX + gang, terms.role);
   const { kind, name } = guestOwnerOf(pod);
   const size = kind === 'StatefulSet' ? undefined : requestsAsked(pod.spec);
   return objectName(`${kind}-${name}`, [terms, size, pod.metadata.labels?.[SPARK_RUN]]);

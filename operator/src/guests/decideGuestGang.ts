@@ -1,15 +1,27 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { DEFAULT_GANG_TIMEOUT_SECONDS } from '../../../common/schema/crd/gang.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import type { Budgets } from '../placement/preemption/budgets.ts';
+import { disruptionTargetOf } from '../tasks/endCause.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
+import { isStuckTerminating } from '../tasks/terminating.ts';
 import type { GuestPod, Members } from './rules/members.ts';
+import { isUnschedulable } from './rules/nominations.ts';
 
 /** How long a part of a gang may run while members wait, unless the Pods name a time-out. */
 const INCOMPLETE_MS = 60_000;
+/** How long a new leader tries to start the waiting members before it evicts the others. */
+const NEW_LEADER_MS = 15_000;
+/** How long the evictions are tried. A gang is stopped only once until it is whole or gone. */
+const STOPPING_MS = 30_000;
 
 export interface GuestGangFacts {
   readonly members: Members;
   readonly incompleteSinceMs: number | undefined;
+  /** The number of members without a released Pod whose room is held or being made. */
+  readonly promised: number;
+  readonly budgets: () => Pick<Budgets, 'limitOf'>;
+  readonly leadsSinceMs: number;
   readonly nowMs: number;
 }
 
@@ -24,16 +36,23 @@ export interface GuestGangPlan {
   readonly expected: number;
   /** When the room for these members is given up. */
   readonly holdUntilMs: number;
-  /** Set while too few members are released and others wait. At `untilMs`, the former are evicted. */
-  readonly incomplete?: { readonly sinceMs: number; readonly untilMs: number };
+  /** A released member for which kube-scheduler finds no node. */
+  readonly unbound?: GuestPod | undefined;
+  readonly incomplete?: Incomplete | undefined;
+}
+
+/** A gang of which too few members have a place, while others wait without a prospect. */
+interface Incomplete {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  /** The members to evict at `untilMs`. Empty if any of them is protected. */
+  readonly victims: readonly GuestPod[];
+  readonly isStopping: boolean;
 }
 
 /** Decides what the gang of a PodSet waits for. Returns undefined if the Pods are no gang. */
-export function decideGuestGang({
-  members,
-  incompleteSinceMs,
-  nowMs,
-}: GuestGangFacts): GuestGangPlan | undefined {
+export function decideGuestGang(facts: GuestGangFacts): GuestGangPlan | undefined {
+  const { members, nowMs } = facts;
   const { gated, staying } = members;
   const head = [...gated, ...staying].find(({ guest }) => guest.gang !== undefined);
   if (head?.guest.gang === undefined) return undefined;
@@ -52,10 +71,33 @@ export function decideGuestGang({
     expected: Math.max(0, minCount - staying.length - gated.length),
     holdUntilMs: startMs + (timeoutMs ?? DEFAULT_GANG_TIMEOUT_SECONDS * 1000),
   };
-  if (isForming || plan.gang === undefined || staying.length >= minCount || gated.length === 0)
-    return plan;
-  const sinceMs = incompleteSinceMs ?? nowMs;
-  return { ...plan, incomplete: { sinceMs, untilMs: sinceMs + (timeoutMs ?? INCOMPLETE_MS) } };
+  if (isForming || plan.gang === undefined) return plan;
+  const placed = staying.filter((pod) => !isUnschedulable(pod));
+  if (placed.length >= minCount) return plan;
+  const unbound = staying.find(isUnschedulable);
+  // A member that its controller replaces leaves its room to the successor.
+  const replaced = members.leaving.filter(
+    (pod) => !disruptionTargetOf(pod) && !isStuckTerminating(pod, nowMs),
+  );
+  const isCovered = placed.length + facts.promised + replaced.length >= minCount;
+  if (isCovered || (gated.length === 0 && unbound === undefined)) return { ...plan, unbound };
+  return { ...plan, unbound, incomplete: decideIncomplete(facts, placed, timeoutMs) };
+}
+
+function decideIncomplete(
+  facts: GuestGangFacts,
+  placed: readonly GuestPod[],
+  timeoutMs = INCOMPLETE_MS,
+): Incomplete {
+  const { nowMs, incompleteSinceMs: sinceMs = nowMs } = facts;
+  const untilMs = Math.max(sinceMs + timeoutMs, facts.leadsSinceMs + NEW_LEADER_MS);
+  const budgets = facts.budgets();
+  const mayEvictAll = [...Map.groupBy(placed, (pod) => budgets.limitOf(pod))].every(
+    ([limit, pods]) =>
+      (limit?.left ?? pods.length) >= pods.length && pods.every((it) => it.guest.isEvictable),
+  );
+  const victims = mayEvictAll && nowMs < untilMs + STOPPING_MS ? placed : [];
+  return { sinceMs, untilMs, victims, isStopping: victims.length > 0 && nowMs >= untilMs };
 }
 
 /** Pods of an earlier run may have the gang's name. They ended before this run had a Pod. */

@@ -121,7 +121,7 @@ function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<stri
   const stuck = members.leaving.find((pod) => !pod.guest.isLost && isStuckTerminating(pod, nowMs));
   if (stuck !== undefined)
     yield `Pod ${stuck.metadata.name} is stuck in Terminating, and holds its resources until it ends`;
-  if (gang?.incomplete && members.staying.some(({ guest }) => guest.isEvictable))
+  if (gang?.incomplete?.victims.length)
     yield `the running members of its gang are evicted unless ${gang.gang?.minCount} have started by ${isoTime(gang.incomplete.untilMs)}`;
 }
 

@@ -6,6 +6,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { PENDING } from './decideDemand.ts';
 
+const TOPICS = ['wait', 'deadline', 'gang', 'store'] as const;
 const EVENTS_PER_SECOND = 50;
 const BURST = 400;
 /** The pause before a Pod gets another message with the same reason. */
@@ -30,7 +31,7 @@ export class PodEvents {
   }
 
   /** Records the event if it is due, so call it again while it holds. Each topic has its own latest event. */
-  report(pod: Pod, { reason, message }: JobFault, topic: 'wait' | 'deadline' = 'wait'): void {
+  report(pod: Pod, { reason, message }: JobFault, topic: (typeof TOPICS)[number] = 'wait'): void {
     const key = `${pod.metadata.uid} ${topic}`;
     const [last, atMs] = [this.#last.get(key), this.#clock.monotonicMs()];
     const isRepeat = last?.reason === reason;
@@ -51,6 +52,6 @@ export class PodEvents {
   }
 
   forget({ metadata }: Pod): void {
-    for (const topic of ['wait', 'deadline']) this.#last.delete(`${metadata.uid} ${topic}`);
+    for (const topic of TOPICS) this.#last.delete(`${metadata.uid} ${topic}`);
   }
 }

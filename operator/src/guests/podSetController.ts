@@ -15,7 +15,13 @@ import { taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { FIRST_REPORT_MS } from './explainGated.ts';
 import { podSetKeysOf } from './guestBook.ts';
-import { deletePodSet, neededUntilMs, savePodSet, waitingStatus } from './podSetObjects.ts';
+import {
+  deletePodSet,
+  isBeingCreated,
+  neededUntilMs,
+  savePodSet,
+  waitingStatus,
+} from './podSetObjects.ts';
 import { type PodSetQueue, PodSetQueues, type QueueOptions } from './podSetQueues.ts';
 import { PodSetReports, type ReportOptions } from './podSetReports.ts';
 import { keyOfPodSet } from './podSetWorkloads.ts';
@@ -122,23 +128,32 @@ export class PodSetController implements Controller {
       gang: gang?.incomplete && { incompleteSince: isoTime(gang.incomplete.sinceMs) },
     };
     if (neededUntilMs({ ...object.status, ...parts }) > clock.nowMs())
-      await savePodSet(kube, object, parts);
-    else if (tickets.size === 0) await deletePodSet(kube, object);
+      await savePodSet(kube, object, parts).catch((error: unknown) => {
+        if (isKubeError(error, 'forbidden', 'notFound'))
+          this.#reports.reportUnstored(queue, error.message);
+        throw error;
+      });
+    else if (tickets.size === 0 && !isBeingCreated(object, clock.nowMs()))
+      await deletePodSet(kube, object);
   };
 
   /** Evicts the released part of a gang whose other members have got no room in time. */
-  readonly #stopIncomplete = async ({ members, gang }: PodSetQueue): Promise<void> => {
+  readonly #stopIncomplete = async ({ gang }: PodSetQueue): Promise<void> => {
     const { kube, clock } = this.#options;
     const nowMs = clock.nowMs();
     if (gang?.incomplete === undefined || nowMs < gang.incomplete.untilMs) return;
     const why = `its gang has had fewer than ${gang.gang?.minCount} members since ${isoTime(gang.incomplete.sinceMs)}`;
-    await tryEach(members.staying, async (pod) => {
+    if (!gang.incomplete.isStopping) {
+      const message = `${why}; its members are not evicted now, so it stays incomplete until the others find room`;
+      this.#reports.events.report(gang.head, { reason: 'GangIncomplete', message }, 'gang');
+    }
+    await tryEach(gang.incomplete.victims, async (pod) => {
       const outcome = await killTask(kube, taskViewOf(pod), { intent: 'preempt', why, nowMs });
       const message =
         outcome.kind === 'stopped'
           ? `the Pod is evicted, because ${why}; the gang waits again as a whole`
           : `${why}, but the Pod cannot be evicted: ${outcome.message}`;
-      this.#reports.events.report(pod, { reason: 'GangIncomplete', message }, 'deadline');
+      this.#reports.events.report(pod, { reason: 'GangIncomplete', message }, 'gang');
     });
   };
 

@@ -5,12 +5,14 @@ import { API_VERSION, POD_SETS, type PodSetObject } from '../../../common/schema
 import { withCondition } from '../runtime/rules/conditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
 import { isOpen } from '../scheduler/preemption/records.ts';
+import { timeOf } from '../tasks/podTimes.ts';
 import type { GuestPod } from './rules/members.ts';
 
 export type PodSetStatus = NonNullable<PodSetObject['status']>;
 
 /** How long the object stays for its finished preemptions: as long as Kubernetes keeps events. */
 const RECORDS_KEPT_MS = 3_600_000;
+const CREATION_MS = 10_000;
 
 /** Returns the object of a PodSet that is not stored yet. */
 export function newPodSet(key: string, { guest }: GuestPod): PodSetObject {
@@ -66,6 +68,11 @@ export function waitingStatus(
     pending: waiting?.pending,
   };
 }
+
+/** True between the creation of an object and the write of its first status. */
+export const isBeingCreated = ({ metadata, status }: PodSetObject, nowMs: number): boolean =>
+  status?.conditions === undefined &&
+  nowMs - (timeOf(metadata.creationTimestamp) ?? 0) < CREATION_MS;
 
 /** Deletes the object, unless a record was added since it was read. */
 export async function deletePodSet(kube: KubeApi, object: PodSetObject): Promise<void> {

@@ -3,8 +3,10 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
-import { gatherClaims } from '../jobs/claims/gatherClaims.ts';
+import { gatherClaims, usersOf } from '../jobs/claims/gatherClaims.ts';
 import type { RevisionSpec } from '../jobs/shared/revision.ts';
+import { Budgets } from '../placement/preemption/budgets.ts';
+import { tryEach } from '../runtime/tryEach.ts';
 import type { World } from '../runtime/world.ts';
 import { placesOf } from '../scheduler/gathering/records.ts';
 import { podNameOf } from '../scheduler/preemption/decidePause.ts';
@@ -38,6 +40,9 @@ export interface PodSetQueue extends PodSetDemand, Pick<Tickets, 'tickets'> {
 const VACATED_MS = 120_000;
 /** No watch reports a change of a claim, so claims are read again after this time. */
 const CLAIMS_MS = 5_000;
+/** Where each Pod has claims of its own, that time grows with their number. */
+const CLAIMS_MS_PER_SHAPE = 100;
+const CONCURRENT_READS = 8;
 const MAX_REMEMBERED = 10_000;
 
 /** Turns the Pods of each PodSet into the pending tasks of its workload. */
@@ -46,6 +51,7 @@ export class PodSetQueues {
   readonly #tickets = new Map<string, Tickets['tickets']>();
   readonly #vacated: ExpiringCache<number[]>;
   readonly #claims: ExpiringCache<{ readonly verdict: ClaimsVerdict | undefined }>;
+  #firstUpdateMs: number | undefined;
 
   constructor(options: QueueOptions) {
     this.#options = options;
@@ -80,13 +86,29 @@ export class PodSetQueues {
     places.splice(0, places.length - vacated.length);
     if (tickets.size === 0) this.#tickets.delete(key);
     else this.#tickets.set(key, tickets);
-    const incompleteSinceMs = timeOf(status.gang?.incompleteSince);
-    const gang = decideGuestGang({ members, incompleteSinceMs, nowMs });
+    const gang = this.#gangOf(members, status, nowMs);
     const demand = decideDemand({ tickets, unused, promised, gang, claims, nowMs });
     const queue = { ...demand, key, members, gang, tickets };
     workloads.set(key, this.#viewOf(queue));
     scheduler.sync(key);
     return queue;
+  }
+
+  #gangOf(members: Members, { gang, gathering, preemptions }: PodSetStatus, nowMs: number) {
+    const certain = promisedIn({
+      preemptions,
+      gathering: gathering?.phase === 'Starting' ? gathering : undefined,
+    });
+    for (const { guest } of members.staying) certain.delete(guest.instance);
+    this.#firstUpdateMs ??= nowMs;
+    return decideGuestGang({
+      members,
+      incompleteSinceMs: timeOf(gang?.incompleteSince),
+      promised: certain.size,
+      budgets: () => new Budgets(this.#options.world.budgets.list(), new Map()),
+      leadsSinceMs: this.#firstUpdateMs,
+      nowMs,
+    });
   }
 
   #viewOf({ key, members, gang, pending }: PodSetQueue): PodSetView | undefined {
@@ -111,21 +133,24 @@ export class PodSetQueues {
 
   async #claimsOf(key: string, { gated, staying }: Members) {
     const verdicts = new Map<string, ClaimsVerdict | undefined>();
-    for (const pod of gated) {
-      const { shape } = needsOf(pod);
-      if (verdicts.has(shape)) continue;
-      // A Pod that was released may have taken a claim.
-      const id = `${key} ${shape} ${staying.length}`;
+    const shapes = new Map(gated.map((pod) => [needsOf(pod).shape, pod]));
+    const { namespace } = parseJobKey(key);
+    const read = async ([shape, { spec }]: readonly [string, GuestPod]): Promise<void> => {
+      // A Pod that was released since the last read may have taken a volume or a device.
+      const users = spec.volumes?.map(
+        ({ persistentVolumeClaim: claim }) =>
+          claim && usersOf(this.#options.world, `${namespace}/${claim.claimName}`).length,
+      );
+      const id = JSON.stringify([key, shape, users, spec.resourceClaims && staying.length]);
       let known = this.#claims.get(id);
       if (known === undefined) {
-        const template = { podTemplate: { spec: pod.spec } } as unknown as RevisionSpec;
-        known = {
-          verdict: await gatherClaims(this.#options, pod.metadata.namespace ?? '', template),
-        };
-        this.#claims.set(id, known, CLAIMS_MS);
+        const template = { podTemplate: { spec } } as unknown as RevisionSpec;
+        known = { verdict: await gatherClaims(this.#options, namespace, template) };
+        this.#claims.set(id, known, Math.max(CLAIMS_MS, shapes.size * CLAIMS_MS_PER_SHAPE));
       }
       verdicts.set(shape, known.verdict);
-    }
+    };
+    await tryEach(shapes, read, Math.min(shapes.size, CONCURRENT_READS));
     return verdicts;
   }
 }

@@ -81,6 +81,13 @@ export class PodSetReports {
     return { reason, pending };
   }
 
+  /** Reports that the API server refuses the object of the PodSet. */
+  reportUnstored({ members }: PodSetQueue, answer: string): void {
+    const message = `Mezzo cannot store the Pod's PodSet, without which no gang starts and nothing is preempted; upgrade the CRDs and the operator's ClusterRole: ${answer}`;
+    for (const pod of members.gated)
+      this.events.report(pod, { reason: 'PodSetRefused', message }, 'store');
+  }
+
   /** Reports what is wrong with the Pods that have no gate. */
   reportUngated({ members: { staying }, gang }: PodSetQueue, { gathering }: PodSetStatus): void {
     const { world, clock } = this.#options;
@@ -98,7 +105,7 @@ export class PodSetReports {
     if (gang && gathering && gang.expected > 0 && clock.nowMs() >= gang.holdUntilMs) {
       const count = Math.min(gang.expected, placesOf(gathering).length);
       const message = `${count} of the expected members were not created by ${isoTime(gang.holdUntilMs)}, so their room is no longer held; expect fewer, or raise ${GUEST_SETTING.gangTimeout}`;
-      this.events.report(gang.head, { reason: 'GangHoldExpired', message }, 'deadline');
+      this.events.report(gang.head, { reason: 'GangHoldExpired', message }, 'gang');
     }
   }
 

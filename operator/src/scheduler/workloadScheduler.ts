@@ -221,7 +221,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   rejectionOf(key: string): JobFault | undefined {
-    const found = [...this.#rejections.values()].find((rejection) => rejection.key === key);
+    const found = this.#firstRejection(key)?.[1];
     const workload = this.#queued.get(key);
     if (found === undefined) return workload && this.#admission.refusalOf(workload);
     const { reason, message, untilMs, templateHash } = found;
@@ -279,12 +279,12 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
 
   onLaunchFailed(task: string, failure: LaunchFailure): void {
     this.#endLaunch(task);
-    const demand = this.#demand().find((entry) => taskKey(entry.task) === task);
+    const [key = '', podName] = task.split('#');
+    const demand = this.#queued.get(key)?.pending.find((entry) => entry.task.podName === podName);
     if (demand === undefined) return;
     const count = (this.#rejections.get(task)?.count ?? 0) + 1;
-    const key = demand.task.group.jobKey;
     if (failure.isForNode === true) this.#nodeNames.noteRefusal(namespaceOf(key));
-    const first = [...this.#rejections].find(([, rejection]) => rejection.key === key)?.[0] ?? task;
+    const first = this.#firstRejection(key)?.[0] ?? task;
     const probeMs = failure.reason === 'Unavailable' ? UNAVAILABLE_MAX_MS : PROBE_MAX_MS;
     const maxMs = first === task ? probeMs : REJECTION_MAX_MS;
     const waitMs = backOffMs({ firstMs: REJECTION_BASE_MS, longestMs: maxMs }, count);
@@ -301,6 +301,11 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     });
     this.#queued.get(key)?.requestReport();
     this.#planWake([demand]);
+  }
+
+  #firstRejection(key: string): readonly [string, Rejection] | undefined {
+    for (const entry of this.#rejections) if (entry[1].key === key) return entry;
+    return undefined;
   }
 
   #answer(): void {

@@ -220,8 +220,7 @@ async function released(
   places: Semaphore,
 ): Promise<LaunchResult> {
   const startedMs = options.clock.monotonicMs();
-  const leave = await places.acquire();
-  const outcome = await releaseGuest(options, pod).finally(leave);
+  const outcome = await releaseGuest(options, pod, places);
   if (outcome === 'stopped') return { kind: 'stopped' };
   if (outcome !== 'released') return { kind: 'failed', failure: outcome };
   options.onReleased?.(options.clock.monotonicMs() - startedMs);

@@ -8,6 +8,7 @@ import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
+import type { Semaphore } from '../../../common/system/semaphore.ts';
 import { agentOfPod } from './agentOfPod.ts';
 import { nominate, versionOf } from './handOver.ts';
 import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
@@ -21,6 +22,10 @@ interface ReleaseOptions {
   readonly cached: (pod: Pod) => Pod | undefined;
 }
 
+type Outcome = 'released' | 'stopped' | LaunchFailure;
+
+/** After so many tries, about 6 s, the room is offered again unless the gate may be gone. */
+const MAX_TRIES = 8;
 const RETRY: BackOff = { firstMs: 50, longestMs: 5_000 };
 const CHANGED: LaunchFailure = {
   reason: 'Unavailable',
@@ -35,23 +40,36 @@ const CHANGED: LaunchFailure = {
 export async function releaseGuest(
   options: ReleaseOptions,
   placed: Pod,
-): Promise<'released' | 'stopped' | LaunchFailure> {
+  places: Semaphore,
+): Promise<Outcome> {
   const { kube, clock, signal, observe, cached } = options;
+  let isInDoubt = false;
+  async function tryOnce(isRetry: boolean): Promise<Outcome> {
+    if (isRetry) observe(await kube.get<Pod>(PODS, keyOf(placed)));
+    const pod = cached(placed);
+    if (pod === undefined || pod.metadata.uid !== placed.metadata.uid) return CHANGED;
+    if (pod.guest?.isGated !== true) return 'released';
+    if (!isAsPlaced(pod, placed)) return CHANGED;
+    const nominated = await nominate(kube, pod, agentOfPod(placed));
+    await kube
+      .patch(PODS, keyOf(pod), 'merge', releasePatch(nominated, placed))
+      .catch((error: unknown) => {
+        isInDoubt ||= isKubeError(error, 'unknownOutcome');
+        throw error;
+      });
+    return 'released';
+  }
   for (let tries = 1; !signal.aborted; tries += 1) {
+    const leave = await places.acquire();
     try {
-      if (tries > 1) observe(await kube.get<Pod>(PODS, keyOf(placed)));
-      const pod = cached(placed);
-      if (pod === undefined || pod.metadata.uid !== placed.metadata.uid) return CHANGED;
-      if (pod.guest?.isGated !== true) return 'released';
-      if (!isAsPlaced(pod, placed)) return CHANGED;
-      const nominated = await nominate(kube, pod, agentOfPod(placed));
-      await kube.patch(PODS, keyOf(pod), 'merge', releasePatch(nominated, placed));
-      return 'released';
+      return await tryOnce(tries > 1).finally(leave);
     } catch (error) {
       if (toOperatorError(error).code === 'notLeader') break;
       if (!isKubeError(error)) throw error;
       const failure = error.code === 'notFound' ? CHANGED : refusalOfCreate(error);
       if (failure !== undefined) return failure;
+      if (tries >= MAX_TRIES && !isInDoubt)
+        return { reason: 'Unavailable', message: error.message };
       const pauseMs = Math.max(backOffMs(RETRY, tries), error.retryAfterMs ?? 0);
       await sleep(clock, pauseMs, signal).catch(() => undefined);
     }

@@ -188,10 +188,21 @@ export class Candidates {
     if (this.#rights.ruleFor(task) === undefined) return false;
     const { order } = this.#state;
     const { gang } = order.standingOf(task);
+    if (gang && task.pod.guest && !this.#mayBreakGuests(task, gang.minCount)) return false;
     const limit = gang && this.limitOf(task);
     if (gang === undefined || limit === undefined) return true;
     const hasSpare = this.forecast.stayingOf(task.jobUid).length > gang.minCount;
     return hasSpare || limit.left >= order.membersLeft(task);
+  }
+
+  /** The members of a gang of guests may differ in rank, and some may be protected. */
+  #mayBreakGuests({ jobUid, tier, priority }: TaskView, minCount: number): boolean {
+    const members = this.forecast.stayingOf(jobUid);
+    const mayStop = (member: TaskView): boolean =>
+      member.tier === tier && member.priority === priority
+        ? member.pod.guest?.isEvictable === true
+        : this.#rights.ruleFor(member) !== undefined;
+    return members.length > minCount || members.every(mayStop);
   }
 
   #guess(agent: AllocatorAgent, { victims, needsMore }: Estimate): Damage {

@@ -194,6 +194,10 @@ export async function record(
   }
 }
 
+/** True if the room was made in vain for a gated Pod that its controller has replaced by this one. */
+const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
+  task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
+
 function newRecord(
   workload: Workload,
   { task, plan }: PlannedTask,
@@ -205,7 +209,7 @@ function newRecord(
   const podName = task.podName.slice(0, 245);
   // Attempt numbers come from the ids, because older attempts may have left the list.
   const attempts = workload.records.preemptions
-    .filter((former) => podNameOf(former) === podName)
+    .filter((former) => podNameOf(former) === podName || isForPredecessor(former, task))
     .map(attemptOf);
   const awaited = plan.awaitsQuota
     ? forecast.leaving()

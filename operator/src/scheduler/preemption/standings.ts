@@ -44,7 +44,12 @@ function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => St
       job = ofJob(jobKey, jobUid);
       byJob.set(jobUid, job);
     }
-    if (job === undefined) return { role, tier, priority, spare: Number.POSITIVE_INFINITY };
+    if (job === undefined) {
+      // A new leader may not have read the PodSet of a gang yet.
+      const { size, childResources } = pod.guest?.gang ?? {};
+      const gang = size && !childResources ? { gang: { minCount: size } } : {};
+      return { role, tier, priority, spare: Number.POSITIVE_INFINITY, ...gang };
+    }
     // The members of a gang of guests may differ in rank.
     if (pod.guest !== undefined) return { ...job, role, tier, priority };
     const isSame = job.role === role && (job.tier === 'revocable') === (tier === 'revocable');
