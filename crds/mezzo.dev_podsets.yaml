@@ -411,7 +411,9 @@ spec:
                         maxLength: 1024
                   x-kubernetes-list-type: atomic
                 gathering:
-                  description: Room that is held for large instances or for a gang.
+                  description: >-
+                    Room that is held for large Pods or a gang. Room for expected members ends at the time in
+                    the Ready condition, whatever until says.
                   type: object
                   required:
                     - phase

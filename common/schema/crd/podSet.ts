@@ -31,7 +31,9 @@ const PodSetStatus = StatusBase.extend({
   pending: PendingExplanation.optional(),
   preemptions: Preemptions,
   preempted: Preempted,
-  gathering: GatheringRecord.optional(),
+  gathering: GatheringRecord.optional().describe(
+    'Room that is held for large Pods or a gang. Room for expected members ends at the time in the Ready condition, whatever until says.',
+  ),
   gang: z
     .object({
       incompleteSince: time('Since when a part of the gang is released while members wait.'),

@@ -1,10 +1,12 @@
 import { GUEST_SETTING, type Guest } from '../../../common/model/guest.ts';
-import type { JobFault } from '../../../common/model/job.ts';
+import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { namespaceFault } from '../capacity/rolePermissions.ts';
 import { gangExcess } from '../jobs/gang/decideGangFault.ts';
+import { type JobPolicy, limitBelowOneTask } from '../jobs/shared/decideJobFault.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import { MAX_SUMMARY, type PendingReport } from '../placement/decidePendingReport.ts';
 import type { World } from '../runtime/world.ts';
@@ -97,7 +99,8 @@ function explainShape(
   const field =
     GUEST_SETTING[queue.gang?.head.guest.gang?.childResources ? 'children' : 'gangSize'];
   const words = { field, count: 'that number', members: 'Pods the size of the largest member' };
-  const excess = members[0] && gangExcess(group, gatherJobPolicy(world), words);
+  const policy = gatherJobPolicy(world);
+  const excess = members[0] ? gangExcess(group, policy, words) : podExcess(group, policy);
   if (excess !== undefined) return excess;
   const { preemptions = [], gathering } = status;
   const { summary, fits, heldBack } = recentReport(sources, {
@@ -115,6 +118,16 @@ function explainShape(
     .join('; ')
     .slice(0, MAX_SUMMARY);
   return { reason: PENDING, message, fits, heldBack };
+}
+
+function podExcess(group: TaskGroup, policy: JobPolicy): JobFault | undefined {
+  const excess = limitBelowOneTask(group, policy);
+  if (excess === undefined) return undefined;
+  const { path, name, needed, limit } = excess;
+  return {
+    reason: 'QuotaExceeded',
+    message: `the Pod alone needs ${name} ${formatQuantity(name, needed)}, the limit of role \`${path}\` is ${formatQuantity(name, limit)}; lower its requests or raise the Quota`,
+  };
 }
 
 function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<string> {

@@ -38,6 +38,8 @@ test.each<[object, string]>([
   [{ 'child-requests': 'cpu=1' }, 'has no effect without mezzo.dev/children'],
   [{ children: '1', 'child-requests': 'cpu=1,memroy=1Gi' }, 'must be requests such as'],
   [{ children: '1', 'child-requests': 'memory=1GB' }, 'must be requests such as'],
+  [{ gangSize: '2' }, 'is no setting, but mezzo.dev/gang-size is'],
+  [{ 'revocable-cpu': '300' }, 'belongs in the limits of a container'],
   [{ role: '*' }, 'does not exist'],
 ])('refuses %j', (settings, message) => {
   const guest = admittedNamespace().add('web', GATED, prefixed(settings));

@@ -23,7 +23,7 @@ import {
   waitingStatus,
 } from './podSetObjects.ts';
 import { type PodSetQueue, PodSetQueues, type QueueOptions } from './podSetQueues.ts';
-import { PodSetReports, type ReportOptions } from './podSetReports.ts';
+import { describeHold, PodSetReports, type ReportOptions } from './podSetReports.ts';
 import { keyOfPodSet } from './podSetWorkloads.ts';
 import { isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
@@ -124,7 +124,9 @@ export class PodSetController implements Controller {
     // Gated Pods keep their stored reason until they have another.
     const keeps = waiting === undefined && tickets.size > 0;
     const parts = {
-      ...(keeps ? {} : waitingStatus(object, waiting, clock.nowMs())),
+      ...(keeps
+        ? {}
+        : waitingStatus(object, waiting, { nowMs: clock.nowMs(), hold: describeHold(queue) })),
       gang: gang?.incomplete && { incompleteSince: isoTime(gang.incomplete.sinceMs) },
     };
     if (neededUntilMs({ ...object.status, ...parts }) > clock.nowMs())

@@ -52,11 +52,15 @@ export function waitingStatus(
   waiting:
     | { readonly reason: string; readonly pending: NonNullable<PodSetStatus['pending']> }
     | undefined,
-  nowMs: number,
+  { nowMs, hold }: { readonly nowMs: number; readonly hold: string | undefined },
 ): PodSetStatus {
   const ready = waiting
     ? { status: 'False' as const, reason: waiting.reason, message: waiting.pending.summary }
-    : { status: 'True' as const, reason: 'NoPodHeldBack', message: 'Mezzo holds no Pod back' };
+    : {
+        status: 'True' as const,
+        reason: hold ? 'ExpectingMembers' : 'NoPodHeldBack',
+        message: hold ?? 'Mezzo holds no Pod back',
+      };
   return {
     observedGeneration: generation,
     conditions: withCondition(

@@ -69,12 +69,16 @@ export class PodSetReports {
       }
     }
     if (reported[0] === undefined) return undefined;
-    const { reason, message, heldBack } = reported[0];
+    const { reason, message, heldBack, pods } = reported[0];
+    // The status has one reason, so it names a Pod unless the reason holds for the whole owner.
+    const isGeneral =
+      reported.every((it) => it.message === message) && controllerOf(oldest.pod) !== undefined;
+    const summary = isGeneral ? message : `Pod ${pods[0]?.metadata.name}: ${message}`;
     const position = heldBack && scheduler.positionOf(queue.key);
     const pending = {
       instances: queue.tickets.size,
       since: isoTime(oldest.sinceMs),
-      summary: message.slice(0, MAX_SUMMARY),
+      summary: summary.slice(0, MAX_SUMMARY),
       ...(heldBack && { heldBack: heldBack.map((row) => ({ ...row })) }),
       ...(position !== undefined && { position: roundedPosition(position) }),
     };
@@ -89,13 +93,18 @@ export class PodSetReports {
   }
 
   /** Reports what is wrong with the Pods that have no gate. */
-  reportUngated({ members: { staying }, gang }: PodSetQueue, { gathering }: PodSetStatus): void {
+  reportUngated(queue: PodSetQueue, { gathering }: PodSetStatus): void {
     const { world, clock } = this.#options;
-    const refused = staying.find(({ guest }) => guest.fault !== undefined);
-    if (refused?.guest.fault !== undefined) {
-      const fault = withNearestRoles(world, refused.metadata.namespace ?? '', refused.guest.fault);
-      const message = `the Pod counts as production in role \`${refused.guest.role}\`, because ${fault.message}`;
-      this.events.report(refused, { ...fault, message });
+    const {
+      members: { staying },
+      gang,
+    } = queue;
+    for (const pods of Map.groupBy(staying, ({ guest }) => guest.fault?.message).values()) {
+      const { guest, metadata } = pods[0] as GuestPod;
+      if (guest.fault === undefined) continue;
+      const fault = withNearestRoles(world, metadata.namespace ?? '', guest.fault);
+      const message = `the Pod counts as production in role \`${guest.role}\`, because ${fault.message}`;
+      for (const pod of pods) this.events.report(pod, { ...fault, message });
     }
     for (const pod of staying.filter(isUnschedulable))
       this.events.report(pod, {
@@ -122,6 +131,13 @@ export class PodSetReports {
     this.#deadlines.set(uid, { warning }, DEADLINE_CACHE_MS);
     return warning;
   }
+}
+
+/** Describes the room that a started gang holds for members that do not exist yet. */
+export function describeHold({ gang, pending }: PodSetQueue): string | undefined {
+  const count = pending.filter(({ task }) => task.isExpected).length;
+  if (gang === undefined || gang.isForming || count === 0) return undefined;
+  return `room is held until ${isoTime(gang.holdUntilMs)} for ${count} expected ${count === 1 ? 'member' : 'members'} of the gang of Pod ${gang.head.metadata.name}`;
 }
 
 function deadlineWarning({ metadata, spec, status }: BatchJob): JobFault | undefined {

@@ -88,6 +88,6 @@ function revocableWithRequests({ pod, tier }: CheckInput): Fault | undefined {
   if (tier !== 'revocable' || isBestEffort(pod)) return undefined;
   return {
     reason: 'RevocableHasRequests',
-    message: `a Pod of tier revocable runs on lent CPU, but this Pod has requests or limits of cpu or memory; set its requests and limits of both to 0 and ask for ${REVOCABLE_CPU} instead, or choose another tier`,
+    message: `a Pod of tier revocable runs on lent CPU, but this Pod has requests or limits of cpu or memory; choose another tier, or create the Pod again with both at 0 and a limit of ${REVOCABLE_CPU}`,
   };
 }

@@ -9,7 +9,7 @@ export const nearestNames = (misspelt: string, names: readonly string[]): readon
     .map(({ name }) => name);
 
 /** Source: Wagner and Fischer, "The String-to-String Correction Problem". */
-function editDistance(from: string, to: string): number {
+export function editDistance(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_unused, at) => at);
   for (const letter of from) {
     const above = row;

@@ -1,4 +1,4 @@
-import { GUEST_SETTING, type GuestGang } from '../../../../common/model/guest.ts';
+import { ADMITTED_LABEL, GUEST_SETTING, type GuestGang } from '../../../../common/model/guest.ts';
 import { TIERS, type Tier } from '../../../../common/model/job.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { MAX_GANG_SIZE, MAX_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
@@ -6,6 +6,8 @@ import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { mezzoNameOf, parseQuantity, parseResources } from '../../../../common/schema/quantity.ts';
 import { podRequests } from '../../tasks/podRequests.ts';
+import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
+import { editDistance } from './nearestNames.ts';
 
 /** The valid settings of a Pod. */
 export interface Settings {
@@ -52,8 +54,23 @@ const MAX_QUOTED = 80;
 export const settingOf = ({ metadata }: Pod, key: string): string | undefined =>
   (metadata.labels?.[key] ?? metadata.annotations?.[key])?.trim() || undefined;
 
+const KEYS: readonly string[] = Object.values(GUEST_SETTING);
+const MAX_TYPOS = 2;
+
+/** A misspelt setting would otherwise be ignored, and a gang would start in parts. */
+function misspeltKeys({ metadata: { labels, annotations } }: Pod): string[] {
+  if (labels?.[ADMITTED_LABEL] !== undefined) return [];
+  return Object.keys({ ...labels, ...annotations }).flatMap((key) => {
+    if (!key.startsWith('mezzo.dev/') || KEYS.includes(key)) return [];
+    if (key === REVOCABLE_CPU)
+      return `${key} is a resource, and belongs in the limits of a container`;
+    const meant = KEYS.find((known) => editDistance(key, known) <= MAX_TYPOS);
+    return meant === undefined ? [] : `${key} is no setting, but ${meant} is`;
+  });
+}
+
 export function readSettings(pod: Pod): Settings {
-  const errors: string[] = [];
+  const errors = misspeltKeys(pod);
   function read<T>(key: string, { parse, expected }: Format<T>): T | undefined {
     const text = settingOf(pod, key);
     const value = text === undefined ? undefined : parse(text);

@@ -84,7 +84,7 @@ export function perAgentConflict({ spec }: Pick<JobObject, 'spec'>): JobFault | 
  * A single instance that exceeds a limit of its role or of an ancestor role can never run, unless
  * the reservations of one agent make up for all such limits.
  */
-function instanceExceedsLimit({ spec }: JobObject, group: TaskGroup, policy: JobPolicy) {
+export function limitBelowOneTask(group: TaskGroup, policy: JobPolicy) {
   const excesses = policy.specs
     .filter(({ path }) => isWithin(group.role, path))
     .flatMap(({ path, limits }) =>
@@ -102,7 +102,13 @@ function instanceExceedsLimit({ spec }: JobObject, group: TaskGroup, policy: Job
     const usable = usableBy(group, onAgent);
     if (excesses.every((excess) => isMadeUpBy(usable, excess))) return undefined;
   }
-  const { path, name, needed, limit } = first;
+  return first;
+}
+
+function instanceExceedsLimit({ spec }: JobObject, group: TaskGroup, policy: JobPolicy) {
+  const excess = limitBelowOneTask(group, policy);
+  if (excess === undefined) return undefined;
+  const { path, name, needed, limit } = excess;
   const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '';
   const field =
     spec.template === undefined

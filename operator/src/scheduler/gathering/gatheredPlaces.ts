@@ -13,13 +13,15 @@ export interface JudgedPlace {
   readonly group: TaskGroup | undefined;
   /** `coming`: the instance fits once the tasks that are being stopped have ended. */
   readonly state: 'free' | 'coming' | 'short';
+  /** True if the room suffices for an expected member of a started gang. The place stays open. */
+  readonly isIdle?: boolean;
 }
 
 export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
   /** The group of its pending instances, or a stand-in. */
   readonly group: TaskGroup;
   readonly places: readonly JudgedPlace[];
-  /** The places that do not suffice yet. Those of a gang suffice only together. */
+  /** The places that do not suffice yet. Those of a gang suffice only together. Idle places are open too. */
   readonly open: readonly JudgedPlace[];
 }
 
@@ -66,19 +68,26 @@ export class GatheredPlaces {
     const { workload, places: holds } = gatherer;
     const forecast = this.#forecast;
     const groups = new Map(workload.pending.map(({ task }) => [task.instance, task.group]));
-    const placed: Placed[] = [];
+    const hasStarted = forecast.stayingOf(workload.uid).length > 0;
+    const expected = new Set(
+      workload.pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])),
+    );
+    const [placed, idle]: [Placed[], Placed[]] = [[], []];
     const places = holds.map((hold): JudgedPlace => {
       const [group, agent] = [groups.get(hold.instance), forecast.agents.get(hold.agent)];
       if (!group || !agent || obstacleOn(forecast, group, agent) !== undefined)
         return { hold, group, state: 'short' };
       const { awaitsTasks } = delayOn(forecast, group, agent);
-      placed.push(forecast.place(group, agent));
-      return { hold, group, state: awaitsTasks ? 'coming' : 'free' };
+      const isIdle = hasStarted && expected.has(hold.instance);
+      (isIdle ? idle : placed).push(forecast.place(group, agent));
+      return { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
     });
+    // No task could be preempted in an idle place, so more important work must be able to take it.
+    for (const one of idle) forecast.unplace(one);
     for (const group of new Set(groups.values())) forecast.forget(group);
     const group = places[0]?.group ?? standIn;
-    const short = places.filter(({ state }) => state === 'short');
-    const isForming = group.gang !== undefined && forecast.stayingOf(group.jobUid).length === 0;
+    const short = places.filter(({ state, isIdle }) => state === 'short' || isIdle);
+    const isForming = group.gang !== undefined && !hasStarted;
     if (!isForming || short.length === 0) return { ...gatherer, group, places, open: short };
     for (const one of placed) forecast.unplace(one);
     return { ...gatherer, group, places, open: places };

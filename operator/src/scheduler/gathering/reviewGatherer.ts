@@ -18,9 +18,9 @@ export function reviewGatherer(
   const { record, group } = gatherer;
   const isWaiting = (place: JudgedPlace): boolean =>
     place.group !== undefined && fits(place.group.resources, place.hold.resources);
-  const open = new Set(gatherer.open);
+  const open = new Set(gatherer.open.filter(({ isIdle }) => !isIdle));
   // A gang that was planned as a whole waits for no task that is not being stopped.
-  const awaiting = record.phase === 'Starting' ? [] : gatherer.open.filter(isWaiting);
+  const awaiting = record.phase === 'Starting' ? [] : [...open].filter(isWaiting);
   const agents = awaiting.flatMap(({ hold }) => forecast.agents.get(hold.agent) ?? []);
   // Room that is promised to another task is judged once that task exists, with its run time.
   const isLent = [...state.claims.keys()].some((hold) =>

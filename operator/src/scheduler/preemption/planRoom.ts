@@ -91,7 +91,7 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
 export function withoutPlace(tasks: readonly PendingTask[], own: JudgedGatherer | undefined) {
   if (own === undefined) return tasks;
   const served = new Set(own.places.map(({ hold }) => hold.instance));
-  for (const { hold } of own.open) served.delete(hold.instance);
+  for (const { hold, isIdle } of own.open) if (!isIdle) served.delete(hold.instance);
   return tasks.filter(({ instance }) => !served.has(instance));
 }
 
