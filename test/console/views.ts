@@ -70,7 +70,7 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
     },
     { name: 'job-cron', path: 'jobs/CronJob/data/nightly' },
     { name: 'owner', path: 'jobs/Deployment/tools/wiki', shows: 'a:text("wiki-7d9f-b2x8k")' },
-    { name: 'owner-waits', path: 'jobs/Job/reports/yearly' },
+    { name: 'owner-waits', path: 'jobs/Job/reports/yearly', shows: 'table.why' },
     {
       name: 'owner-refused',
       path: 'jobs/StatefulSet/reports/cache',

@@ -5,6 +5,7 @@ import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import type { KubeObject } from '../objects.ts';
 
 export interface PodEvent extends KubeObject {
+  readonly reason?: string;
   readonly message?: string;
   readonly reportingComponent?: string;
   readonly eventTime?: string;
@@ -56,6 +57,9 @@ function otherObstacleOf(pod: Pod): string {
   return `kube-scheduler, not for Mezzo${message ? `: ${message}` : ''}`;
 }
 
+/** Matches the events that a gated Pod may get besides its reason for waiting. */
+const NOTICES = /^(JobDeadline|GangHoldExpired|Preemption)/;
+
 const timeOf = ({ series, eventTime = '' }: PodEvent): string =>
   series?.lastObservedTime ?? eventTime;
 
@@ -63,6 +67,7 @@ function gatedLines({ pods, sets, events }: PodFacts): readonly string[] {
   if (pods.length === 0) return [];
   const [latest] = events
     .filter(({ reportingComponent }) => reportingComponent?.startsWith('mezzo'))
+    .filter(({ reason = '' }) => !NOTICES.test(reason))
     .toSorted((left, right) => (timeOf(left) < timeOf(right) ? 1 : -1));
   if (latest !== undefined || sets.length === 0)
     return [`${podsWait(pods.length)}: ${latest?.message ?? NO_REASON}`];

@@ -28,6 +28,7 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
   events: [
     event('2026-01-01T00:00:00Z', 'an earlier reason'),
     event('2026-01-02T00:00:00Z', 'its gang is incomplete'),
+    { ...event('2026-01-03T00:00:00Z', 'waiting counts'), reason: 'JobDeadline' },
   ],
 };
 const cluster = { list: (kind: string) => Promise.resolve(OBJECTS[kind]) } as unknown as Cluster;

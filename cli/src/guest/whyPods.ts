@@ -24,13 +24,18 @@ export async function whyPods(cluster: Cluster, name: string): Promise<Answer | 
   const gated = pods.filter(waitsForMezzo);
   const sets = gated.length === 0 ? [] : await pendingSetsOf(cluster, gated);
   // Only the operator knows the PodSet of a gated Pod, and the PodSet of a gang names one owner.
-  const isUnclear = sets.length === 0 || (sets.length > 1 && pods.length === 1);
+  const isUnclear =
+    sets.length === 0 || (pods.length === 1 && (sets.length > 1 || sets.some(hasFault)));
   const selector = `--field-selector=involvedObject.uid=${gated[0]?.metadata.uid}`;
   const events =
     gated.length > 0 && isUnclear ? await cluster.list<PodEvent>('events', selector) : [];
   const text = explainPods({ pods, sets, events });
   return { text, data: { pods: pods.length, gated: gated.length, why: text, podSets: sets } };
 }
+
+/** The fault may be that of another member. */
+const hasFault = ({ status }: PodSetObject): boolean =>
+  status?.conditions?.some(({ reason }) => reason !== 'Pending') === true;
 
 async function pendingSetsOf(
   cluster: Cluster,

@@ -1,5 +1,8 @@
 import type { Guest } from '../../../common/model/guest.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { PENDING } from '../guests/decideDemand.ts';
+import { podSetKeysOf } from '../guests/guestBook.ts';
 import type { World } from '../runtime/world.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -20,17 +23,33 @@ export interface GatedGuest {
 type Sources = Pick<World, 'pods' | 'podSets'>;
 
 /** Returns the gated guests among `pods`; by default, those of the whole cluster. */
-export const gatedGuests = (
+export function gatedGuests(
   world: Sources,
   pods = world.pods.byIndex('unboundGuest', 'gated'),
-): readonly GatedGuest[] => pods.flatMap((pod) => gatedGuestOf(world, pod) ?? []);
+): readonly GatedGuest[] {
+  const faultySets = new Set(
+    pods.filter(({ guest }) => guest?.isGated && guest.fault).flatMap(podSetKeysOf),
+  );
+  // A PodSet reports the fault of one member first, which does not apply to the other members.
+  const statusOf = (pod: Pod) =>
+    podSetKeysOf(pod).some((key) => faultySets.has(key))
+      ? undefined
+      : world.podSets.get({ namespace: pod.metadata.namespace ?? '', name: pod.guest?.set ?? '' })
+          ?.status;
+  return pods.flatMap((pod) => gatedGuestOf(pod, statusOf(pod)) ?? []);
+}
 
-function gatedGuestOf({ podSets }: Sources, pod: Pod): GatedGuest | undefined {
+/** Returns a fault of all members, such as a release that the API server refuses. */
+const faultIn = (status: PodSetObject['status']) =>
+  status?.conditions?.find(
+    (it) => it.type === 'Ready' && it.status === 'False' && it.reason !== PENDING,
+  );
+
+function gatedGuestOf(pod: Pod, status: PodSetObject['status']): GatedGuest | undefined {
   const { guest } = pod;
-  const { namespace = '', creationTimestamp, deletionTimestamp } = pod.metadata;
+  const { creationTimestamp, deletionTimestamp } = pod.metadata;
   if (guest?.isGated !== true || deletionTimestamp !== undefined) return undefined;
-  const { status } = podSets.get({ namespace, name: guest.set }) ?? {};
-  const fault = guest.fault;
+  const fault = guest.fault ?? faultIn(status);
   const gate = foreignGateOf(pod);
   const otherGate = gate && `the scheduling gate ${gate} must be removed first`;
   return {

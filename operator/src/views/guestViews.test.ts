@@ -1,8 +1,9 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { ADMISSION_GATE, GUEST_SETTING } from '../../../common/model/guest.ts';
 import { rolePath } from '../../../common/model/ids.ts';
+import { keyOf } from '../../../common/model/keys.ts';
 import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
-import { ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { POD_SETS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../test/support/controllers.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
@@ -73,4 +74,33 @@ test('the savings of a role include its guests, and are computed without a write
     cpus: 770,
   });
   expect(writes).toEqual([]);
+});
+
+test.each([
+  ['Pending', GATED, []],
+  ['PodForbidden', GATED, [2]],
+  ['RoleNotFound', MISNAMED, [1]],
+])('the reason %s of a PodSet counts for the Pods that it refuses', (reason, shape, refused) => {
+  all.pod(ownedPod('web-a', GATED));
+  all.pod(ownedPod('web-b', shape));
+  const { set = '', owner } = all.world.pods.list()[0]?.guest ?? {};
+  const made = all.make(POD_SETS, set, { owner, role: 'web', tier: 'preemptible', priority: 0 });
+  const conditions = [
+    {
+      type: 'Ready',
+      status: 'False',
+      reason,
+      message: '',
+      lastTransitionTime: '2026-01-01T00:00:00Z',
+    },
+  ];
+  all.api.patch(
+    POD_SETS,
+    keyOf(made),
+    'merge',
+    { status: { conditions } },
+    { subresource: 'status' },
+  );
+  const { refusedPods } = clusterHealth(all.world, { roles: [], consumed: new Map() }, 0);
+  expect(refusedPods.map(({ pods }) => pods)).toEqual(refused);
 });

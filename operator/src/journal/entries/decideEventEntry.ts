@@ -20,7 +20,7 @@ export interface RecordedEvent {
 }
 
 /** Matches the reasons of preemption events, on both the preempting and the preempted job. */
-const PREEMPTION = /^(Preemption|TaskPreempted)/;
+const PREEMPTION = /^(Preemption|TaskPreempted|KubeSchedulerPreempted)/;
 
 /** The journal entry for an event: what the operator did to an object, and why. */
 export function decideEventEntry({ event, owner, nowMs, scheduler }: RecordedEvent): JournalEntry {
