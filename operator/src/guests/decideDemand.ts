@@ -2,10 +2,12 @@ import { equalJson } from '../../../common/model/hash.ts';
 import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
 import { fits, max } from '../../../common/model/resources.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
+import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
 import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import type { GuestGangPlan } from './decideGuestGang.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
+import { guestGangExcess, podExcess } from './rules/excess.ts';
 import type { GuestPod } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
 
@@ -19,6 +21,7 @@ export interface DemandFacts extends Pick<Tickets, 'tickets' | 'unused'> {
   readonly gang: GuestGangPlan | undefined;
   /** By shape. */
   readonly claims: ReadonlyMap<string, ClaimsVerdict | undefined>;
+  readonly policy: JobPolicy;
   readonly nowMs: number;
 }
 
@@ -31,36 +34,50 @@ export interface PodSetDemand {
 /** The reason of a Pod that waits without a fault. */
 export const PENDING = 'Pending';
 
-/** Decides which gated Pods of a PodSet ask for offers. */
+/**
+ * Decides which gated Pods of a PodSet ask for offers. A Pod that can never start asks for none, or
+ * it would raise its role's entitlement at the cost of other roles.
+ */
 export function decideDemand(facts: DemandFacts): PodSetDemand {
-  const { tickets, gang, claims } = facts;
+  const { gang, policy } = facts;
+  const { pending, blocked } = ofSinglePods(facts);
+  if (gang === undefined) return { pending, blocked };
+  const blockAll = (fault: JobFault): PodSetDemand => ({
+    pending: [],
+    blocked: new Map([...blocked, ...pending.map(({ pod }) => [pod, fault] as const)]),
+  });
+  const message = whyGangWaits(gang, { pending, blocked });
+  if (message !== undefined) return blockAll({ reason: PENDING, message });
+  const all = [...pending, ...expectedMembers(facts, gang, pending[0])];
+  if (!gang.isForming) return { pending: all, blocked };
+  const members = withSameRules(all);
+  const excess = guestGangExcess(
+    gang.head,
+    members.map(({ task }) => task),
+    policy,
+  );
+  return excess === undefined ? { pending: members, blocked } : blockAll(excess);
+}
+
+function ofSinglePods({ tickets, gang, claims, policy }: DemandFacts): PodSetDemand {
   const blocked = new Map<GuestPod, JobFault>();
-  const shapes = new Map<string, { readonly group: TaskGroup; starts: number }>();
   const pending: GuestDemand[] = [];
-  for (const ticket of tickets.values()) {
-    const { shape, group } = needsOf(ticket.pod);
+  for (const [shape, alike] of Map.groupBy(tickets.values(), ({ pod }) => needsOf(pod).shape)) {
     const verdict = claims.get(shape);
-    const like = shapes.get(shape) ?? {
-      group: { ...withClaims(group, verdict), ...(gang?.gang && { gang: gang.gang }) },
-      // A gang cannot start one by one, so kube-scheduler sorts out the claims of its members.
-      starts: (gang?.gang ? undefined : startsOf(verdict).starts) ?? Number.POSITIVE_INFINITY,
-    };
-    shapes.set(shape, like);
-    const fault = whyBlocked(ticket.pod, verdict) ?? (like.starts > 0 ? undefined : AWAITS_CLAIMS);
-    if (fault !== undefined) blocked.set(ticket.pod, fault);
-    else {
-      like.starts -= 1;
-      pending.push(demandOf(ticket, like.group, shape));
+    const own = withClaims(needsOf((alike[0] as Ticket).pod).group, verdict);
+    const group = gang?.gang ? { ...own, gang: gang.gang } : own;
+    const excess = podExcess(group, policy);
+    // A gang cannot start one by one, so kube-scheduler sorts out the claims of its members.
+    const starts = (group.gang ? undefined : startsOf(verdict).starts) ?? alike.length;
+    const most = pending.length + starts;
+    for (const ticket of alike) {
+      const fault = whyBlocked(ticket.pod, verdict) ?? excess;
+      if (fault === undefined && pending.length < most)
+        pending.push(demandOf(ticket, group, shape));
+      else blocked.set(ticket.pod, fault ?? AWAITS_CLAIMS);
     }
   }
-  if (gang === undefined) return { pending, blocked };
-  const message = whyGangWaits(gang, { pending, blocked });
-  if (message !== undefined) {
-    for (const { pod } of pending) blocked.set(pod, { reason: PENDING, message });
-    return { pending: [], blocked };
-  }
-  const members = [...pending, ...expectedMembers(facts, gang, pending[0])];
-  return { pending: gang.isForming ? withSameRules(members) : members, blocked };
+  return { pending, blocked };
 }
 
 /** Returns why no member of the gang may start. */

@@ -1,13 +1,9 @@
-import { GUEST_SETTING, type Guest } from '../../../common/model/guest.ts';
-import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
+import type { Guest } from '../../../common/model/guest.ts';
+import type { JobFault } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
-import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { namespaceFault } from '../capacity/rolePermissions.ts';
-import { gangExcess } from '../jobs/gang/decideGangFault.ts';
-import { type JobPolicy, limitBelowOneTask } from '../jobs/shared/decideJobFault.ts';
-import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import { MAX_SUMMARY, type PendingReport } from '../placement/decidePendingReport.ts';
 import type { World } from '../runtime/world.ts';
 import type { ClusterSources } from '../scheduler/explainWaiting.ts';
@@ -96,12 +92,6 @@ function explainShape(
   if (rejection?.templateHash === templateHash) return rejection;
   const members = queue.gang?.isForming ? inOneGroup(queue.pending.map((it) => it.task)) : [];
   const { group } = members[0] ?? task;
-  const field =
-    GUEST_SETTING[queue.gang?.head.guest.gang?.childResources ? 'children' : 'gangSize'];
-  const words = { field, count: 'that number', members: 'Pods the size of the largest member' };
-  const policy = gatherJobPolicy(world);
-  const excess = members[0] ? gangExcess(group, policy, words) : podExcess(group, policy);
-  if (excess !== undefined) return excess;
   const { preemptions = [], gathering } = status;
   const { summary, fits, heldBack } = recentReport(sources, {
     group,
@@ -118,16 +108,6 @@ function explainShape(
     .join('; ')
     .slice(0, MAX_SUMMARY);
   return { reason: PENDING, message, fits, heldBack };
-}
-
-function podExcess(group: TaskGroup, policy: JobPolicy): JobFault | undefined {
-  const excess = limitBelowOneTask(group, policy);
-  if (excess === undefined) return undefined;
-  const { path, name, needed, limit } = excess;
-  return {
-    reason: 'QuotaExceeded',
-    message: `the Pod alone needs ${name} ${formatQuantity(name, needed)}, the limit of role \`${path}\` is ${formatQuantity(name, limit)}; lower its requests or raise the Quota`,
-  };
 }
 
 function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<string> {

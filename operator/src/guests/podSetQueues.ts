@@ -4,6 +4,7 @@ import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
 import { gatherClaims, usersOf } from '../jobs/claims/gatherClaims.ts';
+import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import type { RevisionSpec } from '../jobs/shared/revision.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { tryEach } from '../runtime/tryEach.ts';
@@ -87,7 +88,8 @@ export class PodSetQueues {
     if (tickets.size === 0) this.#tickets.delete(key);
     else this.#tickets.set(key, tickets);
     const gang = this.#gangOf(members, status, nowMs);
-    const demand = decideDemand({ tickets, unused, promised, gang, claims, nowMs });
+    const policy = gatherJobPolicy(world);
+    const demand = decideDemand({ tickets, unused, promised, gang, claims, policy, nowMs });
     const queue = { ...demand, key, members, gang, tickets };
     workloads.set(key, this.#viewOf(queue));
     scheduler.sync(key);

@@ -1,0 +1,30 @@
+import { GUEST_SETTING } from '../../../../common/model/guest.ts';
+import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { formatQuantity } from '../../../../common/schema/quantity.ts';
+import { gangExcess } from '../../jobs/gang/decideGangFault.ts';
+import { type JobPolicy, limitBelowOneTask } from '../../jobs/shared/decideJobFault.ts';
+import { inOneGroup } from '../../scheduler/preemption/gangs.ts';
+import type { GuestPod } from './members.ts';
+
+/** Returns the limit that a single Pod exceeds. */
+export function podExcess(group: TaskGroup, policy: JobPolicy): JobFault | undefined {
+  const excess = limitBelowOneTask(group, policy);
+  if (excess === undefined) return undefined;
+  const { path, name, needed, limit } = excess;
+  return {
+    reason: 'QuotaExceeded',
+    message: `the Pod alone needs ${name} ${formatQuantity(name, needed)}, the limit of role \`${path}\` is ${formatQuantity(name, limit)}; lower its requests or raise the Quota`,
+  };
+}
+
+/** Returns why a gang could not start even if nothing else ran. */
+export function guestGangExcess(
+  { guest }: GuestPod,
+  members: readonly PendingTask[],
+  policy: JobPolicy,
+): JobFault | undefined {
+  const [first] = members.length === 0 ? [] : inOneGroup(members);
+  const field = GUEST_SETTING[guest.gang?.childResources ? 'children' : 'gangSize'];
+  const words = { field, count: 'that number', members: 'Pods the size of the largest member' };
+  return first && gangExcess(first.group, policy, words);
+}
