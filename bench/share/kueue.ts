@@ -1,4 +1,3 @@
-import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import { BATCH_JOBS, PODS } from '../../common/schema/kubeKinds.ts';
 import { startTestCluster, type TestClusterOptions } from '../../local-cluster/testCluster.ts';
 import { startScheduler } from '../launch/startScheduler.ts';

@@ -113,6 +113,7 @@ function countEverything(): void {
   metrics.offer('sent', 'f', 2);
   metrics.launch('created');
   metrics.taskAssigned('production', 2_000);
+  metrics.gatedPodDeleted('Job');
   metrics.taskRunning('production', 9_000);
   metrics.preemption('Intended');
   metrics.reconcile('role', 'error', 5);
