@@ -1,6 +1,7 @@
 import { isPodSetKey, podSetKeyOf } from '../../../common/model/guest.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
+import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
@@ -90,6 +91,7 @@ export class PodSetWorkloads implements Workloads {
     const { preemptions = [], preempted = [], gathering } = object.status ?? {};
     return {
       key,
+      title: ownerKeyOf(object.metadata.namespace ?? '', object.spec.owner),
       uid: key,
       object,
       role: rolePath(role),

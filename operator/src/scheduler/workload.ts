@@ -16,6 +16,8 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 export interface Workload<Task extends Demand = Demand> {
   /** `kind/namespace/name`. */
   readonly key: string;
+  /** The name in the events of its victims. Default: `key`. */
+  readonly title?: string;
   /** Distinguishes workloads that reuse a key. */
   readonly uid: string;
   readonly createdAtMs?: number | undefined;

@@ -176,7 +176,7 @@ async function evictAll(
   { id, rule }: Preemption,
   victims: readonly TaskView[],
 ): Promise<string | undefined> {
-  const why = `preempted by ${preemptor.key} (${rule}, record ${id})`;
+  const why = `preempted by ${preemptor.title ?? preemptor.key} (${rule}, record ${id})`;
   for (const task of victims) {
     const nowMs = tools.clock.nowMs();
     const outcome = await killTask(tools.kube, task, {
