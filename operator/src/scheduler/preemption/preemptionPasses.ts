@@ -9,10 +9,12 @@ import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
 import { type ClusterVersion, VersionWatch } from './clusterVersion.ts';
 import { decidePause } from './decidePause.ts';
 import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
+import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { inOneGroup } from './gangs.ts';
 import {
   type GatheredState,
   gatherPreemption,
+  leavingTasks,
   pendingGroupOf,
   rescindableOffers,
 } from './gatherPreemption.ts';
@@ -85,7 +87,8 @@ export class PreemptionPasses {
       const version = this.#versions.read(refusedEvictions.current());
       await this.#checkClaims(version);
       await this.#reviewGatherers(version);
-      const contenders = this.#contenders(waiting);
+      let contenders = this.#contenders(waiting);
+      if (await this.#holdComingRoom(contenders, version)) contenders = this.#contenders(waiting);
       await this.#decide(contenders, version);
       await this.#tolerate(this.#gathering.begin(contenders, version.all, () => this.#gather()));
       this.#state = undefined;
@@ -184,6 +187,32 @@ export class PreemptionPasses {
     for (const known of [this.#turns, this.#outcomes])
       for (const queue of known.keys()) if (!inUse.has(queue)) known.delete(queue);
     return contenders;
+  }
+
+  /** Returns true if tasks have got room that other tasks are leaving by themselves. */
+  async #holdComingRoom(
+    contenders: readonly Contender[],
+    version: ClusterVersion,
+  ): Promise<boolean> {
+    const { world, clock, claims, workloads, allocation } = this.#tools;
+    const promised = claims();
+    const claimed = new Set(promised.flatMap(({ victims }) => victims));
+    if (leavingTasks(world, clock.nowMs()).every((task) => claimed.has(task))) return false;
+    const hasOwnRoom = new Set([
+      ...promised.flatMap(({ hold, isPartial }) => (isPartial ? hold.jobKey : [])),
+      ...workloads.gathering().map(({ key }) => key),
+    ]);
+    const rivals = productionRivals(
+      contenders.filter((it) => this.#isDue(it, version, false)),
+      hasOwnRoom,
+    );
+    if (rivals.length === 0) return false;
+    const state = this.#gather();
+    const planned = divideComingRoom(state, rivals, allocation.shareTree());
+    this.#state = undefined;
+    for (const ofJob of Map.groupBy(planned, ({ task }) => task.group.jobKey).values())
+      await this.#tolerate(applyPlans(this.#tools, ofJob, state));
+    return planned.length > 0;
   }
 
   /** Lets the groups whose last outcome may be outdated take turns, until the pass is spent. */

@@ -12,7 +12,7 @@ export interface IndexSources {
   readonly workloads: Workloads;
   readonly allocation: Pick<
     AllocationState,
-    'snapshot' | 'offers' | 'cluster' | 'unspent' | 'tasksByAgent'
+    'snapshot' | 'offers' | 'cluster' | 'unspent' | 'tasksByAgent' | 'shareTree'
   >;
   readonly index: TaskIndex;
 }

@@ -1,0 +1,67 @@
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { add, sumOf } from '../../../../common/model/resources.ts';
+import type { ShareTree } from '../../allocator/shareTree.ts';
+import { byUrgency } from '../../placement/decideMatch.ts';
+import { decidePreemption } from '../../placement/preemption/decidePreemption.ts';
+import { RoleOrder } from '../../placement/roleOrder.ts';
+import type { PlannedTask } from './applyPlans.ts';
+import type { Contender } from './decideTurns.ts';
+import type { GatheredState } from './gatherPreemption.ts';
+
+/** The number of agents and tasks that one division may visit. The rest of the room goes by turns. */
+const MAX_VISITS = 50_000;
+
+/**
+ * Returns the production contenders if they are in several roles. A role stays out if any of its
+ * contenders is a gang or `hasOwnRoom`, because its other tasks would overtake that one.
+ */
+export function productionRivals(
+  contenders: readonly Contender[],
+  hasOwnRoom: ReadonlySet<string>,
+): readonly Contender[] {
+  const production = contenders.filter(
+    ({ tasks, stopsNothing }) => tasks[0].group.tier === 'production' && !stopsNothing,
+  );
+  const roles = [...Map.groupBy(production, ({ tasks }) => tasks[0].group.role).values()].filter(
+    (inRole) =>
+      inRole.every(({ tasks: [{ group }] }) => !group.gang && !hasOwnRoom.has(group.jobKey)),
+  );
+  return roles.length > 1 ? roles.flat() : [];
+}
+
+/**
+ * Divides the room of terminating tasks among production roles by their weighted shares, as offers
+ * would. Production work holds such room before it is free, so it is never offered.
+ * Output: the plans that need a hold. All plans are promised in the forecast.
+ */
+export function divideComingRoom(
+  state: GatheredState,
+  rivals: readonly Contender[],
+  shares: ShareTree,
+): readonly PlannedTask[] {
+  const { forecast, gathered } = state;
+  const leaving = forecast.leaving();
+  const order = new RoleOrder(shares, sumOf(leaving.map(({ resources }) => resources)));
+  for (const { role, resources, revocable } of leaving)
+    order.credit(role, add(resources, revocable));
+  const queues = new Set(rivals.map(({ tasks }) => tasks.toReversed()));
+  const nextOf = (queue: readonly PendingTask[]) => queue.at(-1) as PendingTask;
+  const inOrder = (left: PendingTask, right: PendingTask): number =>
+    order.compare(left.group.role, right.group.role) || byUrgency(left, right);
+  const planned: PlannedTask[] = [];
+  const maxVisits = forecast.visits + MAX_VISITS;
+  gathered.beside(gathered.gatherers, () => {
+    while (queues.size > 0 && forecast.visits < maxVisits) {
+      const queue = [...queues].reduce((first, other) =>
+        inOrder(nextOf(other), nextOf(first)) < 0 ? other : first,
+      );
+      forecast.visits += queues.size;
+      const task = queue.pop() as PendingTask;
+      const [plan] = decidePreemption(state, task.group, { tasks: 1, stopsNothing: true }).plans;
+      if (plan === undefined || queue.length === 0) queues.delete(queue);
+      if (plan !== undefined) order.charge(task.group.role, task.group.resources);
+      if (plan?.awaitsTasks) planned.push({ task, plan });
+    }
+  });
+  return planned;
+}
