@@ -1,5 +1,7 @@
 import { alerts } from './alerts.ts';
 import type { Drill, Finding } from './drill.ts';
+import { ci } from './guests/ci.ts';
+import { spark } from './guests/spark.ts';
 import { guides } from './guides.ts';
 import { history } from './history.ts';
 import { imports } from './imports.ts';
@@ -20,6 +22,7 @@ import { why } from './why.ts';
 const DRILLS: { readonly [name: string]: Drill } = {
   alerts,
   cassandra: storeDrill(CASSANDRA),
+  ci,
   guides,
   history,
   imports,
@@ -29,6 +32,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   package: installed,
   readers,
   restore,
+  spark,
   waste,
   webhook,
   why,

@@ -61,3 +61,10 @@ export const equal = <T extends string | number>(
   right: String(right),
   isRight: seen === right,
 });
+
+export const between = (what: string, seen: number, min: number, max: number): Finding => ({
+  what,
+  seen: String(Math.round(seen * 100) / 100),
+  right: `${min} to ${max}`,
+  isRight: seen >= min && seen <= max,
+});

@@ -1,0 +1,90 @@
+import { join } from 'node:path';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Kubectl } from '../../../local-cluster/kubectl.ts';
+import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
+import { waitFor } from '../../../local-cluster/support/waitFor.ts';
+import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import { admitNamespace } from '../../../local-cluster/up/gate.ts';
+import { type OperatorEndpoints, startOperator } from '../../../local-cluster/up/hostProcesses.ts';
+import { installRelease } from '../../../local-cluster/up/release.ts';
+import { Cache } from '../../../operator/src/runtime/cache.ts';
+import { Reflector } from '../../../operator/src/runtime/reflector.ts';
+import { clientFor, clock, MemoryLog } from '../../integration/kube/harness.ts';
+import type { Drill, Finding } from '../drill.ts';
+import type { Snapshot } from './podHistory.ts';
+
+const STEP_MS = 10 * 60_000;
+
+/** A cluster of two real nodes with 2 CPUs each, with Mezzo and the image of an example. */
+export interface ExampleRun {
+  readonly kubectl: Kubectl;
+  readonly say: (line: string) => void;
+  /** The history grows while the drill runs. */
+  readonly history: readonly Snapshot[];
+  /** Waits for a state of the Pods, prints how long that took, and returns the Pods. */
+  readonly until: (
+    state: string,
+    isReached: (pods: readonly Pod[]) => boolean | Promise<boolean>,
+  ) => Promise<readonly Pod[]>;
+}
+
+interface Example {
+  readonly judges: string;
+  readonly image: () => Promise<string>;
+  readonly play: (run: ExampleRun) => Promise<readonly Finding[]>;
+}
+
+/** Returns kubectl's flag for a file below `examples`. */
+export const exampleFile = (path: string): string =>
+  `--filename=${join(REPOSITORY, 'examples', path)}`;
+
+/** Makes the drill for a program that creates its own Pods. */
+export const exampleDrill = ({ judges, image, play }: Example): Drill => ({
+  judges,
+  async run(say) {
+    say("building a stand-in for the example's image, unless it is cached");
+    const tarPath = await image();
+    const cluster = await startTestCluster({ realNodes: 2, dns: true, scheduler: true });
+    const { history, reflector } = recordPods(cluster);
+    const { kubectl, dir } = cluster;
+    const until: ExampleRun['until'] = async (state, isReached) => {
+      const startMs = performance.now();
+      const check = async () => {
+        const pods = history.at(-1)?.pods ?? [];
+        return (await isReached(pods)) ? pods : undefined;
+      };
+      const pods = await waitFor(state, check, { timeoutMs: STEP_MS, pollMs: 1_000 });
+      say(`after ${Math.round((performance.now() - startMs) / 1000)} s: ${state}`);
+      return pods;
+    };
+    let operator: OperatorEndpoints | undefined;
+    try {
+      await cluster.realNodes?.importImage(tarPath);
+      const { operator: kubeconfigPath } = await installRelease(cluster);
+      operator = await startOperator({ dir, kubeconfigPath, lifetime: 'parent' });
+      // The gate takes effect a few seconds after its installation.
+      await admitNamespace(cluster, 'default');
+      return await play({ kubectl, say, history, until });
+    } catch (error) {
+      say(await kubectl(['get', 'events,mrole,pods', '--all-namespaces']).catch(String));
+      throw error;
+    } finally {
+      await reflector.stop();
+      await operator?.process.stop();
+      await cluster.stop();
+    }
+  },
+});
+
+function recordPods(cluster: TestCluster) {
+  const history: Snapshot[] = [];
+  const log = new MemoryLog();
+  const cache = new Cache<Pod>({ log });
+  cache.subscribe(() => history.push({ atMs: performance.now(), pods: [...cache.list()] }));
+  const rng = createSeededRng('drill');
+  const reflector = new Reflector({ api: clientFor(cluster), ref: PODS, cache, clock, rng, log });
+  reflector.start();
+  return { history, reflector };
+}
