@@ -17,6 +17,7 @@ export const COURSES: readonly Course[] = [
     ],
   },
   { only: 'cluster', reads: [['docs/guide/install.md']] },
+  { only: 'cluster', reads: [['docs/guide/any-pod.md']] },
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
   {
     only: 'mezzo',
@@ -54,6 +55,9 @@ const PUSH = { why: 'there is no registry', instead: onNodes(`import ${FILE}`) }
  * existing volumes.
  */
 const INSTALL = { first: "echo 'journal: {store: {enabled: true, size: 1Gi}}' >> mezzo.yaml" };
+/** The local nodes share a machine, so each kubelet has a cgroup root that ends with its name. */
+const CGROUP_ROOT = `kubectl get --raw /api/v1/nodes/mezzo-node-1/proxy/configz |
+  sed -E 's|.*"cgroupRoot":"([^"]*)/.*|agent: {cgroupRoot: "\\1/$(MEZZO_NODE_NAME)"}|' >> mezzo.yaml`;
 
 export const NOTES: { readonly [page: string]: Notes } = {
   ...RUNBOOKS,
@@ -69,6 +73,13 @@ export const NOTES: { readonly [page: string]: Notes } = {
       'npm test': { why: 'it is not a part of any drill' },
       'docker build…': { why: BUILD.why, instead: `(${BUILD.instead}) && ${PUSH.instead}` },
       'helm install…': INSTALL,
+    },
+  },
+  'docs/guide/any-pod.md': {
+    commands: {
+      'docker build…': BUILD,
+      'docker push…': PUSH,
+      'helm install…': { first: `${INSTALL.first} && ${CGROUP_ROOT}` },
     },
   },
   'docs/guide/dividing.md': {},
