@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { GUEST_PLANTS } from './guests/plants.ts';
 import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
 
 export interface CliOptions {
@@ -16,14 +17,16 @@ export const USAGE = `npm run sim -- [--seeds N] [--from S]   run the seeds S â€
 npm run sim -- --seed S [--verbose]     replay one seed; --verbose prints its whole history
   --scenario NAME                       faults (default); untidy: preemption against a reference;
                                         owner: updates, rollbacks and restarts of one service;
-                                        sharing: reclaim, room for big tasks, and gangs
+                                        sharing: reclaim, room for big tasks, and gangs;
+                                        faults-guests, untidy-guests, sharing-guests: with Pods of other controllers
   --check-determinism                   run each seed twice and compare the histories
   --workers K                           processes at once (default 2)
   --plant BUG                           put a bug in front of the operator, to see the oracles catch it:
                                         ${Object.keys(SCENARIOS.faults.plants).join(', ')};
                                         in untidy: ${Object.keys(SCENARIOS.untidy.plants).join(', ')};
                                         in owner: ${Object.keys(SCENARIOS.owner.plants).join(', ')};
-                                        in sharing: ${Object.keys(SCENARIOS.sharing.plants).join(', ')}`;
+                                        in sharing: ${Object.keys(SCENARIOS.sharing.plants).join(', ')};
+                                        with guests also: ${Object.keys(GUEST_PLANTS).join(', ')}`;
 
 function whole(name: string, text: string, least: number): number {
   const value = Number(text);
@@ -67,7 +70,7 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     seeds,
     isReplay: singleSeed !== undefined,
     // The history of a story is short enough to be printed always.
-    verbose: values.verbose || scenario !== 'faults',
+    verbose: values.verbose || !scenario.startsWith('faults'),
     checkDeterminism: values['check-determinism'],
     plant: values.plant,
     workers: Math.min(whole('workers', values.workers, 1), seeds.length),

@@ -9,6 +9,7 @@ import {
 } from '../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';
+import { guestRoleOf, isGated, isLostGuest, isRelease } from './guests/guestFacts.ts';
 import { KillCauses } from './killCauses.ts';
 import {
   type Amounts,
@@ -31,7 +32,7 @@ export const ORACLES = {
   instance: 'never two live Pods for one instance',
   capacity: 'never above the capacity of a node',
   quota: 'never above the limit of a role',
-  foreign: 'Pods not made by Mezzo are never touched',
+  foreign: 'Pods that are neither tasks nor guests are never touched',
   finished: 'a finished instance never runs again',
   unfinished: 'nothing counts as finished that was stopped half-way',
   lifecycle: 'no task is seen to take a way its lifecycle does not know',
@@ -55,6 +56,11 @@ export const ORACLES = {
   hopeless: 'an instance that cannot run delays no other, and holds nothing',
   gangs: 'a gang runs no instance or at least minCount',
   holds: 'every hold has an owner and an end, and survives a restart',
+  release: 'a guest is released once, to a node, and only when no other gate is left',
+  untouched: 'a guest gets no finalizer, and keeps what its author wrote',
+  eviction: 'a guest is stopped only by eviction, and never while it waits',
+  protected: 'counted Pods, system Pods and Pods without a controller are never evicted',
+  explained: 'every waiting guest has an event that says why',
 } as const;
 export type Oracle = keyof typeof ORACLES;
 
@@ -79,7 +85,7 @@ const STALE_VIEW_MS = 390_000;
  */
 const AMBIGUOUS_MS = 10_000;
 
-/** Which process created a Pod, and when. */
+/** Which process gave a Pod its place, and when. */
 interface Origin {
   readonly by: string;
   readonly atMs: number;
@@ -109,6 +115,8 @@ export class Oracles {
     string,
     { readonly fromMs: number; readonly limit: Partial<Amounts> | undefined }[]
   >();
+  /** UIDs of the Pods that a preemption record has named. */
+  readonly #victims = new Set<string>();
   readonly #killCauses = new KillCauses();
 
   constructor(api: FakeApiServer, clock: FakeClock, disruptedMs: ReadonlyMap<string, number>) {
@@ -127,6 +135,8 @@ export class Oracles {
   }
 
   #judge(commit: Commit): void {
+    for (const { victims } of (commit.change.object as AdhocJobObject).status?.preemptions ?? [])
+      for (const { uid } of victims) this.#victims.add(uid);
     switch (commit.ref.plural) {
       case 'pods':
         this.#judgePod(commit);
@@ -152,6 +162,7 @@ export class Oracles {
 
   #judgePod({ change, by }: Commit): void {
     const pod = change.object as Pod;
+    if (guestRoleOf(this.#api, pod) !== undefined) return this.#judgeGuest(change, by);
     if (!isMezzo(pod)) {
       if (this.#isOperator(by)) this.fail('foreign', `${by} ${change.type} ${podKey(pod)}`);
       return;
@@ -164,6 +175,25 @@ export class Oracles {
       if (change.type === 'added') this.#judgePlacement(pod, by);
       else this.#judgeKill(pod, change.previous as Pod | undefined, by);
     }
+  }
+
+  /** A release is a placement. `watchGuestWrites` judges what is written. */
+  #judgeGuest(change: Commit['change'], by: string): void {
+    const [pod, previous] = [change.object as Pod, change.previous as Pod | undefined];
+    const { uid = '', deletionTimestamp } = pod.metadata;
+    if (previous === undefined) return;
+    if (placeOf(pod) !== placeOf(previous))
+      this.#origins.set(uid, { by, atMs: this.#clock.monotonicMs() });
+    if (!this.#isOperator(by)) return;
+    if (isRelease(change)) this.#judgePlacement(pod, by);
+    if (deletionTimestamp === previous.metadata.deletionTimestamp || this.#victims.has(uid)) return;
+    const members = ([...this.#api.all(PODS)] as Pod[]).filter(
+      ({ metadata }) => metadata.labels?.['app'] === pod.metadata.labels?.['app'],
+    );
+    const isTorn =
+      pod.metadata.annotations?.['mezzo.dev/gang-size'] !== undefined &&
+      members.some((member) => isGated(member) || !member.spec.nodeName);
+    if (!isTorn) this.fail('needless', `${by} evicted ${podKey(pod)}, which no preemption names`);
   }
 
   #judgeSlot(type: 'added' | 'modified' | 'deleted', pod: Pod): void {
@@ -212,10 +242,11 @@ export class Oracles {
     let onNode = NOTHING;
     const byRole = new Map<string, Amounts>();
     for (const pod of this.#api.all(PODS) as Iterable<Pod>) {
-      if (isTerminal(pod) || !this.#couldKnow(pod, by)) continue;
+      if (isTerminal(pod) || isGated(pod) || !this.#couldKnow(pod, by)) continue;
       if (placeOf(pod) === nodeName) onNode = plus(onNode, requestsOf(pod));
-      if (!isMezzo(pod) || isLost(pod)) continue;
-      for (const role of withAncestors(roleOf(pod))) {
+      const payer = isMezzo(pod) ? roleOf(pod) : guestRoleOf(this.#api, pod);
+      if (payer === undefined || isLost(pod) || isLostGuest(this.#api, pod)) continue;
+      for (const role of withAncestors(payer)) {
         byRole.set(role, plus(byRole.get(role) ?? NOTHING, requestsOf(pod)));
       }
     }
@@ -227,7 +258,7 @@ export class Oracles {
         `${by} put ${podKey(placed)} on ${nodeName}: ${show(onNode)} of ${show(allocatable)}`,
       );
     }
-    for (const role of withAncestors(roleOf(placed))) {
+    for (const role of withAncestors(guestRoleOf(this.#api, placed) ?? roleOf(placed))) {
       const limit = this.#loosestLimit(role);
       const used = byRole.get(role) ?? NOTHING;
       if (limit !== undefined && exceeds(used, limit)) {

@@ -1,4 +1,6 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
+import { GUEST_PLANTS } from './guests/plants.ts';
+import { withGuests } from './guests/storyGuests.ts';
 import { drawStory as drawOwnerStory } from './owner/drawStory.ts';
 import { OWNER_PLANTS } from './owner/plants.ts';
 import { runStory as runOwnerStory } from './owner/runStory.ts';
@@ -37,6 +39,31 @@ export const SCENARIOS = {
     plants: SHARING_PLANTS,
     run: (options) =>
       runSharingStory(drawSharingStory(createSeededRng(`${options.seed}/story`)), options),
+  },
+  /** The Pods of other controllers run beside the jobs of `faults`. */
+  'faults-guests': {
+    plants: { ...PLANTS, ...GUEST_PLANTS },
+    run: (options) => runSeed({ ...options, launch: realOperator, hasGuests: true }),
+  },
+  /** The stories of `untidy`, in which most jobs are Deployments and batch Jobs. */
+  'untidy-guests': {
+    plants: { ...UNTIDY_PLANTS, ...GUEST_PLANTS },
+    run: (options) => {
+      const rng = createSeededRng(`${options.seed}/story`);
+      return runStory(withGuests(drawStory(rng), rng), { ...options, hasGuests: true });
+    },
+  },
+  /** The stories of `sharing`, changed in the same way. */
+  'sharing-guests': {
+    plants: { ...SHARING_PLANTS, ...GUEST_PLANTS },
+    run: (options) => {
+      const rng = createSeededRng(`${options.seed}/story`);
+      const story = drawSharingStory(rng);
+      return runSharingStory(
+        { ...story, steps: withGuests(story.steps, rng) },
+        { ...options, hasGuests: true },
+      );
+    },
   },
 } as const satisfies Record<string, Scenario>;
 export type ScenarioName = keyof typeof SCENARIOS;

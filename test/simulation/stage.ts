@@ -9,6 +9,7 @@ import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { type ConfigChanges, createTestOperator } from '../support/testOperator.ts';
+import { StoryGuests } from './guests/storyGuests.ts';
 import { History } from './history.ts';
 import { Kubelets } from './kubelet.ts';
 import { applyChange, type Change } from './untidy/changes.ts';
@@ -22,6 +23,8 @@ export interface StoryOptions {
   /** Wraps the operator's client to inject a bug. */
   readonly sabotage?: (kube: KubeApi, identity: string) => KubeApi;
   readonly keepsHistory?: boolean;
+  /** If true, kube-scheduler and other controllers run too. */
+  readonly hasGuests?: boolean;
 }
 
 const RESTART_MS = 1000;
@@ -32,6 +35,7 @@ export class Stage {
   readonly clock = new FakeClock();
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
   readonly history: History;
+  readonly guests: StoryGuests | undefined;
   /** Undefined before the first start, and between a kill and the next start. */
   operator: Operator | undefined;
   /** Monotonic time of the last change by the user, of a Pod or of a hold. */
@@ -57,6 +61,7 @@ export class Stage {
     this.#kubelets = new Kubelets({ api, clock, rng: createSeededRng(`${options.seed}/kubelets`) });
     void new GarbageCollector(api, clock, () => 200);
     startDisruptionController(api);
+    this.guests = options.hasGuests ? new StoryGuests(api) : undefined;
   }
 
   /** Applies the changes. The operator starts after the first call. */
@@ -64,7 +69,7 @@ export class Stage {
     for (const change of changes) {
       this.history.record('==>', describeChange(change));
       this.changedMs = this.clock.monotonicMs();
-      applyChange(this.api, this.#kubelets, change);
+      if (!this.guests?.apply(change)) applyChange(this.api, this.#kubelets, change);
     }
     if (this.#operators === 0) this.#startOperator();
   }
@@ -84,7 +89,10 @@ export class Stage {
     const { history, clock } = this;
     return {
       seed: this.#options.seed,
-      violations: findings.map((finding) => ({ ...finding, atMs: clock.monotonicMs() })),
+      violations: [...(this.guests?.findings ?? []), ...findings].map((finding) => ({
+        ...finding,
+        atMs: clock.monotonicMs(),
+      })),
       hash: history.hash(),
       history: history.lines,
       events: history.count,

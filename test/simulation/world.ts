@@ -3,7 +3,7 @@ import type { KubeApi, KubeObject } from '../../common/ports/kubeApi.ts';
 import type { Rng } from '../../common/ports/rng.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS, CRON_JOBS, POD_SETS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { type NetworkConditions, NO_FAULTS } from '../support/fakeApi/conditions.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
@@ -13,6 +13,10 @@ import { pretendScheduler } from '../support/pretendScheduler.ts';
 import { shortfalls } from './convergence.ts';
 import { drawNetworkConditions, startFaults } from './faults.ts';
 import { Fleet } from './fleet.ts';
+import { hostGuests } from './guests/controllers.ts';
+import { isGated } from './guests/guestFacts.ts';
+import { watchGuestWrites } from './guests/guestOracles.ts';
+import { GuestWorkload } from './guests/guestWorkload.ts';
 import { History } from './history.ts';
 import { Kubelets } from './kubelet.ts';
 import { Oracles, type Violation } from './oracles.ts';
@@ -26,6 +30,7 @@ export interface RunOptions {
   readonly sabotage?: (kube: KubeApi, identity: string) => KubeApi;
   readonly only?: WorkloadOptions['only'];
   readonly keepsHistory?: boolean;
+  readonly hasGuests?: boolean;
 }
 
 export interface RunResult {
@@ -73,11 +78,15 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   const { nodes, cpus, foreignShare, isTight } = drawFleet(plan);
   const fleet = new Fleet({ api, clock, rng: stream('fleet'), kubelets, cpus });
   const oracles = new Oracles(api, clock, fleet.disruptedMs);
+  if (options.hasGuests)
+    watchGuestWrites(api, ({ oracle, message }) => oracles.fail(oracle, message));
   const gc = stream('gc');
   // No reference is needed: the collector's listener keeps it running for as long as the server
   // exists.
   void new GarbageCollector(api, clock, () => 200 + gc.int(5000));
-  pretendScheduler({ api, delayMs: 500 });
+  const guests = options.hasGuests ? new GuestWorkload(api, stream('guests')) : undefined;
+  if (guests === undefined) pretendScheduler({ api, delayMs: 500 });
+  else hostGuests(api, 500);
 
   const weather = drawNetworkConditions(stream('weather'));
   const conditions = (): NetworkConditions =>
@@ -95,6 +104,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
     fillers: isTight && only === 'everything' ? 2 * nodes * cpus : 0,
   });
   workload.start();
+  guests?.start(activeMs, isTight);
   const sabotage = options.sabotage ?? ((kube: KubeApi) => kube);
   const replicas = Array.from({ length: REPLICAS }, (_, index) => {
     const name = `operator-${'ab'[index]}`;
@@ -117,7 +127,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   const convergedAfterMs = await converge({
     clock,
     oracles,
-    missing: () => shortfalls(api, only, oracles.cronTargets),
+    missing: () => [...shortfalls(api, only, oracles.cronTargets), ...(guests?.shortfalls() ?? [])],
   });
   for (const replica of replicas) replica.end();
   if (history.keepsLines) noteFinalState(api, history);
@@ -176,7 +186,7 @@ async function converge(run: {
 
 /** Logs the final state of every Mezzo job and Pod, for debugging a failing seed. */
 function noteFinalState(api: FakeApiServer, history: History): void {
-  for (const ref of [SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS, PODS]) {
+  for (const ref of [SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS, POD_SETS, PODS]) {
     for (const object of api.all(ref)) {
       const { metadata, spec, status } = object as KubeObject & {
         spec?: unknown;
@@ -194,6 +204,7 @@ function describeCommit({ change, ref }: Commit): string {
   const { phase } = (change.object as { status?: { phase?: string } }).status ?? {};
   const parts = [change.type, ref.plural, change.key, `rv=${change.rv}`];
   if (ref.plural === 'pods') parts.push(phase ?? '', (change.object as Pod).spec.nodeName ?? '');
+  if (ref.plural === 'pods' && isGated(change.object as Pod)) parts.push('gated');
   if (metadata.generation !== undefined) parts.push(`gen=${metadata.generation}`);
   if (metadata.deletionTimestamp !== undefined) parts.push('deleting');
   return parts.join(' ');

@@ -3,6 +3,7 @@ import { DEFAULT_GANG_TIMEOUT_SECONDS } from '../../../common/schema/crd/gang.ts
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { Budgets } from '../placement/preemption/budgets.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
+import { timeOf } from '../tasks/podTimes.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
 import type { GuestPod, Members } from './rules/members.ts';
@@ -105,7 +106,7 @@ function countFinished({ gated, staying, ended }: Members): number {
   const live = [...gated, ...staying];
   const controllers = new Set(live.flatMap((pod) => controllerOf(pod)?.uid ?? []));
   const firstMs = live.reduce(
-    (ms, pod) => Math.min(ms, taskViewOf(pod).createdAtMs),
+    (ms, pod) => Math.min(ms, timeOf(pod.metadata.creationTimestamp) ?? 0),
     Number.POSITIVE_INFINITY,
   );
   return ended.filter((pod) => {

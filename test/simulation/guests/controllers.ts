@@ -1,4 +1,5 @@
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
 import { timestamp } from '../../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
@@ -19,17 +20,17 @@ const kindIn = (group: string, kind: string): ResourceRef => ({
 const REPLICA_SETS = kindIn('apps', 'ReplicaSet');
 const STATEFUL_SETS = kindIn('apps', 'StatefulSet');
 const DAEMON_SETS = kindIn('apps', 'DaemonSet');
-const JOBS = kindIn('batch', 'Job');
 
 /** Adds the kinds of the owners, the gate policy and kube-scheduler to a cluster. */
 export function hostGuests(api: FakeApiServer, schedulingMs?: number): KubeScheduler {
-  for (const ref of [REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, JOBS]) api.register({ ref });
+  for (const ref of [REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, BATCH_JOBS]) api.register({ ref });
   api.clearsNominations = true;
   api.admissions.add(gatePolicy(api));
   return new KubeScheduler(api, schedulingMs);
 }
 
 abstract class RollingOwner extends PodOwner {
+  protected override readonly restartPolicy = 'Always';
   #revision = 1;
 
   protected get hash(): string {
@@ -99,7 +100,7 @@ export class BatchJob extends PodOwner {
     const { api, name, replicas, completions = replicas, activeDeadlineSeconds } = this;
     if (this.created === 0 && activeDeadlineSeconds !== undefined)
       api.clock.setTimer(activeDeadlineSeconds * 1000, () => this.remove());
-    const owner = this.ownerObject(JOBS, name, {
+    const owner = this.ownerObject(BATCH_JOBS, name, {
       spec: { parallelism: replicas, completions, activeDeadlineSeconds },
       status: { startTime: timestamp(api.clock.nowMs()) },
     });
@@ -111,6 +112,8 @@ export class BatchJob extends PodOwner {
 
 /** Keeps `replicas` Pods, whose template selects their node. */
 export class DaemonSet extends PodOwner {
+  protected override readonly restartPolicy = 'Always';
+
   protected sync(): void {
     this.keepActive(this.pods, this.replicas, () =>
       this.createPod(`${this.name}-${this.created}`, this.ownerObject(DAEMON_SETS, this.name)),

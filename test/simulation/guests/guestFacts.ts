@@ -1,8 +1,9 @@
-import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { Admission, FakeApiServer } from '../../support/fakeApiServer.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { EVENTS, NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
-import { isMezzo, isTerminal } from '../podFacts.ts';
+import { isMezzo, isTerminal, roleOf } from '../podFacts.ts';
 
 // How the simulation reads guests. Names are spelled as users write them, and no code is shared
 // with the operator.
@@ -40,3 +41,46 @@ export const gatePolicy =
     const schedulingGates = [...(pod.spec.schedulingGates ?? []), { name: GATE }];
     return { ...pod, spec: { ...pod.spec, schedulingGates } };
   };
+
+export const isReleased = (pod: Pod): boolean =>
+  !isGated(pod) && pod.metadata.labels?.['mezzo.dev/admitted'] === 'true';
+
+/** Whether a change of a Pod removes its gate. */
+export const isRelease = ({ object, previous }: Commit['change']): boolean =>
+  previous?.kind === PODS.kind && isGated(previous as Pod) && !isGated(object as Pod);
+
+export const isEvicted = ({ status }: Pod): boolean =>
+  status?.conditions?.some(({ reason }) => reason === 'EvictionByEvictionAPI') === true;
+
+/** Returns the role that pays for a guest, or undefined if the Pod is no guest. */
+export function guestRoleOf(api: FakeApiServer, pod: Pod): string | undefined {
+  if (isMezzo(pod)) return undefined;
+  const namespace = api.peek(NAMESPACES, { name: pod.metadata.namespace ?? '' });
+  const isAdmitted = isGated(pod) || isReleased(pod) || isInAdmittedNamespace(api, pod);
+  const fallback =
+    namespace?.metadata.annotations?.['mezzo.dev/role'] ?? (isAdmitted ? '*' : undefined);
+  return fallback && (roleOf(pod) || fallback);
+}
+
+/** Whether a guest was deleted on a node that cannot report its end. */
+export function isLostGuest(api: FakeApiServer, pod: Pod): boolean {
+  if (pod.metadata.deletionTimestamp === undefined || guestRoleOf(api, pod) === undefined)
+    return false;
+  const node: Node | undefined = api.peek(NODES, { name: pod.spec.nodeName ?? '' });
+  return node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status !== 'True';
+}
+
+interface StoredEvent extends KubeObject {
+  readonly regarding: { readonly uid?: string };
+  readonly type: string;
+  readonly reason: string;
+  readonly note: string;
+}
+
+export const eventsAbout = (
+  api: FakeApiServer,
+  object: KubeObject | undefined,
+): readonly StoredEvent[] =>
+  ([...api.all(EVENTS)] as StoredEvent[]).filter(
+    ({ regarding }) => regarding.uid === object?.metadata.uid,
+  );

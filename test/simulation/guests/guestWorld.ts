@@ -1,10 +1,13 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { EVENTS, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
+  POD_SETS,
+  type PodSetObject,
   QUOTAS,
   ROLES,
+  type RoleObject,
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
@@ -13,7 +16,7 @@ import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
 import { FakeKubeClient } from '../../support/fakeApi/fakeKubeClient.ts';
 import { GarbageCollector } from '../../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
-import { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { type Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { FakeClock, type ProcessClock } from '../../support/fakeClock.ts';
 import { createTestOperator, type TestOperatorOptions } from '../../support/testOperator.ts';
 import { keyOf, NAMESPACE } from '../jobs.ts';
@@ -21,8 +24,9 @@ import { Kubelets } from '../kubelet.ts';
 import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
 import { applyChange, type Change, type JobPlan } from '../untidy/changes.ts';
 import { startDisruptionController } from '../untidy/disruptionController.ts';
-import { hostGuests } from './controllers.ts';
-import { isGated, isRunning } from './guestFacts.ts';
+import { Deployment, hostGuests } from './controllers.ts';
+import { eventsAbout, isGated, isRunning } from './guestFacts.ts';
+import { watchGuestWrites } from './guestOracles.ts';
 import { type GuestPlan, guestTemplate } from './guestPlan.ts';
 import type { OwnerOptions } from './podOwner.ts';
 import { ScriptedNetwork } from './scriptedNetwork.ts';
@@ -34,19 +38,12 @@ interface WorldPlan extends Pick<TestOperatorOptions, 'config' | 'log' | 'metric
   readonly roles?: { readonly [path: string]: object };
 }
 
-interface StoredEvent extends KubeObject {
-  readonly regarding: { readonly uid?: string };
-  readonly type: string;
-  readonly reason: string;
-  readonly note: string;
-}
-
-type Status = NonNullable<ServiceJobObject['status']>;
-
-const POD_SETS: ResourceRef = { ...SERVICE_JOBS, plural: 'podsets', kind: 'PodSet' };
 const objectName = (path: string): string => path.replaceAll('/', '-');
 
-/** Test fixture: the whole operator in simulated time, with kube-scheduler and other controllers. */
+/**
+ * Test fixture: the whole operator in simulated time, with kube-scheduler and other controllers.
+ * `pass` and `until` throw if the operator has made a forbidden write to a guest.
+ */
 export class GuestWorld {
   readonly clock = new FakeClock();
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
@@ -57,6 +54,7 @@ export class GuestWorld {
     clock: this.clock,
     rng: createSeededRng('guests'),
   });
+  readonly #forbiddenWrites: string[] = [];
   readonly #plan: WorldPlan;
   readonly #processes: { readonly operator: Operator; readonly clock: ProcessClock }[] = [];
 
@@ -65,6 +63,7 @@ export class GuestWorld {
     this.#plan = plan;
     void new GarbageCollector(this.api, this.clock, () => 200);
     startDisruptionController(this.api);
+    watchGuestWrites(this.api, ({ message }) => this.#forbiddenWrites.push(message));
     for (const [index, cpus] of plan.nodes.entries())
       this.apply({ kind: 'node', name: `node-${index + 1}`, cpus });
     for (const [path, spec] of Object.entries(plan.roles ?? { web: {}, batch: {} })) {
@@ -156,21 +155,49 @@ export class GuestWorld {
     this.apply({ kind: 'job', name, role, instances, cpus: 1, ...plan });
   }
 
+  /** Starts a Deployment, and waits until all its Pods run. */
+  async deploy(path: string, replicas: number, plan: GuestPlan = {}): Promise<Deployment> {
+    const deployment = this.run(Deployment, path, replicas, plan);
+    await this.until(() => deployment.running.length === replicas);
+    return deployment;
+  }
+
+  /** Waits until the Pod has an event that matches. */
+  untilEvent(pod: () => Pod | undefined, pattern: RegExp, withinSeconds = 5): Promise<void> {
+    return this.until(() => pattern.test(this.events(pod())), withinSeconds);
+  }
+
+  /** Waits until the status of a Role shows this many allocated CPUs. */
+  untilAllocated(role: string, cpus: number): Promise<void> {
+    const status = () => (this.api.get(ROLES, { name: objectName(role) }) as RoleObject).status;
+    return this.until(() => Number(status()?.allocated?.['cpus'] ?? 0) === cpus, 30);
+  }
+
+  /** Kills the leader right after its `count`th write that matches. No new operator starts. */
+  async killAfter(matches: (change: Commit['change']) => boolean, count = 1): Promise<void> {
+    const { clock } = this.leader;
+    let seen = 0;
+    this.api.onCommit(({ change, by }) => {
+      if (by.startsWith('operator') && matches(change) && ++seen === count) clock.kill();
+    });
+    await this.until(() => seen >= count);
+  }
+
   runningTasks(job: string): readonly Pod[] {
     return this.pods.filter(
       (pod) => isMezzo(pod) && pod.metadata.labels?.['app'] === job && isRunning(pod),
     );
   }
 
-  serviceStatus(name: string): Status {
+  serviceStatus(name: string): NonNullable<ServiceJobObject['status']> {
     return (
       (this.api.get(SERVICE_JOBS, { name, namespace: NAMESPACE }) as ServiceJobObject).status ?? {}
     );
   }
 
   /** Returns the status of each PodSet of a namespace. */
-  podSets(namespace: string): readonly Status[] {
-    return (this.api.list(POD_SETS, { namespace }).items as ServiceJobObject[]).map(
+  podSets(namespace: string): readonly NonNullable<PodSetObject['status']>[] {
+    return (this.api.list(POD_SETS, { namespace }).items as PodSetObject[]).map(
       ({ status }) => status ?? {},
     );
   }
@@ -185,19 +212,18 @@ export class GuestWorld {
 
   /** Returns the events of an object as `kubectl describe` shows them: `Type Reason: note`. */
   events(object: KubeObject | undefined): string {
-    return ([...this.api.all(EVENTS)] as StoredEvent[])
-      .filter(({ regarding }) => regarding.uid === object?.metadata.uid)
+    return eventsAbout(this.api, object)
       .map(({ type, reason, note }) => `${type} ${reason}: ${note}`)
       .join('\n');
   }
 
-  pass(seconds: number): Promise<void> {
-    return this.clock.advance(seconds * 1000);
+  async pass(seconds: number): Promise<void> {
+    await this.#advance(() => false, seconds);
   }
 
   /** Advances time until the condition holds. Otherwise throws, with the Pods and their events. */
   async until(condition: () => boolean, withinSeconds = 10): Promise<void> {
-    if (await this.clock.runUntil(condition, withinSeconds * 1000)) return;
+    if (await this.#advance(condition, withinSeconds)) return;
     const lines = this.pods
       .filter((pod) => !isTerminal(pod))
       .slice(0, 25)
@@ -206,6 +232,12 @@ export class GuestWorld {
           `${podKey(pod)} ${isGated(pod) ? 'gated' : pod.status?.phase} ${placeOf(pod)} ${this.events(pod).split('\n').at(-1)}`,
       );
     throw new Error(`not within ${withinSeconds} s: ${String(condition)}\n${lines.join('\n')}`);
+  }
+
+  async #advance(condition: () => boolean, seconds: number): Promise<boolean> {
+    const isMet = await this.clock.runUntil(condition, seconds * 1000);
+    if (this.#forbiddenWrites.length > 0) throw new Error(this.#forbiddenWrites.join('\n'));
+    return isMet;
   }
 
   #put(ref: ResourceRef, name: string, spec: object): void {

@@ -24,6 +24,7 @@ export abstract class PodOwner {
   /** The number of Pods that it has ever created. */
   created = 0;
   isRemoved = false;
+  protected readonly restartPolicy: string = 'Never';
   protected readonly api: FakeApiServer;
   readonly #pods = new Map<string, Pod>();
   readonly #succeeded = new Set<string>();
@@ -119,7 +120,7 @@ export abstract class PodOwner {
       labels: { ...template.metadata?.labels, ...labels },
       ownerReferences,
     };
-    const asked: Pod = { metadata, spec: template.spec };
+    const asked: Pod = { metadata, spec: { restartPolicy: this.restartPolicy, ...template.spec } };
     const pod = this.api.create(PODS, asked, { by: `controller of ${this.name}` }) as Pod;
     this.created += 1;
     this.#pods.set(pod.metadata.uid ?? '', pod);

@@ -1,14 +1,15 @@
-import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
-  ADHOC_JOBS,
   type AdhocJobObject,
+  POD_SETS,
   QUOTAS,
   type QuotaObject,
-  SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { isEvicted, isGated, isRelease, isReleased } from '../guests/guestFacts.ts';
+import { jobNameOf, recordedJobOf } from '../guests/guestJobs.ts';
 import type { Oracle } from '../oracles.ts';
 import { isTerminal } from '../podFacts.ts';
 import { isOpen, type PreemptionRecord } from '../untidy/cluster.ts';
@@ -67,6 +68,7 @@ export class Referee {
   };
   /** The operator that last changed the `status.gathering` of each job. */
   readonly #holdWriters = new Map<string, string>();
+  readonly #releasedMs = new Map<string, number>();
   /** When each suspicion arose, by job and kind. */
   #suspectedMs = new Map<string, number>();
 
@@ -77,14 +79,15 @@ export class Referee {
       const { plural } = commit.ref;
       const { object, previous } = commit.change;
       if (plural === PODS.plural) this.#podChanged(commit);
-      if (plural === SERVICE_JOBS.plural || plural === ADHOC_JOBS.plural) this.#jobChanged(commit);
+      const job = recordedJobOf(object);
+      if (job !== undefined) this.#jobChanged(job, commit);
       const inEffect = (quota: unknown) => (quota as QuotaObject | undefined)?.status?.inEffect;
       if (plural === QUOTAS.plural && differ(inEffect(object), inEffect(previous))) this.noteEdit();
     });
   }
 
   get scene(): Scene {
-    return readScene(this.#api, this.#policy);
+    return readScene(this.#api, this.#policy, this.#releasedMs);
   }
 
   noteEdit({ onlySubmits = false } = {}): void {
@@ -131,12 +134,15 @@ export class Referee {
   #podChanged({ change, by }: Commit): void {
     const [pod, previous] = [change.object as Pod, change.previous as Pod | undefined];
     if (change.type === 'deleted') return;
-    if (previous === undefined) return this.#launched(pod.metadata.name);
+    const [job = '', atMs] = [jobNameOf(pod), this.#api.clock.nowMs()];
+    const secondMs = atMs - (atMs % 1000);
+    if (isGated(pod) && !this.#past.submittedMs.has(job)) this.#past.submittedMs.set(job, secondMs);
+    if (isRelease(change)) this.#releasedMs.set(pod.metadata.name, secondMs);
+    if (previous === undefined || isRelease(change)) return this.#launched(pod.metadata.name);
     if (isTerminal(previous) || isStopping(previous)) return;
-    const [job = '', atMs] = [pod.metadata.labels?.[LABEL.job], this.#api.clock.nowMs()];
     if (hasFinished(pod)) this.#past.demandChangedMs = atMs;
     if (!isStopping(pod)) return;
-    if (pod.metadata.annotations?.[ANNOTATION.preemptedBy] !== undefined) {
+    if (this.#isVictim(pod)) {
       this.#past.evictions.push({ job, atMs });
       return this.onProgress('eviction');
     }
@@ -144,6 +150,14 @@ export class Referee {
     if (!this.scene.jobs.some(({ name, gang }) => name === job && gang)) return;
     this.#past.brokenMs.set(job, atMs);
     if (by.startsWith('operator')) this.onProgress('gangStop');
+  }
+
+  /** A task is marked as a victim. A guest is only named in the preemptor's record. */
+  #isVictim(pod: Pod): boolean {
+    const { uid, annotations } = pod.metadata;
+    if (!isReleased(pod)) return annotations?.[ANNOTATION.preemptedBy] !== undefined;
+    const victims = this.scene.jobs.flatMap(openRecords).flatMap((record) => record.victims);
+    return isEvicted(pod) && victims.some((victim) => victim.uid === uid);
   }
 
   #launched(name: string): void {
@@ -161,12 +175,13 @@ export class Referee {
     if (job.gang !== undefined) this.onProgress('gangPod');
   }
 
-  #jobChanged({ change, by }: Commit): void {
+  #jobChanged(name: string, { ref, change, by }: Commit): void {
     const { metadata, status } = change.object as AdhocJobObject;
     const old = (change.previous as AdhocJobObject | undefined)?.status;
-    const { name, creationTimestamp = '' } = metadata;
+    const { creationTimestamp = '' } = metadata;
     if (change.type === 'deleted') return;
-    this.#past.submittedMs.set(name, Date.parse(creationTimestamp));
+    if (ref.plural !== POD_SETS.plural)
+      this.#past.submittedMs.set(name, Date.parse(creationTimestamp));
     if (status?.result !== old?.result) this.#past.demandChangedMs = this.#api.clock.nowMs();
     const oldPhase = ({ id, startedAt }: PreemptionRecord) =>
       old?.preemptions?.find((other) => other.id === id && other.startedAt === startedAt)?.phase;

@@ -10,6 +10,7 @@ import {
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { guestJobs } from '../guests/guestJobs.ts';
 import {
   type Amounts,
   type Cluster,
@@ -44,17 +45,25 @@ export interface Scene extends Cluster {
   readonly jobs: readonly SharedJob[];
   /** Roles by path, `ROOT` among them. */
   readonly roles: ReadonlyMap<string, { readonly weight: number; readonly policy: Policy }>;
-  /** Creation times by Pod name, rounded down to seconds. */
+  /** When each Pod was created or released, by name, rounded down to seconds. */
   readonly createdMs: ReadonlyMap<string, number>;
 }
 
 export const ROOT = '';
 const DEFAULT_POLICY: Policy = { reclaim: 'Never', afterSeconds: 30, minRunSeconds: 300 };
 
-export function readScene(api: FakeApiServer, topPolicy: Policy): Scene {
+export function readScene(
+  api: FakeApiServer,
+  topPolicy: Policy,
+  releasedMs?: ReadonlyMap<string, number>,
+): Scene {
   const cluster = readCluster(api);
   const pods = [...api.all(PODS)] as Pod[];
-  const objects = [...api.all(SERVICE_JOBS), ...api.all(ADHOC_JOBS)] as AdhocJobObject[];
+  const objects = [
+    ...api.all(SERVICE_JOBS),
+    ...api.all(ADHOC_JOBS),
+    ...guestJobs(api),
+  ] as AdhocJobObject[];
   const roles = new Map([[ROOT, { weight: 1, policy: topPolicy }]]);
   for (const { spec } of [...api.all(ROLES)] as RoleObject[]) {
     const policy = { ...DEFAULT_POLICY, ...spec.sharing } as Policy;
@@ -70,7 +79,10 @@ export function readScene(api: FakeApiServer, topPolicy: Policy): Scene {
         .map((object) => readJob(job, object, pods)),
     ),
     createdMs: new Map(
-      pods.map(({ metadata }) => [metadata.name, Date.parse(metadata.creationTimestamp ?? '')]),
+      pods.map(({ metadata }) => [
+        metadata.name,
+        releasedMs?.get(metadata.name) ?? Date.parse(metadata.creationTimestamp ?? ''),
+      ]),
     ),
   };
 }

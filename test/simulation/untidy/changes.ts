@@ -12,6 +12,7 @@ import {
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { setNodeReady } from '../fleet.ts';
+import { isReleased } from '../guests/guestFacts.ts';
 import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
 import { type Kubelets, NEVER_STOPS } from '../kubelet.ts';
 import { type Labels, readCluster, sum } from './cluster.ts';
@@ -48,6 +49,8 @@ export interface JobPlan extends PodPlan {
   readonly tier?: 'production' | 'preemptible';
   readonly priority?: number;
   readonly isAdhoc?: boolean;
+  /** If true, a Deployment or a batch Job creates the Pods. */
+  readonly isGuest?: boolean;
   readonly minAvailable?: number;
   readonly onePer?: keyof typeof TOPOLOGY;
   /** Further fields of the job's spec. */
@@ -132,7 +135,8 @@ export function applyChange(api: FakeApiServer, kubelets: Kubelets, change: Chan
       kubelets.cutOff(name);
       // The node has been silent for so long that its tasks are declared lost immediately.
       setNodeReady(api, name, 'Unknown', api.clock.nowMs() - 3_600_000);
-      return markPodsUnready(api, name);
+      markPodsUnready(api, name);
+      return evictGuestsByTaint(api, name);
     case 'nodeReturns':
       setNodeReady(api, name, 'True', api.clock.nowMs());
       return kubelets.comeBack(name, true);
@@ -152,6 +156,12 @@ function markPodsUnready(api: FakeApiServer, node: string): void {
   for (const pod of [...api.all(PODS)] as Pod[])
     if (pod.spec.nodeName === node && pod.status?.phase === 'Running')
       api.patch(PODS, keyOf(pod), 'merge', patch, { subresource: 'status', by: 'node-controller' });
+}
+
+function evictGuestsByTaint(api: FakeApiServer, node: string): void {
+  for (const pod of [...api.all(PODS)] as Pod[])
+    if (pod.spec.nodeName === node && isReleased(pod))
+      api.delete(PODS, keyOf(pod), { by: 'node-controller' });
 }
 
 function buildNode({ name, cpus, zone = 'a', gpus, taint }: NodePlan): ReturnType<typeof nodeOf> {

@@ -16,7 +16,9 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { parseQuantity } from '../../../common/schema/quantity.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
-import { isLost, isTerminal, placeOf } from '../podFacts.ts';
+import { isGated, isLostGuest } from '../guests/guestFacts.ts';
+import { guestJobs, instanceOf, jobNameOf } from '../guests/guestJobs.ts';
+import { isLost, isTerminal, placeOf, roleOf } from '../podFacts.ts';
 import type { BudgetObject } from './disruptionController.ts';
 
 // The cluster as the reference sees it. It is read from Kubernetes objects alone.
@@ -49,6 +51,7 @@ export interface Job extends Shape {
   readonly tier: string;
   readonly priority: number;
   readonly mayPreempt: boolean;
+  readonly isGuest?: boolean;
   readonly instances: number;
   /** Keys of the taints that the job tolerates. */
   readonly tolerates: readonly string[];
@@ -126,9 +129,14 @@ export const perResource = (amount: (name: Resource) => number): Required<Amount
   gpus: amount('gpus'),
 });
 
-/** Counts the instances without a Pod. A terminating Pod still occupies its instance. */
+/** Counts the instances without a Pod. A terminating task occupies its instance; a guest does not. */
 export const waitingCount = ({ pods }: Cluster, job: Job): number =>
-  job.instances - pods.filter((pod) => pod.task?.job === job.name && pod.state !== 'lost').length;
+  job.instances -
+  pods.filter(
+    (pod) =>
+      pod.task?.job === job.name &&
+      (job.isGuest ? pod.state === 'starting' || pod.state === 'running' : pod.state !== 'lost'),
+  ).length;
 
 export const isOpen = ({ phase }: PreemptionRecord): boolean =>
   phase !== 'Completed' && phase !== 'Abandoned';
@@ -139,11 +147,12 @@ export function readCluster(api: FakeApiServer): Cluster {
   return {
     agents: all<Node>(NODES).map(readAgent),
     pods: all<Pod>(PODS)
-      .filter((pod) => !isTerminal(pod))
-      .map((pod) => readPod(pod, api.clock.nowMs())),
+      .filter((pod) => !isTerminal(pod) && !isGated(pod))
+      .map((pod) => readPod(pod, api)),
     jobs: [...all<ServiceJobObject>(SERVICE_JOBS), ...all<ServiceJobObject>(ADHOC_JOBS)]
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-      .map((job) => readJob(job, roles)),
+      .map((job) => readJob(job, roles))
+      .concat(guestJobs(api).map((job) => ({ ...readJob(job, roles), isGuest: true }))),
     quotas: all<QuotaObject>(QUOTAS).map(readQuota),
     pools: readPools(all<ReservationObject>(RESERVATIONS)),
     // The budget that a job owns does not protect its tasks from preemption.
@@ -202,19 +211,19 @@ function readShape(labels: Labels | undefined, spec: Pod['spec'] | undefined): S
   };
 }
 
-function readPod(pod: Pod, nowMs: number): LivePod {
+function readPod(pod: Pod, api: FakeApiServer): LivePod {
   const { name, uid = '', labels = {}, annotations = {} } = pod.metadata;
-  const job = labels[LABEL.job];
-  const role = annotations[ANNOTATION.rolePath] ?? '';
+  const job = jobNameOf(pod);
+  const role = annotations[ANNOTATION.rolePath] ?? roleOf(pod);
   return {
     ...readShape(labels, pod.spec),
     name,
     uid,
-    instance: Number(labels[LABEL.instance]),
+    instance: instanceOf(pod),
     node: placeOf(pod),
-    ...(job !== undefined && { task: { job, role, tier: labels[LABEL.tier] ?? '' } }),
+    ...(job !== undefined && { task: { job, role, tier: labels[LABEL.tier] ?? 'preemptible' } }),
     reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Labels),
-    state: readState(pod, nowMs),
+    state: isLostGuest(api, pod) ? 'lost' : readState(pod, api.clock.nowMs()),
   };
 }
 

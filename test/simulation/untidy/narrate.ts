@@ -4,6 +4,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import type { Commit } from '../../support/fakeApiServer.ts';
+import { isEvicted, isGated } from '../guests/guestFacts.ts';
 import { isLost, isTerminal, placeOf } from '../podFacts.ts';
 import type { Change } from './changes.ts';
 import { type Amounts, type Cluster, RESOURCES, waitingCount } from './cluster.ts';
@@ -50,9 +51,10 @@ export function describeCommit({ ref, change }: Commit): readonly string[] {
 function stateOf(pod: Pod): string {
   const { deletionTimestamp, annotations } = pod.metadata;
   if (isTerminal(pod)) return `has ended ${pod.status?.reason ?? ''}`;
+  if (isGated(pod)) return 'is gated';
   if (isLost(pod)) return 'is lost';
   if (deletionTimestamp === undefined) return `is placed on ${placeOf(pod)}`;
-  return `is terminating (${annotations?.[ANNOTATION.intent] ?? 'deleted'})`;
+  return `is terminating (${annotations?.[ANNOTATION.intent] ?? (isEvicted(pod) ? 'evicted' : 'deleted')})`;
 }
 
 export function describeCluster(cluster: Cluster): readonly string[] {

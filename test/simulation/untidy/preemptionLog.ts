@@ -1,12 +1,10 @@
-import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import {
-  ADHOC_JOBS,
-  SERVICE_JOBS,
-  type ServiceJobObject,
-} from '../../../common/schema/mezzoKinds.ts';
+import { type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { isEvicted } from '../guests/guestFacts.ts';
+import { isLaunch, jobNameOf, recordedJobOf } from '../guests/guestJobs.ts';
 import { NEVER_STOPS } from '../kubelet.ts';
 import { isLost, isMezzo } from '../podFacts.ts';
 import type { Change } from './changes.ts';
@@ -33,8 +31,8 @@ export class PreemptionLog {
     api.onCommit((commit) => {
       const { plural } = commit.ref;
       if (plural === PODS.plural) this.#podChanged(commit);
-      if (plural === SERVICE_JOBS.plural || plural === ADHOC_JOBS.plural)
-        this.#jobChanged(commit.change.object as ServiceJobObject);
+      const job = recordedJobOf(commit.change.object);
+      if (job !== undefined) this.#jobChanged(job, commit.change.object as ServiceJobObject);
     });
   }
 
@@ -66,31 +64,31 @@ export class PreemptionLog {
     return findings;
   }
 
-  #jobChanged({ metadata, status }: ServiceJobObject): void {
+  #jobChanged(job: string, { status }: ServiceJobObject): void {
     for (const record of status?.preemptions ?? []) {
       const isNew = !this.#records.has(keyOf(record));
       this.#records.set(keyOf(record), record);
       if (!isNew) continue;
       const [cluster, atMs] = [readCluster(this.#api), this.#api.clock.monotonicMs()];
-      this.#decisions.push({ job: metadata.name, record, cluster, atMs });
+      this.#decisions.push({ job, record, cluster, atMs });
       this.onProgress('record', record);
     }
   }
 
   #podChanged({ change }: Commit): void {
     const [pod, previous] = [change.object as Pod, change.previous as Pod | undefined];
-    const { uid = '', labels, annotations, deletionTimestamp } = pod.metadata;
-    if (previous === undefined) {
-      const atMs = this.#api.clock.monotonicMs();
-      if (isMezzo(pod)) this.#launches.push({ job: labels?.[LABEL.job] ?? '', atMs });
-      return;
-    }
+    const { uid = '', annotations, deletionTimestamp } = pod.metadata;
+    if (isLaunch(change))
+      this.#launches.push({ job: jobNameOf(pod) ?? '', atMs: this.#api.clock.monotonicMs() });
+    if (previous === undefined) return;
     if (isLost(pod) && !isLost(previous) && this.#decisions.length > 0) this.disturb();
     if (deletionTimestamp === undefined || previous.metadata.deletionTimestamp !== undefined)
       return;
     if (annotations?.[NEVER_STOPS] !== undefined) this.disturb();
-    const decision = this.#decisions.findLast(
-      ({ record }) => record.id === annotations?.[ANNOTATION.preemptedBy],
+    const decision = this.#decisions.findLast(({ record }) =>
+      isMezzo(pod)
+        ? record.id === annotations?.[ANNOTATION.preemptedBy]
+        : isEvicted(pod) && record.victims.some((victim) => victim.uid === uid),
     );
     if (decision === undefined) return;
     this.#evicted.add(uid);

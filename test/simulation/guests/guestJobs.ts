@@ -1,0 +1,70 @@
+import { LABEL } from '../../../common/model/labels.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import {
+  ADHOC_JOBS,
+  POD_SETS,
+  type PodSetObject,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../common/schema/mezzoKinds.ts';
+import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { isMezzo, roleOf } from '../podFacts.ts';
+import { isActive, isGated, isRelease, isReleased } from './guestFacts.ts';
+
+// The references of the stories know only jobs. This file presents the guests of one owner as a job.
+
+const isStoryGuest = (pod: Pod): boolean => isGated(pod) || isReleased(pod);
+
+/** Returns the job of a task or the owner of a guest; undefined for a foreign Pod. */
+export const jobNameOf = (pod: Pod): string | undefined =>
+  pod.metadata.labels?.[isStoryGuest(pod) ? 'app' : LABEL.job];
+
+/** Returns the job or owner whose records the object stores; undefined for other kinds. */
+export function recordedJobOf(object: KubeObject): string | undefined {
+  if (object.kind === POD_SETS.kind) return (object as PodSetObject).spec.owner.name;
+  return object.kind === SERVICE_JOBS.kind || object.kind === ADHOC_JOBS.kind
+    ? object.metadata.name
+    : undefined;
+}
+
+/** Whether a change of a Pod gives it a place: a task is created, or a guest is released. */
+export const isLaunch = (change: Commit['change']): boolean =>
+  (change.type === 'added' && isMezzo(change.object as Pod)) || isRelease(change);
+
+/** Returns the number by which records refer to a task or a released guest. */
+export function instanceOf({ metadata }: Pod): number {
+  const terms = JSON.parse(metadata.annotations?.['mezzo.dev/admitted-as'] ?? '{}') as {
+    instance?: number;
+  };
+  return terms.instance ?? Number(metadata.labels?.[LABEL.instance]);
+}
+
+/** Returns the jobs that would ask for the same Pods. Only their status comes from the operator. */
+export function guestJobs(api: FakeApiServer): readonly ServiceJobObject[] {
+  const guests = ([...api.all(PODS)] as Pod[]).filter(isStoryGuest);
+  return [...Map.groupBy(guests, jobNameOf)].map(([name = '', pods]) => {
+    const pod = pods[0] as Pod;
+    const { labels = {}, annotations = {}, ownerReferences } = pod.metadata;
+    const sets = ([...api.all(POD_SETS)] as PodSetObject[]).filter(
+      (set) => recordedJobOf(set) === name,
+    );
+    const finished = pods.filter(
+      ({ metadata, status }) => status?.phase === 'Succeeded' && !metadata.deletionTimestamp,
+    );
+    const minCount = Number(annotations['mezzo.dev/gang-size'] ?? 0);
+    const timeoutSeconds = Number(annotations['mezzo.dev/gang-timeout-seconds']);
+    const spec = {
+      role: roleOf(pod),
+      tier: labels[LABEL.tier],
+      priority: Number(labels['mezzo.dev/priority'] ?? 0),
+      instances: pods.filter(isActive).length + finished.length,
+      podTemplate: pod,
+      ...(minCount > 0 && { gang: { minCount, timeoutSeconds } }),
+    };
+    const status = { ...sets[0]?.status, finished: [...finished.keys()].join() };
+    const { kind } = ownerReferences?.[0]?.kind === 'Job' ? ADHOC_JOBS : SERVICE_JOBS;
+    return { kind, metadata: { name }, spec, status } as KubeObject as ServiceJobObject;
+  });
+}

@@ -1,0 +1,241 @@
+import { describe, expect, test } from '@jest/globals';
+import { createMetrics } from '../../../operator/src/views/metrics.ts';
+import { BatchJob, Buildbot, Deployment, SparkApplication, StatefulSet } from './controllers.ts';
+import { isRelease } from './guestFacts.ts';
+import { judgeGuests } from './guestOracles.ts';
+import { guestTemplate } from './guestPlan.ts';
+import { GuestWorld } from './guestWorld.ts';
+
+describe('controllers with their own clocks and counters', () => {
+  test("a waiting Pod names the end of its Job's deadline", async () => {
+    const world = await GuestWorld.start({ nodes: [1] });
+    await world.deploy('batch/filler', 1);
+    const sum = world.run(BatchJob, 'batch/sum', 1);
+    sum.activeDeadlineSeconds = 300;
+    await world.untilEvent(() => sum.gated[0], /deadline.*00:05/i);
+  });
+
+  test('a Deployment above its limit keeps its waiting Pods, which start when the limit is raised', async () => {
+    const world = await GuestWorld.start({ nodes: [8, 8] });
+    world.quota('web', { limits: { cpus: 6 } });
+    await world.pass(1);
+    const shop = world.run(Deployment, 'web/shop', 10);
+    await world.pass(610);
+    expect([shop.running.length, shop.gated.length]).toEqual([6, 4]);
+    for (const pod of shop.gated)
+      expect(world.events(pod)).toMatch(/Pending: .*role web is at its limit/);
+    expect(world.podSets('web')).toMatchObject([{ pending: { instances: 4 } }]);
+    world.quota('web', { limits: { cpus: 10 } });
+    await world.until(() => shop.running.length === 10);
+    expect(shop.created).toBe(10);
+  });
+
+  async function contendedStatefulSet() {
+    const world = await GuestWorld.start({ nodes: [2, 1] });
+    const db = world.run(StatefulSet, 'web/db', 3);
+    await world.until(() => db.running.length === 3, 15);
+    const rival = world.run(Deployment, 'batch/rival', 2);
+    await world.pass(5);
+    return { world, db, rival };
+  }
+
+  test('a StatefulSet keeps its room through a rolling update while another role waits', async () => {
+    const { world, db, rival } = await contendedStatefulSet();
+    db.rollOut();
+    await world.until(() => db.created === 6 && db.running.length === 3, 30);
+    expect(rival.gated).toHaveLength(2);
+    db.scale(2);
+    await world.until(() => rival.running.length === 1, 70);
+  });
+
+  test('a successor with the same name is judged by its own labels', async () => {
+    const { world, db, rival } = await contendedStatefulSet();
+    db.rollOut(guestTemplate('db', { role: 'wbe' }));
+    await world.untilEvent(() => db.gated[0], /RoleNotFound/, 10);
+    await world.until(() => rival.running.length === 1, 70);
+  });
+
+  test('a Pod that its maker replaces keeps the place in the queue, and the deletion is counted', async () => {
+    const metrics = createMetrics();
+    const world = await GuestWorld.start({ nodes: [1], metrics });
+    const filler = await world.deploy('web/filler', 1);
+    const impatient = world.run(BatchJob, 'batch/ray', 1);
+    await world.pass(5);
+    const later = world.run(BatchJob, 'batch/later', 1);
+    await world.pass(5);
+    impatient.scale(0);
+    await world.pass(3);
+    impatient.scale(1);
+    await world.pass(3);
+    filler.remove();
+    await world.until(() => impatient.running.length === 1);
+    expect(later.gated).toHaveLength(1);
+    expect(await metrics.render(world.leader.operator.views)).toMatch(
+      /^mezzo_gated_pods_deleted_total\{owner_kind="Job"\} 1$/m,
+    );
+  });
+
+  test('two makers of bare Pods share the nodes by weight', async () => {
+    const world = await GuestWorld.start({
+      nodes: [4, 4],
+      roles: { web: { weight: 3 }, batch: {} },
+    });
+    const batch = world.run(Buildbot, 'batch/build', 40, { runSeconds: 10 });
+    await world.pass(1);
+    const web = world.run(Buildbot, 'web/build', 40, { runSeconds: 10 });
+    await world.pass(18);
+    expect([web.running.length, batch.running.length]).toEqual([6, 2]);
+  });
+});
+
+describe('gangs', () => {
+  const gangOf = (size: number | string, more: object = {}) => ({
+    annotations: { 'mezzo.dev/gang-size': String(size), ...more },
+  });
+  const parentOf = (children: number, more: object = {}) =>
+    guestTemplate('parent', {
+      annotations: {
+        'mezzo.dev/children': String(children),
+        'mezzo.dev/child-requests': 'cpu=1,memory=64Mi',
+        ...more,
+      },
+    });
+
+  test('of two gangs of 10 on 15 CPUs one runs, single Pods use the rest, and the other follows', async () => {
+    const world = await GuestWorld.start({ nodes: [5, 5, 5] });
+    const gangs = ['web/left', 'batch/right'].map((path) =>
+      world.run(BatchJob, path, 10, { ...gangOf(10), runSeconds: 60 }),
+    );
+    await world.pass(10);
+    expect(
+      gangs.map(({ running, gated }) => `${running.length} run, ${gated.length} wait`).toSorted(),
+    ).toEqual(['0 run, 10 wait', '10 run, 0 wait']);
+    const singles = world.run(BatchJob, 'batch/single', 5, { runSeconds: 10 });
+    await world.until(() => singles.running.length === 5);
+    await world.until(() => gangs.every(({ succeeded }) => succeeded === 10), 130);
+    expect(gangs.map(({ created }) => created)).toEqual([10, 10]);
+  });
+
+  test('a driver starts only with room for its executors, which no other Pod takes', async () => {
+    const world = await GuestWorld.start({ nodes: [2, 1] });
+    const filler = await world.deploy('web/filler', 1, { tier: 'production' });
+    const pi = world.run(SparkApplication, 'batch/pi', 0);
+    pi.driverTemplate = parentOf(2);
+    await world.untilEvent(() => pi.gated[0], /Pending/);
+    filler.remove();
+    await world.until(() => pi.running.length === 1, 15);
+    const rival = world.run(Deployment, 'web/rival', 2);
+    await world.pass(20);
+    pi.scale(2);
+    await world.until(() => pi.running.length === 3);
+    expect(rival.gated).toHaveLength(2);
+  });
+
+  test('room for executors that never appear is given up after the timeout, with an event', async () => {
+    const world = await GuestWorld.start({ nodes: [3] });
+    const pi = world.run(SparkApplication, 'batch/pi', 0);
+    pi.driverTemplate = parentOf(2, { 'mezzo.dev/gang-timeout-seconds': '40' });
+    await world.until(() => pi.running.length === 1);
+    const rival = world.run(Deployment, 'web/rival', 2);
+    await world.pass(30);
+    expect(rival.gated).toHaveLength(2);
+    await world.until(() => rival.running.length === 2, 20);
+    expect(world.events(pi.running[0])).toMatch(/Gang\w+: /);
+  });
+
+  test('an ordered StatefulSet has room held for its later members, also across a restart', async () => {
+    const world = await GuestWorld.start({ nodes: [2, 1] });
+    const db = world.run(StatefulSet, 'web/db', 3, gangOf(3));
+    await world.killAfter(isRelease);
+    const rival = world.run(Deployment, 'batch/rival', 2);
+    world.startOperator();
+    await world.until(() => db.running.length === 3, 35);
+    expect(rival.gated).toHaveLength(2);
+  });
+
+  test('runners that each need a child Pod do not fill the role, so all builds finish', async () => {
+    const world = await GuestWorld.start({ nodes: [8, 8] });
+    world.quota('batch', { limits: { cpus: 10 } });
+    await world.pass(1);
+    const runners = world.run(Buildbot, 'batch/runner', 10);
+    runners.template = parentOf(1);
+    const steps = new Map<string, Buildbot>();
+    await world.until(() => {
+      for (const runner of runners.running) {
+        const { name } = runner.metadata;
+        const plan = { runSeconds: 5, annotations: { 'mezzo.dev/gang': name } };
+        if (!steps.has(name)) steps.set(name, world.run(Buildbot, `batch/${name}-step`, 1, plan));
+        if (steps.get(name)?.succeeded === 1) runners.deletePod(runner);
+      }
+      return steps.size === 10 && runners.pods.length === 0;
+    }, 90);
+  });
+
+  test.each([
+    { name: 'a Deployment', plan: {} },
+    { name: 'a gang', plan: gangOf(2) },
+  ])(
+    'the replacement of a hanging Pod of $name names it, is kept, and takes other room',
+    async ({ plan }) => {
+      const world = await GuestWorld.start({ nodes: [2] });
+      const shop = await world.deploy('web/shop', 2, { ...plan, neverStops: true });
+      const hanging = shop.pods.slice(0, 1);
+      for (const pod of hanging) shop.deletePod(pod);
+      await world.untilEvent(
+        () => shop.gated[0],
+        new RegExp(`Terminating.*${hanging[0]?.metadata.name}`),
+        50,
+      );
+      const uid = shop.gated[0]?.metadata.uid;
+      await world.pass(600);
+      world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
+      await world.until(() => shop.running.length === 2);
+      expect(shop.running.map(({ metadata }) => metadata.uid)).toContain(uid);
+      expect(shop.created).toBeLessThanOrEqual(4);
+    },
+  );
+
+  async function tornGang() {
+    const world = await GuestWorld.start({ nodes: [10] });
+    const train = world.run(BatchJob, 'batch/train', 10, gangOf(10));
+    await world.killAfter(isRelease, 4);
+    await world.until(() => train.running.length === 4);
+    expect(judgeGuests(world.api).map(({ oracle }) => oracle)).toContain('gangs');
+    return { world, train };
+  }
+
+  test('after a kill in the middle of a release, the rest of the gang goes first', async () => {
+    const { world, train } = await tornGang();
+    const rival = world.run(Deployment, 'web/rival', 6);
+    world.startOperator();
+    await world.until(() => train.running.length === 10, 25);
+    expect([train.created, rival.gated.length]).toEqual([10, 6]);
+  });
+
+  test('if the room of the rest is gone for 60 s, the released members are evicted together', async () => {
+    const { world, train } = await tornGang();
+    const [member] = train.running;
+    world.apply({ kind: 'foreignPod', name: 'intruder', cpus: 6, node: 'node-1' });
+    world.startOperator();
+    await world.until(() => train.running.length < 4, 85);
+    await world.until(() => train.gated.length === 10, 2);
+    await world.untilEvent(() => member, /Gang\w+: /);
+    world.apply({ kind: 'delete', of: 'pod', name: 'intruder' });
+    await world.until(() => train.running.length === 10, 60);
+  });
+
+  test.each([
+    { size: 'many', event: /Warning .*gang-size/ },
+    { size: '20', event: /even when empty|GangTooLarge/ },
+  ])(
+    'a gang of size $size holds nothing, and starts once the size is corrected',
+    async ({ size, event }) => {
+      const world = await GuestWorld.start({ nodes: [3] });
+      const train = world.run(BatchJob, 'batch/train', 2, gangOf(size));
+      await world.untilEvent(() => train.gated[0], event);
+      (await world.deploy('web/shop', 3)).remove();
+      for (const pod of train.pods) world.patchPod(pod, { metadata: gangOf(2) });
+      await world.until(() => train.running.length === 2, 15);
+    },
+  );
+});

@@ -1,0 +1,45 @@
+import { expect, test } from '@jest/globals';
+import { SCENARIOS, type ScenarioName } from '../scenarios.ts';
+import { GUEST_PLANTS } from './plants.ts';
+
+const range = (count: number): number[] => [...Array(count).keys()];
+
+// `npm run sim -- --scenario NAME --seed S --verbose` prints the history of a seed that fails.
+// The single seeds have found faults.
+test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
+  { scenario: 'faults-guests', seeds: range(4) },
+  { scenario: 'untidy-guests', seeds: range(8) },
+  { scenario: 'sharing-guests', seeds: [...range(8), 17, 40] },
+])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
+  const failures: string[] = [];
+  for (const seed of seeds) {
+    const { violations } = await SCENARIOS[scenario].run({ seed: String(seed) });
+    failures.push(...violations.map(({ message }) => `seed ${seed}: ${message}`));
+  }
+  expect(failures).toEqual([]);
+});
+
+const MAX_SEEDS = 30;
+/** The scenario in which each bug is looked for, and the first seed. */
+const SEARCHES = {
+  releasesTwice: ['faults-guests', 0],
+  holdsGuests: ['faults-guests', 0],
+  evictsWaiting: ['faults-guests', 0],
+  deletesVictims: ['sharing-guests', 17],
+  evictsCounted: ['faults-guests', 0],
+  saysNothing: ['sharing-guests', 0],
+  tearsGangs: ['sharing-guests', 0],
+} as const satisfies Record<keyof typeof GUEST_PLANTS, readonly [ScenarioName, number]>;
+
+test.each(Object.keys(SEARCHES) as (keyof typeof SEARCHES)[])(
+  'the bug %s is caught',
+  async (name) => {
+    const [[scenario, first], { wrap, caughtBy }] = [SEARCHES[name], GUEST_PLANTS[name]];
+    const found = new Set<string>();
+    for (let seed = first; seed < first + MAX_SEEDS && !found.has(caughtBy[0]); seed += 1) {
+      const { violations } = await SCENARIOS[scenario].run({ seed: String(seed), sabotage: wrap });
+      for (const { oracle } of violations) found.add(oracle);
+    }
+    expect(found).toContain(caughtBy[0]);
+  },
+);

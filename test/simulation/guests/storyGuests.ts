@@ -1,0 +1,97 @@
+import type { Rng } from '../../../common/ports/rng.ts';
+import type { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { NAMESPACE } from '../jobs.ts';
+import type { Change, JobPlan } from '../untidy/changes.ts';
+import type { Finding } from '../untidy/finding.ts';
+import { BatchJob, Deployment, hostGuests } from './controllers.ts';
+import { GATE } from './guestFacts.ts';
+import { judgeGuests, watchGuestWrites } from './guestOracles.ts';
+import { guestTemplate } from './guestPlan.ts';
+import type { PodOwner } from './podOwner.ts';
+
+interface JobFields {
+  readonly gang?: { readonly minCount: number; readonly timeoutSeconds: number };
+}
+
+/**
+ * Turns most jobs of a story into Deployments and batch Jobs. A job whose priority is edited stays,
+ * because that of a guest is fixed.
+ */
+export function withGuests<Step extends { readonly changes: readonly Change[] }>(
+  steps: readonly Step[],
+  rng: Rng,
+): Step[] {
+  const reranked = new Set(
+    steps
+      .flatMap(({ changes }) => changes)
+      .flatMap((change) =>
+        change.kind === 'edit' && 'priority' in change.spec ? change.name : [],
+      ),
+  );
+  const convert = (change: Change): Change => {
+    if (change.kind !== 'job' || reranked.has(change.name) || rng.next() < 0.35) return change;
+    const { onePer: _constraint, minAvailable: _sla, spec, ...plan } = change;
+    const { minCount, timeoutSeconds } = (spec as JobFields | undefined)?.gang ?? {};
+    return {
+      ...plan,
+      isGuest: true,
+      ...(minCount && { spec: { gang: { minCount, timeoutSeconds } } }),
+    };
+  };
+  return steps.map((step) => ({ ...step, changes: step.changes.map(convert) }));
+}
+
+/** A torn gang may last 60 s, and a new leader first waits for the lease. */
+const PATIENCE_MS = 90_000;
+
+/** Runs and judges the guests of a story. They are gated by hand, so other Pods stay foreign. */
+export class StoryGuests {
+  readonly findings: Finding[] = [];
+  readonly #api: FakeApiServer;
+  readonly #owners = new Map<string, PodOwner>();
+  #suspectedMs = new Map<string, number>();
+
+  constructor(api: FakeApiServer) {
+    this.#api = api;
+    hostGuests(api, 5);
+    watchGuestWrites(api, (finding) => this.findings.push(finding));
+  }
+
+  /** Judges the state, and returns whether the operator still has time to correct it. */
+  judgeState(): boolean {
+    const nowMs = this.#api.clock.monotonicMs();
+    const found = judgeGuests(this.#api);
+    const sinceMs = ({ message }: Finding): number => this.#suspectedMs.get(message) ?? nowMs;
+    this.#suspectedMs = new Map(found.map((finding) => [finding.message, sinceMs(finding)]));
+    if (this.findings.length === 0)
+      this.findings.push(...found.filter((finding) => nowMs - sinceMs(finding) > PATIENCE_MS));
+    return found.length > 0 && this.findings.length === 0;
+  }
+
+  /** Applies a change, unless it does not concern a guest. Returns whether it did. */
+  apply(change: Change): boolean {
+    if (change.kind === 'job' && change.isGuest) this.#owners.set(change.name, this.#start(change));
+    const owner = this.#owners.get(change.name);
+    if (owner === undefined || ('of' in change && change.of === 'budget')) return false;
+    if (change.kind === 'delete') owner.remove();
+    if (change.kind === 'edit') owner.scale((change.spec as { instances: number }).instances);
+    if (change.kind === 'restart' && owner instanceof Deployment) owner.rollOut();
+    return true;
+  }
+
+  #start(plan: JobPlan): PodOwner {
+    const { name, instances: replicas, isAdhoc } = plan;
+    const { gang }: JobFields = plan.spec ?? {};
+    const annotations = gang && {
+      'mezzo.dev/gang-size': String(gang.minCount),
+      'mezzo.dev/gang-timeout-seconds': String(gang.timeoutSeconds),
+    };
+    const template = guestTemplate(name, {
+      ...plan,
+      ...(annotations && { annotations }),
+      podSpec: { schedulingGates: [{ name: GATE }] },
+    });
+    const options = { api: this.#api, name, namespace: NAMESPACE, replicas, template };
+    return isAdhoc ? new BatchJob(options) : new Deployment(options);
+  }
+}
