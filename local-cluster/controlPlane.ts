@@ -193,7 +193,7 @@ function apiHosts(advertiseAddress: string, serviceCidr: string): readonly strin
  * Starts kube-scheduler. Mezzo normally sets a task's node itself. It leaves placement to
  * kube-scheduler only if kube-scheduler must bind the task's volume claims.
  */
-async function startScheduler({
+export async function startScheduler({
   dir,
   url,
   pki,

@@ -2,7 +2,11 @@ import type { Agent } from 'node:https';
 import { type ApiAccess, apiCall } from '../../local-cluster/apiProbe.ts';
 
 export interface PodObject {
-  readonly metadata: { readonly name: string; readonly [field: string]: unknown };
+  readonly metadata: {
+    readonly name: string;
+    readonly annotations?: Readonly<Record<string, string>>;
+    readonly [field: string]: unknown;
+  };
   readonly spec: { readonly nodeName?: string; readonly [field: string]: unknown };
 }
 

@@ -3,7 +3,8 @@ import { SWITCH } from '../../common/system/flagTypes.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { COUNT, COUNT_OR_ZERO, FAKE_NODES, runBenchmark } from '../harness.ts';
 import { round } from '../statistics.ts';
-import { Legs } from './legs.ts';
+import { throughGate, withoutGate } from './gatedLegs.ts';
+import { type LegSize, Legs } from './legs.ts';
 
 const FLAGS = {
   tasks: { type: COUNT, default: 5000, help: 'Pods per measurement.' },
@@ -14,24 +15,49 @@ const FLAGS = {
     help: 'Number of warm-up Pods created before each measurement.',
   },
   'only-mezzo': { type: SWITCH, help: 'Skip the comparisons with raw creates and kube-scheduler.' },
+  'only-gated': { type: SWITCH, help: 'Measure only gated Pods and their comparison.' },
+  owners: { type: COUNT, default: 10, help: 'Controllers that own the gated Pods.' },
 } as const;
 
 type Flags = FlagValues<typeof FLAGS>;
 
 async function measure(flags: Flags): Promise<object> {
+  const { tasks, warmUp = Math.ceil(tasks / 10) } = flags;
+  const size = { tasks, warmUp };
+  return {
+    ...(!flags.onlyGated && (await measureTasks(flags, size))),
+    ...(await measureGuests(flags, size)),
+  };
+}
+
+async function measureGuests({ nodes, owners, onlyMezzo }: Flags, size: LegSize): Promise<object> {
+  const setup = { ...size, nodes, owners };
+  const { perSecond, ...gated } = await throughGate(setup);
+  const gatedPerSecond = round(perSecond);
+  if (onlyMezzo) return { gatedPerSecond, gated };
+  const ungated = await withoutGate(setup);
+  return {
+    gatedPerSecond,
+    ungatedPerSecond: round(ungated.perSecond),
+    ratioGated: round(perSecond / ungated.perSecond),
+    gated,
+    ungated: { cpu: ungated.cpu },
+  };
+}
+
+async function measureTasks(flags: Flags, size: LegSize): Promise<object> {
   const all = await OperatorCluster.start({ fakeNodes: flags.nodes });
   try {
-    return await measureOn(all, flags);
+    return await measureOn(all, flags, size);
   } finally {
     await all.stop();
   }
 }
 
-async function measureOn(all: OperatorCluster, flags: Flags): Promise<object> {
-  const { tasks, warmUp = Math.ceil(tasks / 10) } = flags;
+async function measureOn(all: OperatorCluster, flags: Flags, size: LegSize): Promise<object> {
   const names = ['bench-mezzo', 'bench-raw', 'bench-scheduler'] as const;
   for (const name of names) await all.cluster.kubectl(['create', 'namespace', name]);
-  const legs = new Legs(all, { tasks, warmUp });
+  const legs = new Legs(all, size);
   try {
     const mezzo = await legs.throughMezzo('bench-mezzo');
     const { requests, launchedAgain } = mezzo;

@@ -39,15 +39,15 @@ export interface Leg {
  * Maximum number of waits for the operator to become idle at startup. It makes no offers until
  * every node has an Agent.
  */
-const MAX_RESTS_AT_FIRST = 100;
+export const MAX_RESTS_AT_FIRST = 100;
 /**
  * Maximum number of waits for the operator to become idle. It is small because the operator
  * rescinds unused offers after a minute, and the framework then gets no offers for a while.
  */
-const MAX_RESTS = 8;
+export const MAX_RESTS = 8;
 
 /**
- * The three measurements (legs) in a run. Each leg creates the same Pods on the same cluster, but
+ * The three measurements (legs) of tasks. Each leg creates the same Pods on the same cluster, but
  * in a different way.
  */
 export class Legs {
@@ -153,12 +153,20 @@ export class Legs {
     });
   }
 
-  async #measured(run: () => Promise<void>): Promise<Leg> {
-    const { tasks } = this.#size;
-    const before = readCpu(this.#all.cluster.dir);
-    const startedMs = performance.now();
-    await run();
-    const perSecond = (tasks * 1_000) / (performance.now() - startedMs);
-    return { perSecond, cpu: cpuPerTask(before, readCpu(this.#all.cluster.dir), tasks) };
+  #measured(run: () => Promise<void>): Promise<Leg> {
+    return measureLeg(this.#all.cluster.dir, this.#size.tasks, run);
   }
+}
+
+/** Times `run`, which starts `tasks` Pods on the cluster whose state folder is `dir`. */
+export async function measureLeg(
+  dir: string,
+  tasks: number,
+  run: () => Promise<void>,
+): Promise<Leg> {
+  const before = readCpu(dir);
+  const startedMs = performance.now();
+  await run();
+  const perSecond = (tasks * 1_000) / (performance.now() - startedMs);
+  return { perSecond, cpu: cpuPerTask(before, readCpu(dir), tasks) };
 }

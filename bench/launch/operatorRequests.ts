@@ -12,11 +12,15 @@ export type Requests = ReadonlyMap<string, number>;
 
 const LINE = /^mezzo_kube_requests_total\{verb="(.+?)",resource="(.+?)",code="(.+?)"\} (\d+)$/gm;
 
+export async function readMetrics(metricsUrl: string): Promise<string> {
+  const response = await fetch(`${metricsUrl}/metrics`, { signal: AbortSignal.timeout(30_000) });
+  return await response.text();
+}
+
 /** Reads the request counts from the operator's metrics. */
 export async function readRequests(metricsUrl: string): Promise<Requests> {
-  const response = await fetch(`${metricsUrl}/metrics`, { signal: AbortSignal.timeout(30_000) });
   const requests = new Map<string, number>();
-  for (const [, verb, resource, code, count] of (await response.text()).matchAll(LINE))
+  for (const [, verb, resource, code, count] of (await readMetrics(metricsUrl)).matchAll(LINE))
     requests.set(`${verb} ${resource}${code === 'ok' ? '' : ` ${code}`}`, Number(count));
   return requests;
 }

@@ -3,7 +3,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import { minorVersion, OLDEST_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
+import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
+import { startFakeNodes } from '../../local-cluster/nodes/fakeNodes.ts';
 import { admitNamespace } from '../../local-cluster/up/gate.ts';
+import { deployment, podTemplate } from '../integration/operator/kubeScheduler/workloads.ts';
 import { CHART, type ChartCluster, installChart, startChartCluster } from './chart/cluster.ts';
 import { listOf, quotaOf, roleOf, sleepers } from './chart/manifests.ts';
 import { realNodesSuite } from './realNodes.ts';
@@ -52,5 +55,45 @@ realNodesSuite('on the oldest Kubernetes that the chart allows', () => {
       );
     },
     2 * MINUTE,
+  );
+
+  test(
+    'a released Pod runs on the kubelet',
+    async () => {
+      await cluster.kubectl([
+        'run',
+        'guest',
+        `--image=${BUSYBOX_IMAGE}`,
+        '--command',
+        'sleep',
+        '600',
+      ]);
+      await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/guest', '--timeout=110s']);
+      expect(await cluster.kubectl(['get', 'pods', '-l=mezzo.dev/admitted', '-o=name'])).toBe(
+        'pod/guest\n',
+      );
+    },
+    2 * MINUTE,
+  );
+
+  test(
+    'kube-scheduler binds each Pod to the nominated one of three equal nodes',
+    async () => {
+      const nodes = await startFakeNodes(cluster, { count: 3 });
+      try {
+        const spec = { nodeSelector: { 'mezzo.dev/fake-node': 'true' } };
+        await cluster.apply(listOf(deployment(podTemplate('shop', { cpu: '100m', spec }), 10)));
+        await cluster.kubectl(['rollout', 'status', 'deployment/shop', '--timeout=110s']);
+        const read = (path: string) =>
+          cluster.kubectl(['get', 'pods', '-l=app=shop', `-o=jsonpath={.items[*].${path}}`]);
+        const bound = await read('spec.nodeName');
+        expect(bound.split(' ')).toHaveLength(10);
+        expect(await read('metadata.annotations.mezzo\\.dev/agent')).toBe(bound);
+        expect(await read('status.nominatedNodeName')).toBe(bound);
+      } finally {
+        await nodes.stop();
+      }
+    },
+    3 * MINUTE,
   );
 });

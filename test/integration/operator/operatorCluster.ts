@@ -17,6 +17,8 @@ import {
   type TestCluster,
   type TestClusterOptions,
 } from '../../../local-cluster/testCluster.ts';
+import { webhookArgs } from '../../../local-cluster/up/gate.ts';
+import { installRelease } from '../../../local-cluster/up/release.ts';
 import { createCrds } from '../crds/createCrds.ts';
 import { clientFor } from '../kube/harness.ts';
 
@@ -42,6 +44,11 @@ export interface NodeOptions {
   readonly checksCallers?: boolean;
 }
 
+interface OperatorClusterOptions extends TestClusterOptions {
+  /** Whether operators run under the chart's RBAC rules, policies and gate. Defaults to false. */
+  readonly chart?: boolean;
+}
+
 /**
  * A real API server with fake nodes and the committed CRDs. Operators run as separate processes.
  */
@@ -49,18 +56,21 @@ export class OperatorCluster {
   readonly cluster: TestCluster;
   readonly kube: KubeApiClient;
   readonly #operators: ManagedProcess[] = [];
+  readonly #operatorKubeconfig: string;
 
-  private constructor(cluster: TestCluster) {
+  private constructor(cluster: TestCluster, operatorKubeconfig: string) {
+    this.#operatorKubeconfig = operatorKubeconfig;
     this.cluster = cluster;
     this.kube = clientFor(cluster);
   }
 
-  static async start(options: TestClusterOptions = {}): Promise<OperatorCluster> {
+  static async start({ chart, ...options }: OperatorClusterOptions = {}): Promise<OperatorCluster> {
     const cluster = await startTestCluster({ fakeNodes: 2, ...options });
     try {
-      await createCrds(cluster);
-      const made = new OperatorCluster(cluster);
-      for (const name of [SYSTEM, NAMESPACE])
+      const accounts = chart ? await installRelease(cluster) : undefined;
+      if (!chart) await createCrds(cluster);
+      const made = new OperatorCluster(cluster, accounts?.operator ?? cluster.kubeconfigPath);
+      for (const name of chart ? [NAMESPACE] : [SYSTEM, NAMESPACE])
         await made.kube.create(NAMESPACES, { metadata: { name } });
       return made;
     } catch (error) {
@@ -91,7 +101,7 @@ export class OperatorCluster {
         ...(node.flags ?? []),
         node.program ?? join(REPOSITORY, 'operator/src/main.ts'),
         '--kubeconfig',
-        this.cluster.kubeconfigPath,
+        this.#operatorKubeconfig,
         '--http-port',
         String(httpPort),
         '--metrics-port',
@@ -99,6 +109,7 @@ export class OperatorCluster {
         '--namespace',
         SYSTEM,
         node.checksCallers === true ? '--http-host=127.0.0.1' : '--insecure-loopback',
+        ...webhookArgs(this.cluster.dir),
         ...flags,
       ],
       dir: this.cluster.dir,
