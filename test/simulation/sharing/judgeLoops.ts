@@ -33,7 +33,9 @@ export const loops: SharingOracle = {
     const recent = past.evictions.filter(({ atMs }) => atMs > past.demandChangedMs);
     for (const job of scene.jobs) {
       const count = recent.filter((eviction) => eviction.job === job.name).length;
-      if (count > MAX_EVICTIONS_PER_INSTANCE * Math.max(1, job.instances))
+      // The size of a guest's owner is read from its Pods, and the evicted ones may have no replacement yet.
+      const pods = scene.pods.filter((pod) => ownerOf(scene, pod) === job).length;
+      if (count > MAX_EVICTIONS_PER_INSTANCE * Math.max(1, job.instances, pods))
         yield { kind: 'a job is preempted again and again', job, seconds: 0 };
     }
   },
