@@ -3,7 +3,7 @@ import { SWITCH } from '../../common/system/flagTypes.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { COUNT, COUNT_OR_ZERO, FAKE_NODES, runBenchmark } from '../harness.ts';
 import { round } from '../statistics.ts';
-import { throughGate, withoutGate } from './gatedLegs.ts';
+import { throughGate, withoutMezzo } from './gatedLegs.ts';
 import { type LegSize, Legs } from './legs.ts';
 
 const FLAGS = {
@@ -35,11 +35,14 @@ async function measureGuests({ nodes, owners, onlyMezzo }: Flags, size: LegSize)
   const { perSecond, ...gated } = await throughGate(setup);
   const gatedPerSecond = round(perSecond);
   if (onlyMezzo) return { gatedPerSecond, gated };
-  const ungated = await withoutGate(setup);
+  const ungated = await withoutMezzo(setup);
+  const bare = await withoutMezzo({ ...setup, releasesItself: true });
   return {
     gatedPerSecond,
     ungatedPerSecond: round(ungated.perSecond),
     ratioGated: round(perSecond / ungated.perSecond),
+    ratioBareRelease: round(bare.perSecond / ungated.perSecond),
+    bareRelease: { cpu: bare.cpu },
     gated,
     ungated: { cpu: ungated.cpu },
   };

@@ -34,6 +34,7 @@ export async function throughGate(setup: GuestSetup) {
   const all = await OperatorCluster.start({ fakeNodes: nodes, chart: true });
   const load = new GuestLoad(all.cluster, setup);
   try {
+    await load.checkRoom();
     await all.make(ROLES, ROLE, { path: ROLE });
     await all.cluster.kubectl(['annotate', 'ns', GUEST_NAMESPACE, `${NAMESPACE_ROLE}=${ROLE}`]);
     const { metricsUrl, process } = await all.startOperator('operator', [], { flags: NODE_FLAGS });
@@ -62,8 +63,8 @@ export async function throughGate(setup: GuestSetup) {
 }
 
 /** Measures the same Pods on a cluster without Mezzo. */
-export async function withoutGate(setup: GuestSetup): Promise<Leg> {
-  report('ungated: starts and warms up');
+export async function withoutMezzo(setup: GuestSetup): Promise<Leg> {
+  report(`${setup.releasesItself ? 'bare release' : 'ungated'}: starts and warms up`);
   const cluster = await startTestCluster({ fakeNodes: setup.nodes });
   const load = new GuestLoad(cluster, setup);
   try {

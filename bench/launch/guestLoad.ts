@@ -1,7 +1,13 @@
 import { Agent } from 'node:https';
+import { ADMISSION_GATE } from '../../common/model/guest.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import { parseQuantity } from '../../common/schema/quantity.ts';
 import { adminAccess, createAll } from '../../local-cluster/apiProbe.ts';
 import { describeEnd, type ManagedProcess } from '../../local-cluster/support/managedProcess.ts';
 import type { TestCluster } from '../../local-cluster/testCluster.ts';
+import { tryEach } from '../../operator/src/runtime/tryEach.ts';
+import { CONCURRENT_CREATIONS } from '../../operator/src/tasks/launcher.ts';
+import { clientFor } from '../../test/integration/kube/harness.ts';
 import {
   type ApiConnection,
   firstUnscheduled,
@@ -18,13 +24,16 @@ export const GUEST_NAMESPACE = 'default';
 export interface GuestSetup extends LegSize {
   readonly nodes: number;
   readonly owners: number;
+  /** Whether the load itself gates, nominates and releases its Pods. */
+  readonly releasesItself?: boolean;
 }
 
 const MEASURED = 'measured';
+const CPU_MILLIS = 100;
 const CONTAINER = {
   name: 'main',
   image: 'registry.example/app:1',
-  resources: { requests: { cpu: '100m', memory: '32Mi' } },
+  resources: { requests: { cpu: `${CPU_MILLIS}m`, memory: '32Mi' } },
 };
 
 /** Creates ordinary Pods as their controllers would, and runs the kube-scheduler that binds them. */
@@ -40,6 +49,21 @@ export class GuestLoad {
     this.#cluster = cluster;
     this.#setup = setup;
     this.#connection = { access: adminAccess(cluster), agent: new Agent({ keepAlive: true }) };
+  }
+
+  /** Errors: if the Pods do not fit, because the rest would wait for ever. */
+  async checkRoom(): Promise<void> {
+    const { tasks, warmUp, nodes } = this.#setup;
+    const cpu = await this.#cluster.kubectl([
+      'get',
+      'node',
+      'mezzo-fake-1',
+      '-o=jsonpath={.status.allocatable.cpu}',
+    ]);
+    const perNode = Math.floor((parseQuantity('cpus', cpu) ?? 0) / CPU_MILLIS);
+    const needed = Math.ceil((tasks + warmUp) / perNode);
+    if (nodes < needed)
+      throw new Error(`the gated Pods do not fit; use --nodes fake:${needed} or more`);
   }
 
   /** Binds the warm-up Pods. From now on, waiting for Pods fails if `operator` has ended. */
@@ -81,15 +105,30 @@ export class GuestLoad {
     return items.map(({ metadata: { name, uid } }) => ({ ...reference, name, uid }));
   }
 
+  async #release(names: readonly string[]): Promise<void> {
+    const kube = clientFor(this.#cluster);
+    const release = async ([index, name]: readonly [number, string]): Promise<void> => {
+      const key = { namespace: GUEST_NAMESPACE, name };
+      const status = { nominatedNodeName: `mezzo-fake-${(index % this.#setup.nodes) + 1}` };
+      await kube.patch(PODS, key, 'merge', { status }, { subresource: 'status' });
+      await kube.patch(PODS, key, 'merge', { spec: { schedulingGates: [] } });
+    };
+    await tryEach(names.entries(), release, CONCURRENT_CREATIONS).finally(() => kube.close());
+  }
+
   async #createUntilBound(prefix: string, count: number): Promise<void> {
     const pods = Array.from({ length: count }, (_, index) => ({
       metadata: {
         name: `${prefix}-${String(index).padStart(6, '0')}`,
         ownerReferences: [this.#owners[index % this.#owners.length]],
       },
-      spec: { containers: [CONTAINER] },
+      spec: {
+        containers: [CONTAINER],
+        ...(this.#setup.releasesItself && { schedulingGates: [{ name: ADMISSION_GATE }] }),
+      },
     }));
     await createAll(this.#connection.access, podPath(GUEST_NAMESPACE), pods);
+    if (this.#setup.releasesItself) await this.#release(pods.map(({ metadata }) => metadata.name));
     await untilNone('bound', async () => {
       for (const child of [this.#operator, this.#scheduler])
         if (child?.ended() !== undefined) throw new Error(await describeEnd(child));

@@ -35,8 +35,8 @@ type Options = QueueOptions &
 const REFRESH_MS = { min: FIRST_REPORT_MS, max: 5_000 };
 /** With many stored PodSets the interval grows, so that at most 50 are refreshed each second. */
 const REFRESH_MS_PER_SET = 20;
-/** A reconcile reads every Pod of the set, so a large set rests in between. */
-const PODS_PER_REST_MS = 10;
+/** A reconcile reads every Pod of the set, so a large set rests 1 ms per Pod in between. */
+const REST = { fromPods: 20, longestMs: 750 };
 const MAX_SETS = 10_000;
 
 /** Queues the gated Pods of each PodSet, reports why they wait, and keeps the PodSet's object. */
@@ -77,7 +77,8 @@ export class PodSetController implements Controller {
       this.#nextCheckMs(queue),
       hasFailed ? REFRESH_MS.max : Number.POSITIVE_INFINITY,
     );
-    const restMs = Math.floor(Object.values(queue.members).flat().length / PODS_PER_REST_MS);
+    const size = Object.values(queue.members).flat().length;
+    const restMs = size < REST.fromPods ? 0 : Math.min(size, REST.longestMs);
     return Number.isFinite(delayMs)
       ? { kind: 'requeueAfter', delayMs, restMs }
       : { kind: 'awaitChange', restMs };
