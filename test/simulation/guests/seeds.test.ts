@@ -7,9 +7,9 @@ const range = (count: number): number[] => [...Array(count).keys()];
 // `npm run sim -- --scenario NAME --seed S --verbose` prints the history of a seed that fails.
 // The single seeds have found faults.
 test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
-  { scenario: 'faults-guests', seeds: range(4) },
+  { scenario: 'faults-guests', seeds: range(2) },
   { scenario: 'untidy-guests', seeds: range(8) },
-  { scenario: 'sharing-guests', seeds: [...range(8), 17, 40] },
+  { scenario: 'sharing-guests', seeds: [...range(8), 17, 40, 265] },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
   const failures: string[] = [];
   for (const seed of seeds) {

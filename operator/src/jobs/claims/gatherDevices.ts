@@ -60,14 +60,15 @@ export async function gatherDevices(
   return isStarting || verdict.devices !== undefined ? verdict : idle;
 }
 
+const waitingIn = ({ pods }: World): readonly Pod[] =>
+  pods.byIndex(WAITS_FOR_DEVICES, WAITS_FOR_DEVICES).filter((pod) => !hasEnded(pod));
+
 async function readDevices(
   { kube, world }: GatherDevicesOptions,
   namespace: string,
   resourceClaims: readonly PodResourceClaim[],
 ): Promise<ClaimsVerdict> {
-  const waiting = world.pods
-    .byIndex(WAITS_FOR_DEVICES, WAITS_FOR_DEVICES)
-    .filter((pod) => !hasEnded(pod));
+  const waiting = waitingIn(world);
   const found = await Promise.all(
     resourceClaims.map((entry) => findRequestedDevices(kube, { namespace, waiting }, entry)),
   );
@@ -101,7 +102,8 @@ async function readDevices(
     slices: slices.items,
     claims: claims.items,
     nodes,
-    waiting: waiting.length,
+    // A task that was created during the reads will take a device that they show as free.
+    waiting: new Set([...waiting, ...waitingIn(world)].map(({ metadata }) => metadata.uid)).size,
   };
   const verdict = decideDevices(facts);
   return devices ? decideDeviceCharge(verdict, facts, devices) : verdict;
