@@ -113,7 +113,11 @@ export class GuestLoad {
       await kube.patch(PODS, key, 'merge', { status }, { subresource: 'status' });
       await kube.patch(PODS, key, 'merge', { spec: { schedulingGates: [] } });
     };
-    await tryEach(names.entries(), release, CONCURRENT_CREATIONS).finally(() => kube.close());
+    try {
+      await tryEach(names.entries(), release, CONCURRENT_CREATIONS);
+    } finally {
+      await kube.close();
+    }
   }
 
   async #createUntilBound(prefix: string, count: number): Promise<void> {

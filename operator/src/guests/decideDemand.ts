@@ -99,7 +99,7 @@ function withSameRules(members: readonly GuestDemand[]): readonly GuestDemand[] 
   const groups = [...new Set(members.map(({ task }) => task.group))];
   if (groups.length < 2) return members;
   const most = groups.map(({ resources }) => resources).reduce(max);
-  const largest = groups.find(({ resources }) => fits(most, resources)) ?? (groups[0] as TaskGroup);
+  const largest = (groups.find(({ resources }) => fits(most, resources)) ?? groups[0]) as TaskGroup;
   const isShared = members.every(
     ({ task }) => task.isExpected || equalJson(task.group.constraints, largest.constraints),
   );

@@ -57,7 +57,7 @@ export class QueuePositions {
     this.#turns = new Map();
     for (const key of queued.keys()) {
       const task = nextTask(key);
-      if (task !== undefined) this.#turns.set(key, nextTurnOf(task, shares));
+      if (task !== undefined && !task.isExpected) this.#turns.set(key, nextTurnOf(task, shares));
     }
     const turns = [...this.#turns.values()].sort(byTurn);
     this.#queues = Map.groupBy(turns, ({ task }) => task.group.role);

@@ -171,10 +171,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     this.#positions = new QueuePositions({
       clock: options.clock,
       queued: this.#queued,
-      nextTask: (key) => {
-        const task = this.#queued.get(key)?.pending.find(this.#isReady())?.task;
-        return task?.isExpected ? undefined : task;
-      },
+      nextTask: (key) => this.#queued.get(key)?.pending.find(this.#isReady())?.task,
       shares: () => gatherJobShares(options, this.#launching),
     });
     this.#pace = new OfferPace(options.clock, (roles) =>

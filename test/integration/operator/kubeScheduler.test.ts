@@ -136,9 +136,10 @@ describe('guests', () => {
       await stage.create(barePod('filler', '2', { nodeName }));
       return pod;
     };
-    const released = await fillNominatedNode().finally(async () => {
-      scheduler = await startScheduler(all.cluster);
-    });
+    const filling = fillNominatedNode();
+    await Promise.allSettled([filling]);
+    scheduler = await startScheduler(all.cluster);
+    const released = await filling;
     await stage.status(job, COMPLETE);
     const [ended] = await stage.pods('moved', { Succeeded: 1 });
     expect(ended?.metadata.uid).toBe(released?.metadata.uid);

@@ -31,7 +31,8 @@ export function withGuests<Step extends { readonly changes: readonly Change[] }>
   const convert = (change: Change): Change => {
     if (change.kind !== 'job' || reranked.has(change.name) || rng.next() < 0.35) return change;
     const { onePer: _constraint, minAvailable: _sla, spec, ...plan } = change;
-    const { minCount, timeoutSeconds } = (spec as JobFields | undefined)?.gang ?? {};
+    const { gang }: JobFields = spec ?? {};
+    const { minCount, timeoutSeconds } = gang ?? {};
     return {
       ...plan,
       isGuest: true,
