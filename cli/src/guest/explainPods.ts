@@ -36,18 +36,21 @@ const NO_REASON =
 export function explainPods({ pods, ...facts }: PodFacts): string {
   const unbound = pods.filter(({ spec, status }) => !spec.nodeName && status?.phase !== 'Failed');
   if (unbound.length === 0) {
-    const phases = Map.groupBy(pods, ({ status }) => status?.phase ?? 'Pending');
-    const counts = [...phases].map(([phase, { length }]) => `${length} ${phase}`);
+    const phases = countEach(pods.map(({ status }) => status?.phase ?? 'Pending'));
+    const counts = [...phases].map(([phase, count]) => `${count} ${phase}`);
     return `no Pod waits for a node (${counts.join(', ')})`;
   }
-  const others = Map.groupBy(
-    unbound.filter((pod) => !waitsForMezzo(pod)),
-    otherObstacleOf,
-  );
+  const others = countEach(unbound.filter((pod) => !waitsForMezzo(pod)).map(otherObstacleOf));
   return [
     ...gatedLines({ ...facts, pods: unbound.filter(waitsForMezzo) }),
-    ...[...others].map(([obstacle, { length }]) => `${podsWait(length)} for ${obstacle}`),
+    ...[...others].map(([obstacle, count]) => `${podsWait(count)} for ${obstacle}`),
   ].join('\n');
+}
+
+function countEach(texts: readonly string[]): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
+  return counts;
 }
 
 function otherObstacleOf(pod: Pod): string {
@@ -58,7 +61,7 @@ function otherObstacleOf(pod: Pod): string {
 }
 
 /** Matches the events that a gated Pod may get besides its reason for waiting. */
-const NOTICES = /^(JobDeadline|GangHoldExpired|Preemption)/;
+const NOTICES = /^(JobDeadline|GangHoldExpired|GangIncomplete|Preemption)/;
 
 const timeOf = ({ series, eventTime = '' }: PodEvent): string =>
   series?.lastObservedTime ?? eventTime;

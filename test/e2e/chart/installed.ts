@@ -56,7 +56,9 @@ export function installedSuite(shared: () => ChartCluster): void {
     }, 90_000);
 
     test("every command in the chart's notes works, including helm test", async () => {
-      const lines = [...notes.matchAll(/^ {2}(kubectl|helm) (.+?)(?: +#.*)?$/gm)];
+      await cluster.kubectl(['create', 'namespace', 'noted']);
+      const filled = notes.replaceAll('namespace NAME', 'namespace noted').replace('=ROLE', '=*');
+      const lines = [...filled.matchAll(/^ {2}(kubectl|helm) (.+?)(?: +#.*)?$/gm)];
       const printed = await Promise.all(
         lines.map(([, program, words = '']) =>
           program === 'helm'

@@ -44,6 +44,7 @@ const MEASURED = {
  * removed from this list.
  */
 const SHOW_NOTHING: { readonly [query: string]: string } = {
+  'Mezzo / Pending instances / B': 'no Pod is refused; the drill `alerts` has a refused Pod',
   'Mezzo / Preemptions in an hour / A':
     'nobody has to make room; the drill `alerts` has preemptions',
   'Mezzo: agents / Borrowers limited by the actuator / A': 'there is none by default',

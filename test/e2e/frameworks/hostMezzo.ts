@@ -118,7 +118,10 @@ export class HostMezzo {
   }
 
   async letEnd(pod: string): Promise<void> {
-    await this.cluster.kubectl(['exec', pod, '--', 'touch', 'stop']);
+    await this.cluster.kubectl(['exec', pod, '--', 'touch', 'stop']).catch((error: unknown) => {
+      // The container may end, and kill `touch`, before that has exited.
+      if (!String(error).includes('exit code 137')) throw error;
+    });
   }
 
   /**
