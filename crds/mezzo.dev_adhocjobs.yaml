@@ -97,6 +97,13 @@ spec:
                 metadata.name must be at most 40 characters and contain no dots, so that the names of its
                 tasks stay within 63 characters
             - rule: >-
+                !has(self.spec.after) || self.spec.after.all(a, a.job != self.metadata.name || (has(a.kind) &&
+                a.kind != 'AdhocJob'))
+              message: >-
+                names the job itself, which is a cycle; remove that entry, or set its kind if it means a job
+                of another kind
+              fieldPath: .spec.after
+            - rule: >-
                 has(self.spec.parameters) == has(oldSelf.spec.parameters) && (!has(self.spec.parameters) ||
                 self.spec.parameters == oldSelf.spec.parameters) || !has(self.status) ||
                 !has(self.status.counts) || !has(self.status.counts.pending) || self.status.counts.pending ==
@@ -1204,6 +1211,65 @@ spec:
                           message: have no effect, as Mezzo assigns each Pod to a node at creation; leave them out
                           fieldPath: .schedulingGates
                   x-kubernetes-preserve-unknown-fields: true
+                after:
+                  description: >-
+                    Jobs to wait for. The job holds no resources while it waits, and is skipped if one of them
+                    fails.
+                  type: array
+                  maxItems: 64
+                  items:
+                    type: object
+                    required:
+                      - job
+                    properties:
+                      job:
+                        description: Name of the parent, a job in the same namespace. It need not exist yet.
+                        type: string
+                        minLength: 1
+                        maxLength: 40
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: >-
+                              must be the name of a job in the same namespace: lower-case letters, digits and
+                              dashes
+                      kind:
+                        description: Kind of the parent. It is needed only if jobs of several kinds have that name.
+                        type: string
+                        enum:
+                          - ServiceJob
+                          - AdhocJob
+                          - CronJob
+                      until:
+                        description: >-
+                          What to wait for: the parent has Succeeded, has Ended with any result, or is Ready
+                          with at least one healthy instance. Defaults to Ready for a ServiceJob, and to
+                          Succeeded otherwise.
+                        type: string
+                        enum:
+                          - Succeeded
+                          - Ended
+                          - Ready
+                      timeoutSeconds:
+                        description: >-
+                          Time after which an AdhocJob or a run stops waiting and is skipped. A ServiceJob
+                          reports the timeout and keeps waiting. If omitted, there is no limit.
+                        type: integer
+                        minimum: 1
+                        maximum: 31536000
+                    x-kubernetes-validations:
+                      - rule: >-
+                          !has(self.kind) || !has(self.until) || self.kind != 'ServiceJob' || self.until ==
+                          'Ready'
+                        message: must be Ready for a ServiceJob, which never ends
+                        fieldPath: .until
+                      - rule: >-
+                          !has(self.kind) || !has(self.until) || self.kind != 'CronJob' || self.until !=
+                          'Ready'
+                        message: must be Succeeded or Ended for a CronJob
+                        fieldPath: .until
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - job
                 constraints:
                   description: Rules on where instances may run; all must hold.
                   type: array
@@ -1580,11 +1646,90 @@ spec:
                   type: string
                   maxLength: 64
                 result:
-                  description: How the job ended.
+                  description: How the job ended. A skipped job has Failed, and its condition has the reason Skipped.
                   type: string
                   enum:
                     - Succeeded
                     - Failed
+                after:
+                  description: Progress of spec.after.
+                  type: object
+                  required:
+                    - state
+                    - since
+                    - parents
+                  properties:
+                    state:
+                      description: 'Met is final: the parents have no further effect on the job.'
+                      type: string
+                      enum:
+                        - Waiting
+                        - Met
+                        - Skipped
+                    since:
+                      description: When the job entered this state.
+                      type: string
+                      maxLength: 64
+                    cause:
+                      description: The first cause of a skip, which may be several jobs away.
+                      type: string
+                      maxLength: 1024
+                    parents:
+                      description: The last observed state of each parent.
+                      type: array
+                      maxItems: 64
+                      items:
+                        type: object
+                        required:
+                          - job
+                          - state
+                        properties:
+                          job:
+                            description: Name of the parent.
+                            type: string
+                            maxLength: 40
+                          state:
+                            description: Succeeded and Failed still count after the parent has been deleted.
+                            type: string
+                            enum:
+                              - Waiting
+                              - Ready
+                              - Succeeded
+                              - Failed
+                              - TimedOut
+                      x-kubernetes-list-type: atomic
+                retry:
+                  description: Set once the job has been run again with mezzo job retry.
+                  type: object
+                  required:
+                    - count
+                    - at
+                    - of
+                  properties:
+                    count:
+                      description: How often the job was run again.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    at:
+                      description: When it was last run again.
+                      type: string
+                      maxLength: 64
+                    of:
+                      description: The finishedAt of the failure that was last retried.
+                      type: string
+                      maxLength: 64
+                followedBy:
+                  description: >-
+                    For a run of a CronJob: the CronJobs that have created their run after it, and create no
+                    second one.
+                  type: array
+                  maxItems: 1000
+                  items:
+                    description: Name of a CronJob.
+                    type: string
+                    maxLength: 40
+                  x-kubernetes-list-type: atomic
                 preemptions:
                   description: The open preemptions that make room for this job, and the latest finished ones.
                   type: array

@@ -78,9 +78,16 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: Starts an AdhocJob at the times of a schedule.
+          description: Starts an AdhocJob at the times of a schedule, after other CronJobs, or on demand.
           type: object
           x-kubernetes-validations:
+            - rule: >-
+                !has(self.spec.after) || self.spec.after.all(a, a.job != self.metadata.name || (has(a.kind) &&
+                a.kind != 'CronJob'))
+              message: >-
+                names the job itself, which is a cycle; remove that entry, or set its kind if it means a job
+                of another kind
+              fieldPath: .spec.after
             - rule: self.metadata.name.size() <= 29 && !self.metadata.name.contains('.')
               message: >-
                 metadata.name must be at most 29 characters and contain no dots, so that the names of its
@@ -99,10 +106,9 @@ spec:
             metadata:
               type: object
             spec:
-              description: Schedule and job.
+              description: Trigger and job.
               type: object
               required:
-                - schedule
                 - jobTemplate
               properties:
                 schedule:
@@ -154,6 +160,100 @@ spec:
                       message: >-
                         day of the week (fifth field) must be *, 0 to 7 (Sunday is 0 and 7) or SUN to SAT, a
                         range, a step such as */5, or a list of these
+                after:
+                  description: >-
+                    CronJobs to follow, instead of a schedule. A run starts when their runs of one scheduled
+                    time have ended.
+                  type: array
+                  maxItems: 64
+                  items:
+                    type: object
+                    required:
+                      - job
+                    properties:
+                      job:
+                        description: Name of the parent, a job in the same namespace. It need not exist yet.
+                        type: string
+                        minLength: 1
+                        maxLength: 40
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: >-
+                              must be the name of a job in the same namespace: lower-case letters, digits and
+                              dashes
+                      kind:
+                        description: Kind of the parent. It is needed only if jobs of several kinds have that name.
+                        type: string
+                        enum:
+                          - ServiceJob
+                          - AdhocJob
+                          - CronJob
+                      until:
+                        description: >-
+                          What to wait for: the parent has Succeeded, has Ended with any result, or is Ready
+                          with at least one healthy instance. Defaults to Ready for a ServiceJob, and to
+                          Succeeded otherwise.
+                        type: string
+                        enum:
+                          - Succeeded
+                          - Ended
+                          - Ready
+                      timeoutSeconds:
+                        description: >-
+                          Time after which an AdhocJob or a run stops waiting and is skipped. A ServiceJob
+                          reports the timeout and keeps waiting. If omitted, there is no limit.
+                        type: integer
+                        minimum: 1
+                        maximum: 31536000
+                    x-kubernetes-validations:
+                      - rule: >-
+                          !has(self.kind) || !has(self.until) || self.kind != 'ServiceJob' || self.until ==
+                          'Ready'
+                        message: must be Ready for a ServiceJob, which never ends
+                        fieldPath: .until
+                      - rule: >-
+                          !has(self.kind) || !has(self.until) || self.kind != 'CronJob' || self.until !=
+                          'Ready'
+                        message: must be Succeeded or Ended for a CronJob
+                        fieldPath: .until
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - job
+                onDemand:
+                  description: If true, the job has no schedule, and runs start only on request.
+                  type: boolean
+                parameters:
+                  description: >-
+                    Parameters that a run can be started with. Its instances get them as environment
+                    variables.
+                  type: array
+                  maxItems: 64
+                  items:
+                    type: object
+                    required:
+                      - name
+                    properties:
+                      name:
+                        description: Name of the parameter, and of the environment variable that holds it.
+                        type: string
+                        minLength: 1
+                        maxLength: 256
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[A-Za-z_][A-Za-z0-9_]*$')
+                            message: >-
+                              must be letters, digits and _, not starting with a digit, as it becomes an
+                              environment variable
+                      description:
+                        description: What the parameter means, for whoever starts a run.
+                        type: string
+                        maxLength: 1024
+                      default:
+                        description: Value for a run that sets none. Without it the parameter is required.
+                        type: string
+                        maxLength: 32768
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
                 timeZone:
                   description: Time zone of the schedule, by its name in the IANA database.
                   type: string
@@ -1339,6 +1439,68 @@ spec:
                                     them out
                                   fieldPath: .schedulingGates
                           x-kubernetes-preserve-unknown-fields: true
+                        after:
+                          description: >-
+                            Jobs to wait for. The job holds no resources while it waits, and is skipped if one
+                            of them fails.
+                          type: array
+                          maxItems: 64
+                          items:
+                            type: object
+                            required:
+                              - job
+                            properties:
+                              job:
+                                description: Name of the parent, a job in the same namespace. It need not exist yet.
+                                type: string
+                                minLength: 1
+                                maxLength: 40
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                    message: >-
+                                      must be the name of a job in the same namespace: lower-case letters,
+                                      digits and dashes
+                              kind:
+                                description: >-
+                                  Kind of the parent. It is needed only if jobs of several kinds have that
+                                  name.
+                                type: string
+                                enum:
+                                  - ServiceJob
+                                  - AdhocJob
+                                  - CronJob
+                              until:
+                                description: >-
+                                  What to wait for: the parent has Succeeded, has Ended with any result, or is
+                                  Ready with at least one healthy instance. Defaults to Ready for a
+                                  ServiceJob, and to Succeeded otherwise.
+                                type: string
+                                enum:
+                                  - Succeeded
+                                  - Ended
+                                  - Ready
+                              timeoutSeconds:
+                                description: >-
+                                  Time after which an AdhocJob or a run stops waiting and is skipped. A
+                                  ServiceJob reports the timeout and keeps waiting. If omitted, there is no
+                                  limit.
+                                type: integer
+                                minimum: 1
+                                maximum: 31536000
+                            x-kubernetes-validations:
+                              - rule: >-
+                                  !has(self.kind) || !has(self.until) || self.kind != 'ServiceJob' ||
+                                  self.until == 'Ready'
+                                message: must be Ready for a ServiceJob, which never ends
+                                fieldPath: .until
+                              - rule: >-
+                                  !has(self.kind) || !has(self.until) || self.kind != 'CronJob' || self.until
+                                  != 'Ready'
+                                message: must be Succeeded or Ended for a CronJob
+                                fieldPath: .until
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - job
                         constraints:
                           description: Rules on where instances may run; all must hold.
                           type: array
@@ -1557,6 +1719,23 @@ spec:
                             must not be Always, as an AdhocJob runs its instances to completion; leave it out,
                             or use a ServiceJob, which keeps them running
                           fieldPath: .podTemplate.spec.restartPolicy
+              x-kubernetes-validations:
+                - rule: >-
+                    (has(self.schedule) ? 1 : 0) + (has(self.after) && self.after.size() > 0 ? 1 : 0) +
+                    (has(self.onDemand) && self.onDemand ? 1 : 0) == 1
+                  message: 'must have exactly one trigger: schedule, after (other CronJobs) or onDemand: true'
+                - rule: >-
+                    !has(self.after) || self.after.all(a, (!has(a.kind) || a.kind == 'CronJob') &&
+                    (!has(a.until) || a.until != 'Ready'))
+                  message: >-
+                    may name only CronJobs, until Succeeded or Ended; to let each run wait for another kind of
+                    job, use spec.jobTemplate.spec.after
+                  fieldPath: .after
+                - rule: >-
+                    !has(self.after) || !has(self.jobTemplate.spec.after) || self.after.size() +
+                    self.jobTemplate.spec.after.size() <= 64
+                  message: may have at most 64 entries together with spec.jobTemplate.spec.after
+                  fieldPath: .after
             status:
               description: Observed state. Only the operator writes it.
               type: object
@@ -1631,6 +1810,25 @@ spec:
                   description: When the schedule was first seen; no run is started for earlier times.
                   type: string
                   maxLength: 64
+                following:
+                  description: When each entry of spec.after took effect.
+                  type: array
+                  maxItems: 64
+                  items:
+                    type: object
+                    required:
+                      - job
+                      - since
+                    properties:
+                      job:
+                        description: Name of the parent.
+                        type: string
+                        maxLength: 40
+                      since:
+                        description: Runs of the parent that ended before this time start no run.
+                        type: string
+                        maxLength: 64
+                  x-kubernetes-list-type: atomic
                 waitingScheduleTime:
                   description: A scheduled start that waits for an earlier run to end.
                   type: string

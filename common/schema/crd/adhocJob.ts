@@ -8,6 +8,7 @@ import {
   RecentFailures,
   StatusBase,
 } from './common.ts';
+import { AfterStatus, after, FollowedBy, notAfterItself, RetryStatus } from './dependencies.ts';
 import { AdhocJobDiscovery } from './discovery.ts';
 import { count, jobName, patterned, RolePathField, seconds, text, time } from './fields.ts';
 import { adhocGangRules, Gang, GangStatus } from './gang.ts';
@@ -23,7 +24,7 @@ import { type CelRule, immutable, kube } from './kubeMeta.ts';
 import { InstanceCounts } from './serviceJob.ts';
 import { volumesHaveSource } from './taskInputs.ts';
 
-const Parameter = z.object({
+export const Parameter = z.object({
   name: patterned(
     {
       maxLength: 256,
@@ -69,6 +70,9 @@ export const AdhocJobSpec = z
     tier: jobTier,
     priority: instancePriority,
     ...templateFields,
+    after: after(
+      'Jobs to wait for. The job holds no resources while it waits, and is skipped if one of them fails.',
+    ),
     constraints: Constraints,
     gang: Gang.optional(),
     discovery: AdhocJobDiscovery.optional(),
@@ -122,7 +126,15 @@ export const AdhocJobStatus = StatusBase.extend({
     'When the last instance left its agent, if no instance is on an agent now and the job has not ended.',
   ).optional(),
   finishedAt: time('When the job ended.').optional(),
-  result: z.enum(['Succeeded', 'Failed']).optional().describe('How the job ended.'),
+  result: z
+    .enum(['Succeeded', 'Failed'])
+    .optional()
+    .describe(
+      'How the job ended. A skipped job has Failed, and its condition has the reason Skipped.',
+    ),
+  after: AfterStatus.optional(),
+  retry: RetryStatus.optional(),
+  followedBy: FollowedBy.optional(),
   preemptions: Preemptions,
   gathering: GatheringRecord.optional(),
   preempted: Preempted,
@@ -190,6 +202,7 @@ export const AdhocJob = z
         'Runs a number of instances of one task to completion, retries those that fail, and reports the result.',
       rules: [
         jobName(40, 'the names of its tasks stay within 63 characters'),
+        notAfterItself('AdhocJob'),
         ...immutableOnceBegun,
       ],
     }),

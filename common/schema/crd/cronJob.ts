@@ -1,7 +1,8 @@
 import { z } from 'zod';
-import { AdhocJobSpec } from './adhocJob.ts';
+import { AdhocJobSpec, Parameter } from './adhocJob.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
 import { CRON_FIELDS, RANGE_MUST, SCHEDULE_MUST, SHORTHANDS } from './cronFields.ts';
+import { after, Following, MAX_PARENTS, notAfterItself } from './dependencies.ts';
 import { celString, count, jobName, labels, patterned, seconds, text, time } from './fields.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 import { Sizing } from './sizing.ts';
@@ -25,6 +26,38 @@ const scheduleRules: readonly CelRule[] = [
   })),
 ];
 
+const ONE_TRIGGER =
+  'must have exactly one trigger: schedule, after (other CronJobs) or onDemand: true';
+
+const triggerRules: readonly CelRule[] = [
+  {
+    rule:
+      '(has(self.schedule) ? 1 : 0) + (has(self.after) && self.after.size() > 0 ? 1 : 0) + ' +
+      '(has(self.onDemand) && self.onDemand ? 1 : 0) == 1',
+    message: ONE_TRIGGER,
+  },
+  {
+    rule: "!has(self.after) || self.after.all(a, (!has(a.kind) || a.kind == 'CronJob') && (!has(a.until) || a.until != 'Ready'))",
+    message:
+      'may name only CronJobs, until Succeeded or Ended; to let each run wait for another kind of job, use spec.jobTemplate.spec.after',
+    fieldPath: '.after',
+  },
+  {
+    rule: `!has(self.after) || !has(self.jobTemplate.spec.after) || self.after.size() + self.jobTemplate.spec.after.size() <= ${MAX_PARENTS}`,
+    message: `may have at most ${MAX_PARENTS} entries together with spec.jobTemplate.spec.after`,
+    fieldPath: '.after',
+  },
+];
+
+const DeclaredParameter = z.object({
+  name: Parameter.shape.name,
+  description: text(1024, 'What the parameter means, for whoever starts a run.').optional(),
+  default: text(
+    32768,
+    'Value for a run that sets none. Without it the parameter is required.',
+  ).optional(),
+});
+
 export const CronJobSpec = z
   .object({
     schedule: z
@@ -36,6 +69,25 @@ export const CronJobSpec = z
           description:
             'When runs start: minute, hour, day of the month, month, day of the week, in timeZone. If neither day field is * or */1, a day must match only one of them.',
           rules: scheduleRules,
+        }),
+      )
+      .optional(),
+    after: after(
+      'CronJobs to follow, instead of a schedule. A run starts when their runs of one scheduled time have ended.',
+    ),
+    onDemand: z
+      .boolean()
+      .optional()
+      .describe('If true, the job has no schedule, and runs start only on request.'),
+    parameters: z
+      .array(DeclaredParameter)
+      .max(64)
+      .optional()
+      .meta(
+        kube({
+          description:
+            'Parameters that a run can be started with. Its instances get them as environment variables.',
+          list: { keys: ['name'] },
         }),
       ),
     timeZone: patterned(
@@ -119,7 +171,11 @@ export const CronJobSpec = z
       })
       .describe('Template of the AdhocJob of each run.'),
   })
-  .describe('Schedule and job.');
+  .refine(
+    (spec) => [spec.schedule, spec.after?.length, spec.onDemand].filter(Boolean).length === 1,
+    ONE_TRIGGER,
+  )
+  .meta(kube({ description: 'Trigger and job.', rules: triggerRules }));
 
 export const CronJobStatus = StatusBase.extend({
   lastScheduleTime: time('Last scheduled start that was handled.').optional(),
@@ -131,6 +187,7 @@ export const CronJobStatus = StatusBase.extend({
   scheduleSince: time(
     'When the schedule was first seen; no run is started for earlier times.',
   ).optional(),
+  following: Following.optional(),
   waitingScheduleTime: time('A scheduled start that waits for an earlier run to end.').optional(),
   queuedScheduleTimes: z
     .array(time('A scheduled start.'))
@@ -162,8 +219,10 @@ export const CronJobStatus = StatusBase.extend({
 
 export const CronJob = z.object({ spec: CronJobSpec, status: bornUnobserved(CronJobStatus) }).meta(
   kube({
-    description: 'Starts an AdhocJob at the times of a schedule.',
+    description:
+      'Starts an AdhocJob at the times of a schedule, after other CronJobs, or on demand.',
     rules: [
+      notAfterItself('CronJob'),
       jobName(
         29,
         'the names of its runs, which end in - and up to ten digits, stay within 40 characters',

@@ -8,6 +8,7 @@ import {
   RecentFailures,
   StatusBase,
 } from './common.ts';
+import { AfterStatus, after, notAfterItself } from './dependencies.ts';
 import { discoveryPortRule, ServiceJobDiscovery } from './discovery.ts';
 import { count, jobName, RolePathField, roleIsImmutable, text, time } from './fields.ts';
 import { Gang, GangStatus, serviceGangRules } from './gang.ts';
@@ -58,6 +59,9 @@ export const ServiceJobSpec = z
     priority: instancePriority,
     ...templateFields,
     ...stateFields,
+    after: after(
+      'Jobs to wait for before the first start. They do not delay replacements, scaling or updates.',
+    ),
     constraints: Constraints,
     gang: Gang.optional(),
     spread: z
@@ -194,6 +198,7 @@ export const ServiceJobStatus = StatusBase.extend({
         list: { keys: ['kind', 'name'] },
       }),
     ),
+  after: AfterStatus.optional(),
   counts: InstanceCounts.optional(),
   numbers: text(MAX_RANGES_LENGTH, 'Instance numbers of the job, as ranges: 0-3,5.').optional(),
   restedAt: time(
@@ -216,6 +221,9 @@ export const ServiceJob = z
     kube({
       description:
         'Keeps a number of instances of one task running, replaces those that fail, and rolls out changes.',
-      rules: [jobName(40, 'the names of its tasks and of its Service stay within 63 characters')],
+      rules: [
+        jobName(40, 'the names of its tasks and of its Service stay within 63 characters'),
+        notAfterItself('ServiceJob'),
+      ],
     }),
   );

@@ -148,6 +148,13 @@ definitions:
                   - name
           podTemplate:
             $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec'
+          after:
+            type: array
+            items:
+              type: object
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - job
   mezzo.dev.v1alpha1.CronJob:
     type: object
     x-kubernetes-group-version-kind:
@@ -160,6 +167,20 @@ definitions:
       spec:
         type: object
         properties:
+          after:
+            type: array
+            items:
+              type: object
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - job
+          parameters:
+            type: array
+            items:
+              type: object
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - name
           jobTemplate:
             type: object
             properties:
@@ -199,6 +220,13 @@ definitions:
                           - name
                   podTemplate:
                     $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec'
+                  after:
+                    type: array
+                    items:
+                      type: object
+                    x-kubernetes-patch-strategy: merge
+                    x-kubernetes-list-map-keys:
+                      - job
                   parameters:
                     type: array
                     items:
@@ -251,6 +279,13 @@ definitions:
                   - name
           podTemplate:
             $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec'
+          after:
+            type: array
+            items:
+              type: object
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - job
           parameters:
             type: array
             items:

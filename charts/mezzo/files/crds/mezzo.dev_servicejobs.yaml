@@ -99,6 +99,13 @@ spec:
               message: >-
                 metadata.name must be at most 40 characters and contain no dots, so that the names of its
                 tasks and of its Service stay within 63 characters
+            - rule: >-
+                !has(self.spec.after) || self.spec.after.all(a, a.job != self.metadata.name || (has(a.kind) &&
+                a.kind != 'ServiceJob'))
+              message: >-
+                names the job itself, which is a cycle; remove that entry, or set its kind if it means a job
+                of another kind
+              fieldPath: .spec.after
           required:
             - spec
           properties:
@@ -1386,6 +1393,65 @@ spec:
                   enum:
                     - Parallel
                     - OrderedReady
+                after:
+                  description: >-
+                    Jobs to wait for before the first start. They do not delay replacements, scaling or
+                    updates.
+                  type: array
+                  maxItems: 64
+                  items:
+                    type: object
+                    required:
+                      - job
+                    properties:
+                      job:
+                        description: Name of the parent, a job in the same namespace. It need not exist yet.
+                        type: string
+                        minLength: 1
+                        maxLength: 40
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: >-
+                              must be the name of a job in the same namespace: lower-case letters, digits and
+                              dashes
+                      kind:
+                        description: Kind of the parent. It is needed only if jobs of several kinds have that name.
+                        type: string
+                        enum:
+                          - ServiceJob
+                          - AdhocJob
+                          - CronJob
+                      until:
+                        description: >-
+                          What to wait for: the parent has Succeeded, has Ended with any result, or is Ready
+                          with at least one healthy instance. Defaults to Ready for a ServiceJob, and to
+                          Succeeded otherwise.
+                        type: string
+                        enum:
+                          - Succeeded
+                          - Ended
+                          - Ready
+                      timeoutSeconds:
+                        description: >-
+                          Time after which an AdhocJob or a run stops waiting and is skipped. A ServiceJob
+                          reports the timeout and keeps waiting. If omitted, there is no limit.
+                        type: integer
+                        minimum: 1
+                        maximum: 31536000
+                    x-kubernetes-validations:
+                      - rule: >-
+                          !has(self.kind) || !has(self.until) || self.kind != 'ServiceJob' || self.until ==
+                          'Ready'
+                        message: must be Ready for a ServiceJob, which never ends
+                        fieldPath: .until
+                      - rule: >-
+                          !has(self.kind) || !has(self.until) || self.kind != 'CronJob' || self.until !=
+                          'Ready'
+                        message: must be Succeeded or Ended for a CronJob
+                        fieldPath: .until
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - job
                 constraints:
                   description: Rules on where instances may run; all must hold.
                   type: array
@@ -2004,6 +2070,53 @@ spec:
                   x-kubernetes-list-map-keys:
                     - kind
                     - name
+                after:
+                  description: Progress of spec.after.
+                  type: object
+                  required:
+                    - state
+                    - since
+                    - parents
+                  properties:
+                    state:
+                      description: 'Met is final: the parents have no further effect on the job.'
+                      type: string
+                      enum:
+                        - Waiting
+                        - Met
+                        - Skipped
+                    since:
+                      description: When the job entered this state.
+                      type: string
+                      maxLength: 64
+                    cause:
+                      description: The first cause of a skip, which may be several jobs away.
+                      type: string
+                      maxLength: 1024
+                    parents:
+                      description: The last observed state of each parent.
+                      type: array
+                      maxItems: 64
+                      items:
+                        type: object
+                        required:
+                          - job
+                          - state
+                        properties:
+                          job:
+                            description: Name of the parent.
+                            type: string
+                            maxLength: 40
+                          state:
+                            description: Succeeded and Failed still count after the parent has been deleted.
+                            type: string
+                            enum:
+                              - Waiting
+                              - Ready
+                              - Succeeded
+                              - Failed
+                              - TimedOut
+                      x-kubernetes-list-type: atomic
                 counts:
                   description: Instances by state.
                   type: object

@@ -31,11 +31,12 @@ function NextStarts({ spec }: Pick<CronJobObject, 'spec'>) {
   useEffect(() => {
     import('../../../words/nextStarts.ts').then(setLoaded).catch(suggestReload);
   }, []);
-  const starts = loaded?.nextStarts(schedule, timeZone, nowMs, STARTS) ?? [];
   if (suspend === true)
     return (
       <Empty title="Suspended">Nothing starts until it is resumed; running runs continue.</Empty>
     );
+  if (schedule === undefined) return null;
+  const starts = loaded?.nextStarts(schedule, timeZone, nowMs, STARTS) ?? [];
   return (
     <Block title={`Next starts, in ${timeZone}`}>
       <ol class="starts">

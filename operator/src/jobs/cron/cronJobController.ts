@@ -39,7 +39,7 @@ import {
 } from './decideCronStatus.ts';
 import { decideScheduleMemory } from './decideScheduleMemory.ts';
 import { gatherCronRuns, type RunView } from './gatherCronRuns.ts';
-import { type NextRun, parseSchedule } from './nextRun.ts';
+import { type NextRun, scheduleOf } from './nextRun.ts';
 import {
   type CollisionPolicy,
   type CronDecision,
@@ -99,7 +99,7 @@ export function createCronJobController(options: CronJobOptions): Controller {
         return { kind: 'awaitChange' };
       const nowMs = clock.nowMs();
       const memory = decideScheduleMemory(cron, nowMs);
-      const schedule = parseSchedule(cron.spec.schedule, cron.spec.timeZone ?? 'Etc/UTC');
+      const schedule = scheduleOf(cron.spec);
       if (schedule.ok) {
         const runs = gatherCronRuns(world, cron, nowMs);
         const fault = templateFault(world, cron, nowMs);

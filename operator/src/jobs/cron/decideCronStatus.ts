@@ -108,14 +108,27 @@ function readyOf(facts: CronFacts, { nextMs }: CronDecision): ConditionValue {
     };
   if (fault !== undefined)
     return not(fault.reason, fault.message.replace(/^spec\./, 'spec.jobTemplate.spec.'));
-  if (nextMs === undefined)
-    return not('NeverFires', `spec.schedule \`${cron.spec.schedule}\` will never fire again`);
-  const next = `next run at ${isoTime(nextMs)}`;
+  const trigger = triggerOf(facts, nextMs);
+  if (trigger.status === 'False') return { type, ...trigger };
+  const next = trigger.message;
   const last = lastVerdict(facts);
   if (last?.kind === 'cannotStart')
     return not('RunCannotStart', `run ${last.run} cannot start: ${last.message}; ${next}`);
   const failureNote = last?.kind === 'failed' ? `; run ${last.run} failed: ${last.message}` : '';
-  return { type, status: 'True', reason: 'Scheduled', message: `${next}${failureNote}` };
+  return { type, ...trigger, message: `${next}${failureNote}` };
+}
+
+/** Describes what starts the next run. */
+function triggerOf(
+  { cron: { spec } }: CronFacts,
+  nextMs: number | undefined,
+): Omit<ConditionValue, 'type'> {
+  if (spec.schedule === undefined)
+    return { status: 'True', reason: 'OnDemand', message: 'runs start on request' };
+  if (nextMs !== undefined)
+    return { status: 'True', reason: 'Scheduled', message: `next run at ${isoTime(nextMs)}` };
+  const message = `spec.schedule \`${spec.schedule}\` will never fire again`;
+  return { status: 'False', reason: 'NeverFires', message };
 }
 
 interface Verdict {

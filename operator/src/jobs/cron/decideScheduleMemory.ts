@@ -29,7 +29,8 @@ export function decideScheduleMemory(
   { metadata, spec, status }: Pick<CronJobObject, 'metadata' | 'spec' | 'status'>,
   nowMs: number,
 ): ScheduleMemory {
-  const observedSchedule = `${spec.timeZone ?? 'Etc/UTC'} ${spec.schedule}`;
+  const observedSchedule =
+    spec.schedule === undefined ? 'none' : `${spec.timeZone ?? 'Etc/UTC'} ${spec.schedule}`;
   const isPossible = (ms: number | undefined): ms is number =>
     ms !== undefined && ms <= nowMs + MAX_AHEAD_MS;
   const lastMs = timeOf(status?.lastScheduleTime);
@@ -41,7 +42,7 @@ export function decideScheduleMemory(
     observedSchedule,
     sinceMs: isWrong || isChanged({ metadata, status }, observedSchedule) ? nowMs : sinceMs,
     lastMs: isPossible(lastMs) ? lastMs : undefined,
-    waiting: waiting.map(timeOf).filter(isPossible),
+    waiting: spec.schedule === undefined ? [] : waiting.map(timeOf).filter(isPossible),
     madeUpUntilMs: isPossible(madeUpUntilMs) ? madeUpUntilMs : undefined,
   };
 }

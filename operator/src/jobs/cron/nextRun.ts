@@ -22,6 +22,15 @@ export function parseSchedule(schedule: string, timeZone: string): Result<NextRu
   return result;
 }
 
+/** Parses the schedule of a CronJob. A CronJob with another trigger has no scheduled times. */
+export const scheduleOf = (spec: {
+  readonly schedule?: string | undefined;
+  readonly timeZone?: string | undefined;
+}): Result<NextRun, string> =>
+  spec.schedule === undefined
+    ? ok(() => undefined)
+    : parseSchedule(spec.schedule, spec.timeZone ?? 'Etc/UTC');
+
 const MAX_CACHED_SCHEDULES = 10_000;
 /** Cache of parsed schedules. The result for a given text never changes. */
 const parsed = new BoundedMap<string, Result<NextRun, string>>(MAX_CACHED_SCHEDULES);

@@ -1,0 +1,120 @@
+import { z } from 'zod';
+import { count, patterned, seconds, text, time } from './fields.ts';
+import { type CelRule, kube } from './kubeMeta.ts';
+
+/** Fields and rules of `spec.after`, which all three kinds of job have. */
+
+export const MAX_PARENTS = 64;
+/** Maximum number of CronJobs that follow one CronJob. */
+export const MAX_FOLLOWERS = 1000;
+
+const Kind = z.enum(['ServiceJob', 'AdhocJob', 'CronJob']);
+
+const Dependency = z
+  .object({
+    job: patterned(
+      {
+        maxLength: 40,
+        pattern: /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/,
+        must: 'must be the name of a job in the same namespace: lower-case letters, digits and dashes',
+      },
+      'Name of the parent, a job in the same namespace. It need not exist yet.',
+    ),
+    kind: Kind.optional().describe(
+      'Kind of the parent. It is needed only if jobs of several kinds have that name.',
+    ),
+    until: z
+      .enum(['Succeeded', 'Ended', 'Ready'])
+      .optional()
+      .describe(
+        'What to wait for: the parent has Succeeded, has Ended with any result, or is Ready with at least one healthy instance. ' +
+          'Defaults to Ready for a ServiceJob, and to Succeeded otherwise.',
+      ),
+    timeoutSeconds: seconds(
+      1,
+      31_536_000,
+      'Time after which an AdhocJob or a run stops waiting and is skipped. A ServiceJob reports the timeout and keeps waiting. If omitted, there is no limit.',
+    ).optional(),
+  })
+  .meta(
+    kube({
+      rules: [
+        {
+          rule: "!has(self.kind) || !has(self.until) || self.kind != 'ServiceJob' || self.until == 'Ready'",
+          message: 'must be Ready for a ServiceJob, which never ends',
+          fieldPath: '.until',
+        },
+        {
+          rule: "!has(self.kind) || !has(self.until) || self.kind != 'CronJob' || self.until != 'Ready'",
+          message: 'must be Succeeded or Ended for a CronJob',
+          fieldPath: '.until',
+        },
+      ],
+    }),
+  );
+
+/** Returns the field `spec.after`. */
+export const after = (description: string) =>
+  z
+    .array(Dependency)
+    .max(MAX_PARENTS)
+    .optional()
+    .meta(kube({ description, list: { keys: ['job'] } }));
+
+/** Refuses the only cycle that one object shows. The operator reports cycles of several jobs. */
+export const notAfterItself = (kind: z.infer<typeof Kind>): CelRule => ({
+  rule: `!has(self.spec.after) || self.spec.after.all(a, a.job != self.metadata.name || (has(a.kind) && a.kind != '${kind}'))`,
+  message:
+    'names the job itself, which is a cycle; remove that entry, or set its kind if it means a job of another kind',
+  fieldPath: '.spec.after',
+});
+
+export const AfterStatus = z
+  .object({
+    state: z
+      .enum(['Waiting', 'Met', 'Skipped'])
+      .describe('Met is final: the parents have no further effect on the job.'),
+    since: time('When the job entered this state.'),
+    cause: text(1024, 'The first cause of a skip, which may be several jobs away.').optional(),
+    parents: z
+      .array(
+        z.object({
+          job: text(40, 'Name of the parent.'),
+          state: z
+            .enum(['Waiting', 'Ready', 'Succeeded', 'Failed', 'TimedOut'])
+            .describe('Succeeded and Failed still count after the parent has been deleted.'),
+        }),
+      )
+      .max(MAX_PARENTS)
+      .meta(kube({ description: 'The last observed state of each parent.', list: 'atomic' })),
+  })
+  .describe('Progress of spec.after.');
+
+export const RetryStatus = z
+  .object({
+    count: count('How often the job was run again.'),
+    at: time('When it was last run again.'),
+    of: time('The finishedAt of the failure that was last retried.'),
+  })
+  .describe('Set once the job has been run again with mezzo job retry.');
+
+export const FollowedBy = z
+  .array(text(40, 'Name of a CronJob.'))
+  .max(MAX_FOLLOWERS)
+  .meta(
+    kube({
+      description:
+        'For a run of a CronJob: the CronJobs that have created their run after it, and create no second one.',
+      list: 'atomic',
+    }),
+  );
+
+export const Following = z
+  .array(
+    z.object({
+      job: text(40, 'Name of the parent.'),
+      since: time('Runs of the parent that ended before this time start no run.'),
+    }),
+  )
+  .max(MAX_PARENTS)
+  .meta(kube({ description: 'When each entry of spec.after took effect.', list: 'atomic' }));
