@@ -1,4 +1,6 @@
+import type { TriggerSpec } from '../../common/model/cronTrigger.ts';
 import type { Revision } from '../../common/model/revisions.ts';
+import type { DeclaredParameter, ParameterValue } from '../../common/model/runParameters.ts';
 import type { UpdatedJob, UpdateEvent } from '../../common/model/update/situation.ts';
 import type { ContainerState } from '../../common/schema/kubeObjects.ts';
 
@@ -94,17 +96,24 @@ export interface JobObject extends KubeObject {
 }
 
 export interface CronObject extends KubeObject {
-  readonly spec: {
-    readonly schedule: string;
+  readonly spec: TriggerSpec & {
+    readonly parameters?: readonly DeclaredParameter[];
     readonly timeZone?: string;
     readonly suspend?: boolean;
-    readonly jobTemplate: { readonly labels?: Amounts; readonly spec: object };
+    readonly jobTemplate: {
+      readonly labels?: Amounts;
+      readonly spec: {
+        readonly parameters?: readonly ParameterValue[];
+        readonly ttlSecondsAfterFinished?: number;
+      };
+    };
   };
   readonly status?: {
     readonly conditions?: readonly Condition[];
     readonly nextScheduleTime?: string;
     readonly lastScheduleTime?: string;
-    readonly active?: readonly string[];
+    readonly lastRunTime?: string;
+    readonly activeCount?: number;
   };
 }
 

@@ -90,7 +90,7 @@ test('sends one what-if request per job in a manifest, and treats a CronJob as a
     of('CronJob', { apiVersion: 'batch/v1' }),
     { kind: 'Service', metadata },
   ];
-  expect(questionsOf(objects, new Date(5_000))).toEqual([
+  expect(questionsOf(objects, new Date(300_000))).toEqual([
     { name: 'nightly', job: objects[0] },
     {
       name: 'a run of nightly',

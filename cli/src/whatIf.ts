@@ -1,4 +1,4 @@
-import { runByHandOf } from '../../common/schema/cronRun.ts';
+import { scheduledRunOf } from '../../common/schema/cronRun.ts';
 import type { Call, CommandEntry } from './command.ts';
 import { isJob } from './job/findJob.ts';
 import { FILE_OPTION, manifestOf } from './job/manifest.ts';
@@ -87,7 +87,7 @@ export const questionsOf = (objects: readonly KubeObject[], now: Date): readonly
   objects.flatMap((object): readonly Question[] => {
     const { name } = object.metadata;
     if (isCron(object))
-      return [{ name: `a run of ${name}`, job: runByHandOf(object, now.getTime()) }];
+      return [{ name: `a run of ${name}`, job: scheduledRunOf(object, now.getTime()) }];
     return isJob(object) ? [{ name, job: object }] : [];
   });
 

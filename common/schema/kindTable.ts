@@ -232,7 +232,11 @@ export const KIND_TABLE = [
     schema: CronJob,
     selectableFields: ['.spec.jobTemplate.spec.role', '.spec.suspend'],
     columns: [
-      text('Schedule', '.spec.schedule', 'When runs start.'),
+      text(
+        'Schedule',
+        '.spec.schedule',
+        'When runs start. Empty if they start on demand or after other CronJobs.',
+      ),
       text('Time zone', '.spec.timeZone', 'Time zone of the schedule.'),
       flag(
         'Suspend',
@@ -240,7 +244,7 @@ export const KIND_TABLE = [
         'True while the CronJob is suspended and starts no new runs.',
       ),
       count('Active', '.status.activeCount', 'Running AdhocJobs.'),
-      date('Last run', '.status.lastScheduleTime', 'Time since the last scheduled start.'),
+      date('Last run', '.status.lastRunTime', 'Time since the newest run was created.'),
       text('Next run', '.status.nextScheduleTime', 'The next scheduled start.'),
       wide(date('Last success', '.status.lastSuccessfulTime', 'Time since a run last succeeded.')),
       wide(count('Missed', '.status.missed', 'Scheduled starts that never happened.')),

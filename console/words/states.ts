@@ -66,8 +66,12 @@ const JOB_CASES: readonly JobCase[] = [
     holds: ({ update }) => update === 'FAILED' || update === 'ERROR',
     show: shown('failed', 'Update failed'),
   },
-  { holds: ({ result }) => result === 'Failed', show: shown('failed', 'Failed') },
+  {
+    holds: ({ result, after }) => result === 'Failed' && after !== 'Skipped',
+    show: shown('failed', 'Failed'),
+  },
   { holds: ({ update }) => update === 'ROLLING_BACK', show: shown('failed', 'Rolling back') },
+  { holds: ({ after }) => after === 'Skipped', show: shown('stopping', 'Skipped') },
   {
     holds: ({ stalled }) => stalled !== undefined && stalled.reason !== 'RolledBack',
     show: shown('failed', 'Stalled'),
@@ -88,6 +92,7 @@ const JOB_CASES: readonly JobCase[] = [
       label: countText(count(job, 'pending'), 'waits', 'wait'),
     }),
   },
+  { holds: ({ after }) => after === 'Waiting', show: shown('pending', 'Waits for jobs') },
   { holds: (job) => count(job, 'unscheduled') > 0, show: shown('pending', 'Not scheduled') },
   { holds: ({ update }) => update === 'ROLLED_BACK', show: shown('failed', 'Rolled back') },
   { holds: ({ update }) => update === 'ROLLING_FORWARD', show: shown('starting', 'Updating') },
@@ -99,6 +104,8 @@ const JOB_CASES: readonly JobCase[] = [
   { holds: ({ result }) => result === 'Succeeded', show: shown('finished', 'Succeeded') },
   { holds: (job) => count(job, 'starting') > 0, show: shown('starting', 'Starting') },
   { holds: (job) => count(job, 'running') > 0, show: shown('running', 'Running') },
+  { holds: ({ trigger }) => trigger === 'onDemand', show: shown('finished', 'On demand') },
+  { holds: ({ trigger }) => trigger === 'after', show: shown('finished', 'Follows jobs') },
   { holds: ({ job }) => isCronJob(job), show: shown('finished', 'Scheduled') },
   {
     holds: (job) => job.guests !== undefined && count(job, 'killing') > 0,

@@ -16,10 +16,10 @@ function refOf(resource: string): ResourceRef {
 
 /** The cluster of a `mezzo` command, over the API server in memory instead of kubectl. */
 export class ClusterInMemory extends Cluster {
-  readonly #served: ServedCluster;
+  readonly #served: Pick<ServedCluster, 'api' | 'url'>;
   readonly #namespace: string;
 
-  constructor(served: ServedCluster, namespace = 'default') {
+  constructor(served: Pick<ServedCluster, 'api' | 'url'>, namespace = 'default') {
     super({ namespace });
     this.#served = served;
     this.#namespace = namespace;

@@ -6,7 +6,10 @@ import { ClusterInMemory } from './clusterInMemory.ts';
 import type { ServedCluster } from './servedCluster.ts';
 
 /** Runs `mezzo` with these arguments in this process, against a stored cluster. */
-export async function runCommand(served: ServedCluster, words: readonly string[]): Promise<Answer> {
+export async function runCommand(
+  served: Pick<ServedCluster, 'api' | 'url' | 'clock'>,
+  words: readonly string[],
+): Promise<Answer> {
   const command = await parse(words);
   const path = [command.parent?.name(), command.name()].join(' ').replace(/^mezzo /, '');
   const entry = COMMANDS.find(({ usage }) => `${usage} `.startsWith(`${path} `));

@@ -69,6 +69,12 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
       shows: 'main a:has-text("ml/chat")',
     },
     { name: 'job-cron', path: 'jobs/CronJob/data/nightly' },
+    {
+      name: 'job-run',
+      path: 'jobs/CronJob/pay/statement',
+      press: 'button:text("Run now")',
+      type: '48113',
+    },
     { name: 'owner', path: 'jobs/Deployment/tools/wiki', shows: 'a:text("wiki-7d9f-b2x8k")' },
     { name: 'owner-waits', path: 'jobs/Job/reports/yearly', shows: 'table.why' },
     {

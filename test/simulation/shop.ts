@@ -22,6 +22,7 @@ const FATES: Readonly<Record<string, readonly PodStep[]>> = {
   /** The first container exits, and the others keep running. */
   lingers: [{ afterMs: 20_000, firstExits: 3 }],
   finishes: [{ afterMs: 20_000, firstExits: 0 }],
+  completes: [{ afterMs: 20_000, exitCode: 0 }],
   /** Ready only after the default watch of 10 s, and then not for long. */
   late: [
     { afterMs: 0, ready: false },

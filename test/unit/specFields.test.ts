@@ -56,8 +56,12 @@ function readsOf(programs: readonly string[]): ReadonlySet<unknown> {
   return reads;
 }
 
-/** The operator reads the claim templates through this file, which defines no schema. */
-const ACCESSORS = 'common/schema/instanceClaims.ts';
+/** Claim templates and parameters are read through these files, which define no schema. */
+const ACCESSORS = [
+  'common/schema/instanceClaims.ts',
+  'common/model/runParameters.ts',
+  'cli/src/job/showCron.ts',
+];
 
 const reads = readsOf(
   globSync('{operator,agent-daemonset}/src/**/*.ts', { cwd: ROOT })

@@ -1,5 +1,5 @@
 import type { Cluster } from '../cluster.ts';
-import type { JobObject, KubeObject } from '../objects.ts';
+import type { CronObject, JobObject, KubeObject } from '../objects.ts';
 
 /** Kinds of jobs, with their names in kubectl. */
 const KINDS = {
@@ -21,6 +21,28 @@ export const resourceOf = (job: { readonly kind: string }): string =>
 
 export class JobNotFound extends Error {}
 
+export const CRON_JOBS = 'cronjobs.mezzo.dev';
+
+/** The name belongs to a CronJob. Commands that also work on CronJobs catch this error. */
+export class FoundCronJob extends JobNotFound {
+  readonly cron: CronObject;
+
+  constructor(cron: CronObject) {
+    const { name } = cron.metadata;
+    super(`${name} is a CronJob; name one of its runs, which mezzo job status ${name} lists`);
+    this.cron = cron;
+  }
+}
+
+/** Finds a CronJob by its name: `nightly`, or `mcron/nightly` as in kubectl. */
+export async function findCron(cluster: Cluster, name: string): Promise<CronObject> {
+  const plain = name.replace(/^(mcron|cronjobs?(\.mezzo\.dev)?)\//i, '');
+  const [cron] = plain.includes('/') ? [] : await cluster.find<CronObject>(`${CRON_JOBS}/${plain}`);
+  if (cron === undefined)
+    throw new Error(`there is no CronJob ${plain} in this namespace; mezzo cron next -A shows all`);
+  return cron;
+}
+
 /**
  * Finds a job by its name: `web`, or `sj/web` as in kubectl.
  * Errors: no job has the name, or two jobs of different kinds have it.
@@ -31,6 +53,8 @@ export async function findJob(cluster: Cluster, name: string): Promise<JobObject
     ...kinds.map((kind) => `${KINDS[kind].resource}/${plain}`),
   );
   const [job, other] = found;
+  const cron = job === undefined ? await findCron(cluster, name).catch(() => undefined) : undefined;
+  if (cron !== undefined) throw new FoundCronJob(cron);
   if (job === undefined)
     throw new JobNotFound(
       `there is no job ${plain} in this namespace; mezzo job list -A shows all`,

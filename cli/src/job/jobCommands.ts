@@ -7,9 +7,10 @@ import { act, rollback, scale } from './changes.ts';
 import { DIFF_COMMAND } from './diffCommand.ts';
 import { findJob, JOBS, resourceOf } from './findJob.ts';
 import { HISTORY_COMMAND } from './historyCommand.ts';
-import { podsOf } from './podsOf.ts';
+import { RUN_COMMAND } from './runCommand.ts';
 import { setImage } from './setImage.ts';
-import { describeJob, jobColumns } from './show.ts';
+import { jobColumns } from './show.ts';
+import { STATUS_COMMAND } from './statusCommand.ts';
 import { UPDATE_COMMAND } from './updateCommand.ts';
 import { WAIT_COMMAND } from './waitCommand.ts';
 import { WHY_COMMAND } from './whyCommand.ts';
@@ -25,7 +26,7 @@ const ROLLBACK_OPTIONS: readonly OptionEntry[] = [
 export const JOB_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'job list',
-    does: 'service and ad-hoc jobs, with running and pending instances',
+    does: 'service and ad-hoc jobs, with running and pending instances; cron next lists the CronJobs',
     options: [ALL_NAMESPACES],
     run: async ({ cluster, options, now }) => {
       const jobs = await cluster.list<JobObject>(JOBS, ...inScope(options));
@@ -34,14 +35,7 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
       return { text, data: listOf(jobs) };
     },
   },
-  {
-    usage: 'job status <job>',
-    does: 'shows the update, tasks and recent failures of a job',
-    run: async ({ cluster, args: [name = ''], now }) => {
-      const job = await findJob(cluster, name);
-      return { text: describeJob(job, await podsOf(cluster, job), now), data: job };
-    },
-  },
+  STATUS_COMMAND,
   WHY_COMMAND,
   DIFF_COMMAND,
   UPDATE_COMMAND,
@@ -50,6 +44,7 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
     does: 'changes images, each given as CONTAINER=IMAGE, or as IMAGE if the job has one container; init containers too',
     ...changing(setImage),
   },
+  RUN_COMMAND,
   WAIT_COMMAND,
   HISTORY_COMMAND,
   {

@@ -1,15 +1,15 @@
 import { desiredInstances } from '../../../common/model/desiredInstances.ts';
 import { jobWarnings } from '../../../common/model/jobWarnings.ts';
 import { positionText } from '../../../common/model/queuePosition.ts';
-import type { Condition, JobObject, PodObject } from '../objects.ts';
+import type { Condition, CronObject, JobObject, PodObject } from '../objects.ts';
 import { type Column, formatTable, since } from '../table.ts';
 
 /** The condition that summarizes the state of a job. */
-export const conditionOf = ({ status }: JobObject): Condition | undefined =>
+export const conditionOf = ({ status }: JobObject | CronObject): Condition | undefined =>
   status?.conditions?.find(({ type }) => type === 'Ready' || type === 'Succeeded');
 
 /** Returns the message of the job's summary condition. */
-export const whyOf = (job: JobObject): string =>
+export const whyOf = (job: JobObject | CronObject): string =>
   conditionOf(job)?.message ??
   'the operator has not observed the job yet; if this does not change, check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo';
 

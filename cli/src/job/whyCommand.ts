@@ -1,7 +1,7 @@
 import type { Answer, Call, CommandEntry } from '../command.ts';
 import { whyPods } from '../guest/whyPods.ts';
-import { findJob, JobNotFound, jobKindsIn } from './findJob.ts';
-import { explainJob } from './show.ts';
+import { FoundCronJob, findJob, JobNotFound, jobKindsIn } from './findJob.ts';
+import { explainJob, whyOf } from './show.ts';
 
 async function why({ cluster, args: [name = ''] }: Call): Promise<Answer> {
   if (jobKindsIn(name).length === 0) {
@@ -15,6 +15,8 @@ async function why({ cluster, args: [name = ''] }: Call): Promise<Answer> {
     const job = await findJob(cluster, name);
     return { text: explainJob(job), data: job.status?.conditions ?? [] };
   } catch (error) {
+    if (error instanceof FoundCronJob)
+      return { text: whyOf(error.cron), data: error.cron.status?.conditions ?? [] };
     if (!(error instanceof JobNotFound)) throw error;
     const answer = await whyPods(cluster, name).catch(() => undefined);
     if (answer === undefined) throw error;

@@ -84,8 +84,8 @@ export async function endsIn(
 }
 
 /**
- * Returns the runs of a cron job, newest first. A manually started run is found only while its
- * AdhocJob still exists; `kept` lists those AdhocJobs.
+ * Returns the runs of a cron job, newest first. The journal names those that were deleted;
+ * `kept` lists the AdhocJobs that still exist.
  */
 export async function runsIn(
   ask: Ask,
@@ -114,7 +114,7 @@ async function endsOfRuns(
   wanted: HistoryFilter,
 ): Promise<readonly JournalEntry[]> {
   const selector = `--selector=${LABEL.cronJob}=${name}`;
-  // A caller who may not list jobs still gets the runs that the schedule started.
+  // A caller who may not list jobs still gets the runs that the journal names.
   const kept = await cluster.list('adhocjobs.mezzo.dev', selector).catch(() => []);
   const ends: JournalEntry[] = [];
   for (const run of await runsIn(ask, `CronJob/${namespace}/${name}`, kept)) {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MAX_PARAMETER_LENGTH, MAX_PARAMETERS } from '../../model/runParameters.ts';
 import {
   bornUnobserved,
   Constraints,
@@ -33,7 +34,7 @@ export const Parameter = z.object({
     },
     'Name of the parameter, and of the environment variable that holds it.',
   ),
-  value: text(32768, 'Value of the parameter.'),
+  value: text(MAX_PARAMETER_LENGTH, 'Value of the parameter.'),
 });
 
 const adhocRules: readonly CelRule[] = [
@@ -84,7 +85,7 @@ export const AdhocJobSpec = z
       .meta(kube({ description: 'Maximum number of retries of a failed instance.', default: 0 })),
     parameters: z
       .array(Parameter)
-      .max(64)
+      .max(MAX_PARAMETERS)
       .optional()
       .meta(
         kube({

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MAX_PARAMETER_LENGTH, MAX_PARAMETERS } from '../../model/runParameters.ts';
 import { AdhocJobSpec, Parameter } from './adhocJob.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
 import { CRON_FIELDS, RANGE_MUST, SCHEDULE_MUST, SHORTHANDS } from './cronFields.ts';
@@ -53,7 +54,7 @@ const DeclaredParameter = z.object({
   name: Parameter.shape.name,
   description: text(1024, 'What the parameter means, for whoever starts a run.').optional(),
   default: text(
-    32768,
+    MAX_PARAMETER_LENGTH,
     'Value for a run that sets none. Without it the parameter is required.',
   ).optional(),
 });
@@ -81,7 +82,7 @@ export const CronJobSpec = z
       .describe('If true, the job has no schedule, and runs start only on request.'),
     parameters: z
       .array(DeclaredParameter)
-      .max(64)
+      .max(MAX_PARAMETERS)
       .optional()
       .meta(
         kube({
@@ -143,7 +144,8 @@ export const CronJobSpec = z
       .optional()
       .meta(
         kube({
-          description: 'If true, no new runs are started. Active runs continue.',
+          description:
+            'If true, the trigger starts no new runs, and requests for a job with onDemand are refused. Active runs continue.',
           default: false,
         }),
       ),
@@ -163,7 +165,13 @@ export const CronJobSpec = z
           .meta(kube({ description: 'Number of failed runs to keep.', default: 3 })),
       })
       .optional()
-      .meta(kube({ description: 'How many ended runs are kept.', default: {} })),
+      .meta(
+        kube({
+          description:
+            'How many ended runs are kept. Manual runs are counted apart from scheduled runs, and are kept for at least one minute after their end.',
+          default: {},
+        }),
+      ),
     jobTemplate: z
       .object({
         labels: labels(32, 'Labels of these AdhocJobs.').optional(),
@@ -179,6 +187,7 @@ export const CronJobSpec = z
 
 export const CronJobStatus = StatusBase.extend({
   lastScheduleTime: time('Last scheduled start that was handled.').optional(),
+  lastRunTime: time('When the newest run was created, by any trigger or manually.').optional(),
   lastSuccessfulTime: time('When a run last succeeded.').optional(),
   observedSchedule: text(
     512,

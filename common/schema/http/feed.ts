@@ -1,3 +1,4 @@
+import type { Trigger } from '../../model/cronTrigger.ts';
 import type { Resources } from '../../model/resources.ts';
 import type { ServiceJobObject } from '../mezzoKinds.ts';
 
@@ -55,7 +56,7 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   readonly update?: string | undefined;
   /** Set while the update waits for a person: the value for `spec.update.approved`. */
   readonly approval?: string | undefined;
-  /** Set while a ServiceJob does not continue by itself: its condition Stalled. */
+  /** Set while a ServiceJob or CronJob does not continue by itself: its condition Stalled. */
   readonly stalled?: { readonly reason: string; readonly message: string } | undefined;
   /** True if the job's update is paused or its schedule is suspended. */
   readonly paused: boolean;
@@ -67,6 +68,14 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   readonly result?: string | undefined;
   /** Time of the next scheduled run. */
   readonly next?: number | undefined;
+  /** What starts the runs of a CronJob. */
+  readonly trigger?: Trigger | undefined;
+  /** Set for a run: the key of its CronJob, its creation time, and its scheduled time if any. */
+  readonly run?:
+    | { readonly of: string; readonly created: number; readonly due?: number | undefined }
+    | undefined;
+  /** Set if the job waits for the jobs in its `spec.after`, or was skipped because of them. */
+  readonly after?: 'Waiting' | 'Skipped' | undefined;
   /** Set if the row stands for the guests of one owner, such as a Deployment. */
   readonly guests?: GuestsCell | undefined;
 }
@@ -196,6 +205,9 @@ export const FEED_COLUMNS = {
     'approval',
     'stalled',
     'guests',
+    'trigger',
+    'run',
+    'after',
   ],
   agents: [
     'agent',

@@ -6,7 +6,7 @@ import { Fault } from '../parts/states.tsx';
 import { RevisionDiff } from '../parts/yaml/templateDiff.tsx';
 import { perform } from './perform.ts';
 import type { Action, Field, Plan, Values } from './plan.ts';
-import { MESSAGE } from './writes.ts';
+import { MESSAGE, NONCE } from './writes.ts';
 
 interface FieldProps {
   readonly field: Field;
@@ -17,7 +17,15 @@ interface FieldProps {
 const FieldView = ({ field, value, change }: FieldProps) => (
   <label>
     {field.label}
-    {field.options === undefined ? (
+    {field.hint === undefined ? null : <span class="muted">{field.hint}</span>}
+    {field.kind === 'lines' ? (
+      <textarea
+        class="field"
+        rows={4}
+        value={value}
+        onInput={({ currentTarget }) => change(currentTarget.value)}
+      />
+    ) : field.options === undefined ? (
       <input
         class="field"
         inputMode={field.kind === 'number' ? 'numeric' : 'text'}
@@ -77,9 +85,10 @@ const PlanView = ({ plan }: { readonly plan: Plan }) => (
 export function ActionForm(props: { readonly action: Action; readonly close: () => void }) {
   const { action, close } = props;
   const fields = action.fields ?? [];
-  const [values, setValues] = useState<Values>(() =>
-    Object.fromEntries(fields.map(({ name, value }) => [name, value])),
-  );
+  const [values, setValues] = useState<Values>(() => ({
+    [NONCE]: String(Math.random()),
+    ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
+  }));
   const [typed, setTyped] = useState('');
   const [fault, setFault] = useState('');
   const [isBusy, setBusy] = useState(false);
@@ -105,7 +114,7 @@ export function ActionForm(props: { readonly action: Action; readonly close: () 
         <FieldView
           key={field.name}
           field={field}
-          value={values[field.name] ?? ''}
+          value={values[field.name] ?? field.value}
           change={set(field.name)}
         />
       ))}

@@ -1,10 +1,10 @@
-import { runByHandOf } from '../../../common/schema/cronRun.ts';
 import type { CronJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { countText } from '../../words/numbers.ts';
 import { type ActionSet, remove } from './jobActions.ts';
 import type { Action, Target } from './plan.ts';
+import { runAction } from './runAction.ts';
 import { withManagerWarning } from './withManagerWarning.ts';
-import { created, MESSAGE, patched, rightTo, targetOf } from './writes.ts';
+import { MESSAGE, patched, rightTo, targetOf } from './writes.ts';
 
 function suspend(job: CronJobObject, target: Target): Action {
   const isSuspended = job.spec.suspend === true;
@@ -15,7 +15,13 @@ function suspend(job: CronJobObject, target: Target): Action {
     right: rightTo('patch', target),
     takesMessage: true,
     decide: ({ [MESSAGE]: message }) => ({
-      changes: [{ what: 'schedule', before: textOf(isSuspended), after: textOf(!isSuspended) }],
+      changes: [
+        {
+          what: job.spec.schedule === undefined ? 'job' : 'schedule',
+          before: textOf(isSuspended),
+          after: textOf(!isSuspended),
+        },
+      ],
       warnings: isSuspended ? [] : ['running runs continue'],
       ...patched(target, { spec: { suspend: !isSuspended } }, message),
       done: `${target.name} ${isSuspended ? 'is resumed' : 'starts no more runs'}`,
@@ -24,31 +30,12 @@ function suspend(job: CronJobObject, target: Target): Action {
   };
 }
 
-/** Action that starts a run immediately, like `mezzo cron run`. */
-function runNow(job: CronJobObject, nowMs: number): Action {
-  const run = runByHandOf(job, nowMs);
-  const { name, namespace } = run.metadata;
-  return {
-    name: 'run',
-    title: 'Run now',
-    right: rightTo('create', { kind: 'AdhocJob', namespace }),
-    takesMessage: true,
-    decide: ({ [MESSAGE]: message }) => ({
-      changes: [{ what: 'runs', before: 'as scheduled', after: 'one more, now' }],
-      warnings: [],
-      ...created({ kind: 'AdhocJob', namespace, name }, run, message),
-      done: `${name} has been started`,
-      undo: { kind: 'delete' },
-    }),
-  };
-}
-
-export function cronJobActions(job: CronJobObject, nowMs: number): ActionSet {
+export function cronJobActions(job: CronJobObject): ActionSet {
   const target = targetOf('CronJob', job);
   const active = job.status?.activeCount ?? 0;
   const warned = (action: Action): Action => withManagerWarning(job, action);
   return {
-    shown: [suspend(job, target), runNow(job, nowMs)].map(warned),
+    shown: [suspend(job, target), runAction(job)].map(warned),
     more: [
       remove(target, `${countText(active, 'run stops', 'runs stop')}, and its history is deleted`),
     ].map(warned),

@@ -61,9 +61,9 @@ test('a manual run is owned by its CronJob and can be undone', () => {
     metadata: { name: 'nightly', namespace: 'data', uid: 'u1' },
     spec: { schedule: '@daily', jobTemplate: { spec: { role: 'data' } } },
   } as unknown as CronJobObject;
-  const run = cronJobActions(job, 1_798_000_000_000).shown.find(({ name }) => name === 'run');
-  const { object, write, undo } = planOf(run);
-  expect(object).toBe('apis/mezzo.dev/v1alpha1/namespaces/data/adhocjobs/nightly-1798000000');
+  const run = cronJobActions(job).shown.find(({ name }) => name === 'run');
+  const { object, write, undo } = planOf(run, { nonce: '0.5' });
+  expect(object).toBe('apis/mezzo.dev/v1alpha1/namespaces/data/adhocjobs/nightly-5500000000');
   expect(write.body).toMatchObject({
     metadata: { labels: { 'mezzo.dev/cron-job': 'nightly' }, ownerReferences: [{ uid: 'u1' }] },
   });

@@ -62,7 +62,9 @@ export interface Field {
   readonly name: string;
   readonly label: string;
   readonly value: string;
-  readonly kind?: 'number';
+  /** Explanation below the label. */
+  readonly hint?: string | undefined;
+  readonly kind?: 'number' | 'lines';
   /** Options to choose from: value and text. */
   readonly options?: readonly (readonly [string, string])[];
 }

@@ -9,7 +9,7 @@ const job = (manager: string): CronJobObject =>
   }) as unknown as CronJobObject;
 
 const warnings = (manager: string): readonly (readonly string[])[] =>
-  cronJobActions(job(manager), 0).shown.map((action) => {
+  cronJobActions(job(manager)).shown.map((action) => {
     const decided = action.decide({});
     return typeof decided === 'string' ? [] : decided.warnings;
   });

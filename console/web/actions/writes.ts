@@ -16,6 +16,11 @@ export const targetOf = (kind: Target['kind'], object: KubeObject): Target => ({
 });
 
 export const MESSAGE = 'message';
+/**
+ * Name of a random value from 0 to 1 that a form draws when it opens. An object named after it is
+ * created only once, even if the user submits again after a lost response.
+ */
+export const NONCE = 'nonce';
 
 /** Quotes a text for a shell. */
 export const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;

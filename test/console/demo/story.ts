@@ -149,6 +149,14 @@ function addJobs(api: Api): void {
   cron('data/nightly', '30 2 * * *', REINDEX);
   cron('pay/settle', '*/20 * * * *', batch('settle:5', 'eng/payments', 3, cpus(2)));
   cron('ops/rotate-keys', '0 4 * * 1', batch('rotate:1', 'ops', 1, cpus(1)), true);
+  make(api, CRON_JOBS, 'pay/statement', {
+    onDemand: true,
+    parameters: [
+      { name: 'ACCOUNT', description: 'Number of the account, such as 48113' },
+      { name: 'FORMAT', default: 'pdf' },
+    ],
+    jobTemplate: { spec: batch('statement:2', 'eng/payments', 1, cpus(1)) },
+  });
 }
 
 function addMaintenance(api: Api): void {

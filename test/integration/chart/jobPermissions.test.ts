@@ -237,6 +237,11 @@ describe('changes to existing jobs', () => {
     await create(ADHOC_JOBS, 'theirs', READS_A_SECRET, BOB);
     const parameters = [{ name: 'LD_PRELOAD', value: '/tmp/mine.so' }];
     await expect(patch(ADHOC_JOBS, 'theirs', { parameters }, ANN)).rejects.toThrow(REFUSED);
+    await create(CRON_JOBS, 'theirs', READS_A_SECRET, BOB);
+    const declared = { parameters: [{ name: 'LD_PRELOAD', default: '/tmp/mine.so' }] };
+    await expect(patch(CRON_JOBS, 'theirs', declared, ANN)).rejects.toThrow(REFUSED);
+    await patch(CRON_JOBS, 'theirs', declared, BOB);
+    await patch(CRON_JOBS, 'theirs', { suspend: true }, ANN);
   });
 
   test('a user cannot forge a revision for a job to roll back to', async () => {

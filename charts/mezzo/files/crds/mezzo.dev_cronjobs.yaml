@@ -26,7 +26,7 @@ spec:
       additionalPrinterColumns:
         - name: Schedule
           type: string
-          description: When runs start.
+          description: When runs start. Empty if they start on demand or after other CronJobs.
           jsonPath: .spec.schedule
         - name: Time zone
           type: string
@@ -42,8 +42,8 @@ spec:
           jsonPath: .status.activeCount
         - name: Last run
           type: date
-          description: Time since the last scheduled start.
-          jsonPath: .status.lastScheduleTime
+          description: Time since the newest run was created.
+          jsonPath: .status.lastRunTime
         - name: Next run
           type: string
           description: The next scheduled start.
@@ -295,11 +295,15 @@ spec:
                   minimum: 1
                   maximum: 100
                 suspend:
-                  description: If true, no new runs are started. Active runs continue.
+                  description: >-
+                    If true, the trigger starts no new runs, and requests for a job with onDemand are refused.
+                    Active runs continue.
                   type: boolean
                   default: false
                 historyLimits:
-                  description: How many ended runs are kept.
+                  description: >-
+                    How many ended runs are kept. Manual runs are counted apart from scheduled runs, and are
+                    kept for at least one minute after their end.
                   type: object
                   default: {}
                   properties:
@@ -1796,6 +1800,10 @@ spec:
                     - type
                 lastScheduleTime:
                   description: Last scheduled start that was handled.
+                  type: string
+                  maxLength: 64
+                lastRunTime:
+                  description: When the newest run was created, by any trigger or manually.
                   type: string
                   maxLength: 64
                 lastSuccessfulTime:

@@ -21,12 +21,13 @@ spec:
   variables:
     - name: spec
       expression: "object.?spec.?jobTemplate.?spec.orValue(object.?spec.orValue({}))"
-    # Parameters become environment variables beside those of the template.
+    # Parameters become environment variables beside those of the template, and so do the defaults that a CronJob declares.
     - name: isUnchanged
       expression: >-
         oldObject != null && [oldObject.?spec.?jobTemplate.?spec.orValue(oldObject.?spec.orValue({}))].all(former,
         former.?template == variables.spec.?template && former.?podTemplate == variables.spec.?podTemplate &&
-        former.?parameters == variables.spec.?parameters)
+        former.?parameters == variables.spec.?parameters) &&
+        oldObject.?spec.?parameters == object.?spec.?parameters
     - name: readsObjects
       expression: >-
         variables.spec.?template.?env.orValue([]).exists(e, has(e.valueFrom)) ||

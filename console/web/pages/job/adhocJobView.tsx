@@ -1,3 +1,4 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
@@ -5,12 +6,14 @@ import { adhocJobActions } from '../../actions/jobActions.ts';
 import { useOwnTasks } from '../../data/ownTasks.ts';
 import { Block, Fact } from '../../parts/layout.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
+import { hrefOf } from '../../route/route.ts';
 import { Blocks } from './blocks.tsx';
 import { countBlocks } from './decideBlocks.ts';
 import { decideStrip } from './decideStrip.ts';
 import { JobFacts, JobHead, type JobViewProps } from './jobHead.tsx';
 import { JobTabs } from './jobTabs.tsx';
 import { LogsLink, tasksPart } from './jobTasks.tsx';
+import { Parameters } from './parameters.tsx';
 import { Preemptions } from './preemptions.tsx';
 import { Warnings } from './warnings.tsx';
 import { WhyBlock } from './whyBlock.tsx';
@@ -39,6 +42,11 @@ export function AdhocJobView({ job, object, row }: JobViewProps<AdhocJobObject>)
     <>
       <JobHead job={job} actions={adhocJobActions(object)} />
       <JobFacts row={row} role={spec.role}>
+        {row?.run === undefined ? null : (
+          <Fact name="Run of">
+            <a href={hrefOf(`jobs/${row.run.of}`)}>{parseJobKey(row.run.of).name}</a>
+          </Fact>
+        )}
         {began === undefined ? null : (
           <Fact name="Began">
             <Clock at={began} />
@@ -52,6 +60,7 @@ export function AdhocJobView({ job, object, row }: JobViewProps<AdhocJobObject>)
       <WhyBlock pending={status.pending} job={job} needs={spec.template?.resources} />
       <Warnings of={status.conditions} />
       <Preemptions status={status} />
+      {row?.run === undefined ? null : <Parameters of={spec.parameters} />}
       {instances === 1 ? null : (
         <Block title={`${numberText(countBlocks(strip).new)} of ${numberText(instances)} finished`}>
           <Blocks blocks={strip} words={WORDS} />

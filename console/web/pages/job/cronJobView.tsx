@@ -1,4 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
+import { triggerText } from '../../../../common/model/cronTrigger.ts';
+import { jobWarnings } from '../../../../common/model/jobWarnings.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import { isManualRun } from '../../../../common/schema/cronRun.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { inZone } from '../../../words/schedule.ts';
@@ -12,15 +16,17 @@ import { State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty } from '../../parts/states.tsx';
 import { suggestReload } from '../../parts/suggestReload.ts';
+import { Clock } from '../../parts/time.tsx';
+import { WarningList } from '../../parts/warningList.tsx';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { JobFacts, JobHead, type JobViewProps } from './jobHead.tsx';
 import { JobTabs } from './jobTabs.tsx';
 import { RightSize } from './rightSize.tsx';
 import { runsOf } from './runsOf.ts';
-import { Warnings } from './warnings.tsx';
 
 const STARTS = 5;
+const MAX_RUNS = 300;
 
 function NextStarts({ spec }: Pick<CronJobObject, 'spec'>) {
   const { schedule, timeZone = 'Etc/UTC', suspend } = spec;
@@ -51,6 +57,9 @@ function NextStarts({ spec }: Pick<CronJobObject, 'spec'>) {
   );
 }
 
+const originText = (run: string): string =>
+  isManualRun(run) ? 'started manually' : 'follows a manual run';
+
 function Runs({ job, timeZone }: { readonly job: string; readonly timeZone: string }) {
   const jobs = useRows('jobs');
   const runs = jobs === undefined ? [] : runsOf(job, jobs.values());
@@ -58,26 +67,35 @@ function Runs({ job, timeZone }: { readonly job: string; readonly timeZone: stri
     return <Empty title="No runs">Ended runs are deleted after spec.historyLimits.</Empty>;
   return (
     <table>
+      {runs.length > MAX_RUNS ? (
+        <caption class="muted">
+          The newest {MAX_RUNS} of {numberText(runs.length)} runs
+        </caption>
+      ) : null}
       <thead>
         <tr>
           <th scope="col">Run</th>
           <th scope="col">State</th>
-          <th scope="col">Due</th>
+          <th scope="col">Created</th>
+          <th scope="col" class="at-600">
+            Due
+          </th>
         </tr>
       </thead>
       <tbody>
-        {runs.map(({ row, name, dueMs }) => (
+        {runs.slice(0, MAX_RUNS).map((row) => (
           <tr key={row.job}>
             <td>
               <RowLink mono href={hrefOf(`jobs/${row.job}`)}>
-                {name}
+                {parseJobKey(row.job).name}
               </RowLink>
             </td>
             <td>
               <State {...jobShown(row)} />
             </td>
-            <td class="fill">
-              {dueMs === undefined ? 'started manually' : inZone(dueMs, timeZone)}
+            <td>{row.run === undefined ? null : <Clock at={row.run.created} />}</td>
+            <td class="fill at-600">
+              {row.run?.due === undefined ? originText(row.job) : inZone(row.run.due, timeZone)}
             </td>
           </tr>
         ))}
@@ -88,20 +106,29 @@ function Runs({ job, timeZone }: { readonly job: string; readonly timeZone: stri
 
 export function CronJobView({ job, object, row }: JobViewProps<CronJobObject>) {
   const { spec, status = {} } = object;
+  const notReady = (status.conditions ?? []).filter(
+    (condition) => condition.type === 'Ready' && condition.status === 'False',
+  );
   return (
     <>
-      <JobHead job={job} actions={cronJobActions(object, Date.now())}>
+      <JobHead job={job} actions={cronJobActions(object)}>
         <EditButton object={object} kind="CronJob" />
       </JobHead>
       <JobFacts row={row} role={spec.jobTemplate.spec.role}>
-        <Fact name="Schedule">
-          <span class="mono">{spec.schedule}</span>
-        </Fact>
-        <Fact name="Running">{numberText(status.activeCount ?? 0)}</Fact>
-        <Fact name="Missed">{numberText(status.missed ?? 0)}</Fact>
+        {spec.schedule === undefined ? (
+          <Fact name="Starts">{triggerText(spec)}</Fact>
+        ) : (
+          <Fact name="Schedule">
+            <span class="mono">{spec.schedule}</span>
+          </Fact>
+        )}
+        <Fact name="Active runs">{numberText(status.activeCount ?? 0)}</Fact>
+        {spec.onDemand === true ? null : (
+          <Fact name="Missed">{numberText(status.missed ?? 0)}</Fact>
+        )}
       </JobFacts>
-      <Warnings of={status.conditions} />
-      <NextStarts spec={spec} />
+      <WarningList warnings={[...notReady, ...jobWarnings(status.conditions)]} />
+      {row?.stalled === undefined ? <NextStarts spec={spec} /> : null}
       <JobTabs
         job={job}
         object={object}

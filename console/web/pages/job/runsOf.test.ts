@@ -2,15 +2,13 @@ import { expect, test } from '@jest/globals';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { runsOf } from './runsOf.ts';
 
-test('recognizes scheduled and manual runs by their names', () => {
+test('lists the runs of a CronJob by their scheduled time, or else by their creation', () => {
+  const of = 'CronJob/data/nightly';
   const jobs = [
-    'AdhocJob/data/nightly-29966610',
-    'AdhocJob/data/nightly-1798000000',
-    'AdhocJob/data/nightly-again-29966610',
-    'ServiceJob/data/nightly-29966610',
-  ].map((job) => ({ job }) as FeedRows['jobs']);
-  expect(runsOf('CronJob/data/nightly', jobs).map(({ name, dueMs }) => [name, dueMs])).toEqual([
-    ['nightly-1798000000', undefined],
-    ['nightly-29966610', 29966610 * 60_000],
-  ]);
+    { job: 'late', run: { of, due: 1, created: 9 } },
+    { job: 'manual', run: { of, created: 5 } },
+    { job: 'other', run: { of: `${of}-again`, created: 5 } },
+    { job: 'AdhocJob/data/nightly-29966610' },
+  ] as FeedRows['jobs'][];
+  expect(runsOf(of, jobs).map(({ job }) => job)).toEqual(['manual', 'late']);
 });

@@ -11,14 +11,16 @@ export interface CalendarHour {
 }
 
 /**
- * Groups cron jobs by the hour of their next start, earliest first, and lists suspended ones
+ * Groups scheduled jobs by the hour of their next start, earliest first, and lists suspended ones
  * separately.
  */
 export function decideCalendar(jobs: Iterable<JobRow>): {
   readonly hours: readonly CalendarHour[];
   readonly suspended: readonly JobRow[];
 } {
-  const crons = [...jobs].filter(({ job }) => isCronJob(job));
+  const crons = [...jobs].filter(
+    ({ job, trigger = 'schedule' }) => isCronJob(job) && trigger === 'schedule',
+  );
   const due = crons
     .filter(({ next, paused }) => next !== undefined && !paused)
     .toSorted(

@@ -37,6 +37,7 @@ import {
   STOPPED,
   statusOfFault,
 } from './decideCronStatus.ts';
+import { decideManualStarts } from './decideManualStarts.ts';
 import { decideScheduleMemory } from './decideScheduleMemory.ts';
 import { gatherCronRuns, type RunView } from './gatherCronRuns.ts';
 import { type NextRun, scheduleOf } from './nextRun.ts';
@@ -46,6 +47,7 @@ import {
   type CronInput,
   decideCronRuns,
 } from './rules/cron.ts';
+import { parameterFault } from './rules/parameterFault.ts';
 import { createRun, runObject, stopRun, trimHistory } from './runWrites.ts';
 
 export interface CronJobOptions {
@@ -151,7 +153,11 @@ async function reportForbidden(
 function templateFault(world: World, cron: CronJobObject, nowMs: number): JobFault | undefined {
   const run = runObject(cron, nowMs);
   const roles = gatherJobPolicy(world);
-  return decideJobFault(run, groupOf('AdhocJob', run), roles);
+  const { namespace = '' } = cron.metadata;
+  const parents = (cron.spec.after ?? []).map(
+    ({ job }) => world.cronJobs.get({ namespace, name: job })?.spec,
+  );
+  return decideJobFault(run, groupOf('AdhocJob', run), roles) ?? parameterFault(cron.spec, parents);
 }
 
 async function runCron(
@@ -189,7 +195,9 @@ async function runCron(
   });
   await writeCheckedStatus(options, facts, sized);
   recordSkippedRuns(recorder, facts, decision);
-  await trimHistory(kube, cron, runs);
+  for (const { id } of decideManualStarts(cron, runs))
+    recorder.event(cron, 'Normal', 'RunStarted', startedNote(id, 'a manual request'));
+  const expiresInMs = (await trimHistory(kube, facts, runs)) - nowMs;
   const isStopping =
     decision.kill.length > 0 || [...runs, ...facts.vanished].some((run) => run.state === 'ending');
   const untilMs =
@@ -199,7 +207,7 @@ async function runCron(
   const stallsInMs = (stallsAtMs('CronJob', status.conditions) ?? Infinity) - nowMs;
   return {
     kind: 'requeueAfter',
-    delayMs: Math.max(Math.min(untilMs, stallsInMs, MAX_SLEEP_MS), 1),
+    delayMs: Math.max(Math.min(untilMs, stallsInMs, expiresInMs, MAX_SLEEP_MS), 1),
   };
 }
 

@@ -3,6 +3,7 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import type { ScheduleMemory } from './decideScheduleMemory.ts';
 import type { CronRuns, RunView } from './gatherCronRuns.ts';
 import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';
@@ -36,6 +37,7 @@ export function decideCronStatus(facts: CronFacts, decision: CronDecision): Stat
   const active = [...runs, ...vanished].filter((run) => run.state !== 'ended').map((run) => run.id);
   return statusOf(facts, readyOf(facts, decision), {
     ...(lastMs === undefined ? {} : { lastScheduleTime: isoTime(lastMs) }),
+    ...lastRun(facts),
     ...(lastSuccess === undefined ? {} : { lastSuccessfulTime: lastSuccess }),
     ...(decision.nextMs === undefined ? {} : { nextScheduleTime: isoTime(decision.nextMs) }),
     ...(waiting === undefined ? {} : { waitingScheduleTime: waiting }),
@@ -49,6 +51,12 @@ export function decideCronStatus(facts: CronFacts, decision: CronDecision): Stat
       (cron.spec.suspend === true ? 0 : decision.missed + decision.cancelled),
     active,
   });
+}
+
+function lastRun({ cron, runs }: CronFacts): Pick<Status, 'lastRunTime'> {
+  const recordedMs = timeOf(cron.status?.lastRunTime) ?? 0;
+  const lastMs = runs.reduce((newest, run) => Math.max(newest, run.createdMs), recordedMs);
+  return lastMs === 0 ? {} : { lastRunTime: isoTime(lastMs) };
 }
 
 /** The status of a CronJob with an invalid schedule. */
@@ -124,7 +132,11 @@ function triggerOf(
   nextMs: number | undefined,
 ): Omit<ConditionValue, 'type'> {
   if (spec.schedule === undefined)
-    return { status: 'True', reason: 'OnDemand', message: 'runs start on request' };
+    return {
+      status: 'True',
+      reason: 'OnDemand',
+      message: 'runs start on request, with mezzo job run',
+    };
   if (nextMs !== undefined)
     return { status: 'True', reason: 'Scheduled', message: `next run at ${isoTime(nextMs)}` };
   const message = `spec.schedule \`${spec.schedule}\` will never fire again`;
@@ -166,6 +178,7 @@ function verdictOf(run: RunView, nowMs: number): Verdict | undefined {
   }
   if (run.hasStarted || run.state === 'ended') return { ...verdict, kind: 'fine' };
   if (end === undefined) return undefined;
-  const isLate = nowMs - run.scheduledMs > ON_TIME_MS;
+  // A run without a scheduled time is never late: many of them may queue for one quota.
+  const isLate = run.scheduledMs > 0 && nowMs - run.scheduledMs > ON_TIME_MS;
   return !USUAL_REASONS.has(end.reason) || isLate ? { ...verdict, kind: 'cannotStart' } : undefined;
 }

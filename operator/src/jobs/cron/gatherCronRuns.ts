@@ -1,4 +1,4 @@
-import { equalJson, shortHash } from '../../../../common/model/hash.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -13,6 +13,7 @@ import { templateHashOf } from '../shared/revision.ts';
 import { DEFAULT_BACKOFF } from '../shared/rules/flapping.ts';
 import { decideSlots } from '../shared/rules/jobSlots.ts';
 import type { CronRun, CronRunState } from './rules/cron.ts';
+import { hasCurrentTemplate } from './rules/runSpec.ts';
 
 export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';
 const MINUTE_MS = 60_000;
@@ -23,6 +24,8 @@ export interface RunView extends CronRun {
   /** True if the run uses the CronJob's current template. */
   readonly isOfTemplate: boolean;
   readonly hasStarted: boolean;
+  readonly createdMs: number;
+  readonly finishedMs: number | undefined;
 }
 
 export interface CronRuns {
@@ -44,7 +47,11 @@ export function gatherCronRuns(world: World, cron: CronJobObject, nowMs: number)
     .list()
     .filter((job) => job.metadata.ownerReferences?.some(({ uid }) => uid === cron.metadata.uid))
     .map((object) => runViewOf(world, cron, object, nowMs))
-    .toSorted((left, right) => right.scheduledMs - left.scheduledMs);
+    .toSorted(
+      (left, right) =>
+        (right.scheduledMs || right.createdMs) - (left.scheduledMs || left.createdMs) ||
+        left.id.localeCompare(right.id),
+    );
   return { runs, vanished: vanishedRuns(world, cron, new Set(runs.map((run) => run.id))) };
 }
 
@@ -57,7 +64,7 @@ function runViewOf(
   const tasks = tasksOf(world, object.metadata.uid ?? '');
   const hasStarted =
     object.status?.startedAt !== undefined || tasks.some((task) => task.startedAtMs !== undefined);
-  const isOfTemplate = equalJson(object.spec, cron.spec.jobTemplate.spec);
+  const isOfTemplate = hasCurrentTemplate(object.spec, cron.spec);
   const stateOf = (): CronRunState => {
     if (hasEnded(object, tasks, nowMs))
       return tasks.some((task) => !task.terminal) ? 'ending' : 'ended';
@@ -72,6 +79,8 @@ function runViewOf(
     object,
     isOfTemplate,
     hasStarted,
+    createdMs: timeOf(object.metadata.creationTimestamp) ?? 0,
+    finishedMs: timeOf(object.status?.finishedAt),
   };
 }
 

@@ -9,6 +9,7 @@ import {
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { type RunView, SCHEDULED_AT } from './gatherCronRuns.ts';
+import { decideHistory } from './rules/history.ts';
 
 /** The AdhocJob of a scheduled run. */
 export function runObject(cron: CronJobObject, targetMs: number): AdhocJobObject {
@@ -52,26 +53,15 @@ export async function stopRun(
   });
 }
 
-/**
- * Deletes the ended runs that exceed the history limits, oldest first. `runs` must be sorted newest
- * first.
- */
+/** Deletes the ended runs that exceed the history limits. Returns when the next one expires. */
 export async function trimHistory(
   kube: KubeApi,
-  cron: CronJobObject,
+  { cron, nowMs }: { readonly cron: CronJobObject; readonly nowMs: number },
   runs: readonly RunView[],
-): Promise<void> {
-  const limits = cron.spec.historyLimits;
-  for (const [result, limit] of [
-    ['Succeeded', limits?.succeeded ?? 3],
-    ['Failed', limits?.failed ?? 3],
-  ] as const) {
-    const ended = runs.filter(
-      ({ object }) =>
-        object.status?.result === result && object.metadata.deletionTimestamp === undefined,
-    );
-    for (const run of ended.slice(limit)) await deleteRun(kube, run);
-  }
+): Promise<number> {
+  const { expired, nextExpiryMs } = decideHistory(runs, cron.spec.historyLimits, nowMs);
+  for (const run of expired) await deleteRun(kube, run);
+  return nextExpiryMs;
 }
 
 async function deleteRun(kube: KubeApi, { object }: RunView): Promise<void> {

@@ -61,7 +61,13 @@ export const OUTLOOKS = {
     NeverStarted: FAILED,
     Stopped: FAILED,
   },
-  CronJob: { ...JOB_FAULTS, InvalidSchedule: FAILED, NeverFires: FAILED },
+  CronJob: {
+    ...JOB_FAULTS,
+    InvalidSchedule: FAILED,
+    NeverFires: FAILED,
+    InvalidParameter: FAILED,
+    MissingParameter: NEEDS_OBJECT,
+  },
   Role: { DuplicatePath: NEEDS_OBJECT },
   Quota: {
     GuaranteeAboveLimit: FAILED,

@@ -1,3 +1,4 @@
+import { triggerField } from '../../../../common/model/cronTrigger.ts';
 import { type Resources, resources } from '../../../../common/model/resources.ts';
 import { stalledOf } from '../../../../common/model/update/situation.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
@@ -13,6 +14,7 @@ import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorAgent, RoleSpec } from '../../allocator/types.ts';
 import type { Sums } from '../../capacity/sums.ts';
 import { shownJobOf } from '../../guests/shownJob.ts';
+import { SCHEDULED_AT } from '../../jobs/cron/gatherCronRuns.ts';
 import type { Offer } from '../../offers/types.ts';
 import { ZONE } from '../../placement/jobPlaces.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -153,9 +155,33 @@ export const serviceJobRow = (
   paused: spec.update?.paused === true,
   waitingSince: timeOf(status?.pending?.since),
   why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
+  ...afterCells(status),
 });
 
-function stalledCell(status: ServiceJobObject['status']): FeedRows['jobs']['stalled'] {
+type JobStatus = (ServiceJobObject | AdhocJobObject)['status'];
+
+/** The cells of a job that waits for the jobs in `spec.after`, or was skipped because of them. */
+function afterCells(status: JobStatus): Pick<FeedRows['jobs'], 'after' | 'why'> {
+  const after = status?.after?.state;
+  if (after === undefined || after === 'Met') return {};
+  const main = status?.conditions?.find(({ type }) => type === 'Ready' || type === 'Succeeded');
+  return { after, why: main?.message.slice(0, MAX_MESSAGE_LENGTH) };
+}
+
+function runCell(metadata: AdhocJobObject['metadata']): FeedRows['jobs']['run'] {
+  const owner = metadata.ownerReferences?.find(({ kind }) => kind === 'CronJob');
+  return (
+    owner && {
+      of: `CronJob/${metadata.namespace}/${owner.name}`,
+      created: timeOf(metadata.creationTimestamp) ?? 0,
+      due: timeOf(metadata.annotations?.[SCHEDULED_AT]),
+    }
+  );
+}
+
+function stalledCell(
+  status: (ServiceJobObject | CronJobObject)['status'],
+): FeedRows['jobs']['stalled'] {
   const stalled = stalledOf({ status });
   return (
     stalled && { reason: stalled.reason, message: stalled.message.slice(0, MAX_MESSAGE_LENGTH) }
@@ -171,6 +197,8 @@ export const adhocJobRow = (
   waitingSince: isAtParallelism(spec, status) ? undefined : timeOf(status?.pending?.since),
   why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
   result: status?.result,
+  run: runCell(metadata),
+  ...afterCells(status),
 });
 
 /** True if as many instances are live as `spec.parallelism` allows. */
@@ -188,6 +216,8 @@ export const cronJobRow = (
   counts: { running: status?.activeCount, missed: status?.missed },
   paused: spec.suspend === true,
   next: timeOf(status?.nextScheduleTime),
+  trigger: triggerField(spec),
+  stalled: stalledCell(status),
 });
 
 function jobBase(

@@ -1,0 +1,59 @@
+import type { ParameterValue } from '../../../common/model/runParameters.ts';
+import { decideManualRun, RESULT_KEPT_SECONDS } from '../../../common/schema/cronRun.ts';
+import { MESSAGE_OPTION, madeWithCause } from '../cause.ts';
+import { type Answer, type Call, type CommandEntry, UsageError } from '../command.ts';
+import type { CronObject, JobObject } from '../objects.ts';
+import { findCron } from './findJob.ts';
+import { parameterLines } from './showCron.ts';
+import { deadlineOf, follow, resultText, TIMEOUT_OPTION } from './waitCommand.ts';
+
+function parseValue(pair: string): ParameterValue {
+  const equals = pair.indexOf('=');
+  if (equals < 1) throw new UsageError(`--set ${pair} is not of the form NAME=VALUE`);
+  return { name: pair.slice(0, equals), value: pair.slice(equals + 1) };
+}
+
+type RunSpec = CronObject['spec']['jobTemplate']['spec'];
+
+/** Extends a short time to live, which would delete the run before its result is read. */
+const withResultKept = (spec: RunSpec): RunSpec =>
+  (spec.ttlSecondsAfterFinished ?? Infinity) < RESULT_KEPT_SECONDS
+    ? { ...spec, ttlSecondsAfterFinished: RESULT_KEPT_SECONDS }
+    : spec;
+
+async function run(call: Call): Promise<Answer> {
+  const { cluster, args, options } = call;
+  const { set, wait, timeout } = options;
+  const values = typeof set === 'object' ? set.map(parseValue) : [];
+  if (timeout !== undefined && wait !== true) throw new UsageError('--timeout needs --wait');
+  const untilMs = deadlineOf(call);
+  const cron = await findCron(cluster, args[0] ?? '');
+  const decided = decideManualRun(cron, values, Math.random());
+  if (!decided.ok) {
+    const table = parameterLines(cron);
+    const advice = table.length === 0 ? [] : [...table, '', 'set each with --set NAME=VALUE'];
+    throw new Error(
+      [`${cron.metadata.name} was not started: ${decided.refusal}`, ...advice].join('\n'),
+    );
+  }
+  const { spec } = decided.value;
+  const manifest = { ...decided.value, spec: wait === true ? withResultKept(spec) : spec };
+  const created = (await cluster.create(madeWithCause(manifest, call))) as JobObject;
+  const started = `started ${created.metadata.name}`;
+  if (wait !== true) return { text: started, data: created };
+  process.stderr.write(`${started}\n`);
+  const result = await follow(cluster, created, untilMs);
+  return { text: resultText(result), data: result.job, failed: result.state !== 'done' };
+}
+
+export const RUN_COMMAND: CommandEntry = {
+  usage: 'job run <cron>',
+  does: 'starts a run of a CronJob now, as an AdhocJob created from its template',
+  options: [
+    ['--set <name=value>', 'value of a parameter; may be repeated', 'repeatable'],
+    ['--wait', 'waits for the result; exit code 1 if the run failed, is stalled or takes too long'],
+    TIMEOUT_OPTION,
+    MESSAGE_OPTION,
+  ],
+  run,
+};
