@@ -1,4 +1,5 @@
 import { alerts } from './alerts.ts';
+import { diamond } from './diamond.ts';
 import type { Drill, Finding } from './drill.ts';
 import { ci } from './guests/ci.ts';
 import { spark } from './guests/spark.ts';
@@ -23,6 +24,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   alerts,
   cassandra: storeDrill(CASSANDRA),
   ci,
+  diamond,
   guides,
   history,
   imports,

@@ -18,6 +18,7 @@ export const COURSES: readonly Course[] = [
   },
   { only: 'cluster', reads: [['docs/guide/install.md']] },
   { only: 'cluster', reads: [['docs/guide/any-pod.md']] },
+  { only: 'mezzo', reads: [['docs/guide/dependencies.md']] },
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
   {
     only: 'mezzo',
@@ -147,6 +148,7 @@ export const NOTES: { readonly [page: string]: Notes } = {
       'sleep 90': WAITS,
     },
   },
+  'docs/guide/dependencies.md': { commands: { 'mezzo job retry NAME': NAMED } },
   'docs/guide/pending.md': {
     values: { NAME: 'greedy', NODE: 'mezzo-node-1' },
     commands: {

@@ -24,6 +24,8 @@ export class PodRecord {
   readonly #newest = new Map<string, Pod>();
   /** The Pods that have run each task. */
   readonly #ran = new Map<string, Set<string>>();
+  /** Last seen state of every Pod, by uid. */
+  readonly #all = new Map<string, Pod>();
   readonly #cache = new Cache<Pod>({ log: new MemoryLog() });
   readonly #reflector: Reflector<Pod>;
 
@@ -41,6 +43,11 @@ export class PodRecord {
       namespace,
     });
     this.#reflector.start();
+  }
+
+  /** Every Pod that has existed, in the order of creation. */
+  get all(): readonly Pod[] {
+    return [...this.#all.values()];
   }
 
   get running(): readonly Pod[] {
@@ -68,6 +75,7 @@ export class PodRecord {
   #see(pod: Pod, isGone: boolean): void {
     const { uid = '', name, deletionTimestamp } = pod.metadata;
     const task = taskOf(pod);
+    this.#all.set(uid, pod);
     this.#newest.set(task, pod);
     const ran = this.#ran.get(task) ?? new Set();
     if (ran.has(uid) && (isGone || deletionTimestamp !== undefined)) this.stopped.add(name);

@@ -12,6 +12,7 @@ import {
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
 import { followGuests } from '../../operator/src/guests/guestBook.ts';
+import { JOB_CACHE } from '../../operator/src/jobs/dependencies/dependencyWatches.ts';
 import { BUDGET_CACHE, podCacheIn } from '../../operator/src/manager/watches.ts';
 import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
 import type { Recorder } from '../../operator/src/runtime/recorder.ts';
@@ -46,9 +47,9 @@ export class OperatorWorld {
       roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
       quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),
       reservations: this.#cache<kinds.ReservationObject>(kinds.RESERVATIONS),
-      serviceJobs: this.#cache<kinds.ServiceJobObject>(kinds.SERVICE_JOBS),
-      adhocJobs: this.#cache<kinds.AdhocJobObject>(kinds.ADHOC_JOBS),
-      cronJobs: this.#cache<kinds.CronJobObject>(kinds.CRON_JOBS),
+      serviceJobs: this.#cache<kinds.ServiceJobObject>(kinds.SERVICE_JOBS, JOB_CACHE),
+      adhocJobs: this.#cache<kinds.AdhocJobObject>(kinds.ADHOC_JOBS, JOB_CACHE),
+      cronJobs: this.#cache<kinds.CronJobObject>(kinds.CRON_JOBS, JOB_CACHE),
       frameworks: this.#cache<kinds.FrameworkObject>(kinds.FRAMEWORKS),
       agents: this.#cache<kinds.AgentObject>(kinds.AGENTS),
       maintenanceWindows: this.#cache<kinds.MaintenanceWindowObject>(kinds.MAINTENANCE_WINDOWS),

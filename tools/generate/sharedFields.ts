@@ -48,6 +48,7 @@ export const SHARED_PAGES: readonly SharedPage[] = [
     fields: shared(
       'spec.constraints',
       'status.conditions',
+      'status.after',
       'status.counts',
       'status.pending',
       'status.recentFailures',

@@ -6,7 +6,9 @@ import { changing } from './changeCommand.ts';
 import { act, rollback, scale } from './changes.ts';
 import { DIFF_COMMAND } from './diffCommand.ts';
 import { findJob, JOBS, resourceOf } from './findJob.ts';
+import { GRAPH_COMMAND } from './graphCommand.ts';
 import { HISTORY_COMMAND } from './historyCommand.ts';
+import { RETRY_COMMAND } from './retryCommand.ts';
 import { RUN_COMMAND } from './runCommand.ts';
 import { setImage } from './setImage.ts';
 import { jobColumns } from './show.ts';
@@ -37,6 +39,7 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
   },
   STATUS_COMMAND,
   WHY_COMMAND,
+  GRAPH_COMMAND,
   DIFF_COMMAND,
   UPDATE_COMMAND,
   {
@@ -57,11 +60,7 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
     does: 'replaces all instances; after a rollback, with the revision that runs (spec.update.restart)',
     ...changing(act('restart')),
   },
-  {
-    usage: 'job retry <job>',
-    does: 'tries a template again that failed or was rolled back',
-    ...changing(act('retry')),
-  },
+  RETRY_COMMAND,
   { usage: 'job pause <job>', does: 'sets spec.update.paused', ...changing(act('pause')) },
   {
     usage: 'job resume <job>',

@@ -1,3 +1,4 @@
+import { requestedRepair } from '../../../common/model/dependencies/repair.ts';
 import { desiredInstances } from '../../../common/model/desiredInstances.ts';
 import { hasNewTemplate, stalledOf } from '../../../common/model/update/situation.ts';
 import type { JobObject } from '../objects.ts';
@@ -18,6 +19,11 @@ export interface UpdateStep {
 export function updateStepOf(job: JobObject, generation: number): UpdateStep {
   if ((job.status?.observedGeneration ?? -1) < generation)
     return { state: 'under way', text: 'the operator has not observed the change yet' };
+  if (requestedRepair(job) !== undefined)
+    return {
+      state: 'under way',
+      text: 'the retry waits for the operator, or until the old Pods are gone',
+    };
   const text = whyOf(job);
   const { status, reason } = conditionOf(job) ?? {};
   // An automatic rollback is followed to its end, so that the job is at rest when the wait ends.

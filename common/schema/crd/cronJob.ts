@@ -30,7 +30,8 @@ const scheduleRules: readonly CelRule[] = [
 const ONE_TRIGGER =
   'must have exactly one trigger: schedule, after (other CronJobs) or onDemand: true';
 
-const triggerRules: readonly CelRule[] = [
+/** CEL rules on `spec`: it has one trigger, and follows only CronJobs. */
+export const triggerRules: readonly CelRule[] = [
   {
     rule:
       '(has(self.schedule) ? 1 : 0) + (has(self.after) && self.after.size() > 0 ? 1 : 0) + ' +

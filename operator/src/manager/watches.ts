@@ -26,6 +26,7 @@ import * as kinds from '../../../common/schema/mezzoKinds.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/deviceBook.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
+import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
 import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
 import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
@@ -82,9 +83,9 @@ export class Watches {
       roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
       quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),
       reservations: this.#cache<kinds.ReservationObject>(kinds.RESERVATIONS),
-      serviceJobs: this.#cache<kinds.ServiceJobObject>(kinds.SERVICE_JOBS),
-      adhocJobs: this.#cache<kinds.AdhocJobObject>(kinds.ADHOC_JOBS),
-      cronJobs: this.#cache<kinds.CronJobObject>(kinds.CRON_JOBS),
+      serviceJobs: this.#cache<kinds.ServiceJobObject>(kinds.SERVICE_JOBS, JOB_CACHE),
+      adhocJobs: this.#cache<kinds.AdhocJobObject>(kinds.ADHOC_JOBS, JOB_CACHE),
+      cronJobs: this.#cache<kinds.CronJobObject>(kinds.CRON_JOBS, JOB_CACHE),
       frameworks: this.#cache<kinds.FrameworkObject>(kinds.FRAMEWORKS),
       agents: this.#cache<kinds.AgentObject>(kinds.AGENTS),
       maintenanceWindows: this.#cache<kinds.MaintenanceWindowObject>(kinds.MAINTENANCE_WINDOWS),

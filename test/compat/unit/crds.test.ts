@@ -2,6 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
+import { triggerRules } from '../../../common/schema/crd/cronJob.ts';
+import { notAfterItself } from '../../../common/schema/crd/dependencies.ts';
 import { celString } from '../../../common/schema/crd/fields.ts';
 import { adhocGangRules, serviceGangRules } from '../../../common/schema/crd/gang.ts';
 import { PULLABLE } from '../../../common/schema/crd/image.ts';
@@ -137,11 +139,16 @@ const AT_MOST_ONE_SOURCE =
   'template.volumes[]: there is a new rule, ' +
   '[has(self.secret), has(self.configMap), has(self.emptyDir), has(self.persistentVolumeClaim)].filter(x, x).size() <= 1';
 
-const GANG_RULES: Findings = Object.fromEntries(
+const NEW_FIELD_RULES: Findings = Object.fromEntries(
   Object.entries({
     'adhocjobs.mezzo.dev: spec': adhocGangRules,
     'cronjobs.mezzo.dev: spec.jobTemplate.spec': adhocGangRules,
     'servicejobs.mezzo.dev: spec': serviceGangRules,
+    // Every released CronJob has a schedule, and so has exactly one trigger.
+    'cronjobs.mezzo.dev: spec': triggerRules,
+    'adhocjobs.mezzo.dev: the object': [notAfterItself('AdhocJob')],
+    'cronjobs.mezzo.dev: the object': [notAfterItself('CronJob')],
+    'servicejobs.mezzo.dev: the object': [notAfterItself('ServiceJob')],
   }).flatMap(([where, rules]) =>
     rules.map(({ rule }) => [
       `${where}: there is a new rule, ${rule}`,
@@ -151,11 +158,11 @@ const GANG_RULES: Findings = Object.fromEntries(
 );
 
 const HARMLESS: Readonly<Record<Release, Findings>> = {
-  '2b77a2c': { ...HARMLESS_SINCE_2B77A2C, ...REWRITTEN_RULES, ...CLAIM_RULES, ...GANG_RULES },
+  '2b77a2c': { ...HARMLESS_SINCE_2B77A2C, ...REWRITTEN_RULES, ...CLAIM_RULES, ...NEW_FIELD_RULES },
   d61e1363: {
     ...REWRITTEN_RULES,
     ...CLAIM_RULES,
-    ...GANG_RULES,
+    ...NEW_FIELD_RULES,
     [`adhocjobs.mezzo.dev: spec.${AT_MOST_ONE_SOURCE}`]: HAD_ONE_SOURCE,
     [`cronjobs.mezzo.dev: spec.jobTemplate.spec.${AT_MOST_ONE_SOURCE}`]: HAD_ONE_SOURCE,
     [`servicejobs.mezzo.dev: spec.${AT_MOST_ONE_SOURCE}`]: HAD_ONE_SOURCE,

@@ -1,12 +1,14 @@
 import { ADHOC_JOBS, type AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Controller } from '../../runtime/controller.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import { decideLinkedAdhocJob } from '../dependencies/decideLinkedAdhocJob.ts';
+import { watchFollowerRuns, watchParents } from '../dependencies/dependencyWatches.ts';
+import { gatherNeighbours } from '../dependencies/gatherNeighbours.ts';
 import { ServiceReconciler, watchServices } from '../discovery/serviceReconciler.ts';
 import { withDiscoverable } from '../discovery/withDiscoverable.ts';
 import type { Prepared } from '../shared/gatherJob.ts';
 import type { JobContext } from '../shared/jobContext.ts';
 import { createJobController } from '../shared/jobController.ts';
-import { decideAdhocJob, expiryOf } from './decideAdhocJob.ts';
 
 interface AdhocJobReads extends Prepared {
   /** The condition that describes the job's Service, if it has one. */
@@ -23,14 +25,21 @@ export function createAdhocJobController(context: JobContext): Controller {
     kind: 'AdhocJob',
     ref: ADHOC_JOBS,
     cache: world.adhocJobs,
-    otherWatches: [watchServices(world, world.adhocJobs)],
+    otherWatches: [
+      watchServices(world, world.adhocJobs),
+      ...watchParents(world, world.adhocJobs),
+      ...watchFollowerRuns(world),
+    ],
     // The template is immutable, so it gives the ports of all instances.
     prepare: async (key, job) => ({
       discoverable: await services.reconcile(key, job, { live: [], template: job.spec }),
     }),
-    decide: (facts, _job, reads) =>
-      withDiscoverable(decideAdhocJob(facts), facts, reads?.discoverable),
+    decide: (facts, job, reads) =>
+      withDiscoverable(
+        decideLinkedAdhocJob(facts, job, gatherNeighbours(world, facts)),
+        facts,
+        reads?.discoverable,
+      ),
     forget: (key) => services.forget(key),
-    isExpired: (facts) => (expiryOf(facts) ?? Number.POSITIVE_INFINITY) <= facts.nowMs,
   });
 }

@@ -1,3 +1,4 @@
+import { roundOf, roundText } from '../../../../common/model/dependencies/round.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
@@ -18,6 +19,11 @@ import { stallsAtMs, withMainCondition } from '../../runtime/rules/progressCondi
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
+import { watchRelatedCronJobs } from '../dependencies/dependencyWatches.ts';
+import { gatherNeighbours } from '../dependencies/gatherNeighbours.ts';
+import { planFollower } from '../dependencies/planFollower.ts';
+import { decideGate } from '../dependencies/rules/gate.ts';
+import { isStillNeeded } from '../dependencies/rules/retention.ts';
 import { watchGangRoom } from '../gang/watchGangRoom.ts';
 import { mayDropFields, withDropped } from '../shared/decideDropped.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
@@ -85,6 +91,7 @@ export function createCronJobController(options: CronJobOptions): Controller {
     watches: [
       watch(world.cronJobs, ownKey),
       watch(world.adhocJobs, ({ object }) => cronJobOfRun(object)),
+      ...watchRelatedCronJobs(world),
       ...watchRoles(world, world.cronJobs, ({ spec }) => spec.jobTemplate.spec.role),
       ...watchGangRoom(
         world,
@@ -105,7 +112,8 @@ export function createCronJobController(options: CronJobOptions): Controller {
       if (schedule.ok) {
         const runs = gatherCronRuns(world, cron, nowMs);
         const fault = templateFault(world, cron, nowMs);
-        const facts = { ...runs, cron, memory, fault, nowMs };
+        const follower = planFollower(cron, runs, gatherNeighbours(world, { namespace, nowMs }));
+        const facts = { ...runs, cron, memory, fault, follower, nowMs };
         return await runCron(options, facts, schedule.value).catch((error: unknown) =>
           reportForbidden(options, facts, error),
         );
@@ -166,20 +174,12 @@ async function runCron(
   nextAfter: NextRun,
 ): Promise<WorkResult> {
   const { kube, recorder } = options;
-  const { cron, runs, nowMs } = facts;
+  const { cron, runs, follower, nowMs } = facts;
   const decision = decideCronRuns(cronInput(facts, nextAfter));
-  // Runs are created before they are recorded. A run cannot start twice, because its name is
-  // derived from its scheduled time.
-  const started: string[] = [];
-  for (const target of decision.start) {
-    const run = runObject(cron, target);
-    const { name } = run.metadata;
-    started.push(name);
-    if (await createRun(kube, run))
-      recorder.event(cron, 'Normal', 'RunStarted', startedNote(name, isoTime(target)));
-  }
-  for (const run of runs)
-    if (decision.kill.includes(run.id)) await stopForNextRun(options, facts, run);
+  const due = follower?.create ?? decision.start.map((target) => runObject(cron, target));
+  const started = await startRuns(options, facts, due);
+  const { kill } = follower ?? decision;
+  for (const run of runs) if (kill.includes(run.id)) await stopForNextRun(options, facts, run);
   const status = decideCronStatus(facts, decision);
   const active = [...new Set([...(status.active ?? []), ...started])].toSorted();
   const next = { ...status, active: active.slice(0, 100), activeCount: active.length };
@@ -197,18 +197,50 @@ async function runCron(
   recordSkippedRuns(recorder, facts, decision);
   for (const { id } of decideManualStarts(cron, runs))
     recorder.event(cron, 'Normal', 'RunStarted', startedNote(id, 'a manual request'));
-  const expiresInMs = (await trimHistory(kube, facts, runs)) - nowMs;
-  const isStopping =
-    decision.kill.length > 0 || [...runs, ...facts.vanished].some((run) => run.state === 'ending');
-  const untilMs =
-    decision.waiting.length > 0 && isStopping
-      ? WAITING_CHECK_MS
-      : (decision.nextMs ?? nowMs + MAX_SLEEP_MS) - nowMs;
+  const jobs = gatherNeighbours(options.world, { namespace: cron.metadata.namespace, nowMs });
+  const expiresInMs =
+    (await trimHistory(kube, facts, runs, (run) => isStillNeeded(run, jobs))) - nowMs;
+  const untilMs = nextDecisionMs(facts, decision) - nowMs;
   const stallsInMs = (stallsAtMs('CronJob', status.conditions) ?? Infinity) - nowMs;
   return {
     kind: 'requeueAfter',
     delayMs: Math.max(Math.min(untilMs, stallsInMs, expiresInMs, MAX_SLEEP_MS), 1),
   };
+}
+
+/**
+ * Creates runs, and returns the names of those that are not skipped. Runs are created before they
+ * are recorded. A run cannot start twice, because its name is derived from its round.
+ */
+async function startRuns(
+  { world, kube, recorder }: CronJobOptions,
+  { cron, nowMs }: CronFacts,
+  due: readonly AdhocJobObject[],
+): Promise<readonly string[]> {
+  const started: string[] = [];
+  for (const run of due) {
+    const { name, namespace } = run.metadata;
+    const { cause } = decideGate(run, gatherNeighbours(world, { namespace, nowMs })).after;
+    if (cause === undefined) started.push(name);
+    if (!(await createRun(kube, run))) continue;
+    if (cause === undefined)
+      recorder.event(cron, 'Normal', 'RunStarted', startedNote(name, roundText(roundOf(run))));
+    else recorder.event(cron, 'Warning', 'RunSkipped', `skipped ${name} because ${cause}`);
+  }
+  return started;
+}
+
+function nextDecisionMs(
+  { runs, vanished, follower, nowMs }: CronFacts,
+  decision: CronDecision,
+): number {
+  const isStopping =
+    (follower ?? decision).kill.length > 0 ||
+    [...runs, ...vanished].some((run) => run.state === 'ending');
+  const isQueued = follower?.isQueued ?? decision.waiting.length > 0;
+  return isQueued && isStopping
+    ? nowMs + WAITING_CHECK_MS
+    : (follower?.wakeAtMs ?? decision.nextMs ?? Infinity);
 }
 
 /** Writes the status, with the fields that the cluster would drop from the Pods of a run. */

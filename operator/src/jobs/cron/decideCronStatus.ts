@@ -1,9 +1,13 @@
+import { isSkipped } from '../../../../common/model/dependencies/linkedJob.ts';
+import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
+import { type FollowerPlan } from '../dependencies/planFollower.ts';
+import { SKIP_CAUSE, WAITING } from '../dependencies/rules/gate.ts';
 import type { ScheduleMemory } from './decideScheduleMemory.ts';
 import type { CronRuns, RunView } from './gatherCronRuns.ts';
 import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';
@@ -19,6 +23,8 @@ export interface CronFacts extends CronRuns {
   readonly memory: ScheduleMemory;
   /** Why no run of the template can start. */
   readonly fault: JobFault | undefined;
+  /** Set if the CronJob has `spec.after`. */
+  readonly follower?: FollowerPlan | undefined;
   readonly nowMs: number;
 }
 
@@ -50,7 +56,22 @@ export function decideCronStatus(facts: CronFacts, decision: CronDecision): Stat
       (cron.status?.skipped ?? 0) +
       (cron.spec.suspend === true ? 0 : decision.missed + decision.cancelled),
     active,
+    ...followerFields(facts),
   });
+}
+
+function followerFields({ cron: { spec, status }, follower }: CronFacts): Status {
+  if (follower === undefined) return {};
+  const created = (annotation: string): readonly string[] =>
+    follower.create.flatMap(({ metadata }) => metadata.annotations?.[annotation] ?? []);
+  const lastScheduleTime = [status?.lastScheduleTime ?? '', ...created(SCHEDULED_AT)]
+    .toSorted()
+    .at(-1);
+  return {
+    following: follower.following,
+    skipped: (status?.skipped ?? 0) + (spec.suspend === true ? 0 : created(SKIP_CAUSE).length),
+    ...(lastScheduleTime ? { lastScheduleTime } : {}),
+  };
 }
 
 function lastRun({ cron, runs }: CronFacts): Pick<Status, 'lastRunTime'> {
@@ -81,6 +102,7 @@ function statusOf(
     queuedScheduleTimes: _queued,
     nextScheduleTime: _next,
     madeUpUntil: _until,
+    following: _following,
     ...kept
   } = cron.status ?? {};
   return {
@@ -116,13 +138,16 @@ function readyOf(facts: CronFacts, { nextMs }: CronDecision): ConditionValue {
     };
   if (fault !== undefined)
     return not(fault.reason, fault.message.replace(/^spec\./, 'spec.jobTemplate.spec.'));
-  const trigger = triggerOf(facts, nextMs);
+  const trigger = facts.follower?.trigger ?? triggerOf(facts, nextMs);
   if (trigger.status === 'False') return { type, ...trigger };
   const next = trigger.message;
   const last = lastVerdict(facts);
   if (last?.kind === 'cannotStart')
     return not('RunCannotStart', `run ${last.run} cannot start: ${last.message}; ${next}`);
-  const failureNote = last?.kind === 'failed' ? `; run ${last.run} failed: ${last.message}` : '';
+  const failureNote =
+    last === undefined || last.kind === 'fine'
+      ? ''
+      : `; run ${last.run} ${last.kind === 'failed' ? 'failed:' : 'was'} ${last.message}`;
   return { type, ...trigger, message: `${next}${failureNote}` };
 }
 
@@ -144,7 +169,7 @@ function triggerOf(
 }
 
 interface Verdict {
-  readonly kind: 'fine' | 'failed' | 'cannotStart';
+  readonly kind: 'fine' | 'skipped' | 'failed' | 'cannotStart';
   readonly run: string;
   readonly message: string;
 }
@@ -166,19 +191,27 @@ const USUAL_REASONS: ReadonlySet<string> = new Set([
   'InstancesPending',
   'InstancesStarting',
   'Running',
+  'ParentsDone',
+  'Retried',
 ]);
 
 function verdictOf(run: RunView, nowMs: number): Verdict | undefined {
   const { status } = run.object;
   const end = status?.conditions?.find((condition) => condition.type === 'Succeeded');
   const verdict = { run: run.id, message: end?.message ?? '' };
+  if (isSkipped(run.object)) return { ...verdict, kind: 'skipped' };
   if (status?.result === 'Failed') {
     const hasTried = run.hasStarted && end?.reason !== NEVER_STARTED;
     return { ...verdict, kind: hasTried ? 'failed' : 'cannotStart' };
   }
   if (run.hasStarted || run.state === 'ended') return { ...verdict, kind: 'fine' };
-  if (end === undefined) return undefined;
+  if (end === undefined || end.reason === WAITING) return undefined;
+  const dueMs = Math.max(
+    run.scheduledMs,
+    timeOf(status?.after?.since) ?? 0,
+    timeOf(status?.retry?.at) ?? 0,
+  );
   // A run without a scheduled time is never late: many of them may queue for one quota.
-  const isLate = run.scheduledMs > 0 && nowMs - run.scheduledMs > ON_TIME_MS;
+  const isLate = run.scheduledMs > 0 && nowMs - dueMs > ON_TIME_MS;
   return !USUAL_REASONS.has(end.reason) || isLate ? { ...verdict, kind: 'cannotStart' } : undefined;
 }

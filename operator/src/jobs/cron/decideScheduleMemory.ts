@@ -1,6 +1,9 @@
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 
+/** `status.observedSchedule` of a CronJob with another trigger. */
+export const NO_SCHEDULE = 'none';
+
 /** Records which scheduled starts have already been handled. */
 export interface ScheduleMemory {
   /** The schedule and time zone last seen, used to detect changes. */
@@ -30,7 +33,7 @@ export function decideScheduleMemory(
   nowMs: number,
 ): ScheduleMemory {
   const observedSchedule =
-    spec.schedule === undefined ? 'none' : `${spec.timeZone ?? 'Etc/UTC'} ${spec.schedule}`;
+    spec.schedule === undefined ? NO_SCHEDULE : `${spec.timeZone ?? 'Etc/UTC'} ${spec.schedule}`;
   const isPossible = (ms: number | undefined): ms is number =>
     ms !== undefined && ms <= nowMs + MAX_AHEAD_MS;
   const lastMs = timeOf(status?.lastScheduleTime);

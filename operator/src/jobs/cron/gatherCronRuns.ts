@@ -1,4 +1,4 @@
-import { shortHash } from '../../../../common/model/hash.ts';
+import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -12,10 +12,10 @@ import { tasksOf } from '../shared/gatherJob.ts';
 import { templateHashOf } from '../shared/revision.ts';
 import { DEFAULT_BACKOFF } from '../shared/rules/flapping.ts';
 import { decideSlots } from '../shared/rules/jobSlots.ts';
+import { uidHashOf } from '../shared/uidHashOf.ts';
 import type { CronRun, CronRunState } from './rules/cron.ts';
 import { hasCurrentTemplate } from './rules/runSpec.ts';
 
-export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';
 const MINUTE_MS = 60_000;
 
 /** A run whose AdhocJob exists. */
@@ -89,11 +89,11 @@ function runViewOf(
  * its deadline. The inference is needed because the end is recorded late after an outage.
  */
 function hasEnded(run: AdhocJobObject, tasks: readonly TaskView[], nowMs: number): boolean {
-  const { metadata, spec, status = {} } = run;
+  const { spec, status = {} } = run;
   if (status.result !== undefined) return true;
   const deadlineMs = deadlineOf({ spec, status, tasks, nowMs });
   if (deadlineMs !== undefined && deadlineMs <= nowMs) return true;
-  const uidHash = shortHash(metadata.uid ?? '');
+  const uidHash = uidHashOf(run);
   const { finished, failed } = decideSlots({
     replicas: spec.instances ?? 1,
     jobUidHash: uidHash,

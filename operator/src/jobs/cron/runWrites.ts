@@ -1,3 +1,4 @@
+import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { scheduledRunOf } from '../../../../common/schema/cronRun.ts';
@@ -8,7 +9,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
-import { type RunView, SCHEDULED_AT } from './gatherCronRuns.ts';
+import type { RunView } from './gatherCronRuns.ts';
 import { decideHistory } from './rules/history.ts';
 
 /** The AdhocJob of a scheduled run. */
@@ -58,9 +59,10 @@ export async function trimHistory(
   kube: KubeApi,
   { cron, nowMs }: { readonly cron: CronJobObject; readonly nowMs: number },
   runs: readonly RunView[],
+  isNeeded: (run: AdhocJobObject) => boolean,
 ): Promise<number> {
   const { expired, nextExpiryMs } = decideHistory(runs, cron.spec.historyLimits, nowMs);
-  for (const run of expired) await deleteRun(kube, run);
+  for (const run of expired) if (!isNeeded(run.object)) await deleteRun(kube, run);
   return nextExpiryMs;
 }
 

@@ -7,6 +7,9 @@ import type { CacheEvent } from '../../runtime/cache.ts';
 import { Channel, type Controller, watch } from '../../runtime/controller.ts';
 import { isCordonChange, watchBudgets } from '../budget/budgetWatches.ts';
 import { deleteBudget } from '../budget/deleteBudget.ts';
+import { decideGatedPlan } from '../dependencies/decideGatedPlan.ts';
+import { watchParents } from '../dependencies/dependencyWatches.ts';
+import { gatherNeighbours } from '../dependencies/gatherNeighbours.ts';
 import { watchServices } from '../discovery/serviceReconciler.ts';
 import { withDiscoverable } from '../discovery/withDiscoverable.ts';
 import { gatherPerAgent } from '../perAgent/gatherPerAgent.ts';
@@ -45,6 +48,7 @@ export function createServiceJobController(
     otherWatches: [
       watchServices(world, world.serviceJobs),
       ...matching.watches,
+      ...watchParents(world, world.serviceJobs),
       watch(webhookAnswers, (key) => [key]),
       watch(world.maintenanceWindows, (event) => new Set(drainChanges(event).flatMap(jobsOn))),
       watch(world.nodes, (event) =>
@@ -59,9 +63,11 @@ export function createServiceJobController(
     },
     decide: (shared, job, reads) => {
       const facts = gatherPerAgent(shared, matching);
-      const plan = decideServiceJob(gatherServiceJob(context, readiness, { facts, job, reads }));
-      const restricted = withPerAgent(withState(plan, facts, reads?.state), facts);
-      return withDiscoverable(restricted, facts, reads?.discoverable);
+      const gated = decideGatedPlan(facts, { job, jobs: gatherNeighbours(world, facts) }, () => {
+        const plan = decideServiceJob(gatherServiceJob(context, readiness, { facts, job, reads }));
+        return withPerAgent(withState(plan, facts, reads?.state), facts);
+      });
+      return withDiscoverable(gated, facts, reads?.discoverable);
     },
     orphan: async ({ metadata }) => {
       // The budget goes first, because the job is gone soon after its revisions.

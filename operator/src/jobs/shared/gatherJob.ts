@@ -1,5 +1,4 @@
 import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
-import { shortHash } from '../../../../common/model/hash.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault, JobKind, TaskGroup } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
@@ -32,6 +31,7 @@ import { isLeftToScheduler } from './leftToScheduler.ts';
 import { refusalBy, type Trial } from './podTrials.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
 import type { JobFacts, JobTemplate } from './types.ts';
+import { uidHashOf } from './uidHashOf.ts';
 
 export interface GatherOptions {
   readonly world: World;
@@ -137,7 +137,7 @@ export function gatherJob<T extends JobObject>(
     namespace: object.metadata.namespace ?? '',
     name: object.metadata.name,
     uid: group.jobUid,
-    uidHash: shortHash(group.jobUid),
+    uidHash: uidHashOf(object),
     generation,
     stopping,
     spec: object.spec,

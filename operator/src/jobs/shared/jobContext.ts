@@ -57,11 +57,6 @@ export interface JobControllerOptions<T extends JobObject, Reads extends Prepare
   readonly orphan?: (object: T) => Promise<void>;
   /** Called when the job was deleted. */
   readonly forget?: (key: string) => void;
-  /**
-   * Called after the plan is applied. Returning true deletes the job because its time to live has
-   * expired.
-   */
-  readonly isExpired?: (facts: FactsOf<T>) => boolean;
 }
 
 export type FactsOf<T extends JobObject> = JobFacts<T['spec'], NonNullable<T['status']>>;

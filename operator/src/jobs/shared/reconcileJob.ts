@@ -125,7 +125,7 @@ export async function reconcileJob<T extends JobObject>(
     () => tryEach(steps, (step) => step(), CONCURRENT_STOPS),
   ];
   await tryEach(phases, (phase) => phase());
-  if (options.isExpired?.(facts) === true && object.metadata.deletionTimestamp === undefined) {
+  if (plan.isExpired === true && object.metadata.deletionTimestamp === undefined) {
     await options.kube.delete(
       options.ref,
       { name: facts.name, namespace: facts.namespace },

@@ -92,5 +92,7 @@ export interface JobPlan<Status> {
   readonly condition: ConditionValue;
   /** True if `status` reports instances that only wait for an offer. */
   readonly isQueued: boolean;
+  /** True if the job is to be deleted, because its time to live has expired. */
+  readonly isExpired?: boolean;
   readonly wakeAtMs: number | undefined;
 }

@@ -13,6 +13,10 @@ const NORMAL_REASONS: ReadonlySet<string> = new Set([
   'Updating',
   'UpdatePaused',
   'Running',
+  'WaitingForParents',
+  'ParentsDone',
+  'Retried',
+  'MarkedSucceeded',
 ]);
 
 /**

@@ -36,6 +36,9 @@ const JOB_FAULTS = {
   GangAboveInstances: FAILED,
   GangTooLarge: NEEDS_TIME,
   TopologyKeyNotFound: NEEDS_TIME,
+  ParentNotFound: NEEDS_OBJECT,
+  InvalidParent: NEEDS_OBJECT,
+  DependencyCycle: NEEDS_OBJECT,
 } as const satisfies Outlooks;
 
 /** The outlook of each reason while the main condition is not True. Any other reason continues. */
@@ -43,6 +46,8 @@ export const OUTLOOKS = {
   ServiceJob: {
     ...JOB_FAULTS,
     PerAgentConflict: FAILED,
+    ParentTimedOut: FAILED,
+    ParentFailed: NEEDS_OBJECT,
     RollingBack: FAILED,
     RolledBack: FAILED,
     UpdateFailed: FAILED,
@@ -60,11 +65,13 @@ export const OUTLOOKS = {
     RanTooLong: FAILED,
     NeverStarted: FAILED,
     Stopped: FAILED,
+    Skipped: FAILED,
   },
   CronJob: {
     ...JOB_FAULTS,
     InvalidSchedule: FAILED,
     NeverFires: FAILED,
+    NoCommonTime: NEEDS_OBJECT,
     InvalidParameter: FAILED,
     MissingParameter: NEEDS_OBJECT,
   },

@@ -1,4 +1,5 @@
 import { triggerField } from '../../../../common/model/cronTrigger.ts';
+import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
 import { type Resources, resources } from '../../../../common/model/resources.ts';
 import { stalledOf } from '../../../../common/model/update/situation.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
@@ -14,7 +15,6 @@ import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorAgent, RoleSpec } from '../../allocator/types.ts';
 import type { Sums } from '../../capacity/sums.ts';
 import { shownJobOf } from '../../guests/shownJob.ts';
-import { SCHEDULED_AT } from '../../jobs/cron/gatherCronRuns.ts';
 import type { Offer } from '../../offers/types.ts';
 import { ZONE } from '../../placement/jobPlaces.ts';
 import { timeOf } from '../../tasks/podTimes.ts';

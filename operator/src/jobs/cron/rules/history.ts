@@ -1,3 +1,4 @@
+import { isSkipped } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { RESULT_KEPT_SECONDS } from '../../../../../common/schema/cronRun.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 
@@ -33,12 +34,13 @@ export function decideHistory<Kept extends Run>(
       .slice(limit);
   const expiryMs = ({ scheduledMs, finishedMs = 0 }: Run): number =>
     scheduledMs === 0 ? finishedMs + RESULT_KEPT_SECONDS * 1_000 : 0;
-  const surplus = [...Map.groupBy(runs, ({ scheduledMs }) => scheduledMs === 0).values()].flatMap(
-    (group) => [
-      ...beyond(group, 'Succeeded', limits?.succeeded),
-      ...beyond(group, 'Failed', limits?.failed),
-    ],
-  );
+  // Skipped runs have their own count too, so that they do not displace real failures.
+  const sortOf = ({ scheduledMs, object }: Run): string =>
+    `${scheduledMs === 0} ${isSkipped(object)}`;
+  const surplus = [...Map.groupBy(runs, sortOf).values()].flatMap((group) => [
+    ...beyond(group, 'Succeeded', limits?.succeeded),
+    ...beyond(group, 'Failed', limits?.failed),
+  ]);
   return {
     expired: surplus.filter((run) => expiryMs(run) <= nowMs),
     nextExpiryMs: surplus

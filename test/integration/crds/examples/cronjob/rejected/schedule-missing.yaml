@@ -1,4 +1,4 @@
-# expect: spec.schedule: Required value
+# expect: must have exactly one trigger
 apiVersion: mezzo.dev/v1alpha1
 kind: CronJob
 metadata:

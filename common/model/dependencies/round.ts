@@ -1,0 +1,45 @@
+import { shortHash } from '../hash.ts';
+import { LABEL } from '../labels.ts';
+import { isoTime, parseTime } from '../timestamps.ts';
+import type { LinkedJob } from './linkedJob.ts';
+
+export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';
+/** On a run that follows a manual run: `CRONJOB/RUN/UID` of that manual run. */
+const ORIGIN = 'mezzo.dev/origin';
+
+/**
+ * The runs of several CronJobs that belong together: the runs of one scheduled time, or one manual
+ * run and the runs that follow it.
+ */
+export type Round =
+  | { readonly kind: 'scheduled'; readonly atMs: number }
+  | { readonly kind: 'manual'; readonly cron: string; readonly run: string; readonly uid: string };
+
+/** Returns the name of the CronJob of a run; undefined for any other job. */
+export const cronOfRun = ({ metadata }: Pick<LinkedJob, 'metadata'>): string | undefined =>
+  metadata.labels?.[LABEL.cronJob];
+
+/** Returns the round of a run. */
+export function roundOf({ metadata }: Pick<LinkedJob, 'metadata'>): Round {
+  const atMs = parseTime(metadata.annotations?.[SCHEDULED_AT] ?? '');
+  if (!Number.isNaN(atMs)) return { kind: 'scheduled', atMs };
+  const [cron = cronOfRun({ metadata }) ?? '', run = metadata.name, uid = metadata.uid ?? ''] =
+    metadata.annotations?.[ORIGIN]?.split('/') ?? [];
+  return { kind: 'manual', cron, run, uid };
+}
+
+/** Returns the annotations from which `roundOf` reads the round. */
+export const roundAnnotations = (round: Round): { readonly [name: string]: string } =>
+  round.kind === 'scheduled'
+    ? { [SCHEDULED_AT]: isoTime(round.atMs) }
+    : { [ORIGIN]: `${round.cron}/${round.run}/${round.uid}` };
+
+/** Returns the name of a CronJob's run in a round. The API server thus refuses a second run. */
+export function runNameIn(round: Round, cron: string): string {
+  if (round.kind === 'scheduled') return `${cron}-${Math.floor(round.atMs / 60_000)}`;
+  return cron === round.cron ? round.run : `${cron}-r${shortHash(round.uid, 9)}`;
+}
+
+/** Names a round in a message, after "for". */
+export const roundText = (round: Round): string =>
+  round.kind === 'scheduled' ? isoTime(round.atMs) : `run ${round.run}`;

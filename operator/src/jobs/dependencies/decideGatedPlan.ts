@@ -1,0 +1,103 @@
+import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
+import { isProgressCondition } from '../../../../common/model/progress.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import type {
+  AdhocJobObject,
+  JobObject,
+  ServiceJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
+import type { JobFacts, JobPlan } from '../shared/types.ts';
+import { isGated } from './rules/cycle.ts';
+import { decideGate, type Gate, WAITING } from './rules/gate.ts';
+import type { Neighbours } from './rules/neighbours.ts';
+
+/** The status of a job of either kind. */
+type Status = NonNullable<AdhocJobObject['status']> & NonNullable<ServiceJobObject['status']>;
+type Facts = JobFacts<JobObject['spec'], Status>;
+
+/**
+ * Returns the plan of a job that its parents hold back, and else the plan from `decide`.
+ * Guarantees: a job has no demand until `status.after.state` Met is stored, so it holds and
+ * preempts nothing, and a later change of a parent cannot stop it.
+ */
+export function decideGatedPlan(
+  facts: Facts,
+  { job, jobs }: { readonly job: JobObject; readonly jobs: Neighbours },
+  decide: () => JobPlan<Status>,
+): JobPlan<Status> {
+  const hasParents = (job.spec.after ?? []).length > 0 || facts.status.after !== undefined;
+  if (!hasParents || facts.stopping || !isGated(job)) return decide();
+  if (!hasStarted(facts)) return heldPlan(facts, decideGate(job, jobs));
+  const plan = decide();
+  return {
+    ...plan,
+    status: { ...plan.status, after: { state: 'Met', since: isoTime(facts.nowMs), parents: [] } },
+  };
+}
+
+/** True for a job that ran before it got its `spec.after`, or that has adopted tasks. */
+const hasStarted = ({ tasks, coming, status }: Facts): boolean =>
+  tasks.length + coming.length > 0 ||
+  status.placedAt !== undefined ||
+  status.revisions?.some(({ worked }) => worked) === true;
+
+function heldPlan(facts: Facts, gate: Gate): JobPlan<Status> {
+  const { after, wakeAtMs } = gate;
+  const {
+    pending: _pending,
+    result: _result,
+    finishedAt: _finishedAt,
+    conditions = [],
+    ...kept
+  } = facts.status;
+  const status: Status = {
+    ...kept,
+    after,
+    // `pending` is left out: these instances do not wait for an offer.
+    counts: { desired: desiredInstances(facts), running: 0 },
+    // The progress deadline of a ServiceJob begins when the wait ends.
+    conditions: conditions.filter(
+      (stored) => after.state !== 'Met' || !isProgressCondition(stored),
+    ),
+    ...(after.state === 'Skipped' ? { result: 'Failed', finishedAt: after.since } : {}),
+    ...(facts.kind === 'ServiceJob'
+      ? { replicas: 0, selector: `mezzo.dev/job-uid=${facts.uid}` }
+      : {}),
+  };
+  return { ...statusOnlyPlan(facts, status, conditionOf(facts, gate)), wakeAtMs };
+}
+
+function conditionOf({ kind, fault }: Facts, { after, reason, message }: Gate): ConditionValue {
+  // A fault of the job itself is reported now, so that it can be corrected during the wait.
+  const cause =
+    fault !== undefined && reason === WAITING
+      ? { reason: fault.reason, message: `${fault.message}; the job also ${message}` }
+      : { reason, message };
+  if (kind === 'ServiceJob') return { type: 'Ready', status: 'False', ...cause };
+  return { type: 'Succeeded', status: after.state === 'Skipped' ? 'False' : 'Unknown', ...cause };
+}
+
+/** Returns a plan that writes a status with this main condition, and touches no task. */
+export const statusOnlyPlan = (
+  { kind, generation, nowMs }: Facts,
+  status: Status,
+  condition: ConditionValue,
+): JobPlan<Status> => ({
+  status: {
+    ...status,
+    observedGeneration: generation,
+    conditions: withMainCondition(status.conditions, condition, {
+      kind,
+      generation,
+      nowIso: isoTime(nowMs),
+    }),
+  },
+  condition,
+  demand: [],
+  kills: [],
+  releases: [],
+  isQueued: false,
+  wakeAtMs: undefined,
+});

@@ -1,0 +1,11 @@
+# expect: names the job itself
+apiVersion: mezzo.dev/v1alpha1
+kind: AdhocJob
+metadata:
+  name: example
+spec:
+  after: [{job: example}]
+  role: eng/batch
+  template:
+    image: registry.example/web:1.0
+    resources: {cpus: 500m, mem: 256Mi}

@@ -1,0 +1,11 @@
+# expect: must be Ready for a ServiceJob
+apiVersion: mezzo.dev/v1alpha1
+kind: AdhocJob
+metadata:
+  name: example
+spec:
+  after: [{job: db, kind: ServiceJob, until: Ended}]
+  role: eng/batch
+  template:
+    image: registry.example/web:1.0
+    resources: {cpus: 500m, mem: 256Mi}
