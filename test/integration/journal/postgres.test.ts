@@ -134,12 +134,30 @@ describe('a journal in PostgreSQL', () => {
     await journal.close();
   }, 120_000);
 
-  test('reconnects after its connections are terminated', async () => {
+  test('reconnects after its connection is terminated during a write', async () => {
+    const database = await newDatabase();
+    const journal = createThreadJournal({ kind: 'postgres', url: urlOf(database) });
+    await journal.append([entry('a', 1)]);
+    await execute(
+      database,
+      `CREATE FUNCTION quit() RETURNS trigger LANGUAGE plpgsql AS
+         'BEGIN PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(60); RETURN NEW; END';
+       CREATE TRIGGER quit BEFORE INSERT ON journal FOR EACH ROW WHEN (NEW.id = 'cut') EXECUTE FUNCTION quit()`,
+    );
+    const failure = await journal.append([entry('cut', 2)]).then(String, String);
+    expect(failure).toMatch(/connection/i);
+    expect(failure).not.toContain('worker thread');
+    await journal.append([entry('b', 3)]);
+    expect((await journal.read({ limit: 10 })).entries).toHaveLength(2);
+    await journal.close();
+  });
+
+  test('reconnects after its idle connection is terminated', async () => {
     const journal = createThreadJournal({ kind: 'postgres', url: urlOf(await newDatabase()) });
     await journal.append([entry('a', 1)]);
     await execute(
       'postgres',
-      `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'mezzo-journal'`,
+      `SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'mezzo-journal'`,
     );
     await journal.append([entry('b', 2)]).catch(() => journal.append([entry('b', 2)]));
     expect((await journal.read({ limit: 10 })).entries).toHaveLength(2);

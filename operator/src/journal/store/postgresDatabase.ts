@@ -44,6 +44,9 @@ export function postgresDialect(place: PostgresPlace): PostgresDialect {
   });
   // Ignore errors on idle connections. The next call opens a new connection.
   pool.on('error', () => undefined);
+  // The pool does not listen to a connection in use. Its query fails, and the event must not also
+  // end the thread.
+  pool.on('connect', (client) => client.on('error', () => undefined));
   return new PostgresDialect({ pool });
 }
 
