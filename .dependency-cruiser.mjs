@@ -30,7 +30,8 @@ const ROOMS = [
 ];
 
 /** Programs import `common/`, never each other. */
-const PROGRAMS = 'operator|agent-daemonset|console|cli|client|local-cluster|images/fetcher';
+const PROGRAMS =
+  'operator|agent-daemonset|console|cli|client|local-cluster|images/fetcher|images/runner';
 
 /** Code without I/O. `.oxlintrc.json` bans the clock and randomness in the same files. */
 const PURE = [

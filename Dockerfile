@@ -1,5 +1,5 @@
 # syntax=docker/dockerfile:1
-# Operator, node agent, fetcher and web console in one image: `docker build -t mezzo .`
+# Operator, node agent, fetcher, runner and web console in one image: `docker build -t mezzo .`
 #
 # Both bases can be replaced by images that have `node` (24) on their PATH: local ones where Docker Hub cannot be reached, or
 # for the second one without a shell, which has no exact versions but digests:
@@ -27,7 +27,7 @@ FROM ${BASE}
 ENV PATH=/nodejs/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     NODE_ENV=production
 WORKDIR /app
-COPY --from=build /src/dist/operator.mjs /src/dist/agent.mjs /src/dist/actuator.mjs /src/dist/fetcher.mjs /src/dist/journal.mjs /src/dist/console.mjs /src/dist/ungate.mjs /app/
+COPY --from=build /src/dist/operator.mjs /src/dist/agent.mjs /src/dist/actuator.mjs /src/dist/fetcher.mjs /src/dist/runner.mjs /src/dist/journal.mjs /src/dist/console.mjs /src/dist/ungate.mjs /app/
 COPY --from=build /src/dist/console-pages /app/console-pages
 # Programs read their version there.
 COPY package.json /app/package.json

@@ -13,6 +13,7 @@ export const PROGRAMS = {
   agent: 'agent-daemonset/src/main.ts',
   actuator: 'agent-daemonset/src/actuator/main.ts',
   fetcher: 'images/fetcher/main.ts',
+  runner: 'images/runner/main.ts',
   console: 'console/server/main.ts',
   ungate: 'operator/src/commands/ungate/main.ts',
   // A worker thread that the operator loads from its own folder.
@@ -65,16 +66,16 @@ export async function writePages(
 }
 
 /**
- * `node images/bundle.ts [outDir [program]]` builds everything in the image's `/app`, or a single
- * program.
+ * `node images/bundle.ts [outDir [program…]]` builds everything in the image's `/app`, or the named
+ * programs.
  */
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const [outDir = join(ROOT, 'dist'), wanted] = process.argv.slice(2);
+  const [outDir = join(ROOT, 'dist'), ...wanted] = process.argv.slice(2);
   const programs = Object.entries(PROGRAMS).filter(
-    ([program]) => wanted === undefined || program === wanted,
+    ([program]) => wanted.length === 0 || wanted.includes(program),
   );
   const bundles = await bundle(outDir, Object.fromEntries(programs));
   for (const { path, sizeBytes } of bundles)
     console.log(`${path} ${(sizeBytes / 1e6).toFixed(1)} MB`);
-  if (wanted === undefined) await writePages(outDir, join(outDir, 'licenses'), bundles);
+  if (wanted.length === 0) await writePages(outDir, join(outDir, 'licenses'), bundles);
 }

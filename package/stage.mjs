@@ -20,6 +20,7 @@ const SOURCES = {
   agent: 'agent-daemonset/src/main.ts',
   console: 'console/server/main.ts',
   fetcher: 'images/fetcher/main.ts',
+  runner: 'images/runner/main.ts',
 };
 
 /**

@@ -55,10 +55,13 @@ operator:
   volumeRoot: /var/lib/mezzo/volumes
   # Image with sh, mkdir, chmod and rm, which create and remove the folders of volumes there; defaultTaskImage when empty.
   volumeImage: ''
-  # Mezzo's own image fetches the URIs of framework tasks. Names of the Secrets to pull it with, such as [my-registry]; create them in
-  # the namespaces of the frameworks. Empty: the image needs none, or the service accounts of the tasks have them. If you name any,
-  # Kubernetes ignores those of the service account for tasks with URIs: name the ones that the tasks' own images need too.
+  # Mezzo's own image fetches the URIs of framework tasks, and provides the runner of processes. Names of the Secrets to pull it with, such
+  # as [my-registry]; create them in the namespaces of these tasks. Empty: the image needs none, or the service accounts of the tasks have
+  # them. If you name any, Kubernetes ignores those of the service account for these tasks: name the ones that their own images need too.
   fetcherPullSecrets: []
+  # How the runner gets into tasks with processes. `copy` works everywhere, and writes about 130 MiB per task. `image` mounts
+  # Mezzo's image instead, and needs image volumes on all nodes (Kubernetes 1.35, with containerd 2.1 or CRI-O).
+  runnerVolume: copy
   # Default namespace of framework tasks.
   frameworkNamespace: default
   # Audience of the bearer tokens of frameworks and agents. Tokens for the API server itself are refused.

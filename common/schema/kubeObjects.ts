@@ -76,6 +76,7 @@ export interface VolumeMount {
 export interface PodVolume {
   readonly name: string;
   readonly emptyDir?: { readonly sizeLimit?: string; readonly medium?: string | undefined };
+  readonly image?: { readonly reference: string; readonly pullPolicy?: string };
   readonly hostPath?: { readonly path: string; readonly type?: string };
   readonly persistentVolumeClaim?: { readonly claimName: string };
   readonly secret?: DataFiles & { readonly secretName: string };
@@ -186,6 +187,7 @@ export interface Pod extends KubeObject {
     readonly subdomain?: string;
     readonly resourceClaims?: readonly PodResourceClaim[];
     readonly hostUsers?: boolean;
+    readonly shareProcessNamespace?: boolean;
     readonly readinessGates?: readonly { readonly conditionType: string }[];
     /** Set only if the API server supports groups of Pods that are scheduled together. */
     readonly schedulingGroup?: object;

@@ -18,6 +18,7 @@ const SOURCES = {
   console: 'console/server/main.ts',
   framework: 'local-cluster/examples/framework.ts',
   fetcher: 'images/fetcher/main.ts',
+  runner: 'images/runner/main.ts',
 } as const;
 
 /** Returns the path of a program's entry file. */

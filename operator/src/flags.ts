@@ -197,12 +197,17 @@ const FLAGS = {
   },
   'fetcher-image': {
     type: IMAGE,
-    help: "Mezzo's own image, which downloads the URIs of tasks. Without it, URIs are rejected.",
+    help: "Mezzo's own image, which downloads the URIs of tasks and provides the runner of processes. Without it, both are rejected.",
   },
   'fetcher-pull-secrets': {
     type: list('NAME'),
     fallback: "the service account's",
-    help: 'Pull Secrets for the fetcher image, in the namespaces of the frameworks.',
+    help: 'Pull Secrets for the fetcher image, in the namespaces of the tasks.',
+  },
+  'runner-volume': {
+    type: oneOf('KIND', ['copy', 'image'] as const),
+    default: 'copy',
+    help: 'How the runner of processes gets into a task: as a copy, or as an image volume, which all nodes must support.',
   },
   'fetch-max-mb': {
     type: integer(1, 1_048_576),

@@ -198,6 +198,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
     fairnessExclude: flags.fairnessExclude,
     deviceResources: flags.deviceResources,
     priorityClasses: flags.priorityClasses,
+    runner: runnerOf(flags),
     volumes: { root: flags.volumeRoot, image: flags.volumeImage ?? flags.defaultTaskImage },
     frameworks: {
       defaultNamespace: flags.frameworkNamespace,
@@ -217,6 +218,11 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
     },
   };
 }
+
+const runnerOf = ({ fetcherImage: image, ...flags }: Flags): OperatorConfig['runner'] =>
+  image === undefined
+    ? undefined
+    : { image, pullSecrets: flags.fetcherPullSecrets, volume: flags.runnerVolume };
 
 const fetcherOf = (
   image: string,

@@ -73,7 +73,7 @@ run(reason === undefined ? 'Dockerfile' : `Dockerfile (${reason})`, () => {
         'process.getuid() + " " + require("fs").readdirSync("/app")',
       ]);
       expect(files.output.trim()).toBe(
-        '65532 actuator.mjs,agent.mjs,console-pages,console.mjs,fetcher.mjs,journal.mjs,operator.mjs,package.json,ungate.mjs',
+        '65532 actuator.mjs,agent.mjs,console-pages,console.mjs,fetcher.mjs,journal.mjs,operator.mjs,package.json,runner.mjs,ungate.mjs',
       );
     } finally {
       await operator.stop();

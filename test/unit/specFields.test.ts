@@ -56,10 +56,11 @@ function readsOf(programs: readonly string[]): ReadonlySet<unknown> {
   return reads;
 }
 
-/** Claim templates and parameters are read through these files, which define no schema. */
+/** Some fields are read through these files, which define no schema. */
 const ACCESSORS = [
   'common/schema/instanceClaims.ts',
   'common/model/runParameters.ts',
+  'common/model/processes/plan.ts',
   'cli/src/job/showCron.ts',
 ];
 

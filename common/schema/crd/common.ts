@@ -3,6 +3,7 @@ import { agentAmounts, ResourceAmounts } from './amounts.ts';
 import { count, labels, objectName, patterned, seconds, text, time } from './fields.ts';
 import { imageReference } from './image.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
+import { Processes, processRules, Runner } from './processes.ts';
 import { PullSecrets, TaskEnv, TaskEnvFrom, TaskVolumes } from './taskInputs.ts';
 
 /** Shapes that several kinds share. Field names are API: renaming one is a breaking change. */
@@ -159,6 +160,8 @@ export const TaskTemplate = z
     image: imageReference('Container image.'),
     command: words("Program and first arguments; the image's entry point when left out."),
     args: words('Arguments after the command.'),
+    processes: Processes,
+    runner: Runner,
     env: TaskEnv,
     envFrom: TaskEnvFrom,
     ports: z
@@ -209,6 +212,7 @@ export const TaskTemplate = z
       rules: [
         healthPortRule('http'),
         healthPortRule('tcp'),
+        ...processRules,
         {
           rule: "!has(self.labels) || !self.labels.exists(k, k.startsWith('mezzo.dev/'))",
           message: 'mezzo.dev labels are set by Mezzo; choose another prefix',

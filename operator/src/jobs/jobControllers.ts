@@ -3,6 +3,7 @@ import type { AllocationState } from '../offers/allocationState.ts';
 import type { Controller } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import { ProbeResults } from '../tasks/probeResults.ts';
+import type { RunnerSource } from '../tasks/runnerPod.ts';
 import { createAdhocJobController } from './adhoc/adhocJobController.ts';
 import { createCronJobController } from './cron/cronJobController.ts';
 import type { PreparationOptions } from './service/prepareServiceJobs.ts';
@@ -16,6 +17,7 @@ interface Options
     PreparationOptions {
   readonly allocation: Pick<AllocationState, 'snapshot'>;
   readonly priorityClasses: PriorityClasses;
+  readonly runner?: RunnerSource | undefined;
 }
 
 /** Maximum age of the snapshot that jobs use to explain why their instances are pending. */
@@ -26,7 +28,7 @@ export function createJobControllers(options: Options): readonly Controller[] {
   const { allocation, log, causes, sizing, webhook, updateWebhooks, priorityClasses, ...shared } =
     options;
   const { world, kube, clock, recorder, jobChanges } = shared;
-  const trials = new PodTrials({ kube, clock, priorityClasses });
+  const trials = new PodTrials({ kube, clock, priorityClasses, runner: options.runner });
   const context: JobContext = {
     ...shared,
     snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),

@@ -111,9 +111,9 @@ const ALLOCATE = { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo' } as const;
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
   const { world, kube, clock, log, metrics, recorder, causes, usage, webhook, config, epoch } =
     options;
-  const { priorityClasses } = config;
+  const { priorityClasses, runner } = config;
   const jobChanges = new Channel();
-  const jobs = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
+  const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
   const workloads = new PodSetWorkloads(jobs, options);
   const { loop, launcher, suspects, scheduler, preemption } = createAllocation(options, workloads);
   const { scheduling, state: allocation } = loop;
@@ -143,6 +143,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     controllers: [
       ...createJobControllers({
         priorityClasses,
+        runner,
         world,
         kube,
         clock,
@@ -181,7 +182,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, allocation, usage, sizing, clock, log, config, epoch }),
     whatIf: (imagined) =>
-      whatIf({ world, kube, clock, allocation, preemption, priorityClasses }, imagined),
+      whatIf({ world, kube, clock, allocation, preemption, priorityClasses, runner }, imagined),
   };
 }
 

@@ -2,6 +2,7 @@ import type { PriorityClasses } from '../../../common/model/job.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
 import type { FrameworkHubConfig } from '../mesos/frameworks/types.ts';
 import type { VolumeConfig } from '../reservations/volumes/folderPod.ts';
+import type { RunnerSource } from '../tasks/runnerPod.ts';
 
 /** Every setting of the operator; times in milliseconds. */
 export interface OperatorConfig {
@@ -58,6 +59,7 @@ export interface OperatorConfig {
   /** The resource that the devices of each DeviceClass count as. */
   readonly deviceResources: Readonly<Record<string, string>>;
   readonly priorityClasses: PriorityClasses;
+  readonly runner?: RunnerSource | undefined;
   readonly frameworks: Omit<FrameworkHubConfig, 'epoch'>;
 }
 

@@ -1,4 +1,6 @@
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import { processNamesOf } from '../../../common/model/processes/runnerLayout.ts';
+import { type Outcome, outcomeIn } from '../../../common/model/processes/runnerLog.ts';
 import type { Container, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
 import { podReasonOf } from './collectedPod.ts';
 import {
@@ -135,6 +137,10 @@ export function decisiveStatusOf(pod: Pod): ContainerStatus | undefined {
 /** Returns the exit code, reason, time and last output that stand for the task. */
 export const exitOf = (pod: Pod): NonNullable<ContainerStatus['state']>['terminated'] =>
   decisiveStatusOf(pod)?.state?.terminated;
+
+/** Returns what the runner of a task with processes reported last. */
+export const runnerOutcomeOf = (pod: Pod): Outcome | undefined =>
+  processNamesOf(pod).length === 0 ? undefined : outcomeIn(exitOf(pod)?.message);
 
 /** Names a container for a message; undefined if it is the whole program. */
 export function partNameOf(pod: Pod, container: string): string | undefined {

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { Tier } from '../../../common/model/job.ts';
-import { type Resources, resources } from '../../../common/model/resources.ts';
+import { add, type Resources, resources } from '../../../common/model/resources.ts';
 import type { TaskTemplate } from '../../../common/schema/crd/common.ts';
 import type { Container, PodTemplateSpec, Probe } from '../../../common/schema/kubeObjects.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
@@ -8,6 +8,7 @@ import { containerResources, RESTRICTED_CONTAINER, RESTRICTED_POD } from './buil
 import { TASK_CONTAINER } from './containerFacts.ts';
 import { withDeviceTolerations } from './deviceTolerations.ts';
 import { literal } from './literal.ts';
+import { runnerResources, withRunner } from './runnerPod.ts';
 import { envSource, envVar, fileGroupOf, podVolume, volumeMount } from './taskInputs.ts';
 
 type Template = z.infer<typeof TaskTemplate>;
@@ -19,7 +20,7 @@ const DEFAULT_GRACE_SECONDS = 30;
 
 /** The Pod for a short template: one container, with the restricted security settings. */
 export function podOfShortTemplate(template: Template, tier: Tier | undefined): PodTemplateSpec {
-  return {
+  const pod = {
     ...(template.labels === undefined ? {} : { metadata: { labels: template.labels } }),
     spec: withDeviceTolerations({
       ...RESTRICTED_POD,
@@ -39,17 +40,18 @@ export function podOfShortTemplate(template: Template, tier: Tier | undefined): 
       ...(template.volumes === undefined ? {} : { volumes: template.volumes.map(podVolume) }),
     }),
   };
+  return template.processes === undefined ? pod : withRunner(pod, template);
 }
 
 /**
- * Resources of one instance. A revocable task borrows its CPU, and owns its memory unless its
- * template sets `borrowsMemory`.
+ * Resources of one instance, with those of its runner. A revocable task borrows its CPU, and owns
+ * its memory unless its template sets `borrowsMemory`.
  */
 export function needsOf(
-  template: Pick<Template, 'resources' | 'borrowsMemory'>,
+  template: Pick<Template, 'resources' | 'borrowsMemory' | 'processes'>,
   tier: Tier | undefined,
 ): { readonly resources: Resources; readonly revocable: Resources } {
-  const wanted = parseResources(template.resources);
+  const wanted = add(parseResources(template.resources), runnerResources(template));
   if (tier !== 'revocable') return { resources: wanted, revocable: {} };
   const { cpus, mem, ...others } = wanted;
   return template.borrowsMemory === true

@@ -47,7 +47,16 @@ async function entries(path: string): Promise<ReadonlyMap<string, string>> {
 describe('bundles', () => {
   test('run outside the source tree, with no other files', async () => {
     const bundles = await bundle(join(scratch, 'bundles'));
-    const programs = ['operator', 'agent', 'actuator', 'fetcher', 'console', 'ungate', 'journal'];
+    const programs = [
+      'operator',
+      'agent',
+      'actuator',
+      'fetcher',
+      'runner',
+      'console',
+      'ungate',
+      'journal',
+    ];
     expect(bundles.map(({ program }) => program)).toEqual(programs);
     const sources = bundles.flatMap((output) => output.sources);
     expect(sources.find((path) => path.includes('client-node/dist/gen/'))).toBeUndefined();
@@ -101,6 +110,7 @@ describe('image', () => {
         'app/agent.mjs',
         'app/actuator.mjs',
         'app/fetcher.mjs',
+        'app/runner.mjs',
         'app/journal.mjs',
         'app/console.mjs',
         'app/console-pages/index.html',

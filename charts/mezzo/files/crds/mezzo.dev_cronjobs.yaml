@@ -423,6 +423,233 @@ spec:
                                 type: string
                                 maxLength: 32768
                               x-kubernetes-list-type: atomic
+                            processes:
+                              description: >-
+                                Processes that share the container, instead of command and args. Their runner
+                                adds 64Mi to mem and 160Mi to disk, where resources names them.
+                              type: array
+                              minItems: 1
+                              maxItems: 32
+                              items:
+                                description: One process of the task.
+                                type: object
+                                required:
+                                  - name
+                                properties:
+                                  name:
+                                    description: Name of the process in logs and statuses.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 63
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^[A-Za-z0-9_][A-Za-z0-9_.-]*$')
+                                        message: must be letters, digits and _ . -, not starting with . or -
+                                  command:
+                                    description: Program and arguments. No shell is needed.
+                                    type: array
+                                    minItems: 1
+                                    maxItems: 256
+                                    items:
+                                      description: The program, or one argument, passed on unchanged.
+                                      type: string
+                                      maxLength: 32768
+                                    x-kubernetes-list-type: atomic
+                                  shell:
+                                    description: Command line for /bin/sh of the image, instead of command.
+                                    type: string
+                                    maxLength: 32768
+                                  after:
+                                    description: Processes that must succeed first. They must be listed before this one.
+                                    type: array
+                                    maxItems: 32
+                                    items:
+                                      description: Name of a process.
+                                      type: string
+                                      maxLength: 63
+                                    x-kubernetes-list-type: atomic
+                                  daemon:
+                                    description: If true, the process runs again after it has succeeded.
+                                    type: boolean
+                                    default: false
+                                  ephemeral:
+                                    description: If true, the task neither waits for the process nor fails with it.
+                                    type: boolean
+                                    default: false
+                                  final:
+                                    description: >-
+                                      If true, the process runs when the task ends or is stopped, after all
+                                      others.
+                                    type: boolean
+                                    default: false
+                                  maxFailures:
+                                    description: >-
+                                      Number of failed runs with which the process fails; 0 for no limit. A
+                                      success does not reset the count.
+                                    type: integer
+                                    default: 1
+                                    minimum: 0
+                                    maximum: 1000000
+                                  minDurationSeconds:
+                                    description: Pause from the end of a run to the start of the next.
+                                    type: integer
+                                    default: 5
+                                    minimum: 0
+                                    maximum: 604800
+                                x-kubernetes-validations:
+                                  - rule: has(self.command) != has(self.shell)
+                                    message: a process must have either command or shell
+                                    messageExpression: '''process %s must have either command or shell''.format([self.name])'
+                                  - rule: '!(self.final && self.daemon)'
+                                    message: >-
+                                      a process is a final daemon, which would never finish; remove daemon or
+                                      final
+                                    messageExpression: >-
+                                      'process %s is a final daemon, which would never finish; remove daemon
+                                      or final'.format([self.name])
+                              x-kubernetes-list-type: atomic
+                              x-kubernetes-validations:
+                                - rule: '!self.exists(p, !self.exists_one(q, q.name == p.name))'
+                                  message: a process is listed twice; give each process its own name
+                                  messageExpression: >-
+                                    'process %s is listed twice; give each process its own
+                                    name'.format([self.filter(p, !self.exists_one(q, q.name ==
+                                    p.name))[0].name])
+                                - rule: >-
+                                    !self.exists(p, has(p.after) && !p.after.all(a, self.exists(q, q.name ==
+                                    a)))
+                                  message: a process follows a process that does not exist; correct its after
+                                  messageExpression: >-
+                                    'process %s follows a process that does not exist; correct its
+                                    after'.format([self.filter(p, has(p.after) && !p.after.all(a,
+                                    self.exists(q, q.name == a)))[0].name])
+                                - rule: >-
+                                    ![0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31].exists(i,
+                                    i < self.size() && has(self[i].after) &&
+                                    [0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31].exists(j,
+                                    j >= i && j < self.size() && self[j].name in self[i].after))
+                                  message: >-
+                                    a process follows a process that is not listed before it; move that
+                                    process up or, if they form a cycle, remove one entry from after
+                                  messageExpression: >-
+                                    'process %s follows a process that is not listed before it; move that
+                                    process up or, if they form a cycle, remove one entry from
+                                    after'.format([self[[0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31].filter(i,
+                                    i < self.size() && has(self[i].after) &&
+                                    [0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31].exists(j,
+                                    j >= i && j < self.size() && self[j].name in self[i].after))[0]].name])
+                                - rule: >-
+                                    !self.exists(p, has(p.after) && self.exists(q, q.daemon && q.name in
+                                    p.after))
+                                  message: >-
+                                    a process follows a daemon, which never finishes; remove the daemon from
+                                    its after
+                                  messageExpression: >-
+                                    'process %s follows a daemon, which never finishes; remove the daemon from
+                                    its after'.format([self.filter(p, has(p.after) && self.exists(q, q.daemon
+                                    && q.name in p.after))[0].name])
+                                - rule: >-
+                                    !self.exists(p, has(p.after) && self.exists(q, q.ephemeral && !p.ephemeral
+                                    && q.name in p.after))
+                                  message: >-
+                                    a process follows an ephemeral process, which the task does not wait for;
+                                    make both ephemeral, or neither
+                                  messageExpression: >-
+                                    'process %s follows an ephemeral process, which the task does not wait
+                                    for; make both ephemeral, or neither'.format([self.filter(p, has(p.after)
+                                    && self.exists(q, q.ephemeral && !p.ephemeral && q.name in
+                                    p.after))[0].name])
+                                - rule: >-
+                                    !self.exists(p, has(p.after) && self.exists(q, q.final != p.final &&
+                                    q.name in p.after))
+                                  message: >-
+                                    a process mixes final and ordinary processes in one order; remove the
+                                    entry from its after, as final processes always run last
+                                  messageExpression: >-
+                                    'process %s mixes final and ordinary processes in one order; remove the
+                                    entry from its after, as final processes always run
+                                    last'.format([self.filter(p, has(p.after) && self.exists(q, q.final !=
+                                    p.final && q.name in p.after))[0].name])
+                                - rule: self.exists(p, !p.final && !p.ephemeral)
+                                  message: >-
+                                    at least one process must be neither ephemeral nor final, or the task ends
+                                    as it starts
+                            runner:
+                              description: Settings for all processes of the task.
+                              type: object
+                              properties:
+                                maxFailures:
+                                  description: Number of failed processes with which the task fails; 0 for no limit.
+                                  type: integer
+                                  default: 1
+                                  minimum: 0
+                                  maximum: 1000000
+                                maxConcurrency:
+                                  description: Maximum number of processes that run at the same time; 0 for no limit.
+                                  type: integer
+                                  default: 0
+                                  minimum: 0
+                                  maximum: 1000
+                                finalizationSeconds:
+                                  description: >-
+                                    Time for all final processes together. It starts when the other processes
+                                    have ended.
+                                  type: integer
+                                  default: 30
+                                  minimum: 0
+                                  maximum: 86400
+                                workingDir:
+                                  description: >-
+                                    Directory in which the processes start. The default is the sandbox, an
+                                    empty directory that they share.
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 1024
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^\\/')
+                                      message: must be an absolute path
+                                shutdown:
+                                  description: >-
+                                    HTTP calls that ask the program to exit before it gets SIGTERM. None if
+                                    omitted.
+                                  type: object
+                                  required:
+                                    - port
+                                  properties:
+                                    port:
+                                      description: Name of one of the ports of the template.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 15
+                                    quitPath:
+                                      description: Path of the first POST.
+                                      type: string
+                                      default: /quitquitquit
+                                      minLength: 1
+                                      maxLength: 1024
+                                      x-kubernetes-validations:
+                                        - rule: self.matches('^\\/[!-~]*$')
+                                          message: must start with / and be URL-encoded
+                                    quitSeconds:
+                                      description: Time to exit after the first POST.
+                                      type: integer
+                                      default: 5
+                                      minimum: 0
+                                      maximum: 3600
+                                    abortPath:
+                                      description: Path of the second POST.
+                                      type: string
+                                      default: /abortabortabort
+                                      minLength: 1
+                                      maxLength: 1024
+                                      x-kubernetes-validations:
+                                        - rule: self.matches('^\\/[!-~]*$')
+                                          message: must start with / and be URL-encoded
+                                    abortSeconds:
+                                      description: Time to exit after the second POST.
+                                      type: integer
+                                      default: 5
+                                      minimum: 0
+                                      maximum: 3600
                             env:
                               description: Environment of the program, besides MEZZO_INSTANCE and MEZZO_JOB.
                               type: array
@@ -1061,6 +1288,24 @@ spec:
                                 self.ports.exists(p, p.name == self.health.tcp.port))
                               message: must be the name of one of the ports of the template
                               fieldPath: .health.tcp.port
+                            - rule: '!has(self.processes) || !(has(self.command) || has(self.args))'
+                              message: cannot be combined with command or args; make the command one of the processes
+                              fieldPath: .processes
+                            - rule: '!has(self.runner) || has(self.processes)'
+                              message: applies only to processes; add them, or remove runner
+                              fieldPath: .runner
+                            - rule: >-
+                                !has(self.runner) || !has(self.runner.shutdown) || (has(self.ports) &&
+                                self.ports.exists(p, p.name == self.runner.shutdown.port))
+                              message: must be the name of one of the ports of the template
+                              fieldPath: .runner.shutdown.port
+                            - rule: >-
+                                !has(self.runner) || !has(self.processes) || self.runner.maxConcurrency == 0
+                                || self.processes.filter(p, !p.final).size() <= self.runner.maxConcurrency ||
+                                self.processes.filter(p, p.daemon).size() < self.runner.maxConcurrency
+                              message: >-
+                                runner.maxConcurrency must be above the number of daemons, which could
+                                otherwise keep the other processes from running
                             - rule: '!has(self.labels) || !self.labels.exists(k, k.startsWith(''mezzo.dev/''))'
                               message: mezzo.dev labels are set by Mezzo; choose another prefix
                               fieldPath: .labels

@@ -99,6 +99,10 @@ spec:
             - {{ .Values.operator.volumeImage | default .Values.operator.defaultTaskImage | quote }}
             - --fetcher-image
             - {{ include "mezzo.image" . | quote }}
+            {{- if eq (toString .Values.operator.runnerVolume) "image" }}
+            - --runner-volume
+            - image
+            {{- end }}
             {{- with .Values.operator.fetcherPullSecrets }}
             - --fetcher-pull-secrets
             - {{ join "," . | quote }}

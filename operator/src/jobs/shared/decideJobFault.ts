@@ -7,6 +7,7 @@ import { formatResources, parseResources } from '../../../../common/schema/quant
 import type { AgentReservation } from '../../allocator/types.ts';
 import { MAX_LISTED, namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
+import { runnerResources } from '../../tasks/runnerPod.ts';
 import { decideGangFault, type GangPolicy } from '../gang/decideGangFault.ts';
 import { isMadeUpBy, usableBy } from './rules/limitExcess.ts';
 import { templateFault } from './templateFault.ts';
@@ -115,8 +116,11 @@ function instanceExceedsLimit({ spec }: JobObject, group: TaskGroup, policy: Job
       ? `requests of ${name} in spec.podTemplate`
       : `spec.template.resources.${name}`;
   const written = amountOf(parseResources(spec.template?.resources), name);
-  const isRaised = spec.template !== undefined && needed > written;
-  const added = isRaised ? ` (admission adds ${text(needed - written)})` : '';
+  const runner = amountOf(runnerResources(spec.template), name);
+  const admission = spec.template === undefined ? 0 : needed - written - runner;
+  const added = Object.entries({ 'the runner of its processes': runner, admission })
+    .map(([cause, amount]) => (amount > 0 ? ` (${cause} adds ${text(amount)})` : ''))
+    .join('');
   return {
     reason: 'QuotaExceeded',
     message: `${field}: one instance needs ${text(needed)}${added}, the limit of role \`${path}\` is ${text(limit)}; lower it or raise the Quota`,

@@ -19,6 +19,7 @@ import { isOpen } from '../../scheduler/preemption/records.ts';
 import type { Demand, Workload, Workloads } from '../../scheduler/workload.ts';
 import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
+import { type RunnerSource, withRunnerImage } from '../../tasks/runnerPod.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { gangOf } from '../gang/gangOf.ts';
 import { deadlineOf } from './decideRunTime.ts';
@@ -32,6 +33,7 @@ export interface JobDemand extends Demand {
 export interface JobWorkloadsOptions {
   readonly world: World;
   readonly kube: KubeApi;
+  readonly runner?: RunnerSource | undefined;
   /** Enqueues a reconcile of the job, which writes the reason for waiting to its status. */
   readonly enqueue: (jobKey: string) => void;
 }
@@ -108,7 +110,7 @@ export class JobWorkloads implements Workloads {
   }
 
   #workloadOf(kind: JobKind, job: JobObject): Workload<JobDemand> {
-    const { world, kube, enqueue } = this.#options;
+    const { world, kube, enqueue, runner } = this.#options;
     const { metadata, spec, status } = job;
     const key = jobKeyOf(kind, metadata.namespace ?? '', metadata.name);
     const pending = this.#pending.get(key) ?? [];
@@ -126,7 +128,7 @@ export class JobWorkloads implements Workloads {
       isPendingKnown: this.#reconciled.has(key),
       // The instances of a deleted job must not start for a new job with the same name.
       pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
-      buildPod: ({ podInput }) => buildTaskPod(podInput()),
+      buildPod: ({ podInput }) => withRunnerImage(buildTaskPod(podInput()), runner),
       requestReport: () => enqueue(key),
       needs: (instance) => needsInstance(job, instance),
       records: {

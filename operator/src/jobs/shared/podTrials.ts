@@ -10,6 +10,7 @@ import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { withPriorityClass } from '../../offers/placedPod.ts';
 import { NO_DRY_RUN } from '../../tasks/dryRunPod.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
+import { lacksRunnerImage, type RunnerSource, withRunnerImage } from '../../tasks/runnerPod.ts';
 
 /** The answer of the API server to a dry run of a Pod. */
 export type Trial =
@@ -76,10 +77,14 @@ const NOT_BEST_EFFORT =
 const NO_GROUPS =
   'spec.podTemplate.spec.schedulingGroup does not work in a job, as Mezzo places its Pods; leave it out, or use a Deployment';
 
+const NO_RUNNER =
+  "spec.template.processes needs the runner from Mezzo's image; start the operator with --fetcher-image";
+
 interface PodTrialsOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly priorityClasses?: PriorityClasses | undefined;
+  readonly runner?: RunnerSource | undefined;
 }
 
 /** Creates Pods as dry runs, one for each template in a namespace. */
@@ -92,8 +97,10 @@ export class PodTrials {
   readonly #failures: ExpiringCache<number>;
   readonly #running = new Map<string, Promise<Trial>>();
   readonly #priorityClasses: PriorityClasses | undefined;
+  readonly #runner: RunnerSource | undefined;
 
-  constructor({ kube, clock, priorityClasses }: PodTrialsOptions) {
+  constructor({ kube, clock, priorityClasses, runner }: PodTrialsOptions) {
+    this.#runner = runner;
     this.#priorityClasses = priorityClasses;
     this.#lastAdmitted = new ExpiringCache(clock, MAX_TRIALS);
     this.#failures = new ExpiringCache(clock, MAX_TRIALS);
@@ -126,7 +133,9 @@ export class PodTrials {
   }
 
   async #renew(pod: Pod, { shared, own }: Record<'shared' | 'own', string>): Promise<Trial> {
-    const answer = await this.#try(withPriorityClass(pod, this.#priorityClasses));
+    const answer = await this.#try(
+      withPriorityClass(withRunnerImage(pod, this.#runner), this.#priorityClasses),
+    );
     if (answer.kind === 'admitted') this.#lastAdmitted.set(shared, answer.pod, LAST_ADMITTED_MS);
     const lastAdmitted = answer.kind === 'undecided' ? this.#lastAdmitted.get(shared) : undefined;
     const trial = lastAdmitted === undefined ? answer : { ...answer, lastAdmitted };
@@ -147,6 +156,7 @@ export class PodTrials {
   }
 
   async #try(pod: Pod): Promise<Trial> {
+    if (lacksRunnerImage(pod)) return this.#refused('RunnerNotConfigured', NO_RUNNER);
     const tier = pod.metadata.labels?.[LABEL.tier] === 'revocable' ? 'revocable' : undefined;
     try {
       const made = await this.#kube.create(PODS, pod, { dryRun: true });

@@ -1,7 +1,7 @@
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
-import { exitOf } from '../../tasks/program.ts';
+import { exitOf, runnerOutcomeOf } from '../../tasks/program.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { JobFacts } from './types.ts';
 
@@ -41,8 +41,9 @@ function lastFirst(left: RecentFailures[number], right: RecentFailures[number]):
 /** The failure of a task, or its last crash if its containers are restarted in place. */
 function failureOf(task: TaskView): RecentFailures {
   const crash = lastCrashOf(task.pod);
-  if (task.state.state !== 'FAILED' && crash === undefined) return [];
-  const { reason, message } = crash ?? task.state;
+  const failure = crash ?? (task.state.state === 'FAILED' ? task.state : processFailureOf(task));
+  if (failure === undefined) return [];
+  const { reason, message } = failure;
   const lastWords = (crash?.output ?? lastOutputOf(task)).slice(-MAX_TEXT_LENGTH);
   return [
     {
@@ -54,6 +55,12 @@ function failureOf(task: TaskView): RecentFailures {
       ...(lastWords === '' ? {} : { lastWords }),
     },
   ];
+}
+
+/** Describes the processes that failed in a task that did not fail itself. */
+function processFailureOf({ pod, terminal }: TaskView) {
+  const message = terminal ? runnerOutcomeOf(pod)?.problems : undefined;
+  return message ? { reason: 'ProcessFailed', message } : undefined;
 }
 
 /** Returns the last output of the task's program, as stored by the kubelet. */

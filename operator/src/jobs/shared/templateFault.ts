@@ -1,4 +1,5 @@
 import type { JobFault } from '../../../../common/model/job.ts';
+import { processFaults } from '../../../../common/model/processes/processFaults.ts';
 import { PULLABLE, PULLABLE_MUST } from '../../../../common/schema/crd/image.ts';
 import type { Container, PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
 import {
@@ -15,9 +16,24 @@ export function templateFault(fields: JobTemplateFields): JobFault | undefined {
   return (
     unpullable('spec.template.image', template.image) ??
     unreadable('spec.template.resources', template.resources) ??
+    invalidProcesses(template) ??
     (hasGpuConflict(template.resources) ? GPU_CONFLICT : undefined)
   );
 }
+
+function invalidProcesses(
+  template: NonNullable<JobTemplateFields['template']>,
+): JobFault | undefined {
+  if (template.processes === undefined) return undefined;
+  const faults = knownFaults.get(template) ?? processFaults(template);
+  knownFaults.set(template, faults);
+  return faults.length === 0
+    ? undefined
+    : { reason: 'InvalidProcesses', message: `spec.template.processes: ${faults[0]}` };
+}
+
+/** Objects are immutable, so each plan is played once. */
+const knownFaults = new WeakMap<object, readonly string[]>();
 
 const GPU_CONFLICT: JobFault = {
   reason: 'InvalidQuantity',

@@ -20,6 +20,7 @@ import type { World } from '../../runtime/world.ts';
 import { preemptsFromMs } from '../../scheduler/mayPreempt.ts';
 import type { PreemptionController } from '../../scheduler/preemption/preemptionController.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { RunnerSource } from '../../tasks/runnerPod.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../claims/decideClaims.ts';
 import { gatherClaims } from '../claims/gatherClaims.ts';
 import { withoutClaimedVolumes } from '../claims/withoutClaimedVolumes.ts';
@@ -43,6 +44,7 @@ export interface WhatIfOptions {
   readonly allocation: Pick<AllocationState, 'snapshot' | 'podPlaces' | 'cluster'>;
   readonly preemption: Pick<PreemptionController, 'propose'>;
   readonly priorityClasses: PriorityClasses;
+  readonly runner?: RunnerSource | undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import type { Outcome } from '../../../../common/model/processes/runnerLog.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { ContainerState, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isUnbound, neverRuns } from '../agentOfPod.ts';
@@ -7,7 +8,14 @@ import { allStatusesOf, hasPodEnded } from '../containerFacts.ts';
 import { lastCrashOf } from '../crashes.ts';
 import { disruptionOf, type EndCause, endOfPod } from '../endCause.ts';
 import { readySince, wasReady } from '../podTimes.ts';
-import { decisiveStatusOf, endedWith, exitOf, partNameOf, programEndOf } from '../program.ts';
+import {
+  decisiveStatusOf,
+  endedWith,
+  exitOf,
+  partNameOf,
+  programEndOf,
+  runnerOutcomeOf,
+} from '../program.ts';
 import { wasStarved } from '../starved.ts';
 import { whyUnbound } from '../whyUnbound.ts';
 import { whyUnready } from '../whyUnready.ts';
@@ -211,8 +219,15 @@ const START_ERRORS: ReadonlySet<string> = new Set(['StartError', 'ContainerCanno
 function exitMessage(pod: Pod): string {
   const { name = '', state } = decisiveStatusOf(pod) ?? {};
   if (state?.terminated === undefined) return 'ended without an exit code';
+  const outcome = runnerOutcomeOf(pod);
+  if (outcome !== undefined) return describeOutcome(outcome, state.terminated.exitCode);
   const part = partNameOf(pod, name);
   return `${part === undefined ? '' : `${part} `}${describeExit(state.terminated)}`;
+}
+
+function describeOutcome({ result, problems }: Outcome, exitCode: number): string {
+  if (result === 'Failed') return problems;
+  return `exited with ${exitCode}${problems && `; ${problems}`}`;
 }
 
 function describeExit(exit: NonNullable<ContainerState['terminated']>): string {

@@ -1,0 +1,54 @@
+/** What the operator, the runner and the readers of a task's Pod agree on. */
+
+/** Name of the init container that installs the runner, and of the volume that it fills. */
+export const RUNNER_NAME = 'mezzo-runner';
+
+/** Mount path of that volume. */
+export const RUNNER_DIR = '/.mezzo';
+
+/**
+ * Entries of the volume. None is called `node`, so that a process that runs `pkill node` does not
+ * kill its runner.
+ */
+export const RUNNER_FILES = {
+  loader: 'mezzo-runner',
+  libraries: 'lib',
+  engine: 'engine',
+  program: 'runner.mjs',
+  sandbox: 'sandbox',
+} as const;
+
+/** Starts the runner with its own loader and libraries, so that it needs nothing from the image. */
+export const runnerCommand = (dir: string): readonly string[] => [
+  `${dir}/${RUNNER_FILES.loader}`,
+  '--library-path',
+  `${dir}/${RUNNER_FILES.libraries}`,
+  `${dir}/${RUNNER_FILES.engine}`,
+  '--openssl-config=/dev/null',
+  // These three keep the runner's memory small, however much its processes write.
+  '--max-semi-space-size=1',
+  '--max-lazy',
+  '--v8-pool-size=1',
+  `${dir}/${RUNNER_FILES.program}`,
+  'run',
+  dir,
+];
+
+/** The environment variable that holds the task's `Plan` as JSON. */
+export const PLAN_VARIABLE = 'MEZZO_PROCESSES';
+
+/** A variable with this prefix reaches the processes without it, and has no effect on the runner. */
+export const PASSED_PREFIX = 'MEZZO_PASS_';
+
+/** Annotations of a Pod that has a runner. */
+export const RUNNER_ANNOTATION = {
+  /** The names of the processes in their order, separated by commas. */
+  processes: 'mezzo.dev/processes',
+  /** The part of the Pod's requests that is for the runner: `mem 64Mi, disk 160Mi`. */
+  adds: 'mezzo.dev/runner-adds',
+} as const;
+
+/** Returns the names of a Pod's processes; none if it has no runner. */
+export const processNamesOf = (pod: {
+  readonly metadata: { readonly annotations?: { readonly [name: string]: string } | undefined };
+}): readonly string[] => pod.metadata.annotations?.[RUNNER_ANNOTATION.processes]?.split(',') ?? [];

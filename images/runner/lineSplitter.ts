@@ -1,0 +1,31 @@
+/** A longer line is written in parts. */
+export const MAX_LINE_BYTES = 64 * 1024;
+
+/** Splits output into lines. Texts are in Latin-1, one character per byte, so no byte changes. */
+export class LineSplitter {
+  readonly #write: (lines: readonly string[]) => void;
+  #rest = '';
+
+  constructor(write: (lines: readonly string[]) => void) {
+    this.#write = write;
+  }
+
+  push(text: string): void {
+    const lines = (this.#rest + text).split('\n');
+    let rest = lines.pop() ?? '';
+    if (rest.length > MAX_LINE_BYTES) {
+      // The last UTF-8 character may be incomplete, so it begins the next part.
+      const kept = /[\xc0-\xff][\x80-\xbf]{0,3}$/.exec(rest.slice(-4))?.[0].length ?? 1;
+      lines.push(rest.slice(0, -kept));
+      rest = rest.slice(-kept);
+    }
+    this.#rest = rest;
+    if (lines.length > 0) this.#write(lines);
+  }
+
+  /** Writes a last line that has no line feed. */
+  flush(): void {
+    if (this.#rest !== '') this.#write([this.#rest]);
+    this.#rest = '';
+  }
+}

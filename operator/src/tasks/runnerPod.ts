@@ -1,0 +1,154 @@
+import {
+  longestStopMs,
+  type ProcessTemplate,
+  planOf,
+} from '../../../common/model/processes/plan.ts';
+import {
+  PASSED_PREFIX,
+  PLAN_VARIABLE,
+  RUNNER_ANNOTATION,
+  RUNNER_DIR,
+  RUNNER_NAME,
+  runnerCommand,
+} from '../../../common/model/processes/runnerLayout.ts';
+import { amountOf, type Resources, resources } from '../../../common/model/resources.ts';
+import type {
+  Container,
+  EnvVar,
+  Pod,
+  PodTemplateSpec,
+} from '../../../common/schema/kubeObjects.ts';
+import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
+import { RESTRICTED_CONTAINER } from './buildTaskPod.ts';
+import { TASK_CONTAINER } from './containerFacts.ts';
+import { literal } from './literal.ts';
+
+/** How the runner gets into the Pods of this installation. */
+export interface RunnerSource {
+  /** Mezzo's own image. */
+  readonly image: string;
+  readonly pullSecrets: readonly string[];
+  readonly volume: 'copy' | 'image';
+}
+
+type Template = ProcessTemplate & { readonly resources: Parameters<typeof parseResources>[0] };
+
+const MIB = 2 ** 20;
+/** The runner's private memory and mapped code, and its copy of Node. */
+const RUNNER_NEEDS = { mem: 64 * MIB, disk: 160 * MIB };
+/** Time for the runner to write its last report. */
+const REPORT_SECONDS = 2;
+const IMAGE_VOLUME = { name: `${RUNNER_NAME}-image`, mountPath: `${RUNNER_DIR}-image` };
+
+/** Returns what the runner adds to a template. A resource without a limit stays without one. */
+export function runnerResources(template: Template | undefined): Resources {
+  if (template?.processes === undefined) return {};
+  const written = parseResources(template.resources);
+  const needs = Object.entries(RUNNER_NEEDS).filter(([name]) => amountOf(written, name) > 0);
+  return resources(Object.fromEntries(needs));
+}
+
+/**
+ * Makes the runner the command of a short template's Pod. The init container has no image yet, so
+ * that an upgrade of Mezzo changes no template; `withRunnerImage` completes each Pod.
+ */
+export function withRunner(
+  { metadata, spec }: PodTemplateSpec,
+  template: Template,
+): PodTemplateSpec {
+  const plan = planOf(template);
+  const mount = { name: RUNNER_NAME, mountPath: RUNNER_DIR };
+  const adds = Object.entries(formatResources(runnerResources(template)));
+  const annotations = {
+    'kubectl.kubernetes.io/default-container': TASK_CONTAINER,
+    [RUNNER_ANNOTATION.processes]: plan.processes.map(({ name }) => name).join(','),
+    [RUNNER_ANNOTATION.adds]: adds.map((entry) => entry.join(' ')).join(', '),
+  };
+  return {
+    metadata: { ...metadata, annotations },
+    spec: {
+      ...spec,
+      // The pause container reaps orphans, which Node does not.
+      shareProcessNamespace: true,
+      terminationGracePeriodSeconds: longestStopMs(plan) / 1000 + REPORT_SECONDS,
+      volumes: [...(spec.volumes ?? []), { name: RUNNER_NAME, emptyDir: {} }],
+      initContainers: spec.containers.map((task) => ({
+        ...installerOf(task),
+        volumeMounts: [mount],
+      })),
+      containers: spec.containers.map(({ env = [], volumeMounts = [], ...task }) => ({
+        ...task,
+        command: runnerCommand(RUNNER_DIR),
+        env: [
+          ...env.flatMap(shielded),
+          { name: PLAN_VARIABLE, value: literal(JSON.stringify(plan)) },
+        ],
+        volumeMounts: [mount, ...volumeMounts],
+      })),
+    },
+  };
+}
+
+/** With the task's own amounts, the init container changes neither the Pod's size nor its QoS. */
+function installerOf(task: Container): Container {
+  const amounts = Object.fromEntries(
+    Object.entries(task.resources?.requests ?? {}).filter(([name]) => !name.includes('/')),
+  );
+  return {
+    name: RUNNER_NAME,
+    image: '',
+    imagePullPolicy: 'IfNotPresent',
+    command: ['node', '/app/runner.mjs', 'install', RUNNER_DIR],
+    resources: { requests: amounts, limits: amounts },
+    securityContext: RESTRICTED_CONTAINER,
+  };
+}
+
+/** Variables that would change or break the runner. Its loader ignores `LD_LIBRARY_PATH`. */
+const RUNTIME_VARIABLE = /^(NODE_(OPTIONS|DEBUG|EXTRA_CA_CERTS)|LD_(PRELOAD|AUDIT|DEBUG))$/;
+
+/** The empty value hides a variable of the same name in the image or in `envFrom`. */
+const shielded = (variable: EnvVar): readonly EnvVar[] =>
+  RUNTIME_VARIABLE.test(variable.name)
+    ? [
+        { ...variable, name: PASSED_PREFIX + variable.name },
+        { name: variable.name, value: '' },
+      ]
+    : [variable];
+
+export const lacksRunnerImage = ({ spec }: Pod): boolean =>
+  spec.initContainers?.[0]?.name === RUNNER_NAME && spec.initContainers[0].image === '';
+
+/** Completes a Pod from `withRunner`. Returns any other Pod unchanged. */
+export function withRunnerImage(pod: Pod, source: RunnerSource | undefined): Pod {
+  if (source === undefined || !lacksRunnerImage(pod)) return pod;
+  const { image, pullSecrets, volume } = source;
+  const { initContainers = [], imagePullSecrets = [] } = pod.spec;
+  const secrets = new Set([...imagePullSecrets.map(({ name }) => name), ...pullSecrets]);
+  const spec = {
+    ...pod.spec,
+    // The installer is Node too, so the job's parameters must not reach it.
+    initContainers: initContainers.map(({ env: _env, ...installer }) => ({ ...installer, image })),
+    ...(secrets.size === 0 ? {} : { imagePullSecrets: [...secrets].map((name) => ({ name })) }),
+  };
+  return { ...pod, spec: volume === 'image' ? withImageVolume(spec, image) : spec };
+}
+
+function withImageVolume(spec: Pod['spec'], reference: string): Pod['spec'] {
+  const { volumes = [], initContainers = [], containers } = spec;
+  return {
+    ...spec,
+    volumes: [
+      ...volumes,
+      { name: IMAGE_VOLUME.name, image: { reference, pullPolicy: 'IfNotPresent' } },
+    ],
+    initContainers: initContainers.map((installer) => ({
+      ...installer,
+      args: [IMAGE_VOLUME.mountPath],
+    })),
+    containers: containers.map((task) => ({
+      ...task,
+      volumeMounts: [...(task.volumeMounts ?? []), IMAGE_VOLUME],
+    })),
+  };
+}

@@ -1,0 +1,14 @@
+# expect: process start is listed twice
+apiVersion: mezzo.dev/v1alpha1
+kind: AdhocJob
+metadata:
+  name: example
+spec:
+  role: eng
+  template:
+    image: registry.example/web:1.0
+    resources: {cpus: 500m, mem: 256Mi}
+    processes:
+      - {name: setup, shell: work}
+      - {name: start, shell: work}
+      - {name: start, shell: work}

@@ -1,0 +1,13 @@
+# expect: process b follows a process that does not exist
+apiVersion: mezzo.dev/v1alpha1
+kind: AdhocJob
+metadata:
+  name: example
+spec:
+  role: eng
+  template:
+    image: registry.example/web:1.0
+    resources: {cpus: 500m, mem: 256Mi}
+    processes:
+      - {name: a, shell: work}
+      - {name: b, after: [x], shell: work}

@@ -1,0 +1,171 @@
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
+import { type ProcessTemplate, planOf } from '../../../common/model/processes/plan.ts';
+import { PLAN_VARIABLE, runnerCommand } from '../../../common/model/processes/runnerLayout.ts';
+import {
+  outcomeIn,
+  outputOf,
+  TABLE_WITHIN_LINES,
+  withLines,
+} from '../../../common/model/processes/runnerLog.ts';
+import { bundle, PROGRAMS } from '../../../images/bundle.ts';
+import { waitFor } from '../../../local-cluster/support/waitFor.ts';
+
+/** Runs the bundled runner through its own loader, with real processes and no container. */
+
+let dir: string;
+let runner: ChildProcess | undefined;
+
+function start(template: ProcessTemplate, env: NodeJS.ProcessEnv = {}) {
+  const [loader = '', ...args] = runnerCommand(dir);
+  const child = spawn(loader, [...args, join(dir, 'message')], {
+    env: { PATH: process.env['PATH'], ...env, [PLAN_VARIABLE]: JSON.stringify(planOf(template)) },
+  });
+  runner = child;
+  const log = { stdout: '', stderr: '' };
+  for (const stream of ['stdout', 'stderr'] as const)
+    child[stream].setEncoding('utf8').on('data', (text: string) => {
+      log[stream] += text;
+    });
+  const message = (): string => readFileSync(join(dir, 'message'), 'utf8');
+  return {
+    child,
+    log,
+    message,
+    exitCode: once(child, 'close').then(([code]) => code as number),
+    output: (source: string) =>
+      log.stdout.split('\n').flatMap((line) => outputOf(line, source) ?? []),
+    until: (text: string) =>
+      waitFor(text, () => log.stdout.includes(text) || undefined, { timeoutMs: 60_000 }),
+  };
+}
+
+const isAlive = (pid: string | undefined): boolean => existsSync(`/proc/${pid}/cwd`);
+
+(process.platform === 'linux' ? describe : describe.skip)('the runner (needs Linux)', () => {
+  beforeAll(async () => {
+    dir = mkdtempSync(join(tmpdir(), 'mezzo-runner-'));
+    const [program] = await bundle(join(dir, 'bundle'), { runner: PROGRAMS.runner });
+    execFileSync(process.execPath, [program?.path ?? '', 'install', dir, '/']);
+  });
+  afterEach(() => void runner?.kill());
+  afterAll(() => rmSync(dir, { recursive: true }));
+
+  test('processes share a sandbox, and the failed one is named with its last output', async () => {
+    const task = start({
+      processes: [
+        { name: 'fetch', shell: 'echo näme > file' },
+        {
+          name: 'use',
+          after: ['fetch'],
+          shell: 'printf "$(cat file) $MEZZO_PROCESS_RUN" >&2; exit 3',
+          maxFailures: 2,
+          minDurationSeconds: 0,
+        },
+        { name: 'tidy', final: true, command: ['echo', '[mezzo] use/1 Succeeded'] },
+      ],
+    });
+    expect(await task.exitCode).toBe(3);
+    expect(task.log.stderr).toBe('[use/0] näme 0\n[use/1] näme 1\n');
+    expect(task.message()).toContain(
+      '[use/1] näme 1\n[mezzo] Failed: process use failed 2 times (exit code 3)',
+    );
+    const table = withLines([], task.log.stdout.split('\n'));
+    expect(table.map(({ name, run, state }) => `${name}/${run} ${state}`)).toEqual([
+      'fetch/0 Succeeded',
+      'use/0 Failed',
+      'use/1 Failed',
+      'tidy/0 Succeeded',
+    ]);
+  });
+
+  test('a stop reaches the whole process group, which may outlive its shell', async () => {
+    const program =
+      'trap "sleep 0.5; echo saved > state; exit" TERM; echo ready; while :; do sleep 0.1; done';
+    const task = start({
+      processes: [
+        { name: 'serve', shell: `sh -c '${program}'; echo never` },
+        { name: 'tidy', final: true, shell: 'cat state' },
+      ],
+    });
+    await task.until('] ready');
+    task.child.kill('SIGQUIT');
+    expect(await task.exitCode).toBe(143);
+    expect([task.output('serve'), task.output('tidy')]).toEqual([['ready'], ['saved']]);
+  });
+
+  test('a background program ends with its run', async () => {
+    const task = start({ processes: [{ name: 'a', shell: 'sleep 100 & echo $!' }] });
+    expect(await task.exitCode).toBe(0);
+    expect(task.output('a')).toEqual([expect.stringMatching(/^\d+$/)]);
+    await waitFor('the end of sleep', () => !isAlive(task.output('a')[0]) || undefined, {
+      timeoutMs: 20_000,
+    });
+  });
+
+  test('both HTTP calls precede SIGTERM, and SIGKILL precedes the finals', async () => {
+    const server = createServer((_request, response) => response.writeHead(404).end());
+    const calls: string[] = [];
+    server.on('request', ({ method, url }) => calls.push(`${method} ${url}`));
+    await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+    const task = start({
+      ports: [{ name: 'health', containerPort: (server.address() as AddressInfo).port }],
+      runner: { shutdown: { port: 'health', quitSeconds: 0, abortSeconds: 0 } },
+      killGraceSeconds: 1,
+      processes: [
+        { name: 'deaf', shell: 'trap "" TERM; echo ready; sleep 100' },
+        { name: 'tidy', final: true, command: ['true'] },
+      ],
+    });
+    await task.until('] ready');
+    task.child.kill();
+    await task.exitCode;
+    await waitFor('two calls', () => calls[1], { timeoutMs: 20_000 });
+    server.close();
+    expect(calls).toEqual(['POST /quitquitquit', 'POST /abortabortabort']);
+    expect(task.message()).toMatch(/deaf\/0 Killed .* exit=137\n.*tidy\/0 Succeeded/);
+  });
+
+  test('a missing program is a failed run that names it, in an image without any tool', async () => {
+    const task = start(
+      {
+        processes: [
+          { name: 'env', command: ['/usr/bin/env'] },
+          { name: 'b', command: ['no-such-program'], after: ['env'] },
+        ],
+      },
+      { PATH: '/nowhere', NODE_OPTIONS: '', MEZZO_PASS_NODE_OPTIONS: '--require=x' },
+    );
+    expect(await task.exitCode).toBe(127);
+    expect(outcomeIn(task.message())?.problems).toBe(
+      'process b failed (the program no-such-program or its interpreter was not found)',
+    );
+    expect(task.output('env').filter((line) => /OPTIONS|PROCESSES/.test(line))).toEqual([
+      'NODE_OPTIONS=--require=x',
+    ]);
+  });
+
+  test('much output, also by /dev/stdout, arrives whole, in at most 20 MiB of private memory', async () => {
+    const task = start({
+      processes: [
+        { name: 'long', shell: 'yes € | head -n 100000 | tr -d "\\n"' },
+        { name: 'many', after: ['long'], shell: 'seq 300000 > /dev/stdout; sleep 100' },
+      ],
+    });
+    await task.until('] 300000');
+    const [, privateKib] =
+      /RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${task.child.pid}/status`, 'utf8')) ?? [];
+    task.child.kill();
+    await task.exitCode;
+    expect(Number(privateKib)).toBeLessThanOrEqual(20 * 1024);
+    expect(task.output('long').join('')).toBe('€'.repeat(100_000));
+    expect(task.output('many')).toHaveLength(300_000);
+    expect(withLines([], task.log.stdout.split('\n').slice(-TABLE_WITHIN_LINES))).toHaveLength(2);
+  });
+});
