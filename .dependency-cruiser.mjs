@@ -18,6 +18,7 @@ const ROOMS = [
   'operator/src/reservations',
   'operator/src/offers',
   'operator/src/scheduler',
+  'operator/src/notices',
   'operator/src/jobs',
   'operator/src/guests',
   'operator/src/platform',

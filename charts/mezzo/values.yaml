@@ -78,6 +78,8 @@ operator:
   # URLs that jobs may name as webhooks in update.steps; each allows all paths below it: ["https://gate.example.com/checks"].
   # The operator calls them from inside the cluster, so list no service that trusts every caller in the cluster.
   updateWebhooks: []
+  # URLs that jobs and roles may name in spec.notify, by the same rules: ["https://hooks.slack.com/services/T0123456"].
+  noticeWebhooks: []
   # Resources that do not count towards the shares that order roles and jobs: [gpus]. Quotas still count them.
   fairnessExclude: []
   # Resource that the devices of each DeviceClass count as in quotas, shares and preemption: {gpu.nvidia.com: gpus}.
@@ -365,6 +367,10 @@ rbac:
   # Config maps and secrets that the operator may read, by namespace, for jobs that set update.followConfig. It stores only their hashes.
   followConfig: {}
     # shop: {configMaps: [web], secrets: [db]}
+
+  # Secrets with the address of a receiver (spec.notify) that the operator may read, by namespace. Roles use the release's namespace.
+  noticeSecrets: {}
+    # shop: [team-chat]
 
 admissionPolicy:
   # ValidatingAdmissionPolicies that restrict the accounts of this release: the operator can create only task Pods without access

@@ -51,6 +51,14 @@ export const OPERATOR_METRICS = {
     'Pods that were deleted while they waited for Mezzo. Kinds beyond the first 32 count as Other.',
     ['owner_kind'],
   ),
+  mezzo_notices_total: counter(
+    'Notices, once per receiver, by outcome: delivered, dropped, or cancelled because the receiver was removed.',
+    ['event', 'outcome'],
+  ),
+  mezzo_notice_attempts_total: counter(
+    'Attempts to post notices to a receiver, by outcome: ok or error.',
+    ['format', 'outcome'],
+  ),
   mezzo_kube_scheduler_preemptions_total: counter(
     'Pods that kube-scheduler preempted for a Pod that Mezzo had released.',
     [],

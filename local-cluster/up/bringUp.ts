@@ -136,7 +136,14 @@ async function installMezzo(
     dir: cluster.dir,
     kubeconfigPath: accounts.operator,
     lifetime,
-    operatorArgs: ['--fetcher-image', FETCHER_IMAGE, '--reclaim', 'FairShare'],
+    operatorArgs: [
+      '--fetcher-image',
+      FETCHER_IMAGE,
+      '--reclaim',
+      'FairShare',
+      '--notice-webhooks',
+      'http://127.0.0.1:9093',
+    ],
     ...(kind === 'real' ? { agentMesosPort } : {}),
   });
   return { operator, accounts };

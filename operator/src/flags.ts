@@ -268,6 +268,10 @@ const FLAGS = {
     type: list('URL'),
     help: 'URLs that the steps of an update may call, including their subpaths.',
   },
+  'notice-webhooks': {
+    type: list('URL'),
+    help: 'URLs that jobs and roles may name in spec.notify, including their subpaths.',
+  },
   'label-nodes': {
     type: SWITCH,
     help: 'Label nodes with their hardware, using the label names of node-feature-discovery.',
@@ -408,6 +412,7 @@ function settingsOf({
     fetchMaxBytes: fetchMaxMb * KIB * KIB,
     fetcherPullSecrets: flags.fetcherPullSecrets ?? [],
     updateWebhooks: flags.updateWebhooks ?? [],
+    noticeWebhooks: flags.noticeWebhooks ?? [],
     fairnessExclude: flags.fairnessExclude ?? [],
     deviceResources: flags.deviceResources ?? {},
     priorityClasses: flags.priorityClasses ?? {},

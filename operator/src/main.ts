@@ -195,6 +195,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
     quarantineMs: flags.quarantineSeconds * 1000,
     sizingWindowMs: flags.sizingWindowSeconds * 1000,
     updateWebhooks: flags.updateWebhooks,
+    noticeWebhooks: flags.noticeWebhooks,
     fairnessExclude: flags.fairnessExclude,
     deviceResources: flags.deviceResources,
     priorityClasses: flags.priorityClasses,

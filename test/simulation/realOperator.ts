@@ -20,5 +20,6 @@ export const realOperator: LaunchOperator = ({ identity, illegalTransition, ...p
       sliceMs: 0,
       safetyNetMs: 20_000,
       updateWebhooks: ['https://gate.test'],
+      noticeWebhooks: ['https://gate.test'],
     },
   });

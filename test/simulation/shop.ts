@@ -4,7 +4,7 @@ import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
 import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
-import { type Authorizer, directClient } from '../support/fakeApi/directTransport.ts';
+import { directClient } from '../support/fakeApi/directTransport.ts';
 import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
 import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
@@ -74,7 +74,7 @@ export class Shop {
   /** New tasks also crash if they match this predicate. */
   breaks: (pod: Pod) => boolean = () => false;
   /** Returns the API server's error message if it should forbid this call from the operator. */
-  refusal: Authorizer = () => undefined;
+  refusal: (what: string, identity: string) => string | undefined = () => undefined;
   /** Admission hook for new objects of the kinds in `ADMITTED`. Throws to reject an object. */
   admit: (ref: ResourceRef, object: KubeObject) => void = () => undefined;
   /** Changes a new Pod, as a mutating webhook does. */
@@ -84,7 +84,8 @@ export class Shop {
   /** Nodes that reject every new Pod. */
   readonly refusing = new Set<string>();
   /** The handler for https://gate.test. `asked` records its requests. */
-  gate: (question: object) => Promise<WebhookAnswer> = () => Promise.reject(new Error('refused'));
+  gate: (question: object, url: string) => Promise<WebhookAnswer> = () =>
+    Promise.reject(new Error('refused'));
   readonly asked: object[] = [];
   #process: ProcessClock;
 
@@ -136,11 +137,11 @@ export class Shop {
   start(identity: string): ProcessClock {
     const clock = this.clock.forProcess();
     const rng = createSeededRng(identity);
-    const kube = directClient(this.all.api, 'test', (what) => this.refusal(what));
+    const kube = directClient(this.all.api, 'test', (what) => this.refusal(what, identity));
     const webhook: Webhook = {
-      post: (_url, question) => {
+      post: (url, question) => {
         this.asked.push(question);
-        return this.gate(question);
+        return this.gate(question, url);
       },
     };
     const ports = { identity, kube, clock, rng, ids: seededIds(rng), log: silentLog, webhook };

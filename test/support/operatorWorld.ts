@@ -230,6 +230,8 @@ export const NO_METRICS: Metrics = {
   taskAssigned() {},
   taskRunning() {},
   preemption() {},
+  notice() {},
+  noticeAttempt() {},
   reconcile() {},
   kubeRequest() {},
   watchRestart() {},

@@ -47,6 +47,7 @@ export const SHARED_PAGES: readonly SharedPage[] = [
     introduction: 'More than one kind has these fields in its `spec` or `status`.',
     fields: shared(
       'spec.constraints',
+      'spec.notify',
       'status.conditions',
       'status.after',
       'status.counts',
@@ -55,6 +56,8 @@ export const SHARED_PAGES: readonly SharedPage[] = [
       'status.preemptions',
       'status.preempted',
       'status.sizing',
+      'status.receivers',
+      'status.notices',
     ),
   },
 ];

@@ -67,6 +67,12 @@ tests:
     documentIndex: 0
     asserts:
       - equal: {path: 'spec.egress[1].ports', value: [{port: 443}, {port: 6443}, {port: 8080}, {port: 80}, {port: 443}]}
+  - it: lets the operator reach the receivers of notices
+    template: templates/policy/networkpolicy.yaml
+    set: {networkPolicy.enabled: true, operator.noticeWebhooks: ['http://alerts.ops:9093/api/v2/alerts']}
+    documentIndex: 0
+    asserts:
+      - contains: {path: 'spec.egress[1].ports', content: {port: 9093}}
   - it: lets the operator reach the database of its journal
     template: templates/policy/networkpolicy.yaml
     set: {networkPolicy.enabled: true, journal: {secret: journal, port: 6432}}

@@ -128,6 +128,15 @@ tests:
       - equal:
           path: rules
           value: [{apiGroups: [''], resources: [secrets], resourceNames: [db, tls], verbs: [get]}]
+  - it: lets the operator read the named secrets of receivers
+    template: templates/rbac/operator.yaml
+    set: {rbac.noticeSecrets: {shop: [team-chat]}}
+    documentIndex: 5
+    asserts:
+      - equal: {path: metadata.namespace, value: shop}
+      - equal:
+          path: rules
+          value: [{apiGroups: [''], resources: [secrets], resourceNames: [team-chat], verbs: [get]}]
   - it: knows the privileges
     template: templates/rbac/operator.yaml
     set: {rbac.taskPrivileges: {monitoring: [root]}}

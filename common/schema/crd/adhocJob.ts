@@ -22,6 +22,7 @@ import {
   templateRules,
 } from './jobFields.ts';
 import { type CelRule, immutable, kube } from './kubeMeta.ts';
+import { Notify, Outbox, Receivers } from './notices.ts';
 import { InstanceCounts } from './serviceJob.ts';
 import { volumesHaveSource } from './taskInputs.ts';
 
@@ -77,6 +78,7 @@ export const AdhocJobSpec = z
     constraints: Constraints,
     gang: Gang.optional(),
     discovery: AdhocJobDiscovery.optional(),
+    notify: Notify,
     maxRetries: z
       .int()
       .min(0)
@@ -142,6 +144,8 @@ export const AdhocJobStatus = StatusBase.extend({
   recentFailures: RecentFailures,
   gang: GangStatus.optional(),
   pending: PendingExplanation.optional(),
+  receivers: Receivers,
+  notices: Outbox.optional(),
 });
 
 const REMEDY = 'delete the job and create another';

@@ -321,6 +321,7 @@ export const PreemptedRecord = z.object({
   by: text(512, 'Cause of the eviction: the kind/namespace/name of a job or a Pod, or Agent/name.'),
   rule: text(128, 'Rule that allowed the preemption.'),
   at: time('When the Pod was evicted.'),
+  number: count('Counts the evicted Pods of the workload, from 1.').optional(),
   message: text(1024, 'Human-readable details.').optional(),
 });
 

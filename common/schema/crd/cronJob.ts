@@ -6,6 +6,7 @@ import { CRON_FIELDS, RANGE_MUST, SCHEDULE_MUST, SHORTHANDS } from './cronFields
 import { after, Following, MAX_PARENTS, notAfterItself } from './dependencies.ts';
 import { celString, count, jobName, labels, patterned, seconds, text, time } from './fields.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
+import { Notify, Receivers } from './notices.ts';
 import { Sizing } from './sizing.ts';
 
 const scheduleRules: readonly CelRule[] = [
@@ -173,6 +174,7 @@ export const CronJobSpec = z
           default: {},
         }),
       ),
+    notify: Notify,
     jobTemplate: z
       .object({
         labels: labels(32, 'Labels of these AdhocJobs.').optional(),
@@ -225,6 +227,7 @@ export const CronJobStatus = StatusBase.extend({
     .meta(kube({ description: 'Running AdhocJobs.', list: 'atomic' })),
   activeCount: count('Number of running AdhocJobs.').optional(),
   sizing: Sizing.optional(),
+  receivers: Receivers,
 });
 
 export const CronJob = z.object({ spec: CronJobSpec, status: bornUnobserved(CronJobStatus) }).meta(

@@ -9,6 +9,7 @@ import {
 } from './common.ts';
 import { count, text, time } from './fields.ts';
 import { GatheringRecord } from './gathering.ts';
+import { Outbox } from './notices.ts';
 
 const PodSetSpec = z
   .object({
@@ -31,6 +32,7 @@ const PodSetStatus = StatusBase.extend({
   pending: PendingExplanation.optional(),
   preemptions: Preemptions,
   preempted: Preempted,
+  notices: Outbox.optional(),
   gathering: GatheringRecord.optional().describe(
     'Room that is held for large Pods or a gang. Room for expected members ends at the time in the Ready condition, whatever until says.',
   ),

@@ -4,6 +4,7 @@ import { ResourceAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase, Tier } from './common.ts';
 import { count, patterned, RolePathField, roleIsImmutable, seconds, text } from './fields.ts';
 import { kube } from './kubeMeta.ts';
+import { Notify, Receivers } from './notices.ts';
 
 /**
  * Bounds of a role's weight. Mesos has no bounds, but Mezzo stores weights in thousandths, which
@@ -150,6 +151,7 @@ export const RoleSpec = z
           default: {},
         }),
       ),
+    notify: Notify,
   })
   .describe('Settings and permissions of the role.');
 
@@ -192,6 +194,7 @@ export const RoleStatus = StatusBase.extend({
     'Resources that would be freed if the jobs of the role and of the roles below requested only what they need; see status.sizing of the jobs.',
   ),
   tasks: count('Live tasks of the role and of the roles below.').optional(),
+  receivers: Receivers,
 });
 
 export const Role = z

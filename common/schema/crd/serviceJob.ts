@@ -21,6 +21,7 @@ import {
   templateRules,
 } from './jobFields.ts';
 import { kube } from './kubeMeta.ts';
+import { Notify, Outbox, Receivers } from './notices.ts';
 import { Update } from './serviceJobUpdate.ts';
 import { Sizing } from './sizing.ts';
 import { LocalVolumes, stateFields, stateRules } from './stateFields.ts';
@@ -87,6 +88,7 @@ export const ServiceJobSpec = z
       .optional()
       .describe('Availability that updates and planned maintenance must preserve.'),
     discovery: ServiceJobDiscovery.optional(),
+    notify: Notify,
   })
   .refine(...hasOneTemplate)
   .meta(
@@ -212,6 +214,8 @@ export const ServiceJobStatus = StatusBase.extend({
   recentFailures: RecentFailures,
   gang: GangStatus.optional(),
   pending: PendingExplanation.optional(),
+  receivers: Receivers,
+  notices: Outbox.optional(),
   sizing: Sizing.optional(),
 });
 

@@ -73,6 +73,14 @@ definitions:
         $ref: '#/definitions/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'
       spec:
         type: object
+        properties:
+          notify:
+            type: array
+            items:
+              type: object
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - name
   mezzo.dev.v1alpha1.Quota:
     type: object
     x-kubernetes-group-version-kind:
@@ -155,6 +163,13 @@ definitions:
             x-kubernetes-patch-strategy: merge
             x-kubernetes-list-map-keys:
               - job
+          notify:
+            type: array
+            items:
+              type: object
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - name
   mezzo.dev.v1alpha1.CronJob:
     type: object
     x-kubernetes-group-version-kind:
@@ -175,6 +190,13 @@ definitions:
             x-kubernetes-list-map-keys:
               - job
           parameters:
+            type: array
+            items:
+              type: object
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - name
+          notify:
             type: array
             items:
               type: object
@@ -227,6 +249,13 @@ definitions:
                     x-kubernetes-patch-strategy: merge
                     x-kubernetes-list-map-keys:
                       - job
+                  notify:
+                    type: array
+                    items:
+                      type: object
+                    x-kubernetes-patch-strategy: merge
+                    x-kubernetes-list-map-keys:
+                      - name
                   parameters:
                     type: array
                     items:
@@ -286,6 +315,13 @@ definitions:
             x-kubernetes-patch-strategy: merge
             x-kubernetes-list-map-keys:
               - job
+          notify:
+            type: array
+            items:
+              type: object
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - name
           parameters:
             type: array
             items:

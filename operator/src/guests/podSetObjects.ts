@@ -39,6 +39,7 @@ export async function savePodSet(
 export function neededUntilMs(status: PodSetStatus): number {
   const { pending, gathering, gang, preemptions = [], preempted = [] } = status;
   if (pending || gathering || gang || preemptions.some(isOpen)) return Number.POSITIVE_INFINITY;
+  if (status.notices?.unsent !== undefined) return Number.POSITIVE_INFINITY;
   const times = [
     ...preemptions.map((it) => it.finishedAt ?? it.startedAt),
     ...preempted.map(({ at }) => at),

@@ -18,6 +18,7 @@ import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
 import { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import { whatIf } from '../jobs/whatIf/whatIf.ts';
+import { createNoticeController } from '../notices/noticeController.ts';
 import { AllocationLoop } from '../offers/allocationLoop.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
 import { createLedgerAudit, type LedgerAudit } from '../offers/ledgerAudit.ts';
@@ -163,6 +164,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
       }),
       ...guestControllers(options, parts, workloads),
       ...platformControllers(options, parts, shares),
+      noticeController(options),
       preemption,
     ],
     audit: createLedgerAudit({
@@ -287,6 +289,13 @@ const frameworkParts = (
   isLaunchingOn: (agent) => [...launcher.assumed(agent)].length > 0,
   trigger: () => loop.trigger(),
 });
+
+const noticeController = ({ config, ...options }: ControllerSetOptions): Controller =>
+  createNoticeController({
+    ...options,
+    allowed: config.noticeWebhooks,
+    namespace: config.namespace,
+  });
 
 const guestControllers = (
   options: ControllerSetOptions,

@@ -54,6 +54,8 @@ export interface OperatorConfig {
   readonly volumes: Pick<VolumeConfig, 'root' | 'image'>;
   /** URLs of the webhooks that are allowed to gate updates, including their subpaths. */
   readonly updateWebhooks: readonly string[];
+  /** URLs that may receive notices, including their subpaths. */
+  readonly noticeWebhooks: readonly string[];
   /** Resources that do not count towards a dominant share. */
   readonly fairnessExclude: readonly string[];
   /** The resource that the devices of each DeviceClass count as. */
@@ -91,6 +93,7 @@ export const DEFAULT_CONFIG: Omit<OperatorConfig, 'identity' | 'namespace' | 'fr
   watchSilentMs: 150_000,
   watchStaleMs: 210_000,
   updateWebhooks: [],
+  noticeWebhooks: [],
   fairnessExclude: [],
   deviceResources: {},
   priorityClasses: {},

@@ -66,6 +66,16 @@ function makersIn(registry: Registry) {
   };
 }
 
+function noticeMetrics(registry: Registry): Pick<Metrics, 'notice' | 'noticeAttempt'> {
+  const { counter } = makersIn(registry);
+  const notices = counter('mezzo_notices_total');
+  const attempts = counter('mezzo_notice_attempts_total');
+  return {
+    notice: (event, outcome) => notices.inc({ event, outcome }),
+    noticeAttempt: (format, outcome) => attempts.inc({ format, outcome }),
+  };
+}
+
 /** Users choose the kind of a Pod's owner, so the number of its values needs a limit. */
 const MAX_OWNER_KINDS = 32;
 const RELEASE_BUCKETS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30];
@@ -127,6 +137,7 @@ export function createMetrics(figures = processFigures): PromMetrics {
   return {
     contentType: registry.contentType,
     ...guestMetrics(registry),
+    ...noticeMetrics(registry),
     allocationCycle(durationMs, count) {
       cycle.observe(durationMs / 1000);
       planned.inc(count);

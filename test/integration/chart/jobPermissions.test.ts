@@ -8,6 +8,7 @@ import {
   API_VERSION,
   CRON_JOBS,
   FRAMEWORKS,
+  ROLES,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
@@ -75,7 +76,9 @@ beforeAll(async () => {
   cluster = await startTestCluster({ controllerManager: false });
   kube = clientFor(cluster);
   await createCrds(cluster);
-  const parts = ['policy/jobs', 'rbac/operator'].map((name) => `-s=templates/${name}.yaml`);
+  const parts = ['policy/notices', 'policy/jobs', 'rbac/operator'].map(
+    (name) => `-s=templates/${name}.yaml`,
+  );
   const chart = join(REPOSITORY, 'charts/mezzo');
   const rendered = await exec(helm, [
     'template',
@@ -345,4 +348,36 @@ describe('a podTemplate', () => {
     await patch(FRAMEWORKS, 'spark', { podTemplate }, BOB);
     await patch(FRAMEWORKS, 'spark', { failoverTimeoutSeconds: 60 }, ANN);
   });
+});
+
+test('a receiver of a Role takes the permission to list the workloads of all namespaces', async () => {
+  await cluster.kubectl([
+    'create',
+    'clusterrole',
+    'roles',
+    '--verb=patch',
+    '--resource=roles.mezzo.dev',
+  ]);
+  await cluster.kubectl([
+    'create',
+    'clusterrolebinding',
+    'roles',
+    '--clusterrole=roles',
+    '--user=ann',
+  ]);
+  const metadata = { name: 'notified' };
+  const notify = [{ name: 'team', url: 'https://hooks.test/team' }];
+  const role = {
+    apiVersion: API_VERSION,
+    kind: 'Role',
+    metadata,
+    spec: { path: 'notified', notify },
+  };
+  await kube.create(ROLES, role);
+  const edit = (spec: object) => kube.patch(ROLES, metadata, 'merge', { spec }, ANN);
+  await eventually('ann to change another field', () => edit({ weight: 2 }));
+  await expect(edit({ notify: [{ name: 'team', url: 'https://hooks.test/ann' }] })).rejects.toThrow(
+    /permission to list servicejobs in all namespaces: ann does not have it/,
+  );
+  await edit({ notify: null });
 });

@@ -1609,6 +1609,90 @@ spec:
                     publishNotReadyAddresses:
                       description: If false, the name of an instance resolves only while it is ready. Defaults to true.
                       type: boolean
+                notify:
+                  description: >-
+                    Webhooks that are notified of failed runs, rollbacks, preemptions and long waits. A
+                    CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
+                  type: array
+                  maxItems: 4
+                  items:
+                    description: A webhook that receives notices.
+                    type: object
+                    required:
+                      - name
+                    properties:
+                      name:
+                        description: Name by which the status refers to the receiver.
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must be lower-case letters, digits and -, such as team-chat
+                      url:
+                        description: >-
+                          Address that notices are posted to. The platform must allow it
+                          (operator.noticeWebhooks).
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                        x-kubernetes-validations:
+                          - rule: self.matches('^https?:\\/\\/[^\\s@]+$')
+                            message: >-
+                              must be an address such as https://hooks.example.com/web, without a user or
+                              password
+                      secretName:
+                        description: >-
+                          Secret of type mezzo.dev/webhook with the address in its key url. It is in the
+                          namespace of the job; for a Role, in the operator's.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                            message: >-
+                              must be the name of a Kubernetes object: lower-case letters, digits, dashes and
+                              dots
+                      format:
+                        description: Format of the requests.
+                        type: string
+                        default: Mezzo
+                        enum:
+                          - Mezzo
+                          - Slack
+                          - Alertmanager
+                      events:
+                        description: Events to send; all of them when left out.
+                        type: array
+                        minItems: 1
+                        maxItems: 5
+                        items:
+                          description: What happened. UpdateFailed is a failed update that is not rolled back.
+                          type: string
+                          enum:
+                            - RunFailed
+                            - RollBack
+                            - UpdateFailed
+                            - Preempted
+                            - LongWait
+                        x-kubernetes-list-type: set
+                      longWaitSeconds:
+                        description: How long instances are pending before LongWait is sent.
+                        type: integer
+                        default: 600
+                        minimum: 1
+                        maximum: 604800
+                    x-kubernetes-validations:
+                      - rule: has(self.url) != has(self.secretName)
+                        message: must have either url or secretName
+                      - rule: '!has(self.url) || !self.url.startsWith(''https://hooks.slack.com/'')'
+                        message: >-
+                          is a credential of Slack, which every reader of this object would see; put it in a
+                          Secret of type mezzo.dev/webhook, and set secretName
+                        fieldPath: .url
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
                 maxRetries:
                   description: Maximum number of retries of a failed instance.
                   type: integer
@@ -2178,6 +2262,11 @@ spec:
                         description: When the Pod was evicted.
                         type: string
                         maxLength: 64
+                      number:
+                        description: Counts the evicted Pods of the workload, from 1.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
                       message:
                         description: Human-readable details.
                         type: string
@@ -2318,4 +2407,126 @@ spec:
                               description: 'Quantity: 500m, 2, 1Gi.'
                               type: string
                               maxLength: 32
+                      x-kubernetes-list-type: atomic
+                receivers:
+                  description: State of the receivers in spec.notify.
+                  type: array
+                  maxItems: 4
+                  items:
+                    type: object
+                    required:
+                      - name
+                      - since
+                    properties:
+                      name:
+                        description: Name of the receiver.
+                        type: string
+                        maxLength: 63
+                      since:
+                        description: When the receiver was added. Earlier events are not sent.
+                        type: string
+                        maxLength: 64
+                      deliveredAt:
+                        description: When it last accepted notices.
+                        type: string
+                        maxLength: 64
+                      problem:
+                        description: Why it cannot be notified.
+                        type: string
+                        maxLength: 2048
+                      dropped:
+                        description: Notices that it will never get.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                notices:
+                  description: Notices about this object. Set only if it, its CronJob or a role has a receiver.
+                  type: object
+                  properties:
+                    unsent:
+                      description: Notices to deliver, oldest first.
+                      type: array
+                      maxItems: 20
+                      items:
+                        type: object
+                        required:
+                          - id
+                          - event
+                          - at
+                          - message
+                          - to
+                        properties:
+                          id:
+                            description: Id of the notice, the same in every request.
+                            type: string
+                            maxLength: 128
+                          event:
+                            description: What happened. UpdateFailed is a failed update that is not rolled back.
+                            type: string
+                            enum:
+                              - RunFailed
+                              - RollBack
+                              - UpdateFailed
+                              - Preempted
+                              - LongWait
+                          at:
+                            description: When it happened.
+                            type: string
+                            maxLength: 64
+                          message:
+                            description: Human-readable details.
+                            type: string
+                            maxLength: 1024
+                          count:
+                            description: Number of preempted tasks or pending instances.
+                            type: integer
+                            minimum: 0
+                            maximum: 2147483647
+                          to:
+                            description: Receivers that have not accepted it yet.
+                            type: array
+                            maxItems: 72
+                            items:
+                              description: 'A receiver: kind/namespace/name/receiver.'
+                              type: string
+                              maxLength: 512
+                            x-kubernetes-list-type: atomic
+                      x-kubernetes-list-type: atomic
+                    dropped:
+                      description: Notices that were given up, counted once for each receiver.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    failedAt:
+                      description: End of the last failed run that was handled.
+                      type: string
+                      maxLength: 64
+                    updateAt:
+                      description: Time of the last rollback or failed update that was handled.
+                      type: string
+                      maxLength: 64
+                    preempted:
+                      description: Number of the last entry of status.preempted that was handled.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    preemptedAt:
+                      description: When preemptions last became a notice.
+                      type: string
+                      maxLength: 64
+                    waitSince:
+                      description: Start of the last long wait that was handled.
+                      type: string
+                      maxLength: 64
+                    waitTo:
+                      description: Receivers for which that wait became a notice.
+                      type: array
+                      maxItems: 72
+                      items:
+                        description: 'A receiver: kind/namespace/name/receiver.'
+                        type: string
+                        maxLength: 512
                       x-kubernetes-list-type: atomic

@@ -273,6 +273,90 @@ spec:
                       default: 0
                       minimum: 0
                       maximum: 86400
+                notify:
+                  description: >-
+                    Webhooks that are notified of failed runs, rollbacks, preemptions and long waits. A
+                    CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
+                  type: array
+                  maxItems: 4
+                  items:
+                    description: A webhook that receives notices.
+                    type: object
+                    required:
+                      - name
+                    properties:
+                      name:
+                        description: Name by which the status refers to the receiver.
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must be lower-case letters, digits and -, such as team-chat
+                      url:
+                        description: >-
+                          Address that notices are posted to. The platform must allow it
+                          (operator.noticeWebhooks).
+                        type: string
+                        minLength: 1
+                        maxLength: 1024
+                        x-kubernetes-validations:
+                          - rule: self.matches('^https?:\\/\\/[^\\s@]+$')
+                            message: >-
+                              must be an address such as https://hooks.example.com/web, without a user or
+                              password
+                      secretName:
+                        description: >-
+                          Secret of type mezzo.dev/webhook with the address in its key url. It is in the
+                          namespace of the job; for a Role, in the operator's.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                            message: >-
+                              must be the name of a Kubernetes object: lower-case letters, digits, dashes and
+                              dots
+                      format:
+                        description: Format of the requests.
+                        type: string
+                        default: Mezzo
+                        enum:
+                          - Mezzo
+                          - Slack
+                          - Alertmanager
+                      events:
+                        description: Events to send; all of them when left out.
+                        type: array
+                        minItems: 1
+                        maxItems: 5
+                        items:
+                          description: What happened. UpdateFailed is a failed update that is not rolled back.
+                          type: string
+                          enum:
+                            - RunFailed
+                            - RollBack
+                            - UpdateFailed
+                            - Preempted
+                            - LongWait
+                        x-kubernetes-list-type: set
+                      longWaitSeconds:
+                        description: How long instances are pending before LongWait is sent.
+                        type: integer
+                        default: 600
+                        minimum: 1
+                        maximum: 604800
+                    x-kubernetes-validations:
+                      - rule: has(self.url) != has(self.secretName)
+                        message: must have either url or secretName
+                      - rule: '!has(self.url) || !self.url.startsWith(''https://hooks.slack.com/'')'
+                        message: >-
+                          is a credential of Slack, which every reader of this object would see; put it in a
+                          Secret of type mezzo.dev/webhook, and set secretName
+                        fieldPath: .url
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
             status:
               description: Observed state. Only the operator writes it.
               type: object
@@ -452,3 +536,37 @@ spec:
                   type: integer
                   minimum: 0
                   maximum: 2147483647
+                receivers:
+                  description: State of the receivers in spec.notify.
+                  type: array
+                  maxItems: 4
+                  items:
+                    type: object
+                    required:
+                      - name
+                      - since
+                    properties:
+                      name:
+                        description: Name of the receiver.
+                        type: string
+                        maxLength: 63
+                      since:
+                        description: When the receiver was added. Earlier events are not sent.
+                        type: string
+                        maxLength: 64
+                      deliveredAt:
+                        description: When it last accepted notices.
+                        type: string
+                        maxLength: 64
+                      problem:
+                        description: Why it cannot be notified.
+                        type: string
+                        maxLength: 2048
+                      dropped:
+                        description: Notices that it will never get.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name

@@ -164,6 +164,10 @@ spec:
             - --fairness-exclude
             - {{ join "," . | quote }}
             {{- end }}
+            {{- with .Values.operator.noticeWebhooks }}
+            - --notice-webhooks
+            - {{ join "," . | quote }}
+            {{- end }}
             {{- with .Values.operator.updateWebhooks }}
             - --update-webhooks
             - {{ join "," . | quote }}

@@ -51,7 +51,7 @@ spec:
         {{- if (.Values.journal).secret }}
         - port: {{ .Values.journal.port | default 5432 }}
         {{- end }}
-        {{- range .Values.operator.updateWebhooks }}
+        {{- range concat (.Values.operator.updateWebhooks | default list) (.Values.operator.noticeWebhooks | default list) }}
         {{- $url := urlParse . }}
         - port: {{ regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (eq $url.scheme "http" | ternary "80" "443") }}
         {{- end }}

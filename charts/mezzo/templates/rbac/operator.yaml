@@ -300,6 +300,40 @@ subjects:
     name: {{ $account }}
     namespace: {{ $namespace }}
 {{- end }}
+{{- range $in, $secrets := .Values.rbac.noticeSecrets }}
+{{- if $secrets }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $cluster }}-notice-secrets
+  namespace: {{ $in }}
+  labels:
+    {{- $labels | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames:
+      {{- toYaml $secrets | nindent 6 }}
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $cluster }}-notice-secrets
+  namespace: {{ $in }}
+  labels:
+    {{- $labels | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $cluster }}-notice-secrets
+subjects:
+  - kind: ServiceAccount
+    name: {{ $account }}
+    namespace: {{ $namespace }}
+{{- end }}
+{{- end }}
 ---
 # Leader election, and the Pods that create and remove folders of volumes.
 apiVersion: rbac.authorization.k8s.io/v1

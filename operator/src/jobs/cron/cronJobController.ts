@@ -12,6 +12,7 @@ import {
   type CronJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
+import { owesNotices } from '../../notices/owesNotices.ts';
 import { type Controller, ownKey, type Source, watch } from '../../runtime/controller.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
@@ -198,8 +199,9 @@ async function runCron(
   for (const { id } of decideManualStarts(cron, runs))
     recorder.event(cron, 'Normal', 'RunStarted', startedNote(id, 'a manual request'));
   const jobs = gatherNeighbours(options.world, { namespace: cron.metadata.namespace, nowMs });
-  const expiresInMs =
-    (await trimHistory(kube, facts, runs, (run) => isStillNeeded(run, jobs))) - nowMs;
+  const isNeeded = (run: AdhocJobObject): boolean =>
+    isStillNeeded(run, jobs) || owesNotices(options.world, run, nowMs);
+  const expiresInMs = (await trimHistory(kube, facts, runs, isNeeded)) - nowMs;
   const untilMs = nextDecisionMs(facts, decision) - nowMs;
   const stallsInMs = (stallsAtMs('CronJob', status.conditions) ?? Infinity) - nowMs;
   return {

@@ -1,4 +1,5 @@
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { howToAllow } from '../../runtime/howToAllow.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { type FollowedConfig, lastConfigChange } from '../shared/followedConfig.ts';
 import { configName } from '../shared/namedConfig.ts';
@@ -44,25 +45,3 @@ export function configCondition(
 
 const namesOf = (snapshots: readonly ConfigSnapshot[]): string =>
   snapshots.map(configName).join(', ');
-
-const CALLER = /User "(?:system:serviceaccount:(?<account>[^"]+)|(?<user>[^"]+))"/;
-
-/**
- * Returns the commands that give Mezzo read access to exactly these objects. Secrets need one
- * command, and ConfigMaps need another.
- */
-function howToAllow(unreadable: readonly ConfigSnapshot[], namespace: string): string {
-  const [first] = unreadable;
-  const refusal = first?.forbidden ?? '';
-  const { account, user } = CALLER.exec(refusal)?.groups ?? {};
-  if (first === undefined || (account === undefined && user === undefined)) return refusal;
-  const names = unreadable.filter(({ kind }) => kind === first.kind).map(({ name }) => name);
-  const role = `mezzo-reads-${names.join('-')}`;
-  const what = `--resource=${first.kind.toLowerCase()}s --resource-name=${names.join(' --resource-name=')}`;
-  const subject = account === undefined ? `--user=${user}` : `--serviceaccount=${account}`;
-  return (
-    `to allow it, an administrator of namespace ${namespace} runs: ` +
-    `kubectl create role ${role} -n ${namespace} --verb=get ${what} && ` +
-    `kubectl create rolebinding ${role} -n ${namespace} --role=${role} ${subject}`
-  );
-}

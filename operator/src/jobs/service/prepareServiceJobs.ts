@@ -27,8 +27,6 @@ export interface PreparationOptions {
   readonly updateWebhooks: readonly string[];
 }
 
-const NO_WEBHOOK: Webhook = { post: () => Promise.reject(new Error('there are no webhooks')) };
-
 type Preparation = Required<
   Pick<JobControllerOptions<ServiceJobObject, ServiceJobReads>, 'prepare' | 'forget'>
 >;
@@ -39,7 +37,7 @@ type Preparation = Required<
  */
 export function prepareServiceJobs(
   { kube, clock, world }: JobContext,
-  { log, causes, sizing, webhook = NO_WEBHOOK, updateWebhooks }: PreparationOptions,
+  { log, causes, sizing, webhook, updateWebhooks }: PreparationOptions,
   onAnswer: (key: string) => void,
 ): Preparation {
   const revisions = new RevisionBook(kube, log, causes);

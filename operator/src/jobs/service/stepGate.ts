@@ -1,15 +1,16 @@
 import { backOffMs } from '../../../../common/model/backOff.ts';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
+import { isAllowedAddress } from '../../../../common/model/isAllowedAddress.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Webhook, WebhookAnswer } from '../../../../common/ports/webhook.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { isAllowedAddress } from './isAllowedAddress.ts';
+import { postWithin } from '../../runtime/postWithin.ts';
 import { imagesOf } from './revisionsStatus.ts';
 import type { StepAnswer } from './types.ts';
 
 export interface StepGateOptions {
-  readonly webhook: Webhook;
+  readonly webhook: Webhook | undefined;
   readonly clock: Clock;
   /** Addresses that may be called, with all paths below them. */
   readonly allowed: readonly string[];
@@ -104,23 +105,14 @@ export class StepGate {
     url: string,
     question: object,
   ): Promise<{ readonly allowed?: boolean | undefined; readonly text: string }> {
-    const { clock, webhook } = this.#options;
-    const abort = new AbortController();
-    const late = Promise.withResolvers<never>();
-    const cancel = clock.setTimer(CALL_TIMEOUT_MS, () => {
-      const reason = new Error(`none within ${CALL_TIMEOUT_MS / 1000} s`);
-      late.reject(reason);
-      abort.abort(reason);
-    });
     this.#calls += 1;
     try {
       return verdictOf(
-        await Promise.race([webhook.post(url, question, abort.signal), late.promise]),
+        await postWithin(this.#options, { url, body: question, timeoutMs: CALL_TIMEOUT_MS }),
       );
     } catch (error) {
       return { text: textOf(error) };
     } finally {
-      cancel();
       this.#calls -= 1;
     }
   }

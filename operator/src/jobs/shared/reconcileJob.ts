@@ -5,6 +5,7 @@ import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { claimedVolumesOf } from '../../../../common/schema/instanceClaims.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../common/system/errors.ts';
+import { owesNotices } from '../../notices/owesNotices.ts';
 import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
 import { stallsAtMs } from '../../runtime/rules/progressConditions.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
@@ -43,6 +44,9 @@ import { withPosition } from './withPosition.ts';
  * starting job with thousands of instances would use a whole core.
  */
 const REST_FACTOR = 4;
+
+/** An expired job stays until its notices are delivered or dropped. */
+const AWAIT_NOTICES: WorkResult = { kind: 'requeueAfter', delayMs: 30_000 };
 
 function gatherOptions(
   options: JobContext,
@@ -126,6 +130,7 @@ export async function reconcileJob<T extends JobObject>(
   ];
   await tryEach(phases, (phase) => phase());
   if (plan.isExpired === true && object.metadata.deletionTimestamp === undefined) {
+    if (owesNotices(options.world, object, facts.nowMs)) return AWAIT_NOTICES;
     await options.kube.delete(
       options.ref,
       { name: facts.name, namespace: facts.namespace },

@@ -140,5 +140,6 @@ export function withPreempted(
 ): Preempted[] {
   if (records?.some((existing) => existing.id === record.id && existing.pod === record.pod))
     return [...records];
-  return [...(records ?? []), record].slice(-MAX_RECORDS);
+  const number = (records?.at(-1)?.number ?? records?.length ?? 0) + 1;
+  return [...(records ?? []), { ...record, number }].slice(-MAX_RECORDS);
 }

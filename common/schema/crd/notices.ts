@@ -1,0 +1,127 @@
+import { z } from 'zod';
+import { count, objectName, patterned, seconds, text, time } from './fields.ts';
+import { kube } from './kubeMeta.ts';
+
+/** The receivers that a job or a role names, and the notices that wait for them. */
+
+const MAX_RECEIVERS = 4;
+/** A run has its own receivers, those of its CronJob, and those of up to 16 roles. */
+const MAX_RECIPIENTS = 18 * MAX_RECEIVERS;
+export const MAX_UNSENT = 20;
+export const MAX_NOTICE_LENGTH = 1024;
+export const DEFAULT_LONG_WAIT_SECONDS = 600;
+export const WEBHOOK_SECRET_TYPE = 'mezzo.dev/webhook';
+
+const NoticeEvent = z
+  .enum(['RunFailed', 'RollBack', 'UpdateFailed', 'Preempted', 'LongWait'])
+  .describe('What happened. UpdateFailed is a failed update that is not rolled back.');
+
+export const ReceiverSpec = z
+  .object({
+    name: patterned(
+      {
+        maxLength: 63,
+        pattern: /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/,
+        must: 'must be lower-case letters, digits and -, such as team-chat',
+      },
+      'Name by which the status refers to the receiver.',
+    ),
+    url: patterned(
+      {
+        maxLength: 1024,
+        pattern: /^https?:\/\/[^\s@]+$/,
+        must: 'must be an address such as https://hooks.example.com/web, without a user or password',
+      },
+      'Address that notices are posted to. The platform must allow it (operator.noticeWebhooks).',
+    ).optional(),
+    secretName: objectName(
+      `Secret of type ${WEBHOOK_SECRET_TYPE} with the address in its key url. It is in the namespace of the job; for a Role, in the operator's.`,
+    ).optional(),
+    format: z
+      .enum(['Mezzo', 'Slack', 'Alertmanager'])
+      .optional()
+      .meta(kube({ description: 'Format of the requests.', default: 'Mezzo' })),
+    events: z
+      .array(NoticeEvent)
+      .min(1)
+      .max(NoticeEvent.options.length)
+      .optional()
+      .meta(kube({ description: 'Events to send; all of them when left out.', list: 'set' })),
+    longWaitSeconds: seconds(1, 604_800, 'How long instances are pending before LongWait is sent.')
+      .optional()
+      .meta(kube({ default: DEFAULT_LONG_WAIT_SECONDS })),
+  })
+  .meta(
+    kube({
+      description: 'A webhook that receives notices.',
+      rules: [
+        {
+          rule: 'has(self.url) != has(self.secretName)',
+          message: 'must have either url or secretName',
+        },
+        {
+          rule: "!has(self.url) || !self.url.startsWith('https://hooks.slack.com/')",
+          message: `is a credential of Slack, which every reader of this object would see; put it in a Secret of type ${WEBHOOK_SECRET_TYPE}, and set secretName`,
+          fieldPath: '.url',
+        },
+      ],
+    }),
+  );
+
+export const Notify = z
+  .array(ReceiverSpec)
+  .max(MAX_RECEIVERS)
+  .optional()
+  .meta(
+    kube({
+      description:
+        'Webhooks that are notified of failed runs, rollbacks, preemptions and long waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.',
+      list: { keys: ['name'] },
+    }),
+  );
+
+export const ReceiverStatus = z.object({
+  name: text(63, 'Name of the receiver.'),
+  since: time('When the receiver was added. Earlier events are not sent.'),
+  deliveredAt: time('When it last accepted notices.').optional(),
+  problem: text(2048, 'Why it cannot be notified.').optional(),
+  dropped: count('Notices that it will never get.').optional(),
+});
+
+export const Receivers = z
+  .array(ReceiverStatus)
+  .max(MAX_RECEIVERS)
+  .optional()
+  .meta(kube({ description: 'State of the receivers in spec.notify.', list: { keys: ['name'] } }));
+
+const receiverKeys = (description: string) =>
+  z
+    .array(text(512, 'A receiver: kind/namespace/name/receiver.'))
+    .max(MAX_RECIPIENTS)
+    .meta(kube({ description, list: 'atomic' }));
+
+export const UnsentNotice = z.object({
+  id: text(128, 'Id of the notice, the same in every request.'),
+  event: NoticeEvent,
+  at: time('When it happened.'),
+  message: text(MAX_NOTICE_LENGTH, 'Human-readable details.'),
+  count: count('Number of preempted tasks or pending instances.').optional(),
+  to: receiverKeys('Receivers that have not accepted it yet.'),
+});
+
+export const Outbox = z
+  .object({
+    unsent: z
+      .array(UnsentNotice)
+      .max(MAX_UNSENT)
+      .optional()
+      .meta(kube({ description: 'Notices to deliver, oldest first.', list: 'atomic' })),
+    dropped: count('Notices that were given up, counted once for each receiver.').optional(),
+    failedAt: time('End of the last failed run that was handled.').optional(),
+    updateAt: time('Time of the last rollback or failed update that was handled.').optional(),
+    preempted: count('Number of the last entry of status.preempted that was handled.').optional(),
+    preemptedAt: time('When preemptions last became a notice.').optional(),
+    waitSince: time('Start of the last long wait that was handled.').optional(),
+    waitTo: receiverKeys('Receivers for which that wait became a notice.').optional(),
+  })
+  .describe('Notices about this object. Set only if it, its CronJob or a role has a receiver.');

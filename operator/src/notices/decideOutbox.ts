@@ -1,0 +1,66 @@
+import { shortHash } from '../../../common/model/hash.ts';
+import { MAX_NOTICE_LENGTH, MAX_UNSENT } from '../../../common/schema/crd/notices.ts';
+import { asksFor, EVENT_RULES, type EventFacts } from './rules/events.ts';
+import type { Outbox, Outcome, UnsentNotice } from './types.ts';
+
+export interface OutboxPlan {
+  /** The next `status.notices`; undefined if there is nothing to store. */
+  readonly outbox: Outbox | undefined;
+  /** Notices that are dropped because the outbox is full. */
+  readonly overflow: readonly UnsentNotice[];
+  /** When the next event is due, or infinity. */
+  readonly wakeAtMs: number;
+}
+
+/** Removes the notices that have an outcome or no receiver any more, and adds the new events. */
+export function decideOutbox(
+  facts: EventFacts,
+  outcomeOf: (receiverKey: string, id: string) => Outcome | undefined,
+): OutboxPlan {
+  const { subject, receivers } = facts;
+  if (receivers.length === 0) return { outbox: undefined, overflow: [], wakeAtMs: Infinity };
+  const {
+    unsent: stored = [],
+    dropped: droppedBefore = 0,
+    ...marks
+  } = subject.status?.notices ?? {};
+  const findings = EVENT_RULES.map((rule) => rule(facts, marks));
+  for (const finding of findings) Object.assign(marks, finding.marks);
+  const keys = new Set(receivers.map(({ key }) => key));
+  const remaining = stored.map((notice) => ({
+    ...notice,
+    to: notice.to.filter((key) => keys.has(key) && outcomeOf(key, notice.id) === undefined),
+  }));
+  const added = findings
+    .flatMap(({ events = [] }) => events)
+    .map(({ occurrence, audience, message, ...notice }) => ({
+      id: `${subject.metadata.uid}-${shortHash(`${notice.event} ${occurrence}`, 10)}`,
+      ...notice,
+      message: message.slice(0, MAX_NOTICE_LENGTH).toWellFormed(),
+      to: audience.filter((it) => asksFor(it, notice.event)).map(({ key }) => key),
+    }));
+  const all = [...remaining, ...added].filter(({ to }) => to.length > 0);
+  const overflow = all.toSorted(failuresLast).slice(0, Math.max(all.length - MAX_UNSENT, 0));
+  const unsent = all.filter((notice) => !overflow.includes(notice));
+  const dropped =
+    droppedBefore +
+    overflow.flatMap(({ to }) => to).length +
+    stored.flatMap(({ id, to }) => to.filter((key) => outcomeOf(key, id) === 'dropped')).length;
+  const outbox = {
+    ...marks,
+    ...(unsent.length > 0 && { unsent }),
+    ...(dropped > 0 && { dropped }),
+  };
+  return {
+    outbox: Object.keys(outbox).length === 0 ? undefined : outbox,
+    overflow,
+    wakeAtMs: Math.min(...findings.map(({ wakeAtMs = Infinity }) => wakeAtMs)),
+  };
+}
+
+const isFailure = ({ event }: UnsentNotice): boolean =>
+  event !== 'Preempted' && event !== 'LongWait';
+
+/** A series of preemptions must not displace the notice of a rollback. */
+const failuresLast = (left: UnsentNotice, right: UnsentNotice): number =>
+  Number(isFailure(left)) - Number(isFailure(right));

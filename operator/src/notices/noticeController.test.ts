@@ -1,0 +1,272 @@
+import { describe, expect, test } from '@jest/globals';
+import { keyOf } from '../../../common/model/keys.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { SECRETS } from '../../../common/schema/kubeKinds.ts';
+import { ADHOC_JOBS, POD_SETS, ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { EventList, NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
+import { ControllerQueues } from '../manager/controllerQueues.ts';
+import { createNoticeController } from './noticeController.ts';
+import { owesNotices } from './owesNotices.ts';
+import { MAX_WAITING, ReceiverQueue } from './receiverQueue.ts';
+import type { Notice } from './types.ts';
+
+const SERVER = 'https://hooks.test';
+const receiver = (name: string, more: object = {}) => ({ name, url: `${SERVER}/${name}`, ...more });
+
+const skipped = (state: string) => ({
+  after: { state: 'Skipped', since: '', parents: [{ job: 'parent', state }] },
+});
+
+/** The controller alone, with the Role `eng`. The path of an address selects its behaviour. */
+class Scene {
+  readonly clock = new FakeClock();
+  readonly all = new OperatorWorld(this.clock);
+  readonly recorder = new EventList();
+  readonly requests: { url: string; notices: Notice[] }[] = [];
+  readonly calls: string[] = [];
+  secretRefusal: string | undefined;
+
+  constructor(notify?: readonly object[], role: object = {}) {
+    const { clock, all, recorder } = this;
+    all.make(ROLES, 'eng', { path: 'eng', notify, ...role });
+    const ports = { clock, log: silentLog, metrics: NO_METRICS, rng: createSeededRng('test') };
+    const post = (url: string, body: object) => {
+      this.requests.push({ url, ...(body as { notices: Notice[] }) });
+      if (url.includes('hangs')) return new Promise<never>(() => undefined);
+      if (url.includes('throws')) return Promise.reject(new Error(`cannot reach ${url}`));
+      return Promise.resolve({ status: url.includes('down') ? 503 : 204, body: url });
+    };
+    const kube = directClient(all.api, 'operator', (what) => {
+      this.calls.push(what);
+      return what.includes('secrets') ? this.secretRefusal : undefined;
+    });
+    const settings = { allowed: [SERVER], namespace: 'system', webhook: { post } };
+    const controller = createNoticeController({
+      ...ports,
+      ...settings,
+      world: all.world,
+      kube,
+      recorder,
+    });
+    new ControllerQueues([controller], ports).start();
+  }
+
+  get role() {
+    return this.all.world.roles.get({ name: 'eng' })?.status;
+  }
+
+  get now(): string {
+    return isoTime(this.clock.nowMs());
+  }
+
+  get isOwed(): boolean {
+    const { world } = this.all;
+    return world.adhocJobs.list().some((job) => owesNotices(world, job, this.clock.nowMs()));
+  }
+
+  heard(name = 'up'): readonly Notice[] {
+    return this.requests.filter(({ url }) => url.endsWith(name)).flatMap(({ notices }) => notices);
+  }
+
+  setNotify(notify: readonly object[] | null): void {
+    this.all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { notify } });
+  }
+
+  setStatus(ref: ResourceRef, object: KubeObject, status: object): void {
+    this.all.api.patch(ref, keyOf(object), 'merge', { status }, { subresource: 'status' });
+  }
+
+  fail(name: string, spec: object = {}, status: object = {}): KubeObject {
+    const template = { image: 'app', resources: { cpus: '1' } };
+    const job = this.all.make(ADHOC_JOBS, name, { role: 'eng/web', template, ...spec });
+    this.setStatus(ADHOC_JOBS, job, { result: 'Failed', finishedAt: this.now, ...status });
+    return job;
+  }
+
+  podSet(name: string): KubeObject {
+    const owner = { kind: 'Deployment', name };
+    return this.all.make(POD_SETS, name, {
+      owner,
+      role: 'eng/web',
+      tier: 'preemptible',
+      priority: 0,
+    });
+  }
+
+  preempt(ref: ResourceRef, object: KubeObject, number: number): void {
+    const record = { id: 'p', pod: 'apps/pod', by: 'Agent/a', rule: 'Rule', at: this.now, number };
+    this.setStatus(ref, object, { preempted: [record] });
+  }
+}
+
+describe('nothing is written to a job, or sent', () => {
+  test.each([
+    { when: 'it has no receiver', spec: { role: 'engine' } },
+    { when: 'its namespace may not use the role', role: { namespaces: ['other'] } },
+    { when: 'it was skipped for a failed parent', status: skipped('Failed') },
+    {
+      when: 'it failed before the receiver was added',
+      status: { finishedAt: '2000-01-01T00:00:00Z' },
+    },
+  ])('if $when', async ({ spec, role, status }) => {
+    const scene = new Scene([receiver('up')], role);
+    scene.fail('run', spec, status);
+    await scene.clock.advance(10_000);
+    expect([scene.requests, scene.calls.filter((what) => what.includes('adhocjobs'))]).toEqual([
+      [],
+      [],
+    ]);
+  });
+});
+
+test('a receiver gets only its events, and no history when it asks for more', async () => {
+  const scene = new Scene([receiver('up', { events: ['LongWait'] })]);
+  scene.fail('run');
+  await scene.clock.advance(5_000);
+  scene.setNotify([receiver('up')]);
+  await scene.clock.advance(5_000);
+  expect(scene.requests).toEqual([]);
+});
+
+test('a job that is skipped because its parent is too late counts as a failed run', async () => {
+  const scene = new Scene([receiver('up')]);
+  scene.fail('run', {}, skipped('TimedOut'));
+  await scene.clock.advance(1_000);
+  expect(scene.heard()).toMatchObject([{ event: 'RunFailed' }]);
+});
+
+test('a job that fails again after a retry has a second notice', async () => {
+  const scene = new Scene([receiver('up')]);
+  const job = scene.fail('run');
+  await scene.clock.advance(5_000);
+  scene.setStatus(ADHOC_JOBS, job, { finishedAt: scene.now });
+  await scene.clock.advance(5_000);
+  expect(new Set(scene.heard().map(({ id }) => id)).size).toBe(2);
+});
+
+test('preemptions from before the receiver was added are not counted', async () => {
+  const scene = new Scene();
+  const set = scene.podSet('web');
+  scene.preempt(POD_SETS, set, 40);
+  await scene.clock.advance(5_000);
+  scene.setNotify([receiver('up')]);
+  await scene.clock.advance(5_000);
+  scene.preempt(POD_SETS, set, 55);
+  await scene.clock.advance(5_000);
+  expect(scene.heard()).toMatchObject([{ count: 15, partOf: { kind: 'Deployment', name: 'web' } }]);
+});
+
+test('each receiver is notified of a wait once, at its own time', async () => {
+  const scene = new Scene([receiver('up', { longWaitSeconds: 60 }), receiver('late')]);
+  const pending = { instances: 1, since: scene.now, summary: 'no agent fits' };
+  scene.setStatus(POD_SETS, scene.podSet('web'), { pending });
+  const counts: string[] = [];
+  for (const seconds of [59, 2, 3_600]) {
+    await scene.clock.advance(seconds * 1000);
+    counts.push(`${scene.heard().length} ${scene.heard('late').length}`);
+  }
+  expect(counts).toEqual(['0 0', '1 0', '1 1']);
+});
+
+describe('limits', () => {
+  test('1,000 preemptions in 100 workloads take three requests and two writes for each workload', async () => {
+    const scene = new Scene([receiver('up'), receiver('hangs')]);
+    for (let index = 0; index < 100; index += 1)
+      scene.preempt(POD_SETS, scene.podSet(`web-${index}`), 10);
+    await scene.clock.advance(9_000);
+    expect(scene.heard().reduce((sum, { count = 0 }) => sum + count, 0)).toBe(1_000);
+    expect(scene.requests.filter(({ url }) => url.endsWith('up')).length).toBeLessThanOrEqual(3);
+    expect(scene.calls.filter((what) => what.includes('podsets'))).toHaveLength(200);
+  });
+
+  test('many jobs with an address that hangs do not delay another address', async () => {
+    const scene = new Scene();
+    for (let index = 0; index < 70; index += 1)
+      scene.fail(`run-${index}`, { notify: [receiver('hangs')] });
+    scene.fail('last', { notify: [receiver('up')] });
+    await scene.clock.advance(1_000);
+    expect([scene.heard('hangs').length, scene.heard().length]).toEqual([4, 1]);
+  });
+
+  test('after an hour a notice is dropped and counted, and its job may be deleted', async () => {
+    const scene = new Scene([receiver('down')]);
+    scene.fail('run');
+    await scene.clock.advance(3_590_000);
+    expect(scene.isOwed).toBe(true);
+    await scene.clock.advance(80_000);
+    expect(scene.isOwed).toBe(false);
+    expect(scene.role?.conditions?.[0]?.message).toBe(
+      '1 notice for receiver down was dropped so far; receiver down: the last request got HTTP status 503; check the server',
+    );
+    expect(scene.recorder.lines).toHaveLength(2);
+    expect(scene.calls.length).toBeLessThan(10);
+  });
+
+  test('a full outbox drops preemptions before a failure, and a corrected address gets the rest', async () => {
+    const scene = new Scene([receiver('up', { url: 'https://other.test' })]);
+    const job = scene.fail('run');
+    for (let number = 1; number <= 22; number += 1) {
+      await scene.clock.advance(1_000);
+      scene.preempt(ADHOC_JOBS, job, number);
+    }
+    await scene.clock.advance(1_000);
+    expect(scene.requests).toEqual([]);
+    expect(scene.role?.receivers?.[0]?.problem).toContain('operator.noticeWebhooks');
+    scene.setNotify([receiver('up')]);
+    await scene.clock.advance(1_000);
+    expect([scene.heard().length, scene.heard()[0]?.event]).toEqual([20, 'RunFailed']);
+    expect(scene.role).toMatchObject({
+      receivers: [{ dropped: 3 }],
+      conditions: [{ status: 'True' }],
+    });
+    expect(scene.all.world.adhocJobs.list()[0]?.status?.notices?.dropped).toBe(3);
+  });
+
+  test('a full queue drops new notices', () => {
+    const queue = new ReceiverQueue();
+    for (let id = 0; id <= MAX_WAITING; id += 1) queue.add({ id: String(id) } as Notice);
+    expect(queue.uncounted()).toEqual([{ id: String(MAX_WAITING) }]);
+  });
+});
+
+test('removing a receiver ends its requests and clears the statuses', async () => {
+  const scene = new Scene([receiver('down')]);
+  scene.fail('run');
+  await scene.clock.advance(1_000);
+  scene.setNotify(null);
+  await scene.clock.advance(60_000);
+  expect(scene.requests).toHaveLength(1);
+  expect(JSON.stringify([scene.role, scene.all.world.adhocJobs.list()])).not.toMatch(
+    /receiver|notices/i,
+  );
+});
+
+describe('an address in a Secret appears in no status or event', () => {
+  test.each([
+    { url: `${SERVER}/TOKEN\n`, isCalled: true, message: 'no receiver has a known problem' },
+    { url: `${SERVER}/TOKEN/down`, isCalled: true, message: 'HTTP status 503' },
+    { url: `${SERVER}/TOKEN/throws`, isCalled: true, message: 'got no answer;' },
+    { url: `${SERVER}/TOKEN/hangs`, isCalled: true, message: 'no answer within 10 s' },
+    { url: 'https://other.test/TOKEN', message: 'does not allow the address in Secret apps/chat' },
+    { type: 'Opaque', message: 'with the type mezzo.dev/webhook' },
+    { namespace: 'system', message: 'there is no Secret apps/chat' },
+    { refusal: 'User "mezzo" cannot get', message: 'kubectl create role mezzo-reads-chat -n apps' },
+  ])('$message', async (row) => {
+    const { url = `${SERVER}/TOKEN`, type = 'mezzo.dev/webhook', namespace = 'apps' } = row;
+    const scene = new Scene();
+    scene.secretRefusal = row.refusal;
+    const secret = { metadata: { name: 'chat', namespace }, type, data: { url: btoa(url) } };
+    scene.all.api.create(SECRETS, secret);
+    scene.fail('run', { notify: [{ name: 'chat', secretName: 'chat' }] });
+    await scene.clock.advance(11_000);
+    const visible = JSON.stringify([scene.all.world.adhocJobs.list(), scene.recorder.lines]);
+    expect(visible).toContain(row.message);
+    expect(visible).not.toContain('TOKEN');
+    expect(scene.requests[0]?.url).toBe(row.isCalled ? url.trim() : undefined);
+  });
+});

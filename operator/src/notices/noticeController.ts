@@ -1,0 +1,142 @@
+import { parseJobKey } from '../../../common/model/keys.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import * as kinds from '../../../common/schema/mezzoKinds.ts';
+import type { Controller } from '../runtime/controller.ts';
+import type { Recorder } from '../runtime/recorder.ts';
+import { withCondition } from '../runtime/rules/conditions.ts';
+import { writeStatus } from '../runtime/statusWriter.ts';
+import type { WorkResult } from '../runtime/workQueue.ts';
+import type { World } from '../runtime/world.ts';
+import { Courier, type CourierOptions } from './courier.ts';
+import { decideOutbox, type OutboxPlan } from './decideOutbox.ts';
+import {
+  decideReceiver,
+  droppedNote,
+  RECEIVERS_READY,
+  receiversCondition,
+} from './decideReceivers.ts';
+import { noticeWatches } from './noticeWatches.ts';
+import { cronJobOf, ownReceivers, receiversOf } from './receivers.ts';
+import type { Notice, Owner, Subject, UnsentNotice } from './types.ts';
+
+export interface NoticeOptions extends CourierOptions {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly recorder: Recorder;
+}
+
+interface Context extends NoticeOptions {
+  readonly courier: Courier;
+}
+
+const KINDS = {
+  ServiceJob: { cache: 'serviceJobs', ref: kinds.SERVICE_JOBS },
+  AdhocJob: { cache: 'adhocJobs', ref: kinds.ADHOC_JOBS },
+  CronJob: { cache: 'cronJobs', ref: kinds.CRON_JOBS },
+  PodSet: { cache: 'podSets', ref: kinds.POD_SETS },
+  Role: { cache: 'roles', ref: kinds.ROLES },
+} as const;
+
+/** Few enough that a storm of notices leaves the API client's request slots to the scheduler. */
+const CONCURRENCY = 2;
+const CONFLICT_MS = 200;
+
+/** Writes `status.notices` and `status.receivers`. Keys are `kind/namespace/name`. */
+export function createNoticeController(options: NoticeOptions): Controller {
+  const context = { ...options, courier: new Courier(options) };
+  return {
+    name: 'notice',
+    concurrency: CONCURRENCY,
+    watches: noticeWatches(options.world, context.courier),
+    reconcile: (key) =>
+      reconcile(context, key).catch((error: unknown) => {
+        // Other controllers write the same statuses, so a conflict is no failure, and they go first.
+        if (!isKubeError(error, 'conflict', 'notFound')) throw error;
+        return { kind: 'requeueAfter', delayMs: CONFLICT_MS, restMs: CONFLICT_MS };
+      }),
+  };
+}
+
+const isSubject = (object: Owner | Subject): object is Subject => 'role' in object.spec;
+
+async function reconcile(context: Context, key: string): Promise<WorkResult> {
+  const { world, kube, clock, courier } = context;
+  const { kind, namespace, name } = parseJobKey(key);
+  const { cache, ref } = KINDS[kind as keyof typeof KINDS];
+  const object: Owner | Subject | undefined = world[cache].get(
+    ref.namespaced ? { namespace, name } : { name },
+  );
+  const subject = object !== undefined && isSubject(object) ? object : undefined;
+  const stored = subject?.status?.notices?.unsent ?? [];
+  courier.forgetOutcomes(key, (to, id) => stored.some((it) => it.id === id && it.to.includes(to)));
+  if (object === undefined) return { kind: 'awaitChange' };
+  const nowMs = clock.nowMs();
+  const plan =
+    subject &&
+    decideOutbox(
+      { subject, receivers: receiversOf(world, subject, nowMs), nowMs },
+      courier.outcomeOf,
+    );
+  const own = planReceivers(context, object, nowMs);
+  const fields = Object.entries({ ...object.status, ...own.status, notices: plan?.outbox });
+  await writeStatus(
+    kube,
+    ref,
+    object,
+    Object.fromEntries(fields.filter(([, it]) => it !== undefined)),
+  );
+  own.onWritten();
+  if (subject && plan) handOver(courier, subject, plan);
+  const delayMs = (plan?.wakeAtMs ?? Infinity) - nowMs;
+  return Number.isFinite(delayMs) ? { kind: 'requeueAfter', delayMs } : { kind: 'awaitChange' };
+}
+
+/** Notices are sent only once they are stored, so a duplicate has the same id and content. */
+function handOver(courier: Courier, subject: Subject, { outbox, overflow }: OutboxPlan): void {
+  for (const { to, ...notice } of overflow)
+    for (const key of to) courier.drop(key, noticeAbout(subject, notice));
+  for (const { to, ...notice } of outbox?.unsent ?? [])
+    for (const key of to) courier.send(key, noticeAbout(subject, notice));
+}
+
+function noticeAbout(subject: Subject, notice: Omit<UnsentNotice, 'to'>): Notice {
+  const { kind = '', metadata, spec } = subject;
+  const whole = spec.owner ?? cronJobOf(subject);
+  return {
+    ...notice,
+    kind,
+    namespace: metadata.namespace ?? '',
+    name: metadata.name,
+    role: spec.role,
+    ...(whole && { partOf: { kind: whole.kind, name: whole.name } }),
+  };
+}
+
+/** Returns the status fields about the object's own receivers, and what follows their write. */
+function planReceivers({ courier, recorder }: Context, owner: Owner | Subject, nowMs: number) {
+  const { metadata, status: { receivers: before, conditions: former } = {} } = owner;
+  const entries = ownReceivers(owner, nowMs).map((receiver) => {
+    const stored = before?.find(({ name }) => name === receiver.spec.name);
+    const report = courier.reportOf(receiver.key);
+    return { stored, report, next: decideReceiver(receiver, stored, report) };
+  });
+  const receivers = entries.length === 0 ? undefined : entries.map(({ next }) => next);
+  const conditions = receivers
+    ? withCondition(former, receiversCondition(receivers), metadata.generation ?? 0, isoTime(nowMs))
+    : former?.filter(({ type }) => type !== RECEIVERS_READY);
+  const onWritten = (): void => {
+    for (const {
+      stored,
+      report,
+      next: { name, problem },
+    } of entries) {
+      report?.confirm();
+      if (problem !== undefined && problem !== stored?.problem)
+        recorder.event(owner, 'Warning', 'ReceiverFailing', `receiver ${name}: ${problem}`);
+      if (report !== undefined && report.dropped > 0)
+        recorder.event(owner, 'Warning', 'NoticesDropped', droppedNote(name, report.dropped));
+    }
+  };
+  return { status: { receivers, conditions }, onWritten };
+}

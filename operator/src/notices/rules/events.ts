@@ -1,0 +1,143 @@
+import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
+import { DEFAULT_LONG_WAIT_SECONDS } from '../../../../common/schema/crd/notices.ts';
+import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
+import type { Outbox, Receiver, Subject, UnsentNotice } from '../types.ts';
+
+export interface EventFacts {
+  readonly subject: Subject;
+  readonly receivers: readonly Receiver[];
+  readonly nowMs: number;
+}
+
+interface NewEvent extends Omit<UnsentNotice, 'id' | 'to'> {
+  /** Distinguishes the event from the subject's other events of this type. */
+  readonly occurrence: string | number;
+  /** The receivers for which the event is new, whether or not they ask for its type. */
+  readonly audience: readonly Receiver[];
+}
+
+interface Finding {
+  readonly events?: readonly NewEvent[];
+  /** The fields that mark these events as handled. */
+  readonly marks?: Outbox;
+  readonly wakeAtMs?: number;
+}
+
+type EventRule = (facts: EventFacts, handled: Outbox) => Finding;
+
+const presentAt = (receivers: readonly Receiver[], at: string): readonly Receiver[] =>
+  receivers.filter(({ since }) => since <= at);
+
+const failedRun: EventRule = ({ subject: { status = {} }, receivers }, handled) => {
+  const { result, finishedAt: at, after, conditions } = status;
+  // The failure of a parent has its own notice. A parent that is too late has none.
+  const isConsequence =
+    after?.state === 'Skipped' && after.parents.some(({ state }) => state === 'Failed');
+  if (result !== 'Failed' || isConsequence || at === undefined) return {};
+  const audience = presentAt(receivers, at);
+  if (at === handled.failedAt || audience.length === 0) return {};
+  const message = conditions?.find(({ type }) => type === 'Succeeded')?.message ?? 'the job failed';
+  return {
+    events: [{ event: 'RunFailed', occurrence: at, at, message, audience }],
+    marks: { failedAt: at },
+  };
+};
+
+const UPDATE_EVENTS: Readonly<Record<string, NewEvent['event']>> = {
+  ROLLING_BACK: 'RollBack',
+  ROLL_BACK_PAUSED: 'RollBack',
+  ROLLED_BACK: 'RollBack',
+  FAILED: 'UpdateFailed',
+};
+
+/** Reads the history of updates, because the next update may already have replaced the state. */
+const failedUpdates: EventRule = ({ subject: { status }, receivers }, { updateAt = '' }) => {
+  const history = status?.update?.events?.toReversed() ?? [];
+  const events = history.flatMap(({ at, revision, state, message }, index) => {
+    const [event, before] = [UPDATE_EVENTS[state], history[index - 1]];
+    // The start of the oldest rollback may have left the history.
+    const isSequel =
+      before === undefined
+        ? state === 'ROLLED_BACK'
+        : before.revision === revision && UPDATE_EVENTS[before.state] === event;
+    const audience = presentAt(receivers, at);
+    if (event === undefined || isSequel || at <= updateAt || audience.length === 0) return [];
+    const text = `${revision === undefined ? '' : `revision ${revision}: `}${message ?? state}`;
+    return { event, occurrence: `${revision} ${at}`, at, message: text, audience };
+  });
+  const last = events.at(-1);
+  return last === undefined ? {} : { events, marks: { updateAt: last.at } };
+};
+
+/** Tasks are evicted one by one, so a notice waits this long for further victims. */
+const COLLECT_MS = 3_000;
+/** In a long storm all listed records are always recent, so this number ends the collecting. */
+const MAX_COLLECTED = 100;
+/** Minimum interval between two notices of preemptions of one workload. */
+const PREEMPTED_INTERVAL_MS = 30_000;
+
+/** Sums up the preemptions since the last notice, also those that have left `status.preempted`. */
+const preemptions: EventRule = ({ subject: { status = {} }, receivers, nowMs }, handled) => {
+  const { preempted: records = [], result } = status;
+  const last = records.at(-1);
+  const total = last?.number ?? records.length;
+  if (last === undefined || total === handled.preempted) return {};
+  const unhandled = Math.max(total - (handled.preempted ?? 0), 1);
+  const listed = records.slice(-unhandled);
+  const recent = listed.filter(({ at }) => presentAt(receivers, at).length > 0);
+  if (recent[0] === undefined) return { marks: { preempted: total } };
+  const wakeAtMs = Math.max(
+    unhandled >= MAX_COLLECTED ? 0 : parseTime(recent[0].at) + COLLECT_MS,
+    handled.preemptedAt === undefined ? 0 : parseTime(handled.preemptedAt) + PREEMPTED_INTERVAL_MS,
+  );
+  if (result === undefined && nowMs < wakeAtMs) return { wakeAtMs };
+  const count = recent.length < listed.length ? recent.length : unhandled;
+  const { at, pod, by, rule } = last;
+  const what =
+    count === 1 ? `Pod ${pod} was preempted` : `${count} Pods were preempted, last ${pod}`;
+  const [message, audience] = [`${what} by ${by} (${rule})`, presentAt(receivers, at)];
+  return {
+    events: [{ event: 'Preempted', occurrence: `${total} ${at}`, at, message, count, audience }],
+    marks: { preempted: total, preemptedAt: isoTime(nowMs) },
+  };
+};
+
+/** True if instances are pending only because `spec.parallelism` lets them run in turns. */
+function isTakingTurns({ spec: { parallelism }, status }: Subject): boolean {
+  if (parallelism === undefined) return false;
+  const { assigned = 0, starting = 0, running = 0, killing = 0 } = status?.counts ?? {};
+  return (
+    assigned + starting + running + killing >= parallelism ||
+    status?.pending?.summary.includes(WAITING_FOR_OFFER) === true
+  );
+}
+
+/** A wait that still lasts is not history, so a receiver that is added during it is notified. */
+const longWait: EventRule = ({ subject, receivers, nowMs }, handled) => {
+  const pending = subject.status?.pending;
+  if (pending?.since === undefined || isTakingTurns(subject)) return {};
+  const { since, instances: count, summary } = pending;
+  const isNotified = ({ key }: Receiver): boolean =>
+    handled.waitSince === since && handled.waitTo?.includes(key) === true;
+  const dueMs = ({ spec }: Receiver): number =>
+    parseTime(since) + (spec.longWaitSeconds ?? DEFAULT_LONG_WAIT_SECONDS) * 1000;
+  const open = receivers.filter((it) => asksFor(it, 'LongWait') && !isNotified(it));
+  const audience = open.filter((it) => dueMs(it) <= nowMs);
+  const wakeAtMs = Math.min(...open.map(dueMs).filter((ms) => ms > nowMs));
+  if (audience.length === 0) return { wakeAtMs };
+  const message = `${count} ${count === 1 ? 'instance is' : 'instances are'} pending, and the wait began at ${since}: ${summary}`;
+  const waitTo = [...receivers.filter(isNotified), ...audience].map(({ key }) => key);
+  return {
+    events: [
+      { event: 'LongWait', occurrence: since, at: isoTime(nowMs), message, count, audience },
+    ],
+    marks: { waitSince: since, waitTo },
+    wakeAtMs,
+  };
+};
+
+export const asksFor = ({ spec }: Receiver, event: NewEvent['event']): boolean =>
+  spec.events?.includes(event) ?? true;
+
+/** Each rule finds one sort of event in a stored status. */
+export const EVENT_RULES: readonly EventRule[] = [preemptions, longWait, failedUpdates, failedRun];

@@ -1,0 +1,28 @@
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Webhook, WebhookAnswer } from '../../../common/ports/webhook.ts';
+
+export class WebhookTimeout extends Error {}
+
+/** Posts to a webhook. Rejects with `WebhookTimeout` if it does not answer in time. */
+export async function postWithin(
+  { webhook, clock }: { readonly webhook?: Webhook | undefined; readonly clock: Clock },
+  {
+    url,
+    body,
+    timeoutMs,
+  }: { readonly url: string; readonly body: object; readonly timeoutMs: number },
+): Promise<WebhookAnswer> {
+  if (webhook === undefined) throw new Error('there are no webhooks');
+  const abort = new AbortController();
+  const late = Promise.withResolvers<never>();
+  const cancel = clock.setTimer(timeoutMs, () => {
+    const reason = new WebhookTimeout(`none within ${timeoutMs / 1000} s`);
+    late.reject(reason);
+    abort.abort(reason);
+  });
+  try {
+    return await Promise.race([webhook.post(url, body, abort.signal), late.promise]);
+  } finally {
+    cancel();
+  }
+}

@@ -1,0 +1,97 @@
+import { describe, expect, test } from '@jest/globals';
+import { ADHOC_JOBS, CRON_JOBS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import type { Notice } from '../../operator/src/notices/types.ts';
+import { Shop } from './shop.ts';
+
+const notify = [{ name: 'team', url: 'https://gate.test/team', longWaitSeconds: 20 }];
+const template = (image: string, cpus = '1') => ({ image, resources: { cpus, mem: '64Mi' } });
+const FAILING = { role: 'eng', template: template('crashes') };
+
+function listen(shop: Shop): Notice[] {
+  const heard: Notice[] = [];
+  shop.gate = (body) => {
+    heard.push(...(body as { notices: Notice[] }).notices);
+    return Promise.resolve({ status: 200, body: '' });
+  };
+  return heard;
+}
+
+const runs = (shop: Shop) => [...shop.all.api.all(ADHOC_JOBS)];
+
+describe('a failed run', () => {
+  test('with a TTL of 0 is notified under one id, whichever write the operator is killed at', async () => {
+    const deliveries: number[] = [];
+    for (let killAt = 1, writes = 1; writes >= killAt - 1; killAt += 1) {
+      const shop = new Shop({ instances: 0 });
+      const heard = listen(shop);
+      writes = 0;
+      shop.refusal = (what, identity) => {
+        if (/^(update|delete) adhocjobs/.test(what) && ++writes === killAt)
+          shop.replaceOperator('two');
+        return identity === 'one' && writes >= killAt ? 'killed' : undefined;
+      };
+      shop.all.make(ADHOC_JOBS, 'run', { ...FAILING, notify, ttlSecondsAfterFinished: 0 });
+      await shop.until('deleted', () => runs(shop).length === 0);
+      expect(new Set(heard.map((notice) => JSON.stringify(notice))).size).toBe(1);
+      expect(heard[0]).toMatchObject({ event: 'RunFailed', name: 'run', role: 'eng' });
+      deliveries.push(heard.length);
+    }
+    expect(new Set(deliveries)).toEqual(new Set([1, 2]));
+  });
+
+  test('outlives a history limit of 0 while the receiver of its CronJob is down', async () => {
+    const shop = new Shop({ instances: 0 });
+    const cron = { schedule: '* * * * *', historyLimits: { failed: 0 }, notify };
+    shop.all.make(CRON_JOBS, 'nightly', { ...cron, jobTemplate: { spec: FAILING } });
+    await shop.until('tried twice', () => shop.asked.length === 2);
+    shop.replaceOperator('two');
+    const heard = listen(shop);
+    await shop.until('deleted', () => runs(shop).length === 0);
+    expect(heard).toMatchObject([
+      { event: 'RunFailed', partOf: { kind: 'CronJob', name: 'nightly' } },
+    ]);
+  });
+});
+
+test('a new receiver restarts nothing, and gets later rollbacks and failed updates only', async () => {
+  const shop = new Shop({ instances: 1 });
+  const heard = listen(shop);
+  const rollBack = async (image: string) => {
+    shop.change({ image });
+    await shop.until('updating', shop.state('ROLLING_FORWARD'));
+    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+  };
+  await shop.untilRolledOut('good:1');
+  await rollBack('crashes:1');
+  const before = shop.live;
+  shop.change({ notify });
+  await shop.clock.advance(5_000);
+  expect([shop.live, heard]).toEqual([before, []]);
+  await rollBack('crashes:2');
+  shop.change({ image: 'crashes:3', update: { rollbackOnFailure: false } });
+  await shop.until('notified', () => heard.length === 2);
+  expect(heard.map(({ event }) => event)).toEqual(['RollBack', 'UpdateFailed']);
+  expect(heard[0]?.message).toMatch(/^revision 3: /);
+});
+
+test('a role is notified of every preempted task, and then of the wait', async () => {
+  const shop = new Shop({ instances: 16 });
+  const heard = listen(shop);
+  shop.all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { notify } });
+  await shop.untilRolledOut('good:1');
+  const urgent = { role: 'eng', tier: 'production', instances: 2, template: template('good', '7') };
+  shop.all.make(SERVICE_JOBS, 'urgent', urgent);
+  await shop.clock.advance(60_000);
+  const total = (event: string) =>
+    heard.filter((it) => it.event === event).reduce((sum, { count = 0 }) => sum + count, 0);
+  expect([total('Preempted'), total('LongWait')]).toEqual([14, 14]);
+});
+
+test('instances that take turns under spec.parallelism are no long wait', async () => {
+  const shop = new Shop({ instances: 0 });
+  const heard = listen(shop);
+  const turns = { instances: 3, parallelism: 1, ttlSecondsAfterFinished: 0 };
+  shop.all.make(ADHOC_JOBS, 'run', { role: 'eng', template: template('tires'), notify, ...turns });
+  await shop.until('deleted', () => runs(shop).length === 0);
+  expect(heard.map(({ event }) => event)).toEqual(['RunFailed']);
+});
