@@ -35,7 +35,7 @@ image:
 imagePullSecrets: []
 
 crds:
-  # Install and upgrade the ten CRDs of mezzo.dev with the release.
+  # Install and upgrade the CRDs of mezzo.dev with the release.
   enabled: true
   # On uninstall keep the CRDs, and with them every Mezzo object (and, see uninstall.tasks, the tasks).
   keep: true
@@ -379,6 +379,18 @@ admissionPolicy:
   # its author may create Pods in the namespace, and a NodePort, a LoadBalancer or annotations only if they may create Services.
   # Others let Mezzo change nothing in a guest but its release, and keep users from removing the gate or changing who pays.
   enabled: true
+
+stages:
+  # Let the operator create a namespace stage-NAME for a Stage, and bind its owner there. Needs admissionPolicy.enabled, and no
+  # operator.watchNamespaces. Stages in existing namespaces work without it.
+  createNamespaces: true
+  # ClusterRole that the owner gets in that namespace. With admin, owners can let colleagues in.
+  ownerRole: edit
+  # Labels of these namespaces. Without Pod Security, an owner could run privileged Pods.
+  namespaceLabels:
+    pod-security.kubernetes.io/enforce: baseline
+  # DNS domain of the cluster, for the aliases that lead to a base.
+  clusterDomain: cluster.local
 
 networkPolicy:
   # Allow only the connections that Mezzo needs. Needs a network plugin that enforces policies.

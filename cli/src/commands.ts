@@ -8,6 +8,7 @@ import { JOB_COMMANDS } from './job/jobCommands.ts';
 import { JOURNAL_COMMANDS } from './journal/journalCommands.ts';
 import { LOCAL_CLUSTER_COMMANDS } from './localCluster.ts';
 import { ROLE_COMMANDS } from './roleCommands.ts';
+import { STAGE_COMMANDS } from './stage/stageCommands.ts';
 import { TASK_COMMANDS } from './task/taskCommands.ts';
 import { TOP_COMMAND } from './top/topCommand.ts';
 import { WHAT_IF_COMMANDS } from './whatIf.ts';
@@ -18,6 +19,7 @@ export const GROUPS: { readonly [word: string]: string } = {
   'job set': 'changes a part of the template of a job',
   task: 'tasks of jobs',
   cron: 'cron jobs',
+  stage: 'environments that override some services of a shared one',
   role: 'the tree of roles',
   quota: 'limits and guarantees',
   agent: 'nodes managed by Mezzo',
@@ -33,6 +35,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   TOP_COMMAND,
   ...WHAT_IF_COMMANDS,
   ...CRON_COMMANDS,
+  ...STAGE_COMMANDS,
   ...ROLE_COMMANDS,
   ...AGENT_COMMANDS,
   ...FRAMEWORK_COMMANDS,

@@ -6,6 +6,14 @@ const MAX_ANSWER_BYTES = 256 * 1024 * 1024;
 /** Advice for errors that kubectl does not explain. */
 const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
   [
+    /resource type "stages"|no matches for kind "Stage"/,
+    'the CRD stages.mezzo.dev is not installed; upgrade Mezzo with its CRDs, or use --context to select another cluster',
+  ],
+  [
+    /cannot \w+ resource "stages"/,
+    'the platform team can bind you to the ClusterRole mezzo-system-mezzo-stage-creator',
+  ],
+  [
     /doesn't have a resource type|no matches for kind/,
     'Mezzo is not installed on this cluster; use --context to select another one',
   ],

@@ -10,6 +10,7 @@ import { Quota } from './crd/quota.ts';
 import { Reservation } from './crd/reservation.ts';
 import { Role } from './crd/role.ts';
 import { ServiceJob } from './crd/serviceJob.ts';
+import { Stage } from './crd/stage.ts';
 import {
   ADHOC_JOBS,
   AGENTS,
@@ -21,6 +22,7 @@ import {
   RESERVATIONS,
   ROLES,
   SERVICE_JOBS,
+  STAGES,
 } from './mezzoKinds.ts';
 
 /** A column of `kubectl get`; `wide` ones appear with `-o wide` only. */
@@ -351,6 +353,22 @@ export const KIND_TABLE = [
       condition('Ready'),
       reason('Ready'),
       wide(text('Why pending', '.status.pending.summary', 'Why Pods are pending.')),
+      AGE,
+    ],
+  },
+  {
+    ref: STAGES,
+    singular: 'stage',
+    shortName: 'mstage',
+    schema: Stage,
+    selectableFields: ['.spec.base', '.spec.owner'],
+    columns: [
+      text('Base', '.spec.base', 'Stage that provides all other services.'),
+      text('Owner', '.spec.owner', 'User for whom Mezzo created the namespace.'),
+      text('Role', '.spec.role', 'Role that pays for the stage.'),
+      text('Expires', '.spec.expiresAt', 'When the stage is deleted.'),
+      condition('Ready'),
+      reason('Ready'),
       AGE,
     ],
   },

@@ -46,6 +46,12 @@ export const SERVICES = core('services', 'Service', true);
 export const RESOURCE_QUOTAS = core('resourcequotas', 'ResourceQuota', true);
 export const SECRETS = core('secrets', 'Secret', true);
 export const CONFIG_MAPS = core('configmaps', 'ConfigMap', true);
+export const ROLE_BINDINGS = grouped(
+  'rbac.authorization.k8s.io',
+  'rolebindings',
+  'RoleBinding',
+  true,
+);
 export const LEASES = grouped('coordination.k8s.io', 'leases', 'Lease', true);
 export const EVENTS = grouped('events.k8s.io', 'events', 'Event', true);
 export const ENDPOINT_SLICES = grouped('discovery.k8s.io', 'endpointslices', 'EndpointSlice', true);

@@ -259,6 +259,7 @@ export interface Service extends KubeObject {
       readonly nodePort?: number;
     }[];
     readonly type?: string;
+    readonly externalName?: string;
     readonly publishNotReadyAddresses?: boolean;
     /** `None` means a headless Service: it has no address, and its name resolves to each Pod. */
     readonly clusterIP?: string;

@@ -11,6 +11,7 @@ import type { Quota } from './crd/quota.ts';
 import type { Reservation } from './crd/reservation.ts';
 import type { Role } from './crd/role.ts';
 import type { ServiceJob } from './crd/serviceJob.ts';
+import type { Stage } from './crd/stage.ts';
 
 export { API_VERSION, GROUP, VERSION } from './apiGroup.ts';
 
@@ -32,6 +33,7 @@ export const FRAMEWORKS = mezzo('frameworks', 'Framework', true);
 export const AGENTS = mezzo('agents', 'Agent', false);
 export const MAINTENANCE_WINDOWS = mezzo('maintenancewindows', 'MaintenanceWindow', false);
 export const POD_SETS = mezzo('podsets', 'PodSet', true);
+export const STAGES = mezzo('stages', 'Stage', false);
 
 export type RoleObject = KubeObject & z.infer<typeof Role>;
 export type QuotaObject = KubeObject & z.infer<typeof Quota>;
@@ -43,6 +45,7 @@ export type FrameworkObject = KubeObject & z.infer<typeof Framework>;
 export type AgentObject = KubeObject & z.infer<typeof Agent>;
 export type MaintenanceWindowObject = KubeObject & z.infer<typeof MaintenanceWindow>;
 export type PodSetObject = KubeObject & z.infer<typeof PodSet>;
+export type StageObject = KubeObject & z.infer<typeof Stage>;
 
 export const frameworkIdOf = (object: FrameworkObject): string | undefined =>
   object.status?.id ?? object.spec.frameworkId;

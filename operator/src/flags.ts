@@ -26,6 +26,7 @@ import {
   shownPlace,
 } from './journal/store/journalPlace.ts';
 import { RESOURCE_NAMES, RESOURCES_BY_CLASS } from './manager/resourceFlags.ts';
+import { STAGE_FLAGS } from './manager/stageFlags.ts';
 
 const DAY = 86_400;
 const KIB = 1_024;
@@ -272,6 +273,7 @@ const FLAGS = {
     type: list('URL'),
     help: 'URLs that jobs and roles may name in spec.notify, including their subpaths.',
   },
+  ...STAGE_FLAGS,
   'label-nodes': {
     type: SWITCH,
     help: 'Label nodes with their hardware, using the label names of node-feature-discovery.',

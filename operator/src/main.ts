@@ -34,6 +34,7 @@ import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { appOptions } from './manager/appOptions.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
 import { DEFAULT_CONFIG, leaseOf, type OperatorConfig } from './manager/operatorConfig.ts';
+import { stageConfigOf } from './manager/stageFlags.ts';
 import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
 
@@ -198,6 +199,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
     noticeWebhooks: flags.noticeWebhooks,
     fairnessExclude: flags.fairnessExclude,
     deviceResources: flags.deviceResources,
+    stages: stageConfigOf(flags),
     priorityClasses: flags.priorityClasses,
     runner: runnerOf(flags),
     volumes: { root: flags.volumeRoot, image: flags.volumeImage ?? flags.defaultTaskImage },

@@ -4,6 +4,7 @@ import { type Demo, startDemo } from './demo/demo.ts';
 import { SHORT_STORY } from './demo/story.ts';
 import { judgeView, pageForViews } from './rules.ts';
 import { RUN_WALKS } from './runWalks.ts';
+import { STAGE_WALKS } from './stageWalks.ts';
 import { TASK_WALKS } from './taskWalks.ts';
 import { logIn, seeViews, VIEWS, type View } from './views.ts';
 import { WALKS, type Walk } from './walks.ts';
@@ -69,7 +70,7 @@ await Promise.all(
     await page.close();
   }),
 );
-for (const scenario of [...WALKS, ...TASK_WALKS, ...RUN_WALKS].filter(isChosen))
+for (const scenario of [...WALKS, ...TASK_WALKS, ...RUN_WALKS, ...STAGE_WALKS].filter(isChosen))
   await walk(browser, demo, scenario);
 await browser.close();
 await demo.stop();

@@ -117,6 +117,14 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
     { name: 'waste', path: 'waste' },
     { name: 'waste-week', path: 'waste?days=7' },
   ],
+  stages: [
+    {
+      name: 'stages',
+      path: 'stages',
+      press: 'button:has-text("New stage")',
+      shows: 'td:has-text("stage-bob")',
+    },
+  ],
   maintenance: [{ name: 'maintenance', path: 'maintenance' }],
   about: [{ name: 'about', path: 'about' }],
 };

@@ -13,6 +13,7 @@ import { poolDrill } from './pools/poolDrill.ts';
 import { WORK_QUEUE, YARN } from './pools/queues.ts';
 import { readers } from './readers.ts';
 import { restore } from './restore.ts';
+import { stage } from './stage.ts';
 import { storeDrill } from './stores/storeDrill.ts';
 import { CASSANDRA, KAFKA } from './stores/stores.ts';
 import { isWorker, supervise } from './supervise.ts';
@@ -35,6 +36,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   readers,
   restore,
   spark,
+  stage,
   waste,
   webhook,
   why,

@@ -20,6 +20,7 @@ export const COURSES: readonly Course[] = [
   { only: 'cluster', reads: [['docs/guide/any-pod.md']] },
   { only: 'mezzo', reads: [['docs/guide/dependencies.md']] },
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
+  { only: 'mezzo', reads: [['docs/guide/stages.md']] },
   {
     only: 'mezzo',
     reads: [
@@ -84,6 +85,7 @@ export const NOTES: { readonly [page: string]: Notes } = {
     },
   },
   'docs/guide/dividing.md': {},
+  'docs/guide/stages.md': {},
   'docs/guide/install.md': {
     values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
     commands: {

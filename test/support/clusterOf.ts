@@ -48,6 +48,7 @@ export function clusterOf(
     frameworks: reader(kinds.FRAMEWORKS),
     agents: reader(kinds.AGENTS),
     podSets: reader(kinds.POD_SETS),
+    stages: reader(kinds.STAGES),
     maintenanceWindows: reader(kinds.MAINTENANCE_WINDOWS),
   };
   const gathered = gatherSnapshot({

@@ -54,6 +54,7 @@ export class OperatorWorld {
       agents: this.#cache<kinds.AgentObject>(kinds.AGENTS),
       maintenanceWindows: this.#cache<kinds.MaintenanceWindowObject>(kinds.MAINTENANCE_WINDOWS),
       podSets: this.#cache<kinds.PodSetObject>(kinds.POD_SETS),
+      stages: this.#cache<kinds.StageObject>(kinds.STAGES),
     };
     followGuests(this.world, pods);
   }

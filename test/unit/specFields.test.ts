@@ -61,6 +61,7 @@ const ACCESSORS = [
   'common/schema/instanceClaims.ts',
   'common/model/runParameters.ts',
   'common/model/processes/plan.ts',
+  'common/model/stages/planStage.ts',
   'cli/src/job/showCron.ts',
 ];
 

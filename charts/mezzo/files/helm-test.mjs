@@ -15,6 +15,7 @@ const kinds = [
   'agents',
   'maintenancewindows',
   'podsets',
+  'stages',
 ];
 const deadline = Date.now() + 90_000;
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));

@@ -229,3 +229,12 @@ imagePullSecrets:
 {{ $group }}/v1beta1
 {{- end -}}
 {{- end -}}
+
+{{/* The values of `stages` as YAML, with defaults: `--reuse-values` from an older release has none. */}}
+{{- define "mezzo.stages" -}}
+{{- $given := .Values.stages | default dict -}}
+createsNamespaces: {{ and (dig "createNamespaces" true $given) .Values.admissionPolicy.enabled (empty .Values.operator.watchNamespaces) }}
+ownerRole: {{ dig "ownerRole" "edit" $given | quote }}
+namespaceLabels: {{ dig "namespaceLabels" (dict "pod-security.kubernetes.io/enforce" "baseline") $given | toJson }}
+clusterDomain: {{ dig "clusterDomain" "cluster.local" $given | quote }}
+{{- end -}}

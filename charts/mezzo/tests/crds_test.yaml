@@ -3,9 +3,9 @@ templates:
   - templates/crds/crds.yaml
 release: {name: mezzo, namespace: mezzo-system}
 tests:
-  - it: installs all ten and keeps them
+  - it: installs all CRDs and keeps them
     asserts:
-      - hasDocuments: {count: 10}
+      - hasDocuments: {count: 11}
       - isKind: {of: CustomResourceDefinition}
       - equal: {path: 'metadata.annotations["helm.sh/resource-policy"]', value: keep}
       - equal: {path: 'metadata.labels["app.kubernetes.io/managed-by"]', value: Helm}

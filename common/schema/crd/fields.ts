@@ -47,6 +47,33 @@ export const patterned = (
 export const celString = (value: string): string =>
   `'${value.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
 
+const RFC3339 =
+  '^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]' +
+  '([.][0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$';
+
+/** A timestamp that a user writes. */
+export const givenTime = (description: string) =>
+  z
+    .string()
+    .min(1)
+    .max(64)
+    .meta(
+      kube({
+        description,
+        rules: [
+          {
+            rule: `self.matches(${celString(RFC3339)})`,
+            message:
+              'must be a time with its zone, such as 2026-11-21T15:00:00Z or 2026-11-21T16:00:00+01:00',
+          },
+          {
+            rule: "!self.matches('^[0-9]{4}-(02-3|(04|06|09|11)-31)')",
+            message: 'must be a day that exists',
+          },
+        ],
+      }),
+    );
+
 const DNS_LABEL = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
 
 /** Name of another Kubernetes object. */

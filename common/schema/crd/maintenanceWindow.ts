@@ -1,11 +1,7 @@
 import { z } from 'zod';
 import { bornUnobserved, StatusBase } from './common.ts';
-import { celString, count, labels, objectName, seconds, text } from './fields.ts';
+import { count, givenTime, labels, objectName, seconds, text } from './fields.ts';
 import { kube } from './kubeMeta.ts';
-
-const RFC3339 =
-  '^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]' +
-  '([.][0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$';
 
 export const MaintenanceWindowSpec = z
   .object({
@@ -16,26 +12,7 @@ export const MaintenanceWindowSpec = z
       .optional()
       .meta(kube({ description: 'Agents the window is for.', list: 'set' })),
     selector: labels(16, 'Attributes of the agents the window is for.').optional(),
-    start: z
-      .string()
-      .min(1)
-      .max(64)
-      .meta(
-        kube({
-          description: 'When the window opens.',
-          rules: [
-            {
-              rule: `self.matches(${celString(RFC3339)})`,
-              message:
-                'must be a time with its zone, such as 2026-11-21T15:00:00Z or 2026-11-21T16:00:00+01:00',
-            },
-            {
-              rule: "!self.matches('^[0-9]{4}-(02-3|(04|06|09|11)-31)')",
-              message: 'must be a day that exists',
-            },
-          ],
-        }),
-      ),
+    start: givenTime('When the window opens.'),
     durationSeconds: seconds(1, 31_536_000, 'How long the window stays open.'),
     mode: z
       .enum(['Freeze', 'Drain'])

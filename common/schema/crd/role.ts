@@ -93,8 +93,8 @@ export const RoleSpec = z
         patterned(
           {
             maxLength: 63,
-            pattern: /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/,
-            must: 'must be the name of a namespace',
+            pattern: /^([a-z0-9]([-a-z0-9]*[a-z0-9])?|stage-[*])$/,
+            must: 'must be the name of a namespace, or stage-*',
           },
           'Name of a namespace.',
         ),
@@ -104,7 +104,8 @@ export const RoleSpec = z
       .optional()
       .meta(
         kube({
-          description: 'Namespaces whose jobs may use the role; all of them when left out.',
+          description:
+            'Namespaces whose jobs may use the role; all of them when left out. The entry stage-* stands for all that start with stage-.',
           list: 'set',
         }),
       ),

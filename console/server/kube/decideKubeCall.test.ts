@@ -12,6 +12,8 @@ test.each([
   ['GET', 'apis/mezzo.dev/v1alpha1/quotas?limit=500'],
   ['PATCH', `${JOB}/scale?dryRun=All&fieldValidation=Strict`],
   ['POST', 'apis/mezzo.dev/v1alpha1/maintenancewindows'],
+  ['GET', 'api/v1/namespaces/shared/configmaps/shop'],
+  ['POST', 'api/v1/namespaces/stage-ann/configmaps'],
   ['DELETE', `${JOB}?propagationPolicy=Foreground`],
   ['GET', 'api/v1/namespaces/shop/pods/checkout-1-0'],
   [

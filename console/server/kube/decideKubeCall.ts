@@ -1,4 +1,5 @@
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
+import { STAGE_PREFIX } from '../../../common/model/stages/names.ts';
 import {
   ADHOC_JOBS,
   AGENTS,
@@ -11,6 +12,7 @@ import {
   RESERVATIONS,
   ROLES,
   SERVICE_JOBS,
+  STAGES,
   VERSION,
 } from '../../../common/schema/mezzoKinds.ts';
 import { type ClusterCall, OBJECT_NAME as NAME } from './cluster.ts';
@@ -34,6 +36,7 @@ const PLURALS = [
   FRAMEWORKS,
   AGENTS,
   MAINTENANCE_WINDOWS,
+  STAGES,
 ].map(({ plural }) => plural);
 const MEZZO = `apis/${GROUP}/${VERSION}/(?:namespaces/${NAME}/)?(?:${PLURALS.join('|')})`;
 const POD = `api/v1/namespaces/${NAME}/pods/${NAME}`;
@@ -56,6 +59,17 @@ const RULES: readonly Rule[] = [
   { methods: ['PUT', 'PATCH'], path: whole(`${MEZZO}/${NAME}(?:/scale)?`), query: WRITE_QUERY },
   { methods: ['DELETE'], path: whole(`${MEZZO}/${NAME}`), query: ['dryRun', 'propagationPolicy'] },
   { methods: ['GET'], path: whole(TEMPLATES), query: ['labelSelector'] },
+  // What a stage copies besides jobs. Secrets never pass through the console.
+  {
+    methods: ['GET'],
+    path: whole(`api/v1/namespaces/${NAME}/(?:services|configmaps/${NAME})`),
+    query: [],
+  },
+  {
+    methods: ['POST'],
+    path: whole(`api/v1/namespaces/${STAGE_PREFIX}${NAME}/(?:services|configmaps|serviceaccounts)`),
+    query: WRITE_QUERY,
+  },
   { methods: ['GET'], path: whole(POD), query: [] },
   { methods: ['GET'], path: whole(POD_SET), query: [] },
   {

@@ -14,7 +14,7 @@ interface FieldProps {
   readonly change: (value: string) => void;
 }
 
-const FieldView = ({ field, value, change }: FieldProps) => (
+export const FieldView = ({ field, value, change }: FieldProps) => (
   <label>
     {field.label}
     {field.hint === undefined ? null : <span class="muted">{field.hint}</span>}

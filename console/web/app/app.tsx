@@ -20,6 +20,7 @@ import { MaintenancePage } from '../pages/maintenance/maintenancePage.tsx';
 import { OverviewPage } from '../pages/overview/overviewPage.tsx';
 import { RolePage } from '../pages/roles/rolePage.tsx';
 import { RolesPage } from '../pages/roles/rolesPage.tsx';
+import { StagesPage } from '../pages/stages/stagesPage.tsx';
 import { TaskPage } from '../pages/task/taskPage.tsx';
 import { TasksPage } from '../pages/tasks/tasksPage.tsx';
 import { WastePage } from '../pages/waste/wastePage.tsx';
@@ -52,6 +53,7 @@ const PAGES: { readonly [Name in Route['page']]: ComponentType<PageProps> } = {
   framework: FrameworkPage,
   activity: ActivityPage,
   waste: WastePage,
+  stages: StagesPage,
   maintenance: MaintenancePage,
   about: AboutPage,
   unknown: Unknown,

@@ -18,6 +18,7 @@ const ITEMS: readonly Item[] = [
   { page: 'overview', title: 'Overview' },
   { page: 'jobs', title: 'Jobs', count: 'jobs', with: 'job' },
   { page: 'tasks', title: 'Tasks', count: 'tasks', with: 'task' },
+  { page: 'stages', title: 'Stages' },
   { page: 'roles', title: 'Roles', count: 'roles', with: 'role' },
   { page: 'agents', title: 'Agents', count: 'agents', with: 'agent' },
   { page: 'frameworks', title: 'Frameworks', count: 'frameworks', with: 'framework' },

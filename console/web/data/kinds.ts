@@ -11,6 +11,7 @@ import {
   RESERVATIONS,
   ROLES,
   SERVICE_JOBS,
+  STAGES,
 } from '../../../common/schema/mezzoKinds.ts';
 
 export const KINDS = {
@@ -18,6 +19,7 @@ export const KINDS = {
   CronJob: CRON_JOBS,
   AdhocJob: ADHOC_JOBS,
   PodSet: POD_SETS,
+  Stage: STAGES,
   Role: ROLES,
   Quota: QUOTAS,
   Reservation: RESERVATIONS,

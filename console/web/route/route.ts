@@ -22,6 +22,7 @@ const PAGES = {
   framework: 'frameworks/:namespace/:name',
   activity: 'activity',
   waste: 'waste',
+  stages: 'stages',
   maintenance: 'maintenance',
   about: 'about',
 } as const;

@@ -61,6 +61,12 @@ paths:
         group: mezzo.dev
         version: v1alpha1
         kind: PodSet
+  /apis/mezzo.dev/v1alpha1/stages:
+    get:
+      x-kubernetes-group-version-kind:
+        group: mezzo.dev
+        version: v1alpha1
+        kind: Stage
 definitions:
   mezzo.dev.v1alpha1.Role:
     type: object
@@ -368,6 +374,17 @@ definitions:
       - group: mezzo.dev
         version: v1alpha1
         kind: PodSet
+    properties:
+      metadata:
+        $ref: '#/definitions/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'
+      spec:
+        type: object
+  mezzo.dev.v1alpha1.Stage:
+    type: object
+    x-kubernetes-group-version-kind:
+      - group: mezzo.dev
+        version: v1alpha1
+        kind: Stage
     properties:
       metadata:
         $ref: '#/definitions/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'

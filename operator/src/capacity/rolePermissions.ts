@@ -1,4 +1,5 @@
 import type { JobFault, Tier } from '../../../common/model/job.ts';
+import { allowsNamespace } from '../../../common/model/stages/names.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 
 /** Maximum number of roles or namespaces that a message lists. */
@@ -10,7 +11,7 @@ export function namespaceFault(
   namespace: string,
 ): JobFault | undefined {
   const { path, namespaces: allowed = [] } = role?.spec ?? {};
-  if (allowed.length === 0 || allowed.includes(namespace)) return undefined;
+  if (allowsNamespace(allowed, namespace)) return undefined;
   return {
     reason: 'NamespaceNotAllowed',
     message: `role \`${path}\` may not be used from namespace ${namespace}; its spec.namespaces allows: ${allowed.slice(0, MAX_LISTED).join(', ')}`,

@@ -276,6 +276,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'role',
     'schedulerVictim',
     'serviceJob',
+    'stage',
     'taskEnd',
     'volume',
   ]);

@@ -29,6 +29,7 @@ import { SuspectAgents } from '../platform/agent/suspectAgents.ts';
 import { createMaintenanceController } from '../platform/maintenance/maintenanceController.ts';
 import { agentsInMaintenance, unavailableAgents } from '../platform/maintenance/windows.ts';
 import { createRoleController } from '../platform/role/roleController.ts';
+import { createStageController } from '../platform/stage/stageController.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createReservationController } from '../reservations/reservationController.ts';
 import { reservedNow } from '../reservations/reservedByAgent.ts';
@@ -366,6 +367,7 @@ function platformControllers(
       starting: () => launcher.assumed(),
     }),
     createVolumeController({ world, kube, log, config: volumes }),
+    createStageController({ world, kube, clock, recorder, config: config.stages }),
     createEndRecorder({ world, kube }),
   ];
 }

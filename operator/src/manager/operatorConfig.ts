@@ -1,6 +1,7 @@
 import type { PriorityClasses } from '../../../common/model/job.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
 import type { FrameworkHubConfig } from '../mesos/frameworks/types.ts';
+import { DEFAULT_STAGE_CONFIG, type StageConfig } from '../platform/stage/stageConfig.ts';
 import type { VolumeConfig } from '../reservations/volumes/folderPod.ts';
 import type { RunnerSource } from '../tasks/runnerPod.ts';
 
@@ -58,6 +59,7 @@ export interface OperatorConfig {
   readonly noticeWebhooks: readonly string[];
   /** Resources that do not count towards a dominant share. */
   readonly fairnessExclude: readonly string[];
+  readonly stages: StageConfig;
   /** The resource that the devices of each DeviceClass count as. */
   readonly deviceResources: Readonly<Record<string, string>>;
   readonly priorityClasses: PriorityClasses;
@@ -95,6 +97,7 @@ export const DEFAULT_CONFIG: Omit<OperatorConfig, 'identity' | 'namespace' | 'fr
   updateWebhooks: [],
   noticeWebhooks: [],
   fairnessExclude: [],
+  stages: DEFAULT_STAGE_CONFIG,
   deviceResources: {},
   priorityClasses: {},
   sizingWindowMs: 7 * 86_400_000,

@@ -28,6 +28,7 @@ import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
 import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
 import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
+import { cachedService } from '../platform/stage/gatherStage.ts';
 import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
 import { readObject, substituteFor } from '../runtime/readObject.ts';
@@ -79,7 +80,7 @@ export class Watches {
       ...nodesAndPods,
       namespaces: this.#cache(NAMESPACES),
       budgets: this.#cache<DisruptionBudget>(DISRUPTION_BUDGETS, BUDGET_CACHE),
-      services: this.#cache(SERVICES, { decode: identityOf }),
+      services: this.#cache(SERVICES, { decode: cachedService }),
       roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
       quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),
       reservations: this.#cache<kinds.ReservationObject>(kinds.RESERVATIONS),
@@ -90,6 +91,7 @@ export class Watches {
       agents: this.#cache<kinds.AgentObject>(kinds.AGENTS),
       maintenanceWindows: this.#cache<kinds.MaintenanceWindowObject>(kinds.MAINTENANCE_WINDOWS),
       podSets: this.#cache<kinds.PodSetObject>(kinds.POD_SETS),
+      stages: this.#cache<kinds.StageObject>(kinds.STAGES),
     };
     followGuests(this.world, nodesAndPods.pods);
     this.causes = new ChangeCauses(mezzoCaches(this.world));
@@ -265,6 +267,7 @@ export class Watches {
 /** The kinds that the RBAC roles of an earlier release do not cover, or that a cluster may lack. */
 const MAY_BE_FORBIDDEN: ReadonlySet<ResourceRef> = new Set([
   kinds.POD_SETS,
+  kinds.STAGES,
   NAMESPACES,
   DISRUPTION_BUDGETS,
   SERVICES,
@@ -272,11 +275,6 @@ const MAY_BE_FORBIDDEN: ReadonlySet<ResourceRef> = new Set([
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
 ]);
-
-/** Keeps only the fields that identify an object and its version. */
-const identityOf = ({
-  metadata: { name, namespace = '', uid = '', resourceVersion = '0' },
-}: KubeObject): KubeObject => ({ metadata: { name, namespace, uid, resourceVersion } });
 
 const keyOf = (ref: ResourceRef): string => `${ref.group}/${ref.plural}`;
 

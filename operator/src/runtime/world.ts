@@ -5,6 +5,7 @@ import type {
   Pod,
   ResourceClaim,
   ResourceSlice,
+  Service,
 } from '../../../common/schema/kubeObjects.ts';
 import type {
   AdhocJobObject,
@@ -17,6 +18,7 @@ import type {
   ReservationObject,
   RoleObject,
   ServiceJobObject,
+  StageObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { CacheReader } from './cache.ts';
 
@@ -29,8 +31,8 @@ export interface World {
   readonly namespaces: CacheReader<KubeObject>;
   /** Indexed by `userBudgets`. Empty if the operator lacks permission to read them. */
   readonly budgets: CacheReader<DisruptionBudget>;
-  /** Only names and versions. Empty if the operator lacks permission to watch Services. */
-  readonly services: CacheReader<KubeObject>;
+  /** Only names and versions, except for aliases. Empty if the operator may not watch Services. */
+  readonly services: CacheReader<Service>;
   /** Indexed by `node` (`agentOfPod`), `jobUid`, and `podSet` for guests. */
   readonly pods: CacheReader<Pod>;
   readonly roles: CacheReader<RoleObject>;
@@ -44,6 +46,8 @@ export interface World {
   readonly maintenanceWindows: CacheReader<MaintenanceWindowObject>;
   /** Empty if the CRD or the permission is missing. */
   readonly podSets: CacheReader<PodSetObject>;
+  /** Empty if the CRD is missing. */
+  readonly stages: CacheReader<StageObject>;
   /** Unset unless `--device-resources` maps a device class to a resource. */
   readonly devices?: CountedDevices;
 }

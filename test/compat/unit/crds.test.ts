@@ -98,6 +98,8 @@ const HARMLESS_SINCE_2B77A2C: Findings = {
 
 /** Both releases have the rules that these replace. */
 const REWRITTEN_RULES: Findings = {
+  "roles.mezzo.dev: spec.namespaces[]: there is a new rule, self.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?|stage-[*])$')":
+    'it takes all that the released pattern took, and more',
   ...rewritten('adhocjobs.mezzo.dev: spec.template.resources', AGENT_AMOUNTS),
   ...rewritten('cronjobs.mezzo.dev: spec.jobTemplate.spec.template.resources', AGENT_AMOUNTS),
   ...rewritten('servicejobs.mezzo.dev: spec.template.resources', AGENT_AMOUNTS),

@@ -26,6 +26,6 @@ describe.each(stored)('stored by $release', ({ objects }) => {
   test('all nine kinds of that release are among them', () => {
     const kinds = new Set(objects.map(({ kind }) => kind));
     const newer = KIND_TABLE.map(({ ref }) => ref.kind).filter((kind) => !kinds.has(kind));
-    expect(newer).toEqual(['PodSet']);
+    expect(newer).toEqual(['PodSet', 'Stage']);
   });
 });

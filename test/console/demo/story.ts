@@ -1,6 +1,6 @@
 import { inspectHardware } from '../../../agent-daemonset/src/inventory/inspectHardware.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { NODES } from '../../../common/schema/kubeKinds.ts';
+import { NAMESPACES, NODES } from '../../../common/schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,
   AGENTS,
@@ -11,6 +11,7 @@ import {
   RESERVATIONS,
   ROLES,
   SERVICE_JOBS,
+  STAGES,
 } from '../../../common/schema/mezzoKinds.ts';
 import { BARE_METAL_PATHS, bareMetalNode } from '../../support/agent/bareMetalNode.ts';
 import { timestamp } from '../../support/fakeApi/objectRules.ts';
@@ -52,6 +53,7 @@ export const STORY: Story = [
   [6, (api) => make(api, SERVICE_JOBS, 'ml/chat', work('chat:1.0.0', 'ml/serve', 4, GPU_TASK))],
   [6, (api) => make(api, ADHOC_JOBS, 'ml/train-large', TRAIN_LARGE)],
   [6, addGatedPods],
+  [3, addStages],
   [2, async (_, operator) => void (await startFramework(operator, 'spark', 6))],
   [2, async (_, operator) => (await startFramework(operator, 'flink', 2)).stop()],
   [1, (api) => silence(api, 'node-07', 'node-08')],
@@ -157,6 +159,14 @@ function addJobs(api: Api): void {
     ],
     jobTemplate: { spec: batch('statement:2', 'eng/payments', 1, cpus(1)) },
   });
+}
+
+function addStages(api: Api): void {
+  api.create(NAMESPACES, { metadata: { name: 'find' } });
+  make(api, STAGES, 'find', { role: 'eng/search', parameters: { INDEX: 'daily' } });
+  const expiresAt = timestamp(api.clock.nowMs() + 48 * 3_600_000);
+  make(api, STAGES, 'stage-bob', { base: 'find', owner: 'bob', role: 'eng/search', expiresAt });
+  make(api, STAGES, 'stage-eve', { base: 'old', owner: 'eve', role: 'eng/search', expiresAt });
 }
 
 function addMaintenance(api: Api): void {

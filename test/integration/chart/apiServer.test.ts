@@ -23,6 +23,7 @@ import { folderPod } from '../../../operator/src/reservations/volumes/folderPod.
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { loadExamples } from '../crds/examples.ts';
 import { type OpenApi, SCHEMA_LOCATION, writeJsonSchemas } from './jsonSchemas.ts';
+import { describeStagePolicies } from './stagePolicies.ts';
 
 const CHART = join(REPOSITORY, 'charts', 'mezzo');
 const NAMESPACE = 'mezzo-system';
@@ -740,6 +741,8 @@ describe("the admission policy for the operator's volumes", () => {
     expect(result.code).not.toBe(0);
   });
 });
+
+describeStagePolicies(() => cluster);
 
 describe('the admission policy for agents', () => {
   test('an agent can write only the status of its own node', async () => {

@@ -4,7 +4,7 @@ import { pipeline, Readable } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { isKubeError, type PatchType } from '../../../common/ports/kubeApi.ts';
-import { CONTROLLER_REVISIONS, PODS } from '../../../common/schema/kubeKinds.ts';
+import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../../common/schema/kubeKinds.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 import { MEZZO_KINDS } from './mezzoKinds.ts';
 
@@ -51,6 +51,7 @@ type Reply = readonly [status: number, body: unknown];
 
 const KINDS: readonly ResourceRef[] = [
   PODS,
+  SERVICES,
   CONTROLLER_REVISIONS,
   ...MEZZO_KINDS.map(({ ref }) => ref),
 ];

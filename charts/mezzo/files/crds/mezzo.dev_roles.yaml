@@ -196,7 +196,9 @@ spec:
                       - revocable
                   x-kubernetes-list-type: set
                 namespaces:
-                  description: Namespaces whose jobs may use the role; all of them when left out.
+                  description: >-
+                    Namespaces whose jobs may use the role; all of them when left out. The entry stage-*
+                    stands for all that start with stage-.
                   type: array
                   minItems: 1
                   maxItems: 256
@@ -206,8 +208,8 @@ spec:
                     minLength: 1
                     maxLength: 63
                     x-kubernetes-validations:
-                      - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
-                        message: must be the name of a namespace
+                      - rule: self.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?|stage-[*])$')
+                        message: must be the name of a namespace, or stage-*
                   x-kubernetes-list-type: set
                 sorter:
                   description: >-

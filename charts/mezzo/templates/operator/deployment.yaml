@@ -215,6 +215,14 @@ spec:
             - name: MEZZO_PRIORITY_CLASSES
               value: {{ include "mezzo.priorityClasses" . | quote }}
             {{- end }}
+            {{- with include "mezzo.stages" . | fromYaml }}
+            - name: MEZZO_CLUSTER_DOMAIN
+              value: {{ .clusterDomain | quote }}
+            - name: MEZZO_STAGE_OWNER_ROLE
+              value: {{ .ownerRole | quote }}
+            - name: MEZZO_STAGE_LABELS
+              value: "{{ range $key, $value := .namespaceLabels }}{{ $key }}={{ $value }},{{ else }},{{ end }}"
+            {{- end }}
             {{- if $hasWebhook }}
             - name: MEZZO_WEBHOOK_TLS_DIR
               value: /etc/mezzo/webhook

@@ -67,6 +67,10 @@ rules:
   - apiGroups: [mezzo.dev]
     resources: [roles, quotas, reservations, maintenancewindows]
     verbs: [create, update, patch, delete]
+  # At their expiry.
+  - apiGroups: [mezzo.dev]
+    resources: [stages]
+    verbs: [delete]
   - apiGroups: [mezzo.dev]
     resources: ["*/status", "*/finalizers"]
     verbs: [get, update, patch]
@@ -179,6 +183,11 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get, list, watch, create, update, patch, delete]
+  # The parameters of a stage.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [mezzo-stage]
+    verbs: [get, create, update, patch]
   # Only an admission policy checks the verb admit: it allows removing the gate of a Pod.
   - apiGroups: [mezzo.dev]
     resources: [podsets]

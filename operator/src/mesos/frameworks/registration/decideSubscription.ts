@@ -1,4 +1,5 @@
 import type { RolePath } from '../../../../../common/model/ids.ts';
+import { allowsNamespace } from '../../../../../common/model/stages/names.ts';
 import {
   capabilitiesOf,
   DEFAULT_ROLE,
@@ -114,7 +115,7 @@ function roleRefusal(role: RolePath, input: RoleAccess): string | undefined {
       ? undefined
       : `Role '${role}' does not exist: create a Role object with spec.path '${role}'`;
   }
-  if (rule.namespaces.length > 0 && !rule.namespaces.includes(input.namespace))
+  if (!allowsNamespace(rule.namespaces, input.namespace))
     return `Role '${role}' is not open to namespace '${input.namespace}': ask the platform team to add it to spec.namespaces of the Role`;
   return undefined;
 }

@@ -1,0 +1,46 @@
+import {
+  DEFAULT_TTL,
+  deletionEffect,
+  deletionFault,
+  extendedExpiry,
+} from '../../../../common/model/stages/lifetime.ts';
+import type { StageManifest } from '../../../../common/model/stages/types.ts';
+import { clockText } from '../../../words/times.ts';
+import { remove } from '../../actions/jobActions.ts';
+import type { Action, Target } from '../../actions/plan.ts';
+import { patched, rightTo } from '../../actions/writes.ts';
+
+const extend = (stage: StageManifest, target: Target, nowMs: number): Action => ({
+  name: 'extend',
+  title: 'Extend',
+  right: rightTo('patch', target),
+  fields: [{ name: 'ttl', label: 'Lifetime from now', value: DEFAULT_TTL }],
+  decide: ({ ttl = '' }) => {
+    const expiry = extendedExpiry(stage, ttl.trim(), nowMs);
+    if (!expiry.ok) return expiry.refusal;
+    const shown = (at?: string) =>
+      at === undefined ? 'never' : clockText(Date.parse(at), nowMs, false);
+    return {
+      changes: [
+        {
+          what: 'expires',
+          before: shown(stage.spec.expiresAt),
+          after: shown(expiry.value),
+        },
+      ],
+      warnings: [],
+      ...patched(target, { spec: { expiresAt: expiry.value ?? null } }),
+      done: `${target.name} is extended`,
+      undo: { kind: 'none', why: 'the former expiry may have passed by then' },
+    };
+  },
+});
+
+export function stageActions(stage: StageManifest, nowMs: number): readonly Action[] {
+  const target = { kind: 'Stage', name: stage.metadata.name } as const;
+  const deletion = remove(target, deletionEffect(stage));
+  return [
+    ...(stage.spec.expiresAt === undefined ? [] : [extend(stage, target, nowMs)]),
+    { ...deletion, decide: (values) => deletionFault(stage) ?? deletion.decide(values) },
+  ];
+}

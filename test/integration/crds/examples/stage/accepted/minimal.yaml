@@ -1,0 +1,5 @@
+apiVersion: mezzo.dev/v1alpha1
+kind: Stage
+metadata:
+  name: shared
+spec: {}

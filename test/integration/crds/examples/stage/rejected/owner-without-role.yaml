@@ -1,0 +1,6 @@
+# expect: must name the role that pays
+apiVersion: mezzo.dev/v1alpha1
+kind: Stage
+metadata:
+  name: stage-ann
+spec: {owner: ann}
