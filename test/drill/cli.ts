@@ -1,3 +1,4 @@
+import { processes } from './processes.ts';
 import { alerts } from './alerts.ts';
 import { diamond } from './diamond.ts';
 import type { Drill, Finding } from './drill.ts';
@@ -33,6 +34,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   kill,
   move,
   package: installed,
+  processes,
   readers,
   restore,
   spark,

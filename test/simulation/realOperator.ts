@@ -19,6 +19,7 @@ export const realOperator: LaunchOperator = ({ identity, illegalTransition, ...p
       // Yield at every opportunity in a cycle, so that every possible interleaving can occur.
       sliceMs: 0,
       safetyNetMs: 20_000,
+      runner: { image: 'mezzo:1', pullSecrets: [], volume: 'copy' },
       updateWebhooks: ['https://gate.test'],
       noticeWebhooks: ['https://gate.test'],
     },

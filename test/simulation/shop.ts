@@ -1,3 +1,4 @@
+import { runnerSteps, runnerStopMs } from './pretendRunner.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
@@ -108,9 +109,9 @@ export class Shop {
           return [{ afterMs: 0, refused: 'OutOfcpu' }];
         if (this.removed.has(image)) return FATES['missing'] ?? [];
         const isBroken = this.gone.has(image) || this.breaks(pod);
-        return FATES[isBroken ? 'crashes' : (image.split(':')[0] ?? '')] ?? [];
+        return runnerSteps(pod) ?? FATES[isBroken ? 'crashes' : (image.split(':')[0] ?? '')] ?? [];
       },
-      stopMsOf: (pod) => this.stopMs.get(imageOf(pod)),
+      stopMsOf: (pod) => runnerStopMs(pod, this.clock.nowMs()) ?? this.stopMs.get(imageOf(pod)),
       fetch: (image) => {
         const name = image.split(/[:@]/)[0];
         const digest = Buffer.from(this.#contentOf(image)).toString('hex').padEnd(64, '0');

@@ -70,3 +70,20 @@ test.each([
 ])('sets the exit code when kubectl %s', async (_what, kubectl, code) => {
   expect(await logs(kubectl)).toMatchObject({ code });
 });
+
+const WITH_PROCESSES = `case "$1" in
+  get) echo '{"items":[{"metadata":{"annotations":{"mezzo.dev/processes":"a,ab"}}}]}' ;;
+  *) printf '[pod/load-0-0/task] %s\\n' '[a/0] one' '[a/1] two' '[ab/0] three' '[mezzo] a/1 Failed' ;;
+esac`;
+
+test.each([
+  [['--process=a'], 'load/0 [a/0] one\nload/0 [a/1] two\n'],
+  [['--process=a/0'], 'load/0 [a/0] one\n'],
+  [['--process=a', '--tail=1'], 'load/0 [a/1] two\n'],
+])('%j prints only the lines of that process', async (options, stdout) => {
+  expect(await logs(WITH_PROCESSES, ...options)).toMatchObject({ stdout });
+});
+
+test('lists the processes if the named one does not exist', async () => {
+  expect((await logs(WITH_PROCESSES, '--process=b')).stderr).toContain('choose one of a, ab');
+});

@@ -8,6 +8,7 @@ import { findJob } from '../job/findJob.ts';
 import { selectorOf } from '../job/podsOf.ts';
 import type { JobObject, PodObject } from '../objects.ts';
 import { instanceIn } from './instanceIn.ts';
+import { checkProcess, linesOfProcess } from './processFilter.ts';
 import { containersOf } from './taskStatus.ts';
 
 const POLL_MS = 2_000;
@@ -42,22 +43,32 @@ const MAIN_CONTAINER = 'task';
  */
 const READ_ERROR = /^error: (?!.* is waiting to start)/;
 
+interface LogReader {
+  readonly cluster: Cluster;
+  readonly job: JobObject;
+  /** Chooses the lines to print. */
+  readonly filter: (lines: AsyncIterable<string>) => AsyncIterable<string>;
+}
+
 /**
  * Runs `kubectl logs` to completion. Returns false if a log could not be read; kubectl has already
  * printed the reason.
  */
-async function stream(cluster: Cluster, job: string, args: readonly string[]): Promise<boolean> {
+async function stream(
+  { cluster, job, filter }: LogReader,
+  args: readonly string[],
+): Promise<boolean> {
   const child = spawn('kubectl', cluster.argsOf('logs', '--prefix', '--ignore-errors', ...args), {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const closed = once(child, 'close');
   const coloured = process.stdout.isTTY && process.env['NO_COLOR'] === undefined;
   let isRead = true;
-  for await (const line of createInterface({ input: child.stdout })) {
+  for await (const line of filter(createInterface({ input: child.stdout }))) {
     const isUnread = READ_ERROR.test(line);
     if (isUnread) isRead = false;
     const output = isUnread ? process.stderr : process.stdout;
-    output.write(`${labelledLine(line, job, coloured)}\n`);
+    output.write(`${labelledLine(line, job.metadata.name, coloured)}\n`);
   }
   await closed;
   return isRead && child.exitCode === 0;
@@ -87,11 +98,11 @@ export const livesOf = (task: PodObject): readonly ContainerRun[] =>
  * logs could not be read.
  */
 async function follow(
-  cluster: Cluster,
-  job: JobObject,
+  reader: LogReader,
   selector: string,
   flags: readonly string[],
 ): Promise<boolean> {
+  const { cluster, job } = reader;
   const { name } = job.metadata;
   const seen = new Set<string>();
   const open = new Set<ContainerRun>();
@@ -99,7 +110,7 @@ async function follow(
   let isRead = true;
   const print = async (life: ContainerRun, more: readonly string[]): Promise<void> => {
     const args = [life.pod, `--container=${life.container}`, '--follow', ...more];
-    if (!(await stream(cluster, name, args))) isRead = false;
+    if (!(await stream(reader, args))) isRead = false;
     open.delete(life);
   };
   for (;;) {
@@ -128,18 +139,26 @@ async function follow(
 const isOver = (phase: string | undefined): boolean => phase === 'Succeeded' || phase === 'Failed';
 
 async function logs({ cluster, args: [name = ''], options }: Call): Promise<undefined> {
-  const { tail, since, follow: follows } = options;
+  const { tail, since, follow: follows, process: source } = options;
   const instance = instanceIn(options);
   const job = await findJob(cluster, name);
   const selector = selectorOf(job, instance);
+  const isFiltered = typeof source === 'string';
+  if (isFiltered) checkProcess(source, await cluster.list<PodObject>('pods', selector));
+  const ownTail = isFiltered && follows !== true && Number(tail) >= 0 ? Number(tail) : undefined;
+  const reader: LogReader = {
+    cluster,
+    job,
+    filter: (lines) => (isFiltered ? linesOfProcess(lines, source, ownTail) : lines),
+  };
   const flags = [
-    `--tail=${typeof tail === 'string' ? tail : -1}`,
+    `--tail=${typeof tail === 'string' && ownTail === undefined ? tail : -1}`,
     ...(typeof since === 'string' ? [`--since=${since}`] : []),
   ];
   const isRead =
     follows === true
-      ? await follow(cluster, job, selector, flags)
-      : await stream(cluster, job.metadata.name, [selector, '--all-containers', ...flags]);
+      ? await follow(reader, selector, flags)
+      : await stream(reader, [selector, '--all-containers', ...flags]);
   if (!isRead) throw new Error(`not all logs of ${job.metadata.name} could be read`);
   return undefined;
 }
@@ -150,7 +169,11 @@ export const LOGS_COMMAND: CommandEntry = {
   options: [
     ['-f, --follow', 'streams new lines, including those from instances that start later'],
     ['--instance <number>', 'one instance only'],
-    ['--tail <lines>', 'number of recent lines to show per task'],
+    ['--process <name>', 'one process only, or one of its runs: fetch, fetch/0'],
+    [
+      '--tail <lines>',
+      'number of recent lines to show per task; with --follow, the lines of all processes count',
+    ],
     ['--since <duration>', 'lines newer than 5s, 2m or 3h'],
   ],
   run: logs,

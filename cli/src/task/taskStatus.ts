@@ -1,13 +1,18 @@
 import { LABEL } from '../../../common/model/labels.ts';
+import { RUNNER_NAME } from '../../../common/model/processes/runnerLayout.ts';
 import { type CommandEntry, listOf } from '../command.ts';
 import { findJob } from '../job/findJob.ts';
 import { podsOf } from '../job/podsOf.ts';
 import type { ContainerObject, PodObject } from '../objects.ts';
 import { type Column, formatTable, since } from '../table.ts';
+import { instanceIn } from './instanceIn.ts';
+import { processTables } from './processTables.ts';
 
-/** All containers, init containers first. */
+/** All containers, init containers first. The runner's installer is left out once it is done. */
 export const containersOf = ({ status }: PodObject): readonly ContainerObject[] => [
-  ...(status?.initContainerStatuses ?? []),
+  ...(status?.initContainerStatuses ?? []).filter(
+    ({ name, state }) => name !== RUNNER_NAME || state?.terminated?.exitCode !== 0,
+  ),
   ...(status?.containerStatuses ?? []),
 ];
 
@@ -55,11 +60,18 @@ const columns = (now: Date): readonly Column<PodObject>[] => [
 
 export const STATUS_COMMAND: CommandEntry = {
   usage: 'task status <job>',
-  does: 'tasks of a job by instance; ended tasks are shown for two minutes',
-  run: async ({ cluster, args: [name = ''], now }) => {
+  does: 'tasks of a job by instance, and the runs of their processes; ended tasks are shown for two minutes',
+  options: [['--instance <number>', 'one instance only']],
+  run: async ({ cluster, args: [name = ''], options, now }) => {
+    const instance = instanceIn(options);
     const job = await findJob(cluster, name);
-    const pods = await podsOf(cluster, job);
-    const none = `${job.metadata.name} has no tasks; mezzo job why ${name} shows the reason`;
-    return { text: pods.length === 0 ? none : formatTable(columns(now), pods), data: listOf(pods) };
+    const pods = (await podsOf(cluster, job)).filter(
+      ({ metadata }) => instance === undefined || metadata.labels?.[LABEL.instance] === instance,
+    );
+    const subject =
+      instance === undefined ? job.metadata.name : `instance ${instance} of ${job.metadata.name}`;
+    const none = `${subject} has no tasks; mezzo job why ${name} shows the reason`;
+    const tables = [formatTable(columns(now), pods), ...(await processTables(cluster, pods))];
+    return { text: pods.length === 0 ? none : tables.join('\n\n'), data: listOf(pods) };
   },
 };

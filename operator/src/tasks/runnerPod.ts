@@ -35,7 +35,7 @@ type Template = ProcessTemplate & { readonly resources: Parameters<typeof parseR
 
 const MIB = 2 ** 20;
 /** The runner's private memory and mapped code, and its copy of Node. */
-const RUNNER_NEEDS = { mem: 64 * MIB, disk: 160 * MIB };
+export const RUNNER_NEEDS = { mem: 64 * MIB, disk: 160 * MIB };
 /** Time for the runner to write its last report. */
 const REPORT_SECONDS = 2;
 const IMAGE_VOLUME = { name: `${RUNNER_NAME}-image`, mountPath: `${RUNNER_DIR}-image` };

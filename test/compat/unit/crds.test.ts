@@ -8,6 +8,7 @@ import { celString } from '../../../common/schema/crd/fields.ts';
 import { adhocGangRules, serviceGangRules } from '../../../common/schema/crd/gang.ts';
 import { PULLABLE } from '../../../common/schema/crd/image.ts';
 import { templateRules } from '../../../common/schema/crd/jobFields.ts';
+import { processRules } from '../../../common/schema/crd/processes.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import type { StructuralSchema } from '../../../tools/generate/structuralSchema.ts';
 import { type Crd, crdLosses } from '../crdLosses.ts';
@@ -146,6 +147,9 @@ const NEW_FIELD_RULES: Findings = Object.fromEntries(
     'adhocjobs.mezzo.dev: spec': adhocGangRules,
     'cronjobs.mezzo.dev: spec.jobTemplate.spec': adhocGangRules,
     'servicejobs.mezzo.dev: spec': serviceGangRules,
+    'adhocjobs.mezzo.dev: spec.template': processRules,
+    'cronjobs.mezzo.dev: spec.jobTemplate.spec.template': processRules,
+    'servicejobs.mezzo.dev: spec.template': processRules,
     // Every released CronJob has a schedule, and so has exactly one trigger.
     'cronjobs.mezzo.dev: spec': triggerRules,
     'adhocjobs.mezzo.dev: the object': [notAfterItself('AdhocJob')],

@@ -40,6 +40,16 @@ export function Log(props: {
           ))}
         </nav>
       )}
+      {inQuery('process') === '' ? null : (
+        <nav class="chips" aria-label="Process">
+          <Chip name="process" value="">
+            all processes
+          </Chip>
+          <Chip name="process" value={inQuery('process')}>
+            {inQuery('process')}
+          </Chip>
+        </nav>
+      )}
       {pod.data === undefined && pod.error === undefined ? (
         <Loading what="Opening the log" />
       ) : row.started === undefined && inQuery('container') === '' ? (

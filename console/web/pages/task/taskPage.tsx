@@ -26,6 +26,7 @@ import { hrefOf, type PageProps } from '../../route/route.ts';
 import { AttemptLinks, Attempts } from './attempts.tsx';
 import { containersOf } from './containersOf.ts';
 import { missingWithout } from './missing.ts';
+import { Processes } from './processes.tsx';
 import { RunBlock } from './run/runBlock.tsx';
 import { isRunOpen, RunButton } from './run/runButton.tsx';
 import { LastWords, Log } from './taskLog.tsx';
@@ -142,6 +143,7 @@ function TaskView({ task, details }: { readonly task: string; readonly details: 
           container={containers.length < 2 ? undefined : inQuery('container', containers[0])}
         />
       ) : null}
+      <Processes task={task} pod={pod.data} lastWords={lastWords} />
       {last.current === null ? (
         <LastWords text={lastWords} />
       ) : (

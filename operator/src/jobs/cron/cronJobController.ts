@@ -20,6 +20,7 @@ import { stallsAtMs, withMainCondition } from '../../runtime/rules/progressCondi
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
+import { runnerResources } from '../../tasks/runnerPod.ts';
 import { watchRelatedCronJobs } from '../dependencies/dependencyWatches.ts';
 import { gatherNeighbours } from '../dependencies/gatherNeighbours.ts';
 import { planFollower } from '../dependencies/planFollower.ts';
@@ -188,6 +189,7 @@ async function runCron(
   const measured = options.sizing.reported('CronJob', cron, isIdle);
   const named = groupOf('AdhocJob', runObject(cron, nowMs)).resources;
   const sized = withSizing(next, measured, {
+    runnerBytes: runnerResources(cron.spec.jobTemplate.spec.template)['mem'],
     // Namespace defaults may add resource requests that the template does not specify.
     requested: { ...parseResources(measured?.requested), ...named },
     instances: cron.spec.jobTemplate.spec.instances ?? 1,

@@ -7,6 +7,7 @@ import {
   withCondition,
 } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
+import { runnerResources } from '../../tasks/runnerPod.ts';
 import { SLA_ENFORCED } from '../budget/slaCondition.ts';
 import { recentFailures } from '../shared/recentFailures.ts';
 import { pendingStatus, type WaitingInstances } from '../shared/whyWaiting.ts';
@@ -65,6 +66,7 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
     conditions: conditionsOf(facts, decided, decideSlaCondition(facts, waiting)),
   };
   return withSizing(status, facts.measured, {
+    runnerBytes: runnerResources(facts.spec.template)['mem'],
     requested: requestedNow(facts),
     instances: decided.counts.desired ?? 0,
     generation: facts.generation,

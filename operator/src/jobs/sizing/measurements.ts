@@ -1,3 +1,5 @@
+import { RUNNER_NEEDS } from '../../tasks/runnerPod.ts';
+import { processNamesOf } from '../../../../common/model/processes/runnerLayout.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { PodUsage } from '../../capacity/usage.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -20,6 +22,7 @@ export interface JobSizing {
 /** The measurements of a job, or of an owner of guests. */
 export interface Measurements {
   history: UseHistory;
+  runnerBytes?: number;
   /** The suggestion, cached until its inputs change, because roles read it twice a second. */
   suggestion?: {
     readonly from: readonly unknown[];
@@ -59,7 +62,10 @@ export function recordSample(
 ): Ceiling {
   const killed = killedAtBytes(task.pod, nowMs - periodMs);
   if (used === undefined && killed === undefined) return ALWAYS_READ;
-  if (isCurrent) entry.history = withRequest(entry.history, task.resources);
+  if (isCurrent) {
+entry.history = withRequest(entry.history, task.resources);
+entry.runnerBytes = processNamesOf(task.pod).length === 0 ? 0 : RUNNER_NEEDS.mem;
+}
   const isSteady = isRun || nowMs - (task.startedAtMs ?? nowMs) >= startMs;
   entry.history = withUse(
     entry.history,
@@ -84,11 +90,11 @@ export const sizingOf = (entry: Measurements): JobSizing => ({
 
 export function suggestionOf(entry: Measurements): Suggestion | undefined {
   const { peaks, starts, requested } = entry.history;
-  const from = [peaks, starts, requested];
+  const from = [peaks, starts, requested, entry.runnerBytes];
   const known = entry.suggestion;
   if (known !== undefined && from.every((input, index) => input === known.from[index]))
     return known.is;
-  const is = decideSuggestion(requested, entry.history);
+  const is = decideSuggestion(requested, entry.history, entry.runnerBytes);
   entry.suggestion = { from, is };
   return is;
 }

@@ -76,12 +76,18 @@ export function withSizing<T extends SizedStatus>(
     /** Requests of one instance. */
     readonly requested: Resources;
     readonly instances: number;
+    readonly runnerBytes?: number | undefined;
     readonly generation: number;
     readonly iso: string;
   },
 ): T {
   if (measured === undefined) return status;
-  const { sizing, oversized } = judgeSizing(measured, now.requested, now.instances);
+  const { sizing, oversized } = judgeSizing(
+    measured,
+    now.requested,
+    now.instances,
+    now.runnerBytes,
+  );
   const others = status.conditions?.filter(({ type }) => type !== OVERSIZED);
   const hadCondition = others?.length !== status.conditions?.length;
   // A job that was never oversized does not get the condition.
@@ -100,13 +106,14 @@ export function judgeSizing(
   measured: MeasuredUsage,
   requested: Resources,
   instances: number,
+  runnerBytes = 0,
 ): { readonly sizing: SizingStatus; readonly oversized: ConditionValue | undefined } {
   const { suggested: _suggested, saves: _saves, ...rest } = measured as SizingStatus;
   // After the requests were raised, past usage does not show whether the higher requests are
   // needed.
   const suggestion = asksForMore(requested, parseResources(measured.requested))
     ? undefined
-    : decideSuggestion(requested, highsOf(measured));
+    : decideSuggestion(requested, highsOf(measured), runnerBytes);
   if (suggestion === undefined) return { sizing: rest, oversized: undefined };
   return {
     sizing: {
@@ -114,7 +121,7 @@ export function judgeSizing(
       suggested: formatResources(suggestion.suggested),
       saves: formatResources(times(suggestion.saves, instances)),
     },
-    oversized: conditionOf(measured, requested, suggestion),
+    oversized: conditionOf(measured, requested, suggestion, runnerBytes),
   };
 }
 
@@ -122,6 +129,7 @@ function conditionOf(
   { measuredSeconds }: MeasuredUsage,
   requested: Resources,
   { peak, suggested, oversized: name }: Suggestion,
+  runnerBytes: number,
 ): ConditionValue {
   const span = spanOf(measuredSeconds);
   if (name === undefined)
@@ -137,6 +145,9 @@ function conditionOf(
     !isCpu && peak.killedAtBytes > 0
       ? ` and was killed at a limit of ${formatQuantity('mem', peak.killedAtBytes)}`
       : '';
+  const written = text({ mem: (suggested['mem'] ?? 0) - runnerBytes });
+  const runner =
+    isCpu || runnerBytes === 0 ? '' : ` (${written} in the template, since the runner is added)`;
   const next = isCpu
     ? 'memory is checked once the CPU request fits'
     : 'lower the request in steps, because a heap or cache whose size depends on the memory limit will shrink too';
@@ -146,7 +157,7 @@ function conditionOf(
     reason: isCpu ? 'CpuUnused' : 'MemoryUnused',
     message:
       `an instance asks for ${name} ${text(requested)} and used ${text(peak.used)} at most in ${span}` +
-      `${killed}; ${text(suggested)} is enough; ${next}`,
+      `${killed}; ${text(suggested)} is enough${runner}; ${next}`,
   };
 }
 

@@ -1,3 +1,4 @@
+import { outputOf } from '../../../../../common/model/processes/runnerLog.ts';
 import type { LogLine } from '../../../../wire.ts';
 
 /**
@@ -43,3 +44,7 @@ export function linesWith(lines: readonly LogLine[], text: string): readonly Log
   const wanted = text.trim().toLowerCase();
   return wanted === '' ? lines : lines.filter(({ line }) => line.toLowerCase().includes(wanted));
 }
+
+/** Lines of one process or run; all lines if `source` is empty. */
+export const linesOf = (lines: readonly LogLine[], source: string): readonly LogLine[] =>
+  source === '' ? lines : lines.filter(({ line }) => outputOf(line, source) !== undefined);

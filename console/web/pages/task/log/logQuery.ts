@@ -1,8 +1,9 @@
+import { TABLE_WITHIN_LINES } from '../../../../../common/model/processes/runnerLog.ts';
 import { timeOf } from '../../../../words/times.ts';
 import { MAX_LINES } from './logBuffer.ts';
 
 const MINUTE = 60_000;
-const DEFAULT_LINES = 1_000;
+const DEFAULT_LINES = TABLE_WITHIN_LINES;
 
 /** Options for where a log starts, keyed by their value in the URL. */
 export const BEGINNINGS = {

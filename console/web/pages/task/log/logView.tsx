@@ -8,7 +8,7 @@ import { refusalText } from '../../../data/refusalText.ts';
 import { visibleRows } from '../../../parts/grid/visibleRows.ts';
 import { drawnText } from '../../../parts/text/drawnText.tsx';
 import { inQuery, setQuery } from '../../../route/navigation.ts';
-import { linesWith } from './logBuffer.ts';
+import { linesOf, linesWith } from './logBuffer.ts';
 import { edgeOf, LogNames } from './logNames.tsx';
 import { BEGINNINGS, beginningFor, sinceOf } from './logQuery.ts';
 import { type Logs, useLogs } from './useLogs.ts';
@@ -127,6 +127,11 @@ function Beginning() {
   );
 }
 
+function whyEmpty({ pods, buffer }: Logs): string {
+  if (buffer.lines.length > 0) return 'This part of the log has no output of the process.';
+  return pods.size === 0 ? 'Opening the log …' : 'No output yet.';
+}
+
 /** Merged view of the logs of up to 20 tasks. */
 export function LogView(props: {
   readonly pods: readonly string[];
@@ -137,7 +142,8 @@ export function LogView(props: {
   const [isPaused, setPaused] = useState(false);
   const logs = useLogs(pods, isPaused);
   const isWrapped = inQuery('wrap') === 'yes';
-  const lines = linesWith(logs.buffer.lines, inQuery('find'));
+  const own = linesOf(logs.buffer.lines, inQuery('process'));
+  const lines = linesWith(own, inQuery('find'));
   return (
     <>
       <div class="filter">
@@ -174,13 +180,7 @@ export function LogView(props: {
         </p>
       ))}
       {lines.length === 0 ? (
-        <p class="empty">
-          {logs.buffer.lines.length > 0
-            ? 'No line contains this text.'
-            : logs.pods.size === 0
-              ? 'Opening the log …'
-              : 'No output yet.'}
-        </p>
+        <p class="empty">{own.length > 0 ? 'No line contains this text.' : whyEmpty(logs)}</p>
       ) : (
         <Lines lines={lines} pods={pods} isWrapped={isWrapped} />
       )}

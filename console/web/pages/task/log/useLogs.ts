@@ -15,7 +15,11 @@ export interface Logs {
 }
 
 /** Follows logs in one stream. New lines are drawn once per frame. */
-export function useLogs(pods: readonly string[], isPaused: boolean): Logs {
+export function useLogs(
+  pods: readonly string[],
+  isPaused: boolean,
+  beginning = inQuery('since'),
+): Logs {
   const [, draw] = useState(0);
   const buffer = useRef(new LogBuffer());
   const states = useRef(new Map<string, LogPod>());
@@ -23,7 +27,6 @@ export function useLogs(pods: readonly string[], isPaused: boolean): Logs {
   const paused = useRef(isPaused);
   paused.current = isPaused;
   const isLoggedIn = session.value !== null;
-  const beginning = inQuery('since');
   useEffect(() => {
     if (pods.length === 0 || !isLoggedIn) return undefined;
     buffer.current = new LogBuffer();

@@ -34,14 +34,18 @@ const MIN_SAVING = { cpus: 50, mem: 64 * MIB };
  * advised to request more memory.
  *
  * Guarantees: lowers one resource at a time, CPU first, because a heap that shrinks with its limit
- * needs more CPU.
+ * needs more CPU. Leaves room for `runnerBytes`, which the job's author cannot remove.
  */
-export function decideSuggestion(requested: Resources, highs: Highs): Suggestion | undefined {
+export function decideSuggestion(
+  requested: Resources,
+  highs: Highs,
+  runnerBytes = 0,
+): Suggestion | undefined {
   const peak = highestOf(highs);
   const needed = {
     cpus: Math.max(MIN_REQUEST.cpus, withMargin(peak.used['cpus'] ?? 0, MARGIN, 10)),
     mem: Math.max(
-      MIN_REQUEST.mem,
+      MIN_REQUEST.mem + runnerBytes,
       withMargin(peak.used['mem'] ?? 0, MARGIN, MIB),
       withMargin(peak.killedAtBytes, KILLED_MARGIN, MIB),
     ),

@@ -1,0 +1,42 @@
+import { processNamesOf } from '../../../common/model/processes/runnerLayout.ts';
+import { outputOf } from '../../../common/model/processes/runnerLog.ts';
+import { UsageError } from '../command.ts';
+import type { PodObject } from '../objects.ts';
+
+/** Throws unless the value of `--process` names a process of these tasks, or one of its runs. */
+export function checkProcess(source: string, pods: readonly PodObject[]): void {
+  const names = [...new Set(pods.flatMap(processNamesOf))];
+  if (pods.length === 0 || names.includes(source.replace(/\/\d+$/, ''))) return;
+  throw new UsageError(
+    names.length === 0
+      ? 'the tasks of this job have no processes; leave out --process'
+      : `--process ${source} is not a process of this job; choose one of ${names.join(', ')}`,
+  );
+}
+
+/** The prefix that `kubectl logs --prefix` writes. */
+const POD_PREFIX = /^\[pod\/\S+\] /;
+
+/**
+ * Keeps the lines of one process or run, and kubectl's own messages. With `tail`, keeps only that
+ * many per task, and yields them at the end.
+ */
+export async function* linesOfProcess(
+  lines: AsyncIterable<string>,
+  source: string,
+  tail?: number,
+): AsyncIterable<string> {
+  const tails = new Map<string, string[]>();
+  for await (const line of lines) {
+    const [prefix = ''] = POD_PREFIX.exec(line) ?? [];
+    if (line.startsWith('error: ')) yield line;
+    if (outputOf(line.slice(prefix.length), source) === undefined) continue;
+    if (tail === undefined) yield line;
+    else {
+      const kept = tails.get(prefix) ?? [];
+      if (kept.push(line) > tail) kept.shift();
+      tails.set(prefix, kept);
+    }
+  }
+  yield* [...tails.values()].flat();
+}

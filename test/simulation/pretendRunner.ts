@@ -1,0 +1,35 @@
+import type { Plan } from '../../common/model/processes/plan.ts';
+import { type Playback, play } from '../../common/model/processes/play.ts';
+import { exitCodeOf, terminationMessage } from '../../common/model/processes/report.ts';
+import { PLAN_VARIABLE } from '../../common/model/processes/runnerLayout.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import type { PodStep } from '../support/pretendKubelet.ts';
+
+/** Plays a Pod's plan with the real planner. Each command is `[seconds, exit code]`. */
+function played(pod: Pod, stopAtMs?: number): Playback | undefined {
+  const plan = pod.spec.containers[0]?.env?.find(({ name }) => name === PLAN_VARIABLE)?.value;
+  if (plan === undefined) return undefined;
+  return play(JSON.parse(plan) as Plan, {
+    run: ({ command: [seconds, exitCode = 0] }) => ({ durationMs: Number(seconds) * 1000, exitCode: Number(exitCode) }),
+    stopAtMs,
+    untilMs: 3_600_000,
+  });
+}
+
+/** Returns the life of a Pod with processes. Exit code 137 stands for the OOM kill of its container. */
+export function runnerSteps(pod: Pod): readonly PodStep[] | undefined {
+  const { state, atMs: afterMs = 0 } = played(pod) ?? {};
+  if (state === undefined) return undefined;
+  const message = terminationMessage(state, () => []);
+  if (state.phase.kind === 'ended') return [{ afterMs, exitCode: exitCodeOf(state), message }];
+  const isKilled = state.plan.processes.some(({ command }) => command[1] === '137');
+  return isKilled ? [{ afterMs: 1_000, exitCode: 137, reason: 'OOMKilled', message }] : [];
+}
+
+/** Returns how long a Pod with processes takes to stop, within its grace period. */
+export function runnerStopMs(pod: Pod, nowMs: number): number | undefined {
+  const ageMs = nowMs - Date.parse(pod.metadata.creationTimestamp ?? '');
+  const playback = played(pod, ageMs);
+  const graceMs = (pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
+  return playback && Math.min(Math.max(0, playback.atMs - ageMs), graceMs);
+}

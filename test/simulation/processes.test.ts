@@ -1,0 +1,76 @@
+import { expect, test } from '@jest/globals';
+import { ADHOC_JOBS, type AdhocJobObject, QUOTAS } from '../../common/schema/mezzoKinds.ts';
+import { KEY, Shop } from './shop.ts';
+
+/** Tasks with processes under the whole operator. A command is `[seconds, exit code]`. */
+
+const BASE = { image: 'good:1', resources: { cpus: '1', mem: '64Mi' } };
+const SERVE = { name: 'serve', command: ['Infinity'] };
+const TIDY = { name: 'tidy', command: ['880'], final: true };
+
+function batch(shop: Shop, spec: object): () => AdhocJobObject['status'] {
+  shop.all.make(ADHOC_JOBS, 'batch', { role: 'eng', ...spec });
+  return () => (shop.all.api.get(ADHOC_JOBS, { ...KEY, name: 'batch' }) as AdhocJobObject).status;
+}
+
+test.each([
+  [1, 'Failed', 'Error'],
+  [2, 'Succeeded', 'ProcessFailed'],
+])('with a failure limit of %i the job has %s, and names the process', async (maxFailures, result, reason) => {
+  const shop = new Shop({ instances: 0 });
+  const processes = [{ name: 'load', command: ['2', '3'] }];
+  const status = batch(shop, { template: { ...BASE, processes, runner: { maxFailures } } });
+  await shop.clock.advance(20_000);
+  expect(status()).toMatchObject({ result, recentFailures: [{ reason, message: 'process load failed (exit code 3)' }] });
+});
+
+test('a task that ran out of memory says that its finals did not run', async () => {
+  const processes = [{ name: 'grow', command: ['Infinity', '137'] }, TIDY];
+  const shop = new Shop({ instances: 1, template: { ...BASE, processes } });
+  await shop.clock.advance(10_000);
+  expect(shop.job.status?.recentFailures?.[0]).toMatchObject({
+    reason: 'OOMKilled',
+    message: 'exited with 137; the whole container was killed while grow ran; final processes did not run: tidy',
+  });
+});
+
+test('a preemptor waits 900 s for the finals, is told so, and then runs', async () => {
+  const resources = { cpus: '8', mem: '64Mi' };
+  const template = { ...BASE, resources, processes: [SERVE, TIDY], runner: { finalizationSeconds: 900 } };
+  const shop = new Shop({ instances: 2, template });
+  await shop.clock.advance(20_000);
+  const status = batch(shop, { tier: 'production', template: { ...BASE, resources } });
+  await shop.clock.advance(400_000);
+  shop.replaceOperator('two');
+  await shop.clock.advance(400_000);
+  expect(status()?.pending?.summary).toMatch(/1 task is being stopped on node-\d to make room, with a grace period until \d{4}/);
+  await shop.clock.advance(150_000);
+  expect(status()).toMatchObject({ counts: { running: 1 }, preemptions: [{ phase: 'Completed' }] });
+});
+
+test('only tasks with processes pay for the runner, and a limit names its part', async () => {
+  const shop = new Shop({ instances: 1 });
+  const memory = () => shop.live.map(({ spec }) => spec.containers[0]?.resources?.requests?.['memory']);
+  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { mem: '100Mi' } });
+  await shop.clock.advance(20_000);
+  expect([memory(), shop.live[0]?.spec.initContainers]).toEqual([['64Mi'], undefined]);
+  shop.change({ template: { ...BASE, processes: [SERVE] } });
+  await shop.clock.advance(20_000);
+  expect(JSON.stringify(shop.job.status)).toContain('one instance needs 128Mi (the runner of its processes adds 64Mi), the limit');
+  shop.change({ template: { ...BASE, resources: { cpus: '1', mem: '32Mi' } } });
+  await shop.clock.advance(90_000);
+  expect([memory(), shop.live[0]?.spec.initContainers?.[0]?.image]).toEqual([['96Mi'], 'mezzo:1']);
+});
+
+test('an update whose process fails is rolled back, and long finals do not fail an update', async () => {
+  const template = { ...BASE, processes: [SERVE, TIDY], runner: { finalizationSeconds: 900 } };
+  const shop = new Shop({ instances: 1, template });
+  await shop.clock.advance(30_000);
+  shop.change({ image: 'good:2' });
+  await shop.clock.advance(960_000);
+  expect(shop.images).toEqual(['good:2']);
+  expect(shop.ready()).toHaveLength(1);
+  shop.change({ template: { ...template, image: 'good:3', processes: [{ name: 'serve', command: ['1', '1'] }, { ...TIDY, command: ['60'] }] } });
+  await shop.clock.advance(1_300_000);
+  expect(shop.images).toEqual(['good:2']);
+});
