@@ -44,6 +44,8 @@ export function install(dir: string, imageDir: string | undefined): void {
     if (imageDir === undefined) copy(source, target);
     else symlinkSync(join(imageDir, realpathSync(source)), target);
   }
+  rmSync(join(dir, RUNNER_FILES.active), { force: true });
+  symlinkSync(RUNNER_FILES.engine, join(dir, RUNNER_FILES.active));
 }
 
 const CHUNK_BYTES = 2 ** 20;

@@ -1,4 +1,6 @@
+import { rmSync } from 'node:fs';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import type { Plan, ShutdownCall } from '../../common/model/processes/plan.ts';
 import {
   type Effect,
@@ -7,6 +9,7 @@ import {
   step,
 } from '../../common/model/processes/planner.ts';
 import { exitCodeOf } from '../../common/model/processes/report.ts';
+import { RUNNER_FILES } from '../../common/model/processes/runnerLayout.ts';
 import { type RunHandle, type RunPlace, startRun } from './startRun.ts';
 
 /** A clock that does not jump when the node's time is set. */
@@ -22,6 +25,8 @@ export function runTask(plan: Plan, place: Omit<RunPlace, 'workingDir'>): Promis
 
   function handle(event: RunnerEvent): void {
     const next = step(state, event, nowMs());
+    if (next.state.result !== state.result)
+      rmSync(join(place.dir, RUNNER_FILES.active), { force: true });
     state = next.state;
     place.log.report(state);
     for (const effect of next.effects) apply(effect);

@@ -1,4 +1,3 @@
-import { processes } from './processes.ts';
 import { alerts } from './alerts.ts';
 import { diamond } from './diamond.ts';
 import type { Drill, Finding } from './drill.ts';
@@ -12,6 +11,7 @@ import { move } from './move.ts';
 import { installed } from './package.ts';
 import { poolDrill } from './pools/poolDrill.ts';
 import { WORK_QUEUE, YARN } from './pools/queues.ts';
+import { processes } from './processes.ts';
 import { readers } from './readers.ts';
 import { restore } from './restore.ts';
 import { stage } from './stage.ts';

@@ -18,7 +18,7 @@ export const COURSES: readonly Course[] = [
   },
   { only: 'cluster', reads: [['docs/guide/install.md']] },
   { only: 'cluster', reads: [['docs/guide/any-pod.md']] },
-  { only: 'mezzo', reads: [['docs/guide/dependencies.md']] },
+  { only: 'mezzo', reads: [['docs/guide/processes.md'], ['docs/guide/dependencies.md']] },
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
   { only: 'mezzo', reads: [['docs/guide/stages.md']] },
   {

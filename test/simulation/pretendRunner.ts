@@ -10,7 +10,10 @@ function played(pod: Pod, stopAtMs?: number): Playback | undefined {
   const plan = pod.spec.containers[0]?.env?.find(({ name }) => name === PLAN_VARIABLE)?.value;
   if (plan === undefined) return undefined;
   return play(JSON.parse(plan) as Plan, {
-    run: ({ command: [seconds, exitCode = 0] }) => ({ durationMs: Number(seconds) * 1000, exitCode: Number(exitCode) }),
+    run: ({ command: [seconds, exitCode = 0] }) => ({
+      durationMs: Number(seconds) * 1000,
+      exitCode: Number(exitCode),
+    }),
     stopAtMs,
     untilMs: 3_600_000,
   });
@@ -18,10 +21,19 @@ function played(pod: Pod, stopAtMs?: number): Playback | undefined {
 
 /** Returns the life of a Pod with processes. Exit code 137 stands for the OOM kill of its container. */
 export function runnerSteps(pod: Pod): readonly PodStep[] | undefined {
-  const { state, atMs: afterMs = 0 } = played(pod) ?? {};
+  const { state, effects, atMs: afterMs = 0 } = played(pod) ?? {};
   if (state === undefined) return undefined;
   const message = terminationMessage(state, () => []);
-  if (state.phase.kind === 'ended') return [{ afterMs, exitCode: exitCodeOf(state), message }];
+  const final = effects?.find((effect) => effect.kind === 'start' && effect.spec.final);
+  const probed =
+    final && pod.spec.containers[0]?.readinessProbe
+      ? [
+          { afterMs: 0, ready: true },
+          { afterMs: final.atMs, ready: false },
+        ]
+      : [];
+  if (state.phase.kind === 'ended')
+    return [...probed, { afterMs, exitCode: exitCodeOf(state), message }];
   const isKilled = state.plan.processes.some(({ command }) => command[1] === '137');
   return isKilled ? [{ afterMs: 1_000, exitCode: 137, reason: 'OOMKilled', message }] : [];
 }

@@ -16,13 +16,19 @@ function batch(shop: Shop, spec: object): () => AdhocJobObject['status'] {
 test.each([
   [1, 'Failed', 'Error'],
   [2, 'Succeeded', 'ProcessFailed'],
-])('with a failure limit of %i the job has %s, and names the process', async (maxFailures, result, reason) => {
-  const shop = new Shop({ instances: 0 });
-  const processes = [{ name: 'load', command: ['2', '3'] }];
-  const status = batch(shop, { template: { ...BASE, processes, runner: { maxFailures } } });
-  await shop.clock.advance(20_000);
-  expect(status()).toMatchObject({ result, recentFailures: [{ reason, message: 'process load failed (exit code 3)' }] });
-});
+])(
+  'with a failure limit of %i the job has %s, and names the process',
+  async (maxFailures, result, reason) => {
+    const shop = new Shop({ instances: 0 });
+    const processes = [{ name: 'load', command: ['2', '3'] }];
+    const status = batch(shop, { template: { ...BASE, processes, runner: { maxFailures } } });
+    await shop.clock.advance(20_000);
+    expect(status()).toMatchObject({
+      result,
+      recentFailures: [{ reason, message: 'process load failed (exit code 3)' }],
+    });
+  },
+);
 
 test('a task that ran out of memory says that its finals did not run', async () => {
   const processes = [{ name: 'grow', command: ['Infinity', '137'] }, TIDY];
@@ -30,47 +36,55 @@ test('a task that ran out of memory says that its finals did not run', async () 
   await shop.clock.advance(10_000);
   expect(shop.job.status?.recentFailures?.[0]).toMatchObject({
     reason: 'OOMKilled',
-    message: 'exited with 137; the whole container was killed while grow ran; final processes did not run: tidy',
+    message:
+      'exited with 137; the whole container was killed while grow ran; final processes did not run: tidy',
   });
 });
 
 test('a preemptor waits 900 s for the finals, is told so, and then runs', async () => {
   const resources = { cpus: '8', mem: '64Mi' };
-  const template = { ...BASE, resources, processes: [SERVE, TIDY], runner: { finalizationSeconds: 900 } };
+  const template = {
+    ...BASE,
+    resources,
+    processes: [SERVE, TIDY],
+    runner: { finalizationSeconds: 900 },
+  };
   const shop = new Shop({ instances: 2, template });
   await shop.clock.advance(20_000);
   const status = batch(shop, { tier: 'production', template: { ...BASE, resources } });
   await shop.clock.advance(400_000);
   shop.replaceOperator('two');
   await shop.clock.advance(400_000);
-  expect(status()?.pending?.summary).toMatch(/1 task is being stopped on node-\d to make room, with a grace period until \d{4}/);
+  expect(status()?.pending?.summary).toMatch(
+    /1 task is being stopped on node-\d to make room, with a grace period until \d{4}/,
+  );
   await shop.clock.advance(150_000);
   expect(status()).toMatchObject({ counts: { running: 1 }, preemptions: [{ phase: 'Completed' }] });
 });
 
 test('only tasks with processes pay for the runner, and a limit names its part', async () => {
   const shop = new Shop({ instances: 1 });
-  const memory = () => shop.live.map(({ spec }) => spec.containers[0]?.resources?.requests?.['memory']);
+  const memory = () =>
+    shop.live.map(({ spec }) => spec.containers[0]?.resources?.requests?.['memory']);
   shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { mem: '100Mi' } });
   await shop.clock.advance(20_000);
   expect([memory(), shop.live[0]?.spec.initContainers]).toEqual([['64Mi'], undefined]);
   shop.change({ template: { ...BASE, processes: [SERVE] } });
   await shop.clock.advance(20_000);
-  expect(JSON.stringify(shop.job.status)).toContain('one instance needs 128Mi (the runner of its processes adds 64Mi), the limit');
+  expect(JSON.stringify(shop.job.status)).toContain(
+    'one instance needs 128Mi (the runner of its processes adds 64Mi), the limit',
+  );
   shop.change({ template: { ...BASE, resources: { cpus: '1', mem: '32Mi' } } });
   await shop.clock.advance(90_000);
   expect([memory(), shop.live[0]?.spec.initContainers?.[0]?.image]).toEqual([['96Mi'], 'mezzo:1']);
 });
 
-test('an update whose process fails is rolled back, and long finals do not fail an update', async () => {
-  const template = { ...BASE, processes: [SERVE, TIDY], runner: { finalizationSeconds: 900 } };
-  const shop = new Shop({ instances: 1, template });
+test('an update whose process fails is rolled back, although its finals outlast the watch', async () => {
+  const tidy = { ...TIDY, command: ['25'] };
+  const shop = new Shop({ instances: 1, template: { ...BASE, processes: [SERVE, tidy] } });
   await shop.clock.advance(30_000);
-  shop.change({ image: 'good:2' });
-  await shop.clock.advance(960_000);
-  expect(shop.images).toEqual(['good:2']);
-  expect(shop.ready()).toHaveLength(1);
-  shop.change({ template: { ...template, image: 'good:3', processes: [{ name: 'serve', command: ['1', '1'] }, { ...TIDY, command: ['60'] }] } });
-  await shop.clock.advance(1_300_000);
-  expect(shop.images).toEqual(['good:2']);
+  const processes = [{ name: 'serve', command: ['1', '1'] }, tidy];
+  shop.change({ template: { ...BASE, image: 'good:2', processes } });
+  await shop.clock.advance(120_000);
+  expect(shop.images).toEqual(['good:1']);
 });

@@ -1,4 +1,3 @@
-import { runnerSteps, runnerStopMs } from './pretendRunner.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
@@ -12,6 +11,7 @@ import { silentLog } from '../support/frameworkHarness.ts';
 import { nodeOf, OperatorWorld } from '../support/operatorWorld.ts';
 import { type PodStep, pretendKubelet } from '../support/pretendKubelet.ts';
 import { isTerminal } from './podFacts.ts';
+import { runnerSteps, runnerStopMs } from './pretendRunner.ts';
 import { seededIds } from './process.ts';
 import { realOperator } from './realOperator.ts';
 import { startDisruptionController } from './untidy/disruptionController.ts';

@@ -16,13 +16,26 @@ export const RUNNER_FILES = {
   engine: 'engine',
   program: 'runner.mjs',
   sandbox: 'sandbox',
+  /** A link to the engine, which the runner removes when the task's result is known. */
+  active: 'active',
 } as const;
 
-/** Starts the runner with its own loader and libraries, so that it needs nothing from the image. */
-export const runnerCommand = (dir: string): readonly string[] => [
+const loaderIn = (dir: string): readonly string[] => [
   `${dir}/${RUNNER_FILES.loader}`,
   '--library-path',
   `${dir}/${RUNNER_FILES.libraries}`,
+];
+
+/** Succeeds while the task is active. The loader serves as `test -e`, which an image may lack. */
+export const activeCommand = (dir: string): readonly string[] => [
+  ...loaderIn(dir),
+  '--list',
+  `${dir}/${RUNNER_FILES.active}`,
+];
+
+/** Starts the runner with its own loader and libraries, so that it needs nothing from the image. */
+export const runnerCommand = (dir: string): readonly string[] => [
+  ...loaderIn(dir),
   `${dir}/${RUNNER_FILES.engine}`,
   '--openssl-config=/dev/null',
   // These three keep the runner's memory small, however much its processes write.

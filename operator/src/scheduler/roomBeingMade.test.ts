@@ -6,7 +6,9 @@ const times = { startedAt: '2026-01-05T10:00:00Z', graceDeadline: '2026-01-05T10
 
 test('reports the number of tasks being preempted, and their agents', () => {
   expect(roomBeingMade([])).toBeUndefined();
-  expect(roomBeingMade([{ ...times, phase: 'Held', agent: 'node-1', victims: [victim] }])).toBeUndefined();
+  expect(
+    roomBeingMade([{ ...times, phase: 'Held', agent: 'node-1', victims: [victim] }]),
+  ).toBeUndefined();
   expect(roomBeingMade([{ ...times, phase: 'Intended', agent: 'node-1', victims: [victim] }])).toBe(
     '1 task is being stopped on node-1 to make room',
   );

@@ -4,6 +4,7 @@ import {
   planOf,
 } from '../../../common/model/processes/plan.ts';
 import {
+  activeCommand,
   PASSED_PREFIX,
   PLAN_VARIABLE,
   RUNNER_ANNOTATION,
@@ -39,6 +40,17 @@ export const RUNNER_NEEDS = { mem: 64 * MIB, disk: 160 * MIB };
 /** Time for the runner to write its last report. */
 const REPORT_SECONDS = 2;
 const IMAGE_VOLUME = { name: `${RUNNER_NAME}-image`, mountPath: `${RUNNER_DIR}-image` };
+
+/**
+ * Stands in for a missing health check. Without it, a failed task would stay ready during its final
+ * processes, get calls, and count as a success of an update.
+ */
+const WHILE_ACTIVE = {
+  exec: { command: activeCommand(RUNNER_DIR) },
+  periodSeconds: 5,
+  timeoutSeconds: 60,
+  failureThreshold: 1,
+};
 
 /** Returns what the runner adds to a template. A resource without a limit stays without one. */
 export function runnerResources(template: Template | undefined): Resources {
@@ -77,6 +89,7 @@ export function withRunner(
         volumeMounts: [mount],
       })),
       containers: spec.containers.map(({ env = [], volumeMounts = [], ...task }) => ({
+        ...(plan.processes.some(({ final }) => final) ? { readinessProbe: WHILE_ACTIVE } : {}),
         ...task,
         command: runnerCommand(RUNNER_DIR),
         env: [

@@ -7,7 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { type ProcessTemplate, planOf } from '../../../common/model/processes/plan.ts';
-import { PLAN_VARIABLE, runnerCommand } from '../../../common/model/processes/runnerLayout.ts';
+import {
+  activeCommand,
+  PLAN_VARIABLE,
+  runnerCommand,
+} from '../../../common/model/processes/runnerLayout.ts';
 import {
   outcomeIn,
   outputOf,
@@ -56,6 +60,18 @@ const isAlive = (pid: string | undefined): boolean => existsSync(`/proc/${pid}/c
   });
   afterEach(() => void runner?.kill());
   afterAll(() => rmSync(dir, { recursive: true }));
+
+  test('a task is ready until its final processes begin', async () => {
+    const command = activeCommand(dir);
+    const task = start({
+      processes: [
+        { name: 'a', command },
+        { name: 'z', command, final: true },
+      ],
+    });
+    await task.exitCode;
+    expect(task.message()).toMatch(/a\/0 Succeeded .*\n.* z\/0 Failed/);
+  });
 
   test('processes share a sandbox, and the failed one is named with its last output', async () => {
     const task = start({

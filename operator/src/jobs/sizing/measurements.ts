@@ -1,7 +1,7 @@
-import { RUNNER_NEEDS } from '../../tasks/runnerPod.ts';
 import { processNamesOf } from '../../../../common/model/processes/runnerLayout.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { PodUsage } from '../../capacity/usage.ts';
+import { RUNNER_NEEDS } from '../../tasks/runnerPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { ceilingOf, killedAtBytes, needOf } from './podSigns.ts';
 import { ALWAYS_READ, type Ceiling, type Reading } from './reportSampler.ts';
@@ -63,9 +63,9 @@ export function recordSample(
   const killed = killedAtBytes(task.pod, nowMs - periodMs);
   if (used === undefined && killed === undefined) return ALWAYS_READ;
   if (isCurrent) {
-entry.history = withRequest(entry.history, task.resources);
-entry.runnerBytes = processNamesOf(task.pod).length === 0 ? 0 : RUNNER_NEEDS.mem;
-}
+    entry.history = withRequest(entry.history, task.resources);
+    entry.runnerBytes = processNamesOf(task.pod).length === 0 ? 0 : RUNNER_NEEDS.mem;
+  }
   const isSteady = isRun || nowMs - (task.startedAtMs ?? nowMs) >= startMs;
   entry.history = withUse(
     entry.history,
