@@ -39,6 +39,15 @@ export const TASK_WALKS: readonly Walk[] = [
     },
   },
   {
+    name: 'each run of a process links to its own log',
+    go: async (page, { url, cluster }) => {
+      await page.goto(`${url}tasks/${cluster.tasksOf('metrics', 'Running')[0]}`);
+      await page.waitForSelector('.log .line:has-text("fetched")');
+      await page.click('tr:has-text("Failed") a:has-text("run 0")');
+      await page.waitForSelector('.log .line:only-child:has-text("no route")');
+    },
+  },
+  {
     name: 'the task list shows the usage of visible tasks',
     go: async (page, { url }) => {
       await page.goto(`${url}tasks?q=state:running`);

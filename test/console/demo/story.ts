@@ -19,6 +19,7 @@ import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { type OperatorAddress, startFramework } from './frameworks.ts';
 import { addCountedPods, addGatedPods } from './guests.ts';
+import { PROCESSES } from './workloads.ts';
 
 type Api = FakeApiServer;
 type Act = (api: Api, operator: OperatorAddress) => Promise<void> | void;
@@ -144,7 +145,8 @@ function addJobs(api: Api): void {
   ] as const;
   for (const [key, role, instances, size] of services) {
     const spec = work(`${key.split('/')[1]}:2.0.0`, role, instances, cpus(size));
-    make(api, SERVICE_JOBS, key, { ...spec, priority: 20 });
+    const template = { ...spec.template, ...(key === 'ops/metrics' && { processes: PROCESSES }) };
+    make(api, SERVICE_JOBS, key, { ...spec, template, priority: 20 });
   }
   const cron = (key: string, schedule: string, spec: object, suspend = false): void =>
     make(api, CRON_JOBS, key, { schedule, suspend, jobTemplate: { spec } });

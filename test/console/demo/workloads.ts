@@ -1,5 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { LABEL } from '../../../common/model/labels.ts';
+import { processNamesOf } from '../../../common/model/processes/runnerLayout.ts';
+import { formatRows } from '../../../common/model/processes/runnerLog.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -68,12 +70,34 @@ const LINES = [
 const linesAt = (timeMs: number): string =>
   LINES.map((line) => `${new Date(timeMs).toISOString()} ${line}\n`).join('');
 
+export const PROCESSES = [
+  { name: 'fetch', shell: 'fetch', maxFailures: 2 },
+  { name: 'serve', shell: 'serve', after: ['fetch'] },
+];
+
+/** The log of a task with `PROCESSES`, whose first run failed. */
+function runnerLog(startedMs: number): string {
+  const times = { startedMs, endedMs: startedMs };
+  const table = formatRows([
+    { name: 'fetch', run: 0, state: 'Failed', exitCode: 7, ...times },
+    { name: 'fetch', run: 1, state: 'Succeeded', exitCode: 0, ...times },
+    { name: 'serve', run: 0, state: 'Running', startedMs },
+  ]);
+  return ['[fetch/0] no route', '[fetch/1] fetched', table]
+    .map((line) => `${new Date(startedMs).toISOString()} ${line}\n`)
+    .join('');
+}
+
 /**
  * Streams a task's log. A running task keeps logging: 2,000 lines a second for `gateway`, and 8 for
  * any other job.
  */
 export async function* logOf({ metadata, status }: Pod): AsyncIterable<string> {
   const startedMs = Date.parse(status?.startTime ?? '');
+  if (processNamesOf({ metadata }).length > 0) {
+    yield runnerLog(startedMs);
+    return;
+  }
   for (let second = 0; second < 20; second += 4) yield linesAt(startedMs + second * 1_000);
   const [everyMs, times] = metadata.labels?.[LABEL.job] === 'gateway' ? [100, 25] : [1_000, 1];
   if (status?.phase !== 'Running') return;
