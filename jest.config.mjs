@@ -1,4 +1,4 @@
-import { filesOf, PROPERTIES, TALKS, UNIT_TESTS } from './test/together/files.ts';
+import { filesOf, PROPERTIES, SIMULATION_TESTS, TALKS, UNIT_TESTS } from './test/together/files.ts';
 
 const shared = {
   testEnvironment: 'node',
@@ -14,12 +14,12 @@ const shared = {
 };
 
 /**
- * Jest project for `npm test` and `npm run check`. It runs the same tests as the `unit` project,
- * but in fewer Jest environments. The tests are split into two groups.
+ * Jest project for `npm test` and `npm run check`. It runs the same tests as the projects `unit`
+ * and `simulation`, but in fewer Jest environments.
  */
 const together = (group) => ({
   ...shared,
-  displayName: `unit-${group}`,
+  displayName: `${group}-together`,
   testMatch: [`test/together/${group}*.test.ts`, ...filesOf(group).single].map(
     (path) => `<rootDir>/${path}`,
   ),
@@ -40,14 +40,13 @@ export default {
   testTimeout: 180_000,
   projects: [
     { ...shared, displayName: 'unit', ...UNIT_TESTS },
-    ...['quick', 'slow'].filter((group) => process.argv.includes(`unit-${group}`)).map(together),
+    ...['quick', 'slow', 'simulation']
+      .filter((group) => process.argv.includes(`${group}-together`))
+      .map(together),
     {
       ...shared,
       displayName: 'simulation',
-      testMatch: [
-        '<rootDir>/test/simulation/**/*.test.ts',
-        `<rootDir>/{common,operator}/**/*${PROPERTIES}`,
-      ],
+      testMatch: SIMULATION_TESTS.map((pattern) => `<rootDir>/${pattern}`),
     },
     {
       ...shared,

@@ -130,7 +130,7 @@ const ON_ALL_PROCESSORS = '--maxWorkers=100%';
 export const STEPS: readonly Step[] = [
   jest({
     tier: 'unit',
-    project: 'unit-quick',
+    project: 'quick-together',
     lane: 'timed',
     timeoutMinutes: 10,
     flags: [ON_ALL_PROCESSORS],
@@ -172,7 +172,7 @@ export const STEPS: readonly Step[] = [
   jest({
     tier: 'slow',
     name: 'slow unit tests',
-    project: 'unit-slow',
+    project: 'slow-together',
     lane: 'timed',
     timeoutMinutes: 10,
     flags: [ON_ALL_PROCESSORS],
@@ -187,6 +187,7 @@ export const STEPS: readonly Step[] = [
   }),
   jest({
     tier: 'simulation',
+    project: 'simulation-together',
     lane: 'compute',
     after: AFTER_BUILDS,
     timeoutMinutes: PATIENT_MINUTES,

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 // jest.config.mjs also imports this file, so it must not import other project files.
@@ -65,8 +65,23 @@ const LONG = new Set([
   'common/schema/mesos/proto/codec.test.ts',
 ]);
 
-/** `npm run check` runs only the quick group. `npm test` runs both groups. */
-export type Group = 'quick' | 'slow';
+/** `npm run check` runs only the quick group. `npm test` runs all groups. */
+export type Group = 'quick' | 'slow' | 'simulation';
+
+/** Tests of the simulation tier, as patterns from the repository root. */
+export const SIMULATION_TESTS = [
+  'test/simulation/**/*.test.ts',
+  `{common,operator}/**/*${PROPERTIES}`,
+];
+
+function unitTests(): readonly string[] {
+  const ignored = UNIT_TESTS.testPathIgnorePatterns.map((pattern) => new RegExp(pattern));
+  return FOLDERS.flatMap((folder) =>
+    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.test.ts'))
+      .map((name) => `${folder}/${name}`),
+  ).filter((path) => !ignored.some((pattern) => pattern.test(`/${path}`)));
+}
 
 /**
  * Returns a group's test files, as paths from the repository root. The `joint` files may share a
@@ -76,17 +91,13 @@ export function filesOf(group: Group): {
   readonly joint: readonly string[];
   readonly single: readonly string[];
 } {
-  const ignored = UNIT_TESTS.testPathIgnorePatterns.map((pattern) => new RegExp(pattern));
-  const paths = FOLDERS.flatMap((folder) =>
-    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.test.ts'))
-      .map((name) => `${folder}/${name}`),
-  ).filter((path) => !ignored.some((pattern) => pattern.test(`/${path}`)));
+  const paths = group === 'simulation' ? globSync(SIMULATION_TESTS, { cwd: ROOT }) : unitTests();
   const files = { joint: [] as string[], single: [] as string[] };
   for (const path of paths.toSorted()) {
     const text = readFileSync(join(ROOT, path), 'utf8');
     const isSlow = STARTS_PROGRAMS.test(text) || LONG.has(path);
-    if (isSlow === (group === 'slow')) files[FRAME.test(text) ? 'single' : 'joint'].push(path);
+    if (group === 'simulation' || isSlow === (group === 'slow'))
+      files[FRAME.test(text) ? 'single' : 'joint'].push(path);
   }
   return files;
 }

@@ -81,3 +81,12 @@ test.each(ROWS)('$name', ({ asked, used, days = PERIODS, killedAtBytes = 0, ...r
   expect(found?.suggested).toEqual(right.suggested);
   expect(found?.oversized).toBe(right.oversized);
 });
+
+test("does not suggest less memory than a task's runner adds", () => {
+  const peak = { used: { cpus: 10, mem: 16 * MIB }, killedAtBytes: 0 };
+  const highs = { peaks: Array.from({ length: PERIODS + 1 }, () => peak), starts: [] };
+  expect(decideSuggestion({ cpus: 20, mem: 96 * MIB }, highs, 64 * MIB)).toMatchObject({
+    suggested: { mem: 80 * MIB },
+    oversized: undefined,
+  });
+});

@@ -1,0 +1,3 @@
+import { runPart } from './runPart.ts';
+
+await runPart('simulation', 3);
