@@ -58,7 +58,7 @@ export function startRun(
   return {
     ended: live()
       .catch((error: unknown) => startFailure(error as NodeJS.ErrnoException, program, workingDir))
-      .finally(outputs.drain),
+      .then((end) => outputs.drain().then(() => end)),
     signal(signal) {
       isStopping = true;
       signalGroup(child, signal);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { longestStopMs, type ProcessTemplate, planOf } from './plan.ts';
 import { play, type Script } from './play.ts';
 import { processFaults } from './processFaults.ts';

@@ -33,6 +33,11 @@ export const activeCommand = (dir: string): readonly string[] => [
   `${dir}/${RUNNER_FILES.active}`,
 ];
 
+/** True for a probe that runs `activeCommand`. */
+export const isRunnerProbe = (probe?: {
+  readonly exec?: { readonly command: readonly string[] };
+}): boolean => probe?.exec?.command[0] === `${RUNNER_DIR}/${RUNNER_FILES.loader}`;
+
 /** Starts the runner with its own loader and libraries, so that it needs nothing from the image. */
 export const runnerCommand = (dir: string): readonly string[] => [
   ...loaderIn(dir),

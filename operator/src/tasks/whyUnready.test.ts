@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { activeCommand, RUNNER_DIR } from '../../../common/model/processes/runnerLayout.ts';
 import type { Container, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
 import { taskStateOf } from './rules/podState.ts';
 
@@ -15,6 +16,11 @@ interface Case {
 }
 
 test.each<Case>([
+  {
+    container: { name: 'task', readinessProbe: { exec: { command: activeCommand(RUNNER_DIR) } } },
+    state: { name: 'task' },
+    message: 'its processes are starting, or already ending; mezzo task status shows them',
+  },
   {
     container: { readinessProbe: HTTP, startupProbe: { tcpSocket: { port: 80 } } },
     state: { started: true },

@@ -1,5 +1,6 @@
+import { isRunnerProbe } from '../../../common/model/processes/runnerLayout.ts';
 import type { Container, Pod, Probe } from '../../../common/schema/kubeObjects.ts';
-import { allStatusesOf, isSidecar } from './containerFacts.ts';
+import { allStatusesOf, isSidecar, specOf, statusOf, TASK_CONTAINER } from './containerFacts.ts';
 import { isOfPodTemplate } from './jobOfPod.ts';
 import { timeOf, wasReady } from './podTimes.ts';
 import { partNameOf } from './program.ts';
@@ -21,7 +22,7 @@ export function failingProbeOf(pod: Pod): FailingProbe | undefined {
     const isStarting = started !== true && container.startupProbe !== undefined;
     const field = isStarting ? 'startupProbe' : 'readinessProbe';
     const probe = container[field];
-    if (probe === undefined) continue;
+    if (probe === undefined || isRunnerProbe(probe)) continue;
     const delayMs = (probe.initialDelaySeconds ?? 0) * 1000;
     return { container, field, sinceMs: (timeOf(state.running.startedAt) ?? 0) + delayMs };
   }
@@ -32,6 +33,7 @@ export function failingProbeOf(pod: Pod): FailingProbe | undefined {
 const CAUSES: readonly ((pod: Pod) => string | undefined)[] = [
   runningInit,
   failingProbe,
+  inactiveRunner,
   endedContainer,
   closedGate,
 ];
@@ -64,6 +66,15 @@ function failingProbe(pod: Pod): string | undefined {
   return part === undefined && !isOfPodTemplate(pod)
     ? `its health check (${action}) ${verdict}`
     : `the ${field} of ${part ?? `container ${container.name}`} (${action}) ${verdict}`;
+}
+
+function inactiveRunner(pod: Pod): string | undefined {
+  const { state, ready } = statusOf(pod, TASK_CONTAINER) ?? {};
+  if (ready || !state?.running || !isRunnerProbe(specOf(pod, TASK_CONTAINER)?.readinessProbe))
+    return undefined;
+  return wasReady(pod)
+    ? 'it is ending, with its final processes; mezzo task status shows them'
+    : 'its processes are starting, or already ending; mezzo task status shows them';
 }
 
 const MAX_ACTION_LENGTH = 120;

@@ -1,6 +1,7 @@
 import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
 import { type Crash, lastCrashOf } from '../../tasks/crashes.ts';
 import { isOfPodTemplate } from '../../tasks/jobOfPod.ts';
+import { runnerOutcomeOf } from '../../tasks/program.ts';
 import { isOfTemplate } from '../../tasks/rules/podFailure.ts';
 import { CREATING } from '../../tasks/rules/podState.ts';
 import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
@@ -94,7 +95,8 @@ function describeCrash({ message, count, isUnhealthy, reason }: Crash): string {
  * Pod then shows only an exit code.
  */
 function healthTrouble({ pod, terminal, state: { message } }: TaskView): string | undefined {
-  if (!terminal) return undefined;
+  // A health check also fails during the final processes of a task that has failed by itself.
+  if (!terminal || runnerOutcomeOf(pod)?.result === 'Failed') return undefined;
   if (diedUnhealthy(pod, TASK_CONTAINER))
     return `its health check failed and it was killed (${message}); check ${TEMPLATE_FIELDS.health} and how the program responds to it`;
   return endedLikeUnhealthy(pod, TASK_CONTAINER)
