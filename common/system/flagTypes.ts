@@ -111,3 +111,24 @@ export const SERVER_FLAGS = {
     help: 'Lowest level that is logged.',
   },
 } as const;
+
+export const PORT_RANGE: FlagType<{ readonly begin: number; readonly end: number }> = {
+  placeholder: 'BEGIN-END',
+  expected: 'a range such as 20000-29999',
+  parse: (given) => {
+    const match = /^([0-9]{1,5})-([0-9]{1,5})$/.exec(given);
+    const [begin, end] = [Number(match?.[1]), Number(match?.[2])];
+    return begin >= 1 && begin <= end && end <= MAX_PORT ? { begin, end } : undefined;
+  },
+};
+
+/** Parses `HOST:PORT`. Removes the brackets from an IPv6 address such as `[::1]:5050`. */
+export const HOST_AND_PORT: FlagType<{ readonly host: string; readonly port: number }> = {
+  placeholder: 'HOST:PORT',
+  expected: 'HOST:PORT such as 127.0.0.1:5050',
+  parse: (given) => {
+    const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]]+)):([0-9]{1,5})$/.exec(given);
+    const [host, port] = [match?.[1] ?? match?.[2], PORT.parse(match?.[3] ?? '')];
+    return host === undefined || port === undefined ? undefined : { host, port };
+  },
+};

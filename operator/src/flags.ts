@@ -4,16 +4,17 @@ import { DEFAULT_SHARING, RECLAIM_POLICIES } from '../../common/model/sharing.ts
 import { type Command, type FlagValues, parserOf } from '../../common/system/commandLine.ts';
 import {
   type FlagType,
+  HOST_AND_PORT,
   integer,
   isLoopback,
   list,
-  MAX_PORT,
   matching,
   NAME,
   oneOf,
   PATH,
   PORT,
   PORT_OR_ZERO,
+  PORT_RANGE,
   SERVER_FLAGS,
   SWITCH,
   text,
@@ -39,27 +40,6 @@ const VOLUME_ROOT = matching(
   'an absolute path at least two levels deep, such as /var/lib/mezzo/volumes',
   (given) => /^(\/[A-Za-z0-9_-][A-Za-z0-9._-]*){2,}$/.test(given),
 );
-
-const PORT_RANGE: FlagType<{ readonly begin: number; readonly end: number }> = {
-  placeholder: 'BEGIN-END',
-  expected: 'a range such as 20000-29999',
-  parse: (given) => {
-    const match = /^([0-9]{1,5})-([0-9]{1,5})$/.exec(given);
-    const [begin, end] = [Number(match?.[1]), Number(match?.[2])];
-    return begin >= 1 && begin <= end && end <= MAX_PORT ? { begin, end } : undefined;
-  },
-};
-
-/** Parses `HOST:PORT`. Removes the brackets from an IPv6 address such as `[::1]:5050`. */
-const HOST_AND_PORT: FlagType<{ readonly host: string; readonly port: number }> = {
-  placeholder: 'HOST:PORT',
-  expected: 'HOST:PORT such as 127.0.0.1:5050',
-  parse: (given) => {
-    const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]]+)):([0-9]{1,5})$/.exec(given);
-    const [host, port] = [match?.[1] ?? match?.[2], PORT.parse(match?.[3] ?? '')];
-    return host === undefined || port === undefined ? undefined : { host, port };
-  },
-};
 
 const TIER_AND_CLASS = new RegExp(`^(${TIERS.join('|')})=[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`);
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { longestStopMs, type ProcessTemplate, planOf } from './plan.ts';
 import { play, type Script } from './play.ts';
 import { processFaults } from './processFaults.ts';
@@ -307,5 +307,5 @@ test('any valid plan keeps its order and concurrency, and stops within its grace
       expect(done.map(({ name }) => name)).toEqual(expect.arrayContaining([...after]));
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  fc.assert(property, { numRuns: 300 });
 });

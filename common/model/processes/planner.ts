@@ -186,7 +186,7 @@ function endRun(progress: Progress, end: Omit<Run, 'run' | 'startedMs'>): Progre
   if (last?.state !== 'Running') return progress;
   return {
     spec,
-    runs: runs.with(-1, { ...last, ...end }),
+    runs: [...runs.slice(0, -1), { ...last, ...end }],
     failures: failures + Number(end.state === 'Failed'),
   };
 }
