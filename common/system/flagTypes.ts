@@ -67,7 +67,7 @@ export const BOOLEAN: FlagType<boolean> = {
   parse: (given) => (given === 'true' || given === 'false' ? given === 'true' : undefined),
 };
 
-export const MAX_PORT = 65_535;
+const MAX_PORT = 65_535;
 export const PORT = integer(1, MAX_PORT);
 export const PORT_OR_ZERO = integer(0, MAX_PORT);
 export const NAME = text('NAME');
