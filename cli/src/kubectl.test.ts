@@ -18,6 +18,15 @@ test.each([
   expect(more).toEqual([]);
 });
 
+test.each([
+  ['serviceJob', 'is written ServiceJob'],
+  ['ServiceJob', 'not installed'],
+])('explains why the cluster does not know the kind %s', (kind, advice) => {
+  expect(
+    explain({ stderr: `no matches for kind "${kind}" in version "mezzo.dev/v1alpha1"` }),
+  ).toContain(advice);
+});
+
 test("reports kubectl's error if kubectl exits before it has read a large manifest", async () => {
   const input = 'a'.repeat(8 * 1024 * 1024);
   const args = ['job', 'diff', '-f', '-'];

@@ -14,6 +14,10 @@ const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
     'the platform team can bind you to the ClusterRole mezzo-system-mezzo-stage-creator',
   ],
   [
+    /no matches for kind "(?!(Service|Adhoc|Cron)Job")\w+[jJ][oO][bB]s?" in version "mezzo\.dev/,
+    'the kind of a job is written ServiceJob, AdhocJob or CronJob',
+  ],
+  [
     /doesn't have a resource type|no matches for kind/,
     'Mezzo is not installed on this cluster; use --context to select another one',
   ],

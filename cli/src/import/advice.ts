@@ -22,7 +22,7 @@ export interface UnsupportedFields {
 export const forAll = (paths: string, text: string): UnsupportedFields['advice'] =>
   Object.fromEntries(paths.split(' ').map((path) => [path, text]));
 
-export const ALERTS = 'ignored: configure notifications in Alertmanager';
+export const ALERTS = 'Mezzo sends no email: name a webhook in spec.notify';
 export const LOST_AGENT =
   'ignored: tasks on a lost agent are replaced after five minutes, which is an operator setting';
 export const RESTART_BACKOFF = 'ignored: Mezzo uses its own restart back-off';

@@ -54,9 +54,8 @@ test('suspends a job if its start is in the future or it has no runs left', () =
     expect(of({ schedule })).toMatchObject([{ object: { spec: { suspend: true } } }]);
 });
 
-test('warns that a one-time job runs as soon as it is applied, even if it was disabled or scheduled for later', () => {
+test('warns that a one-time job runs as soon as it is applied, even if it was scheduled for later', () => {
   const notes = (job: object) => of(job)[0]?.notes.join();
-  expect(notes({ schedule: 'R1//PT1M', disabled: true })).toContain('it was disabled');
   expect(notes({ schedule: 'R1/2026-09-01T00:00:00Z/PT1M' })).toContain('due at 2026-09-01');
   expect(notes({ schedule: 'R1/2026-01-01T00:00:00Z/PT1M' })).toBe('');
 });
@@ -85,4 +84,20 @@ test('adds notes for unsupported fields', () => {
     expect.stringContaining('owner: '),
     'highPriority: set spec.priority',
   ]);
+});
+
+test.each([
+  [{ schedule: 'R/2020-01-01T03:00:00Z/PT300S' }, { schedule: '*/5 * * * *' }],
+  [{ schedule: 'R/2999-01-01T03:00:00Z/P1D' }, { onDemand: true }],
+  [
+    { schedule: 'R1//PT1M', disabled: true },
+    { onDemand: true, suspend: true },
+  ],
+  [{ cpus: 0, mem: 0 }, { template: { resources: { cpus: '100m', mem: '128Mi' } } }],
+])('%j becomes %j', (job, spec) => {
+  expect(of(job)).toMatchObject([{ object: { spec } }]);
+});
+
+test('says that cron has no seconds', () => {
+  expect(of({ schedule: 'R//PT30S' })[0]?.problems.join()).toContain('only at full minutes');
 });

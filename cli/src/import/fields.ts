@@ -63,15 +63,22 @@ export class Fields {
     return this.flag(name) === true;
   }
 
-  /** Reads a boolean, or the strings "true" and "false", which the source systems also accepted. */
+  /** Reads a boolean, or "true", "false", 1 and 0, which the source systems also accepted. */
   flag(name: string): boolean | undefined {
-    const text = textOf(this.#raw[name])?.trim().toLowerCase();
-    return text === 'true' || text === 'false' ? this.#markRead(name, text === 'true') : undefined;
+    const written = textOf(this.#raw[name]) ?? '';
+    const text = (this.#fill?.(written) ?? written).trim();
+    return /^(true|false|1|0)$/i.test(text) ? this.#markRead(name, /^[t1]/i.test(text)) : undefined;
   }
 
   text(name: string): string | undefined {
+    const text = this.literal(name);
+    return text === undefined ? undefined : (this.#fill?.(text) ?? text);
+  }
+
+  /** Reads a string without substituting its variables. */
+  literal(name: string): string | undefined {
     const text = textOf(this.#raw[name]);
-    return text === undefined ? undefined : this.#markRead(name, this.#fill?.(text) ?? text);
+    return text === undefined ? undefined : this.#markRead(name, text);
   }
 
   number(name: string): number | undefined {

@@ -1,6 +1,12 @@
 import { Fields } from './fields.ts';
 import type { JobManifest } from './types.ts';
 
+export const BASH_HINT =
+  'Aurora ran all commands with bash; they now run with /bin/sh, unless a note above says otherwise';
+
+export const SANDBOX_HINT =
+  'only template.processes start in a writable sandbox; a template.command starts in the working directory of its image';
+
 /** Returns the hints that apply to many imported jobs. They are printed once, after all jobs. */
 export function hintsOf(
   objects: readonly JobManifest[],

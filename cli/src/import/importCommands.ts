@@ -3,11 +3,11 @@ import { yamlOf } from '../print.ts';
 import { separateByEnvironment } from './aurora/environments.ts';
 import { importAurora } from './aurora/file.ts';
 import { importChronos } from './chronos.ts';
-import { hintsOf } from './hints.ts';
+import { BASH_HINT, hintsOf, SANDBOX_HINT } from './hints.ts';
 import { importKubernetes } from './kubernetes.ts';
 import { importMarathon } from './marathon.ts';
 import { parseJson, parseYaml, readText } from './readFile.ts';
-import { report } from './report.ts';
+import { inNamespace, report } from './report.ts';
 import { importSingularity } from './singularity.ts';
 import { takeOver } from './takeOver/takeOver.ts';
 import type { Choices, Converted } from './types.ts';
@@ -17,9 +17,9 @@ type Import = (files: readonly string[], choices: Choices, now: Date) => readonl
 const readJson = (file: string): unknown => parseJson(readText(file), file);
 
 const importing =
-  (read: Import): CommandEntry['run'] =>
+  (read: Import, hints: readonly string[] = [SANDBOX_HINT]): CommandEntry['run'] =>
   async ({ args, options, now }) =>
-    answerOf(read(args, choicesOf(options), now), options);
+    answerOf(read(args, choicesOf(options), now), options, hints);
 
 function choicesOf(options: Options): Choices {
   const { role, image, bind } = options as {
@@ -33,9 +33,16 @@ function choicesOf(options: Options): Choices {
 /**
  * Builds the command's result from the converted jobs. Prints notes and problems to standard error.
  */
-function answerOf(converted: readonly Converted[], { role }: Options): Answer {
-  const { objects, said, failed } = report(converted);
-  const hints = hintsOf(objects, role as string | undefined).map((hint) => `${hint}\n`);
+function answerOf(
+  converted: readonly Converted[],
+  { role, namespace }: Options,
+  formatHints: readonly string[] = [],
+): Answer {
+  const { objects, said, failed } = report(inNamespace(converted, namespace as string | undefined));
+  const hints = [
+    ...hintsOf(objects, role as string | undefined),
+    ...(objects.length > 0 ? formatHints : []),
+  ].map((hint) => `${hint}\n`);
   process.stderr.write(said + hints.join(''));
   return { text: objects.map(yamlOf).join('---\n'), data: listOf(objects), failed };
 }
@@ -96,9 +103,7 @@ export const IMPORT_COMMANDS: readonly CommandEntry[] = [
     usage: 'import marathon <file...>',
     does: 'converts Marathon apps and groups',
     options: [ROLE, IMAGE],
-    run: importing((files, choices) =>
-      files.flatMap((file) => importMarathon(readJson(file), choices)),
-    ),
+    run: importing((files, choices) => importMarathon(files.map(readJson), choices)),
   },
   {
     usage: 'import aurora <file...>',
@@ -106,10 +111,16 @@ export const IMPORT_COMMANDS: readonly CommandEntry[] = [
     options: [
       ROLE,
       IMAGE,
-      ['--bind <name=value>', 'value of a name used in {{ }}; may be repeated', 'repeatable'],
+      [
+        '--bind <name=value>',
+        'value of a name used in {{ }}, or of an environment variable that the file reads; may be repeated',
+        'repeatable',
+      ],
     ],
-    run: importing((files, choices) =>
-      separateByEnvironment(files.flatMap((file) => importAurora(file, choices))),
+    run: importing(
+      (files, choices) =>
+        separateByEnvironment(files.flatMap((file) => importAurora(file, choices))),
+      [BASH_HINT, SANDBOX_HINT],
     ),
   },
   {
@@ -122,8 +133,6 @@ export const IMPORT_COMMANDS: readonly CommandEntry[] = [
     usage: 'import chronos <file...>',
     does: 'converts Chronos jobs',
     options: [ROLE, IMAGE],
-    run: importing((files, choices, now) =>
-      files.flatMap((file) => importChronos(readJson(file), choices, now)),
-    ),
+    run: importing((files, choices, now) => importChronos(files.map(readJson), choices, now)),
   },
 ];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { importKubernetes } from './kubernetes.ts';
-import { report } from './report.ts';
+import { inNamespace, report } from './report.ts';
 
 const template = {
   metadata: { creationTimestamp: null, labels: { app: 'web' } },
@@ -55,7 +55,9 @@ test.each([
 });
 
 test('the strategy Recreate gets a note that two versions may overlap', () => {
-  const [converted] = importKubernetes([deployment({ strategy: { type: 'Recreate' } })], {});
+  const [converted] = importKubernetes([deployment({ strategy: { type: 'Recreate' } })], {
+    role: '*',
+  });
   expect(converted?.notes).toEqual([expect.stringMatching(/Recreate.*side by side/)]);
 });
 
@@ -75,7 +77,9 @@ test.each([
   ['@every 5m', undefined],
 ])('the schedule %s is written as %s', (schedule, written) => {
   const spec = { schedule, timeZone: 'Etc/UTC', jobTemplate: { spec: { template } } };
-  const [converted] = importKubernetes([{ kind: 'CronJob', metadata: { name: 'a' }, spec }], {});
+  const [converted] = importKubernetes([{ kind: 'CronJob', metadata: { name: 'a' }, spec }], {
+    role: '*',
+  });
   expect(converted?.object?.spec['schedule']).toBe(written);
   expect(converted?.problems).toHaveLength(written === undefined ? 1 : 0);
 });
@@ -111,7 +115,9 @@ describe('a file with several objects', () => {
 
   test('skips other kinds and lists them', () => {
     const items = [service, deployment()];
-    const { objects, said, failed } = report(importKubernetes([{ kind: 'List', items }], {}));
+    const { objects, said, failed } = report(
+      importKubernetes([{ kind: 'List', items }], { role: '*' }),
+    );
     expect(objects).toHaveLength(1);
     expect(said).toContain('stay with Kubernetes: Service web');
     expect(failed).toBe(false);
@@ -125,7 +131,9 @@ describe('a file with several objects', () => {
   });
 
   test('fails if two workloads would get the same name', () => {
-    const { objects, said, failed } = report(importKubernetes([deployment(), deployment()], {}));
+    const { objects, said, failed } = report(
+      importKubernetes([deployment(), deployment()], { role: '*' }),
+    );
     expect(objects).toHaveLength(1);
     expect(said).toContain('the job would have the same name as Deployment web');
     expect(failed).toBe(true);
@@ -165,7 +173,9 @@ describe('privileges that the cluster denies by default', () => {
   });
 
   test('a workload in a kube-* namespace is not converted', () => {
-    const [converted] = importKubernetes([deployment({}, { namespace: 'kube-system' })], {});
+    const [converted] = importKubernetes([deployment({}, { namespace: 'kube-system' })], {
+      role: '*',
+    });
     expect(converted).toMatchObject({
       object: undefined,
       problems: [expect.stringContaining('nothing in kube-* namespaces')],
@@ -180,4 +190,24 @@ test('adds a note for an image name without registry or tag', () => {
   };
   expect(notesOf('web')).toEqual([expect.stringContaining('image web has neither')]);
   for (const image of ['web:1', 'shop/web', 'web@sha256:0']) expect(notesOf(image)).toEqual([]);
+});
+
+const jobsOf = (spec: object, namespace?: string) => {
+  return importKubernetes(
+    [{ kind: 'Job', metadata: { name: 'a', namespace }, spec: { template, ...spec } }],
+    { role: '*' },
+  );
+};
+
+test('a Job without parallelism runs its Pods in turn', () => {
+  expect(jobsOf({ completions: 5 })[0]?.object?.spec).toMatchObject({
+    instances: 5,
+    parallelism: 1,
+  });
+});
+
+test('--namespace applies to the jobs that have no namespace', () => {
+  const jobs = inNamespace([...jobsOf({}), ...jobsOf({}, 'own')], 'shop');
+  expect(jobs.map(({ object }) => object?.metadata.namespace)).toEqual(['shop', 'own']);
+  expect(jobs[1]?.notes.join()).toContain('stays in namespace own');
 });

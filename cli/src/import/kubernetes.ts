@@ -155,10 +155,22 @@ function adhocSpec(spec: Fields, { role }: Choices, findings: Findings): Spec {
     spec.number('backoffLimitPerIndex'),
     spec.number('backoffLimit'),
   ];
+  const [completions, parallelism] = [spec.number('completions'), spec.number('parallelism')];
+  const instances = completions ?? parallelism;
+  const hasSeveral = (instances ?? 1) > 1;
+  if (hasSeveral && completions === undefined)
+    findings.note(
+      'every instance must succeed; without completions, Kubernetes needed one successful Pod',
+    );
+  if (hasSeveral && perIndexLimit === undefined && totalLimit !== 0)
+    findings.note(
+      'maxRetries counts for each instance; backoffLimit counted for all Pods together',
+    );
   return {
     role,
-    instances: spec.number('completions') ?? spec.number('parallelism'),
-    parallelism: spec.number('parallelism'),
+    instances,
+    // By default a Job runs one Pod at a time, and an AdhocJob all its instances.
+    parallelism: parallelism ?? (hasSeveral ? 1 : undefined),
     maxRetries: perIndexLimit ?? totalLimit ?? 6,
     maxRunSeconds: spec.number('activeDeadlineSeconds'),
     ttlSecondsAfterFinished: spec.number('ttlSecondsAfterFinished'),

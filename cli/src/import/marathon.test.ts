@@ -28,7 +28,12 @@ test("a minimal app gets Marathon's defaults", () => {
       spec: {
         role: '*',
         instances: 1,
-        template: { image: 'web:1', resources: { cpus: '1', mem: '128Mi' } },
+        template: {
+          image: 'web:1',
+          env: ['PORT', 'PORT0'].map((name) => ({ name, value: '8080' })),
+          ports: [{ name: 'port-8080', containerPort: 8080 }],
+          resources: { cpus: '1', mem: '128Mi' },
+        },
         update: { maxSurge: 1 },
       },
     },
@@ -110,7 +115,7 @@ test.each([
   ],
   [{ labels: { team: 'a', note: 'two words', HAPROXY_GROUP: 'x' } }, { labels: { team: 'a' } }],
 ])('%j', (app, expected) => {
-  expect(templateOf(app)).toMatchObject(expected);
+  expect(templateOf({ ports: [], ...app })).toMatchObject(expected);
 });
 
 describe('health checks', () => {
@@ -195,7 +200,9 @@ test("adds a group's notes to each app in the group, and reports the group's Mar
   const apps = [{ id: 'web', ...docker() }];
   const pods = [{ id: 'two', containers: [{}, {}] }];
   const [web, two] = importMarathon({ id: '/shop', dependencies: ['/db'], apps, pods }, choices);
-  expect(web?.notes).toEqual([expect.stringContaining('dependencies: jobs start in any order')]);
+  expect(web?.notes).toContainEqual(
+    expect.stringContaining('dependency /db is not in these files'),
+  );
   expect(two).toMatchObject({
     source: '/shop/two',
     problems: [expect.stringContaining('a pod of 2 containers')],
@@ -263,5 +270,18 @@ test('sets a PORT variable even if only the health check uses it', () => {
   const healthChecks = [{ protocol: 'COMMAND', command }];
   expect(templateOf({ ports: [9000], healthChecks })).toMatchObject({
     env: expect.arrayContaining([{ name: 'PORT0', value: '9000' }]),
+  });
+});
+
+test('sets the variables of a named port', () => {
+  const app = { ...docker(), cmd: 'run $PORTS', portDefinitions: [{ port: 0, name: 'http' }] };
+  const env = ['PORT', 'PORT0', 'PORT_HTTP', 'PORTS'].map((name) => ({ name, value: '8080' }));
+  expect(only(app).object?.spec['template']).toMatchObject({ env });
+});
+
+test('one port number for TCP and UDP gets two names', () => {
+  const portDefinitions = ['tcp', 'udp'].map((protocol) => ({ port: 53, protocol }));
+  expect(only({ ...docker(), portDefinitions }).object?.spec['template']).toMatchObject({
+    ports: [{ name: 'port-53' }, { name: 'port-53-1' }],
   });
 });

@@ -1,27 +1,19 @@
+import { posix } from 'node:path';
 import { forAll, LOST_AGENT, noteRest, RESTART_BACKOFF, type UnsupportedFields } from './advice.ts';
 import { noteFetched } from './fetched.ts';
 import { Fields, isObject, textOf, textsIn } from './fields.ts';
 import { marathonConstraint } from './marathonConstraint.ts';
+import { type App, dependenciesOf, type Member } from './marathonDependencies.ts';
 import { marathonHealth } from './marathonHealth.ts';
+import { marathonPorts } from './marathonPorts.ts';
 import { marathonVolumes } from './marathonVolumes.ts';
 import { dockerOptions, HOST_NETWORK } from './mesosContainer.ts';
 import { mesosTemplate } from './mesosTemplate.ts';
 import { type Choices, type Converted, compact, Findings, type JobManifest } from './types.ts';
-import {
-  envOf,
-  imageOf,
-  jobNameOf,
-  labelsOf,
-  noteUser,
-  portsOf,
-  portVariables,
-  resourcesOf,
-  shell,
-} from './values.ts';
+import { envOf, imageOf, jobNameOf, labelsOf, noteUser, resourcesOf, shell } from './values.ts';
 
 const KNOWN: UnsupportedFields = {
   advice: {
-    dependencies: 'jobs start in any order: the program must tolerate a missing dependency',
     readinessChecks: 'the health check also decides when an instance is ready',
     check: 'the health check is the only check',
     args: 'ignored, because the app also has a cmd',
@@ -68,52 +60,46 @@ const KNOWN: UnsupportedFields = {
 
 /**
  * Converts the apps in a Marathon file: one app, a list, nested groups, or the response of
- * `GET /v2/apps`.
+ * `GET /v2/apps`. A list of files is read as one, so that dependencies may cross them.
  */
 export function importMarathon(file: unknown, choices: Choices): readonly Converted[] {
-  return appsOf(file, '').map((found) => convertApp(found, choices));
-}
-
-interface LocatedApp {
-  readonly path: string;
-  readonly app: Fields;
-  /** The groups that contain the app. */
-  readonly groups: readonly Fields[];
+  const apps = appsOf(file, '/');
+  const after = dependenciesOf(apps);
+  return apps.map((app) => convertApp(app, after.get(app.path), choices));
 }
 
 const MEMBERS = ['apps', 'pods', 'groups'];
 
-function appsOf(
-  value: unknown,
-  parent: string,
-  groups: readonly Fields[] = [],
-): readonly LocatedApp[] {
+function appsOf(value: unknown, parent: string, groups: readonly Member[] = []): readonly App[] {
   if (Array.isArray(value)) return value.flatMap((element) => appsOf(element, parent, groups));
   if (!isObject(value)) throw new Error('not a Marathon app: an object with an id is expected');
   if (isObject(value['app'])) return appsOf(value['app'], parent, groups);
   const fields = new Fields(value);
   const id = fields.text('id') ?? '';
-  const path = id.startsWith('/') ? id : `${parent}/${id}`;
+  const path = posix.resolve(parent, id);
   if (MEMBERS.every((name) => value[name] === undefined)) {
     if (id === '') throw new Error('not a Marathon app: it has no id');
-    return [{ path, app: fields, groups }];
+    return [{ path, fields, groups, findings: new Findings() }];
   }
-  const within = [...groups, fields];
+  const within = [...groups, { path, fields }];
   return MEMBERS.flatMap((name) => fields.list(name)).flatMap((member) =>
-    appsOf(member, path.replace(/\/$/, ''), within),
+    appsOf(member, path, within),
   );
 }
 
-function convertApp({ path, app, groups }: LocatedApp, choices: Choices): Converted {
-  const findings = new Findings();
+function convertApp(
+  { path, fields: app, groups, findings }: App,
+  after: readonly object[] | undefined,
+  choices: Choices,
+): Converted {
   if (app.has('containers')) {
     findings.problem(
       `it is a pod of ${app.list('containers').length} containers; write it as the spec.podTemplate of a ServiceJob`,
     );
     return { source: path, problems: findings.problems, notes: [] };
   }
-  const spec = specOf(app, choices, findings);
-  noteRest([app, ...groups], KNOWN, findings);
+  const spec = compact({ after, ...specOf(app, choices, findings) });
+  noteRest([app, ...groups.map(({ fields }) => fields)], KNOWN, findings);
   return findings.of(path, {
     kind: 'ServiceJob',
     metadata: { name: jobNameOf(path, 'ServiceJob', findings) },
@@ -125,13 +111,9 @@ function specOf(app: Fields, choices: Choices, findings: Findings): JobManifest[
   const container = app.at('container');
   const docker = container.at('docker');
   const instances = app.number('instances') ?? 1;
-  const wanted = readPorts(app, container, docker, findings);
-  const ports = portsOf(wanted, findings);
-  const readsPorts = /\$\{?PORT/.test(
-    JSON.stringify(['cmd', 'args', 'env', 'healthChecks'].map((name) => app.peek(name))),
-  );
+  const { ports, variables: portVariables } = marathonPorts(app, findings);
   const variables = {
-    ...(readsPorts || wanted.some(({ number }) => number === 0) ? portVariables(ports) : {}),
+    ...portVariables,
     ...dockerOptions(docker, findings),
     ...variablesOf(app.at('env'), findings),
   };
@@ -178,39 +160,6 @@ function commandOf(app: Fields): { command?: readonly string[]; args?: readonly 
   const cmd = app.text('cmd');
   if (cmd !== undefined && cmd !== '') return { command: shell(cmd) };
   return { args: app.texts('args') };
-}
-
-interface WantedPort {
-  readonly name?: string | undefined;
-  /** The port number; 0 means that Marathon assigned it dynamically. */
-  readonly number: number;
-}
-
-function readPorts(
-  app: Fields,
-  container: Fields,
-  docker: Fields,
-  findings: Findings,
-): readonly WantedPort[] {
-  const mappings = [...container.objects('portMappings'), ...docker.objects('portMappings')];
-  const key = mappings.length > 0 ? 'containerPort' : 'port';
-  const wanted = mappings.length > 0 ? mappings : app.objects('portDefinitions');
-  for (const definition of wanted) {
-    if (definition.has('hostPort'))
-      findings.note(`host port ${definition.text('hostPort')}: each task has its own IP address`);
-    if (definition.has('servicePort'))
-      findings.note(
-        `service port ${definition.text('servicePort')}: with spec.discovery callers use the name of the job and the port of the container`,
-      );
-    if (definition.text('protocol')?.includes('udp') === true)
-      findings.note('UDP: health checks and discovery support only TCP');
-  }
-  return wanted.length > 0
-    ? wanted.map((definition) => ({
-        name: definition.text('name'),
-        number: definition.number(key) ?? 0,
-      }))
-    : app.numbers('ports').map((number) => ({ number }));
 }
 
 function variablesOf(

@@ -28,6 +28,10 @@ export function marathonConstraint(
   };
   const rule = ruleOf(operator.toUpperCase(), value, instances);
   if (typeof rule === 'string') return lost(rule);
+  if (operator.toUpperCase() === 'GROUP_BY')
+    findings.note(
+      `GROUP_BY became a fixed limit per ${field}: raise it in spec.constraints when you add instances`,
+    );
   if (BUILT_IN_ATTRIBUTES[field] === undefined)
     findings.note(`nodes need a label ${field}, or their agents need an attribute with that name`);
   return [{ attribute, ...rule }];
@@ -46,7 +50,7 @@ function ruleOf(operator: string, value: string, instances: number): object | st
     case 'GROUP_BY':
       return Number(value) >= 1
         ? maxPerValue(Math.max(1, Math.ceil(instances / Number(value))))
-        : 'instances are spread by default; set spec.spread to require it';
+        : 'instances are spread where possible; add a MaxPerValue constraint to require it';
     case 'CLUSTER':
     case 'IS':
     case 'EQUALS':

@@ -29,7 +29,7 @@ test('a persistent volume becomes a writable claim per instance, mounted where t
 
 test('an app with a persistent volume gets no extra instances, even without residency', () => {
   const container = { docker: { image: 'postgres:17' }, volumes: [DATA] };
-  const [converted] = importMarathon({ id: '/db', container }, {});
+  const [converted] = importMarathon({ id: '/db', container }, { role: '*' });
   expect(converted?.object?.spec).not.toHaveProperty('update');
 });
 

@@ -1,6 +1,6 @@
+import type { ProcessTemplate } from '../../../common/model/processes/plan.ts';
 import { Fields } from './fields.ts';
 import { compact, type Findings } from './types.ts';
-import type { Port } from './values.ts';
 
 interface Variable {
   readonly name: string;
@@ -8,24 +8,22 @@ interface Variable {
 }
 
 /** The fields of `spec.template` that imports write. */
-interface Template {
+interface Template extends ProcessTemplate {
   readonly image: string;
   readonly imagePullPolicy?: string | undefined;
   readonly command?: readonly string[] | undefined;
   readonly args?: readonly string[] | undefined;
   readonly env?: readonly Variable[] | undefined;
-  readonly ports?: readonly Port[] | undefined;
   readonly resources?: { readonly [name: string]: string };
   readonly labels?: { readonly [name: string]: string };
   readonly health?: object | undefined;
   readonly volumes?: readonly object[];
   readonly fsGroup?: number | undefined;
-  readonly killGraceSeconds?: number | undefined;
 }
 
 /** Matches the variables that Mesos agents and frameworks set for each task. */
 const MESOS_VARIABLE =
-  /^(HOST|MESOS_\w+|mesos_task_id|MARATHON_\w+|CHRONOS_\w+|TASK_(HOST|ID|REQUEST_ID|DEPLOY_ID)|INSTANCE_NO)$/;
+  /^(HOST|MESOS_\w+|mesos_task_id|MARATHON_\w+|CHRONOS_\w+|TASK_(HOST|ID|RACK_ID|REQUEST_ID|DEPLOY_ID)|INSTANCE_NO|AVAILABILITY_ZONE|ESTIMATED_INSTANCE_COUNT|DEPLOY_(CPUS|MEM)|STARTED_BY_USER|USER|LOGNAME)$/;
 
 const SECRET =
   /(PASSWORD|PASSWD|PASSPHRASE|SECRET|TOKEN|CREDENTIALS?|(SECRET|PRIVATE|ACCESS|API)_?KEY)$/i;
@@ -42,13 +40,18 @@ export function mesosTemplate(template: Template, findings: Findings): object {
 }
 
 function noteLostVariables(
-  { command = [], args = [], env = [], health }: Template,
+  { command = [], args = [], processes = [], env = [], health }: Template,
   findings: Findings,
 ): void {
-  const program = [...command, ...args, ...new Fields(health).texts('command')].join('\n');
-  const isSet = (name: string): boolean =>
-    env.some((variable) => variable.name === name) || new RegExp(`\\b${name}=`).test(program);
-  const lost = namesIn(program).filter((name) => MESOS_VARIABLE.test(name) && !isSet(name));
+  const lines = processes.flatMap((process) => process.command ?? process.shell ?? []);
+  const program = [...command, ...args, ...lines, ...new Fields(health).texts('command')].join(
+    '\n',
+  );
+  const assigned = program.match(/\b\w+(?==)/g) ?? [];
+  const known = new Set([...env.map(({ name }) => name), ...assigned]);
+  const lost = namesIn(program).filter((name) => MESOS_VARIABLE.test(name) && !known.has(name));
+  if (lost.includes('INSTANCE_NO'))
+    findings.note('$INSTANCE_NO counted from 1, and $MEZZO_INSTANCE counts from 0');
   if (lost.length > 0)
     findings.note(
       `its command reads ${dollars(lost)}, which Mezzo does not set: define the values in template.env, or use $MEZZO_JOB and $MEZZO_INSTANCE`,
@@ -68,8 +71,9 @@ function noteSecrets({ env = [] }: Template, findings: Findings): void {
  * Mesos. References to other defined variables are skipped, because the program may expand them.
  */
 function notePlaceholders({ env = [] }: Template, findings: Findings): void {
+  const defined = new Set(env.map(({ name }) => name));
   const isPlaceholder = (name: string, hole: string): boolean =>
-    /^[A-Z]/.test(hole) && (hole === name || !env.some((variable) => variable.name === hole));
+    /^[A-Z]/.test(hole) && (hole === name || !defined.has(hole));
   const holes = env
     .filter((variable) => !isSecret(variable))
     .flatMap(({ name, value }) =>

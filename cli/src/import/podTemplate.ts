@@ -1,6 +1,7 @@
 import type { Fields, Raw } from './fields.ts';
 import { noteNodeAccess } from './nodeAccess.ts';
 import type { Findings } from './types.ts';
+import { refusePlaceholders } from './values.ts';
 
 /** PodSpec fields that a job may not set, because Mezzo chooses the agent. */
 const PLACED_BY_OTHERS = ['nodeName', 'schedulerName', 'schedulingGates', 'ephemeralContainers'];
@@ -42,6 +43,7 @@ export function podTemplateOf(
  * tool replaces.
  */
 function noteImage(image: string, findings: Findings): void {
+  refusePlaceholders(image, 'image', findings);
   if (/^[^/:@]+$/.test(image))
     findings.note(
       `image ${image} has neither registry nor tag: if a tool such as Skaffold fills them in, import what that tool writes`,

@@ -41,3 +41,14 @@ test('parses YAML the way kubectl does', () => {
     },
   ]);
 });
+
+test('refuses files beyond the limits of size, depth and aliases', () => {
+  expect(() => readText('/dev/zero')).toThrow('/dev/zero: it is larger than 32 MiB');
+  const deep = '['.repeat(5000) + ']'.repeat(5000);
+  expect(() => parseJson(deep, 'a.json')).toThrow('a.json: it is nested more than 100 levels');
+  expect(() => parseYaml(deep, 'a.yaml')).toThrow(/^a.yaml:1:.*100/);
+  const doubling = Array.from({ length: 40 }, (_, n) => `- &a${n + 1} [*a${n}, *a${n}]\n`).join('');
+  expect(() => parseYaml(`- &a0 ${'x'.repeat(999)}\n${doubling}`, 'a.yaml')).toThrow(
+    'a.yaml: too many aliases',
+  );
+});

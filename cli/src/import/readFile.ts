@@ -1,8 +1,14 @@
 import { isUtf8 } from 'node:buffer';
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { boolYaml11Tag, CORE_SCHEMA, intCoreTag, loadAll, mergeTag, YAMLException } from 'js-yaml';
 
 const LATIN_1 = 'windows-1252';
+
+const MAX_MIB = 32;
+const MAX_BYTES = MAX_MIB * 2 ** 20;
+const MAX_DEPTH = 100;
+/** Maximum number of characters that aliases may add to a YAML file. */
+const MAX_ALIASED = 4_000_000;
 
 /**
  * Reads a text file; `-` is standard input. Accepts UTF-8 with or without a byte-order mark, UTF-16
@@ -24,11 +30,49 @@ const UNREADABLE: { readonly [code: string]: string } = {
 
 function bytesOf(file: string): Uint8Array {
   try {
-    return readFileSync(file === '-' ? 0 : file);
+    if (file === '-') return readBounded(0);
+    const descriptor = openSync(file, 'r');
+    try {
+      return readBounded(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
     throw new Error(`${file}: ${UNREADABLE[code] ?? message}`, { cause: error });
   }
+}
+
+/** Reads in chunks, because a pipe has no size that could be checked first. */
+function readBounded(descriptor: number): Uint8Array {
+  const chunks: Buffer[] = [];
+  const buffer = Buffer.allocUnsafe(2 ** 16);
+  for (let total = 0; total <= MAX_BYTES; ) {
+    const length = readSync(descriptor, buffer);
+    if (length === 0) return Buffer.concat(chunks);
+    chunks.push(Buffer.from(buffer.subarray(0, length)));
+    total += length;
+  }
+  throw new Error(`it is larger than ${MAX_MIB} MiB; split it`);
+}
+
+/** Returns a parsed file, unless it is too deep or too large once its aliases are expanded. */
+function bounded<T>(parsed: T, text: string, file: string): T {
+  let left = text.length + MAX_ALIASED;
+  const visit = (value: unknown, depth: number): void => {
+    left -= typeof value === 'string' ? Math.max(1, value.length) : 1;
+    if (left < 0)
+      throw new Error(
+        `${file}: too many aliases: they add more than ${MAX_ALIASED.toLocaleString('en')} characters; write the values out`,
+      );
+    if (depth > MAX_DEPTH)
+      throw new Error(`${file}: it is nested more than ${MAX_DEPTH} levels deep`);
+    if (typeof value !== 'object' || value === null) return;
+    const members: readonly unknown[] = Array.isArray(value) ? value : Object.entries(value).flat();
+    for (const member of members) visit(member, depth + 1);
+  };
+  visit(parsed, 0);
+  return parsed;
 }
 
 function encodingOf(bytes: Uint8Array): string {
@@ -44,10 +88,11 @@ export const decode = (bytes: Uint8Array): string =>
 /** Parses JSON. Errors include the file name, line and column. */
 export function parseJson(text: string, file: string): unknown {
   try {
-    return JSON.parse(text);
+    return bounded<unknown>(JSON.parse(text), text, file);
   } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
     const comma = trailingComma(text);
-    const { message } = error as Error;
+    const { message } = error;
     const position = comma ?? /at position (\d+)/.exec(message)?.[1];
     const where = position === undefined ? '' : placeOf(text, Number(position));
     const what = message.replace(/ in JSON at position.*| \(line \d+ column \d+\)$/, '');
@@ -60,7 +105,7 @@ export function parseJson(text: string, file: string): unknown {
 
 /** Returns the position of a trailing comma, which is the most common mistake. */
 function trailingComma(text: string): number | undefined {
-  for (const match of text.matchAll(/"(?:[^"\\]|\\.)*"|,(?=\s*[}\]])/g))
+  for (const match of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|,(?=\s*[}\]])/g))
     if (match[0] === ',') return match.index;
   return undefined;
 }
@@ -82,7 +127,7 @@ const KUBE_SCHEMA = CORE_SCHEMA.withTags(mergeTag, boolYaml11Tag, {
 /** All documents of a YAML or JSON file. */
 export function parseYaml(text: string, file: string): readonly unknown[] {
   try {
-    return loadAll(text, { schema: KUBE_SCHEMA });
+    return bounded(loadAll(text, { schema: KUBE_SCHEMA, maxDepth: MAX_DEPTH }), text, file);
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     const place =

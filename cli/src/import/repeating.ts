@@ -43,8 +43,8 @@ export function parseRepeating(text: string): Repeating | undefined {
     times: match[1] === '' ? undefined : Number(match[1]),
     start,
     months: years * 12 + months,
-    minutes: (weeks * 7 + days) * 1440 + hours * 60 + minutes,
-    seconds,
+    minutes: (weeks * 7 + days) * 1440 + hours * 60 + minutes + Math.floor(seconds / 60),
+    seconds: seconds % 60,
   };
 }
 

@@ -44,3 +44,23 @@ export function report(converted: readonly Converted[]): Report {
   if (left.length > 0) lines.push(`stay with Kubernetes: ${left.join(', ')}`);
   return { objects, failed, said: lines.map((line) => `${line}\n`).join('') };
 }
+
+/** Puts the jobs that have no namespace into the namespace of `--namespace`. */
+export const inNamespace = (
+  converted: readonly Converted[],
+  namespace: string | undefined,
+): readonly Converted[] =>
+  converted.map((job) => {
+    const { object, notes } = job;
+    if (object === undefined || namespace === undefined) return job;
+    const own = object.metadata.namespace ?? namespace;
+    return own === namespace
+      ? { ...job, object: { ...object, metadata: { ...object.metadata, namespace } } }
+      : {
+          ...job,
+          notes: [
+            ...notes,
+            `it stays in namespace ${own}: --namespace applies only to jobs that have none`,
+          ],
+        };
+  });

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { Fields } from './fields.ts';
-import { importSingularity, scheduleOf } from './singularity.ts';
+import { importSingularity } from './singularity.ts';
+import { scheduleOf } from './singularitySchedule.ts';
 import { Findings } from './types.ts';
 
 const deploy = {
@@ -11,7 +12,7 @@ const deploy = {
     resources: { cpus: 0.5, memoryMb: 100 },
   },
 };
-const request = { id: 'Nightly', schedule: '0 30 2 ? * 2-6', numRetriesOnFailure: 3 };
+const request = { id: 'Nightly', quartzSchedule: '0 30 2 ? * 2-6', numRetriesOnFailure: 3 };
 
 test('combines a Singularity request and its deploy into one job, whichever comes first', () => {
   for (const files of [
@@ -130,4 +131,51 @@ test('reads the top-level health check fields of older deploys', () => {
   expect(templateOf(old)).toMatchObject({
     health: { http: { path: '/up' }, intervalSeconds: 7, timeoutSeconds: 5 },
   });
+});
+
+test.each([
+  [{ schedule: '0 0 9 * * 1' }, '0 9 * * 1'],
+  [{ schedule: '0 0 9 ? * 1', scheduleType: 'QUARTZ' }, '0 9 * * 0'],
+  [{ schedule: '0 9 15 * 1' }, '0 9 * * 1'],
+])('the days of %j become %s', (timed, cron) => {
+  expect(scheduleOf(new Fields(timed), new Findings())).toBe(cron);
+});
+
+const jobOf = (fields: object, state?: string, command = 'run') => {
+  const file = {
+    request: { id: 'Nightly', ...fields },
+    state,
+    activeDeploy: { ...deploy.deploy, command },
+  };
+  return importSingularity([file], { role: '*' })[0];
+};
+
+test.each([
+  ['report -v', 'report -v $ARGS', 1],
+  ['sh -c', 'sh -c "$ARGS"', 1],
+  ['a; b', 'a; b', 0],
+])(
+  'an ON_DEMAND request for `%s` is stored, and each run is one task of `%s`',
+  (command, line, parameters) => {
+    const job = jobOf({ requestType: 'ON_DEMAND', instances: 5 }, undefined, command);
+    expect(job?.object).toMatchObject({
+      kind: 'CronJob',
+      spec: {
+        onDemand: true,
+        jobTemplate: { spec: { template: { command: ['/bin/sh', '-c', line] } } },
+      },
+    });
+    expect(job?.object?.spec['parameters'] ?? []).toHaveLength(parameters);
+    expect(job?.object).not.toHaveProperty('spec.jobTemplate.spec.instances');
+    expect(job?.notes.join()).toContain('no longer limited to 5');
+  },
+);
+
+test.each([
+  [{ schedule: '0 3 * * *' }, { suspend: true }],
+  [{ requestType: 'WORKER', instances: 3 }, { instances: 0 }],
+  [{ requestType: 'RUN_ONCE' }, { onDemand: true, suspend: true }],
+])('the paused request %j does not start', (fields, spec) => {
+  expect(jobOf(fields, 'PAUSED')?.object?.spec).toMatchObject(spec);
+  expect(jobOf(fields, 'PAUSED')?.notes.join()).toContain('it was PAUSED');
 });

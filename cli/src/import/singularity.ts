@@ -1,24 +1,10 @@
 import { ALERTS, forAll, noteRest, type UnsupportedFields } from './advice.ts';
-import { noteFetched } from './fetched.ts';
 import { Fields } from './fields.ts';
-import { dockerOptions, noteHostFolders } from './mesosContainer.ts';
-import { mesosTemplate } from './mesosTemplate.ts';
-import { cronLineOf, timeZoneOf } from './schedule.ts';
+import { timeZoneOf } from './schedule.ts';
+import { programOf, secondsOf, templateOf } from './singularityDeploy.ts';
+import { scheduleOf } from './singularitySchedule.ts';
 import { type Choices, type Converted, compact, Findings, type JobManifest } from './types.ts';
-import {
-  checkedPort,
-  envOf,
-  imageOf,
-  jobNameOf,
-  labelsOf,
-  noteUser,
-  type Port,
-  portsOf,
-  portVariables,
-  resourcesOf,
-  rooted,
-  shell,
-} from './values.ts';
+import { jobNameOf } from './values.ts';
 
 /**
  * A Singularity request and its deploy. The request defines when tasks run and how many. The deploy
@@ -28,6 +14,8 @@ interface Pair {
   readonly id: string;
   readonly request: Fields;
   readonly deploy: Fields;
+  /** The state of the request. Only the responses of Singularity's API have it. */
+  readonly state: string | undefined;
 }
 
 /** Placeholder for a missing request or deploy. */
@@ -45,7 +33,8 @@ const KNOWN: UnsupportedFields = {
       'considerHealthyAfterRunningForSeconds deployStepWaitTimeMs',
       'use spec.update.watchSeconds',
     ),
-    ...forAll('owners emailConfigurationOverrides scheduledExpectedRuntimeMillis', ALERTS),
+    ...forAll('owners emailConfigurationOverrides', ALERTS),
+    scheduledExpectedRuntimeMillis: 'no notice is sent about a slow run; maxRunSeconds stops it',
     ...forAll(
       'group groups readOnlyGroups readWriteGroups actionPermissions',
       'use RBAC in the namespace of the job to control who may change it',
@@ -77,13 +66,26 @@ const KNOWN: UnsupportedFields = {
   },
 };
 
-const KIND: { readonly [type: string]: JobManifest['kind'] } = {
-  SERVICE: 'ServiceJob',
-  WORKER: 'ServiceJob',
-  SCHEDULED: 'CronJob',
-  RUN_ONCE: 'AdhocJob',
-  ON_DEMAND: 'AdhocJob',
-};
+/** The fields that all kinds of job share, and their source. */
+interface Draft extends Pair {
+  readonly run: { readonly instances?: number | undefined };
+  readonly parameters: readonly object[] | undefined;
+  readonly findings: Findings;
+}
+
+type Job = Pick<JobManifest, 'kind' | 'spec'>;
+
+const JOB_OF_TYPE: ReadonlyMap<string, (draft: Draft) => Job> = new Map([
+  ['SERVICE', service],
+  ['WORKER', service],
+  ['SCHEDULED', scheduled],
+  ['RUN_ONCE', once],
+  ['ON_DEMAND', onDemand],
+]);
+
+/** Whether Singularity started no tasks for the request. Source: its `RequestState`. */
+const isStopped = ({ state = '' }: Pair): boolean =>
+  /^(PAUSED|FINISHED|DELETING|DELETED)$/.test(state);
 
 /**
  * Converts Singularity requests and deploys from one or more files. Each request is combined into
@@ -95,6 +97,7 @@ export function importSingularity(
 ): readonly Converted[] {
   const requests = new Map<string, Fields>();
   const deploys = new Map<string, Fields>();
+  const states = new Map<string, string>();
   for (const file of files.flat().map((value) => new Fields(value))) {
     const deploy = partOf(file, ['deploy', 'activeDeploy']);
     const deployed = deploy.text('requestId');
@@ -105,12 +108,21 @@ export function importSingularity(
     const request = partOf(file, ['request']);
     const requested = isRequest ? request.text('id') : undefined;
     if (requested !== undefined) requests.set(requested, request);
+    if (file.has('state')) states.set(requested ?? deployed ?? '', file.text('state') ?? '');
     if (deployed === undefined && requested === undefined)
       throw new Error('not a Singularity request or deploy: it has no id and no requestId');
   }
   const ids = [...new Set([...requests.keys(), ...deploys.keys()])];
   return ids.map((id) =>
-    convert({ id, request: requests.get(id) ?? NONE, deploy: deploys.get(id) ?? NONE }, choices),
+    convert(
+      {
+        id,
+        request: requests.get(id) ?? NONE,
+        deploy: deploys.get(id) ?? NONE,
+        state: states.get(id),
+      },
+      choices,
+    ),
   );
 }
 
@@ -146,11 +158,11 @@ function withHealthcheck(deploy: Fields): Fields {
   return new Fields({ ...Object.fromEntries(others), healthcheck });
 }
 
-function kindOf(request: Fields): JobManifest['kind'] {
+function typeOf(request: Fields): string {
   const type = request.text('requestType');
-  if (type !== undefined) return KIND[type] ?? 'ServiceJob';
-  if (request.has('schedule') || request.has('quartzSchedule')) return 'CronJob';
-  return request.flag('daemon') === false ? 'AdhocJob' : 'ServiceJob';
+  if (type !== undefined) return type;
+  if (request.has('schedule') || request.has('quartzSchedule')) return 'SCHEDULED';
+  return request.flag('daemon') === false ? 'ON_DEMAND' : 'SERVICE';
 }
 
 function convert(pair: Pair, choices: Choices): Converted {
@@ -159,36 +171,84 @@ function convert(pair: Pair, choices: Choices): Converted {
   if (deploy === NONE) findings.problem('its deploy is missing: pass the deploy file as well');
   if (request === NONE)
     findings.note('its request file is missing, so it is imported as a service with one instance');
-  const kind = kindOf(request);
-  const template = deploy === NONE ? {} : templateOf(deploy, choices, findings);
-  const run = compact({
+  const type = typeOf(request);
+  if (!JOB_OF_TYPE.has(type))
+    findings.problem(
+      `requestType ${type} is unknown: write one of ${[...JOB_OF_TYPE.keys()].join(', ')}`,
+    );
+  const { parameters, ...program } = programOf(deploy, type === 'ON_DEMAND', findings);
+  const run = {
     role: choices.role,
     instances: request.number('instances'),
-    template,
-    constraints: constraintsOf(request),
+    template: deploy === NONE ? {} : templateOf(deploy, { ...choices, ...program }, findings),
+    constraints: constraintsOf(request, findings),
+  };
+  const { kind, spec } = (JOB_OF_TYPE.get(type) ?? service)({ ...pair, run, parameters, findings });
+  noteRest([request, deploy], KNOWN, findings);
+  return findings.of(id, {
+    kind,
+    metadata: { name: jobNameOf(id, kind, findings) },
+    spec: compact(spec),
   });
-  const ending = {
+}
+
+function service(draft: Draft): Job {
+  const { run, deploy, state, findings } = draft;
+  if (isStopped(draft))
+    findings.note(
+      `it was ${state}, so it has no instances: set spec.instances to ${run.instances ?? 1} to start it`,
+    );
+  const instances = isStopped(draft) ? 0 : run.instances;
+  return { kind: 'ServiceJob', spec: { ...run, instances, update: updateOf(deploy, findings) } };
+}
+
+function scheduled(draft: Draft): Job {
+  const { request, findings } = draft;
+  return cronJob(draft, {
+    schedule: scheduleOf(request, findings),
+    timeZone: timeZoneOf(request.text('scheduleTimeZone'), findings),
+    collisionPolicy: 'CancelNew',
+  });
+}
+
+function once(draft: Draft): Job {
+  if (isStopped(draft)) return stored(draft);
+  if (draft.state !== undefined)
+    draft.findings.note('it ran when it was deployed, and runs again when you apply the job');
+  return { kind: 'AdhocJob', spec: adhocSpecOf(draft) };
+}
+
+/** A run of an ON_DEMAND request is one task. Its `instances` limit the concurrent runs. */
+function onDemand(draft: Draft): Job {
+  const { instances, ...run } = draft.run;
+  if (instances !== undefined)
+    draft.findings.note(
+      `instances: concurrent runs are no longer limited to ${instances}, only by the quota of the role`,
+    );
+  return stored({ ...draft, run });
+}
+
+function stored(draft: Draft): Job {
+  draft.findings.note('applying it starts nothing: start each run with mezzo job run');
+  return cronJob(draft, { onDemand: true, parameters: draft.parameters });
+}
+
+function cronJob(draft: Draft, trigger: object): Job {
+  const suspend = isStopped(draft) || undefined;
+  if (suspend)
+    draft.findings.note(`it was ${draft.state}: no run starts until you set spec.suspend to false`);
+  return {
+    kind: 'CronJob',
+    spec: { ...trigger, suspend, jobTemplate: { spec: adhocSpecOf(draft) } },
+  };
+}
+
+const adhocSpecOf = ({ run, request }: Draft): Job['spec'] =>
+  compact({
     ...run,
     maxRetries: request.number('numRetriesOnFailure'),
     maxRunSeconds: secondsOf(request.number('taskExecutionTimeLimitMillis')),
-  };
-  const specs: { readonly [of in JobManifest['kind']]: () => JobManifest['spec'] } = {
-    ServiceJob: () => ({ ...run, update: updateOf(deploy, findings) }),
-    AdhocJob: () => ending,
-    CronJob: () => ({
-      schedule: scheduleOf(request, findings),
-      timeZone: timeZoneOf(request.text('scheduleTimeZone'), findings),
-      collisionPolicy: 'CancelNew',
-      jobTemplate: { spec: compact(ending) },
-    }),
-  };
-  const spec = compact(specs[kind]());
-  noteRest([request, deploy], KNOWN, findings);
-  return findings.of(id, { kind, metadata: { name: jobNameOf(id, kind, findings) }, spec });
-}
-
-const secondsOf = (millis: number | undefined): number | undefined =>
-  millis === undefined ? undefined : Math.max(1, Math.ceil(millis / 1000));
+  });
 
 function updateOf(deploy: Fields, findings: Findings): object {
   const startup = deploy.at('healthcheck').number('startupTimeoutSeconds');
@@ -200,12 +260,16 @@ function updateOf(deploy: Fields, findings: Findings): object {
   });
 }
 
-function constraintsOf(request: Fields): readonly object[] {
+function constraintsOf(request: Fields, findings: Findings): readonly object[] {
   const needed = {
     ...request.at('requiredSlaveAttributes').asTexts(),
     ...request.at('requiredAgentAttributes').asTexts(),
   };
   const placement = request.text('slavePlacement') ?? request.text('agentPlacement') ?? '';
+  if (placement.startsWith('SPREAD_ALL'))
+    findings.note(
+      `${placement}: the number of instances is now fixed; use spec.perAgent for one on each agent`,
+    );
   return [
     ...Object.entries(needed).map(([attribute, value]) => ({
       attribute,
@@ -216,132 +280,4 @@ function constraintsOf(request: Fields): readonly object[] {
       ? [{ attribute: 'hostname', operator: 'MaxPerValue', limit: 1 }]
       : []),
   ];
-}
-
-/**
- * Converts a request's schedule to cron. Quartz schedules start with seconds, use `?` for any day,
- * and number weekdays from 1 for Sunday.
- */
-export function scheduleOf(request: Fields, findings: Findings): string {
-  const text = (request.text('quartzSchedule') ?? request.text('schedule') ?? '').trim();
-  if (request.text('scheduleType') === 'RFC5545' || /FREQ=/i.test(text)) {
-    findings.problem('its schedule is an RFC 5545 rule: rewrite it as a cron expression');
-    return text;
-  }
-  const fields = text.split(/\s+/);
-  if (fields.length < 6) return cronLineOf(text, findings);
-  if (fields[0] !== '0') findings.note(`runs start at the full minute, not at second ${fields[0]}`);
-  if (fields.length > 6 && fields[6] !== '*')
-    findings.note(`the year ${fields[6]} is ignored: cron has no year field`);
-  const [minute, hour, day, month, weekday = '*'] = fields.slice(1, 6);
-  if (/[LW#]/.test(`${day === 'L' ? '' : day}${weekday}`.replace(/[A-Z]{3}/g, ''))) {
-    findings.problem(`cron cannot express the days of ${text}`);
-    return text;
-  }
-  const days = weekday.replace(/(?<!\/)\b[1-7]\b/g, (number) => String(Number(number) - 1));
-  return cronLineOf([minute, hour, day, month, days].join(' '), findings);
-}
-
-function templateOf(deploy: Fields, choices: Choices, findings: Findings): object {
-  const container = deploy.at('containerInfo');
-  const docker = container.at('docker');
-  const resources = deploy.at('resources');
-  const executor = deploy.at('executorData');
-  const ports = readPorts(docker, resources.number('numPorts') ?? 0, findings);
-  noteHostFolders(container.objects('volumes'), findings);
-  const artifacts = ['embeddedArtifacts', 'externalArtifacts', 's3Artifacts'];
-  noteFetched(
-    [...deploy.list('uris'), ...artifacts.flatMap((field) => executor.list(field))],
-    findings,
-  );
-  noteUser(executor.text('user') ?? deploy.text('user'), findings);
-  const variables = {
-    ...portVariables(ports),
-    ...dockerOptions(docker, findings),
-    ...deploy.at('env').asTexts(),
-  };
-  return mesosTemplate(
-    {
-      image: imageOf(docker.text('image'), choices.image, findings),
-      imagePullPolicy: docker.isTrue('forcePullImage') ? 'Always' : undefined,
-      ...commandOf(deploy, executor, findings),
-      env: envOf(variables, findings),
-      ports,
-      resources: resourcesOf({
-        cpus: resources.amount('cpus', 'cpus') ?? 1,
-        memMb: resources.amount('memoryMb', 'mebibytes') ?? 64,
-        diskMb: resources.amount('diskMb', 'mebibytes'),
-      }),
-      labels: labelsOf(deploy.at('labels').asTexts(), findings),
-      health: healthOf(deploy.at('healthcheck'), ports, findings),
-      killGraceSeconds: secondsOf(executor.number('sigKillProcessesAfterMillis')),
-    },
-    findings,
-  );
-}
-
-function commandOf(deploy: Fields, executor: Fields, findings: Findings): object {
-  const more = executor.texts('extraCmdLineArgs');
-  const ofExecutor = executor.text('cmd');
-  const command = deploy.text('command') ?? (ofExecutor && [ofExecutor, ...more].join(' '));
-  const words = deploy.texts('arguments');
-  if (command === undefined) return { args: words };
-  if (/ -c\s*$/.test(command))
-    findings.note(
-      `the command ends in -c: it expected arguments from each run; add them to the command`,
-    );
-  return { command: words.length > 0 ? [command, ...words] : shell(command) };
-}
-
-/**
- * Reads the container's ports. A FROM_OFFER number is an index into the offer's ports, so the
- * importer assigns a port instead.
- */
-function readPorts(docker: Fields, count: number, findings: Findings): readonly Port[] {
-  const mappings = docker.objects('portMappings');
-  if (mappings.some((mapping) => mapping.peek('hostPort') !== undefined))
-    findings.note('host ports: each task has its own IP address');
-  return portsOf(
-    mappings.length > 0
-      ? mappings.map((mapping) => ({
-          number:
-            mapping.text('containerPortType') === 'FROM_OFFER'
-              ? 0
-              : (mapping.number('containerPort') ?? 0),
-        }))
-      : Array.from({ length: count }, () => ({ number: 0 })),
-    findings,
-  );
-}
-
-/** The default of `initialDelaySeconds`. */
-const FIRST_CHECK_SECONDS = 15;
-
-function healthOf(check: Fields, ports: readonly Port[], findings: Findings): object | undefined {
-  const uri = check.text('uri');
-  if (uri === undefined) return undefined;
-  const port = checkedPort(check, 'portNumber', ports);
-  const isSecure = check.text('protocol')?.toUpperCase().startsWith('HTTPS') === true;
-  if (port === undefined || isSecure) {
-    findings.note(
-      port === undefined
-        ? 'the health check is left out: it has no port'
-        : 'the health check is left out: HTTPS checks need a podTemplate',
-    );
-    check.skip();
-    return undefined;
-  }
-  const delay = check.number('startupDelaySeconds');
-  const startup = check.number('startupTimeoutSeconds');
-  if (startup !== undefined)
-    findings.note(
-      `it had ${startup} seconds to start, and is now checked after ${delay ?? FIRST_CHECK_SECONDS} seconds: set template.health.initialDelaySeconds to its startup time`,
-    );
-  return compact({
-    http: { path: rooted(uri), port: port.name },
-    initialDelaySeconds: delay,
-    intervalSeconds: check.number('intervalSeconds') ?? 5,
-    timeoutSeconds: check.number('responseTimeoutSeconds') ?? 5,
-    maxConsecutiveFailures: check.number('maxRetries') ?? 0,
-  });
 }

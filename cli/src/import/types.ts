@@ -1,5 +1,6 @@
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
 import { withinLimits } from './limits.ts';
+import { refusalsOf } from './refusals.ts';
 
 /** Import options that apply to all jobs in a file. */
 export interface Choices {
@@ -45,6 +46,14 @@ export interface JobManifest {
   readonly spec: { readonly [field: string]: unknown };
 }
 
+/** Maximum number of notes about one job, and of its problems. */
+const MAX_FINDINGS = 100;
+
+function record(texts: string[], text: string): void {
+  if (texts.length > MAX_FINDINGS || texts.includes(text)) return;
+  texts.push(texts.length < MAX_FINDINGS ? text : `only the first ${MAX_FINDINGS} are listed`);
+}
+
 /** Collects notes and problems about one job while it is converted. */
 export class Findings {
   readonly notes: string[] = [];
@@ -52,18 +61,19 @@ export class Findings {
 
   /** Records a feature that the new job lacks. */
   note(text: string): void {
-    if (!this.notes.includes(text)) this.notes.push(text);
+    record(this.notes, text);
   }
 
   /** Records an error that prevents the job from being written. */
   problem(text: string): void {
-    if (!this.problems.includes(text)) this.problems.push(text);
+    record(this.problems, text);
   }
 
   /** Returns the result, which has no object if any problem was recorded. */
   of(source: string, job: Omit<JobManifest, 'apiVersion'>): Converted {
     const { notes, problems } = this;
     const spec = withinLimits(job.kind, job.spec, (text) => this.note(text));
+    if (problems.length === 0) problems.push(...refusalsOf(job.kind, spec));
     const object = problems.length === 0 ? { apiVersion: API_VERSION, ...job, spec } : undefined;
     return { source, notes, problems, object };
   }

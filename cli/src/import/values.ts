@@ -31,15 +31,34 @@ export function resourcesOf(amounts: {
  */
 const MAX_NAME = { ServiceJob: 40, AdhocJob: 40, CronJob: 29 } as const;
 
-/** Converts a job name to a valid Kubernetes name: `/Prod/my_app` → `prod-my-app`. */
-export function jobNameOf(text: string, kind: keyof typeof MAX_NAME, findings: Findings): string {
+/**
+ * Converts a job name to a valid Kubernetes name: `/Prod/my_app` → `prod-my-app`. The number of a
+ * job's second or later part is appended after the name is cut.
+ */
+export function jobNameOf(
+  source: string | { readonly text: string; readonly part: number },
+  kind: keyof typeof MAX_NAME,
+  findings: Findings,
+): string {
+  const { text, part } = typeof source === 'string' ? { text: source, part: 1 } : source;
   const name = dashed(text);
-  const most = MAX_NAME[kind];
+  const suffix = part > 1 ? `-${part}` : '';
+  const room = MAX_NAME[kind] - suffix.length;
   if (name === '') findings.problem('it has no name');
-  if (name.length <= most) return name;
-  const short = name.slice(0, most).replace(/-+$/, '');
-  findings.note(`its name is cut to ${most} characters: ${short}`);
+  refusePlaceholders(text, 'name', findings);
+  if (name.length <= room) return name + suffix;
+  const short = name.slice(0, room).replace(/-+$/, '') + suffix;
+  findings.note(`its name is cut to ${MAX_NAME[kind]} characters: ${short}`);
   return short;
+}
+
+/** Records a problem if the text has a `$NAME`, `${NAME}` or `{{name}}`. */
+export function refusePlaceholders(text: string, what: string, findings: Findings): void {
+  const holes = text.match(/\$\w+|\$\{[^{}]+\}|\{\{[^{}]+\}\}/g);
+  if (holes !== null)
+    findings.problem(
+      `its ${what} has ${holes.join(', ')}, which is left for a script to fill in: import the output of that script`,
+    );
 }
 
 export const dashed = (text: string): string =>
@@ -68,27 +87,36 @@ export function checkedPort(
     : ports.find(({ containerPort }) => containerPort === number);
 }
 
+/** The default of a health check's `initialDelaySeconds`. */
+export const FIRST_CHECK_SECONDS = 15;
+
 /** Adds a leading slash if it is missing. Mesos frameworks also accepted paths without it. */
 export const rooted = (path: string): string => (path.startsWith('/') ? path : `/${path}`);
 
 /** Ports that the old system chose at run time get fixed numbers, starting at this number. */
-const FIRST_DYNAMIC_PORT = 8080;
+export const FIRST_DYNAMIC_PORT = 8080;
+
+/** Maximum number of ports of a task. */
+export const MAX_PORTS = 64;
 
 /** Returns ports with valid, unique names. A port without a number is assigned a free one. */
 export function portsOf(
   wanted: readonly { readonly name?: string | undefined; readonly number: number }[],
   findings: Findings,
 ): readonly Port[] {
+  if (wanted.length > MAX_PORTS)
+    findings.problem(`it has more than ${MAX_PORTS} ports: remove some`);
   const numbers = new Set(wanted.map(({ number }) => number));
   const names = new Set<string>();
-  const ports = wanted.map(({ name = '', number }) => {
+  const ports = wanted.slice(0, MAX_PORTS).map(({ name = '', number }, index) => {
     let containerPort = number;
     if (number === 0)
       for (containerPort = FIRST_DYNAMIC_PORT; numbers.has(containerPort); ) containerPort += 1;
     numbers.add(containerPort);
     const asked = dashed(name).slice(0, 15).replace(/-+$/, '');
-    const isGood = /[a-z]/.test(asked) && !names.has(asked);
-    const chosen = isGood ? asked : `port-${containerPort}`;
+    const chosen =
+      [asked, `port-${containerPort}`].find((free) => /[a-z]/.test(free) && !names.has(free)) ??
+      `port-${containerPort}-${index}`;
     names.add(chosen);
     return { name: chosen, containerPort };
   });
@@ -174,7 +202,11 @@ export function imageOf(
   chosen: string | undefined,
   findings: Findings,
 ): string {
-  const isPossible = image === undefined || !/:[^/]*[^/0-9][^/]*\//.test(image);
+  refusePlaceholders(image ?? '', 'image', findings);
+  const isPossible = (image ?? '')
+    .split('/')
+    .slice(0, -1)
+    .every((part) => /^[^:]*(:\d*)?$/.test(part));
   if (image !== undefined && image !== '' && isPossible) return image;
   if (chosen !== undefined) {
     if (!isPossible) findings.note(`${image} is not a valid image: ${chosen} is used instead`);

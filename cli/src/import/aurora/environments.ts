@@ -7,10 +7,12 @@ const keyOf = ({ kind, metadata }: JobManifest): string => `${kind}/${metadata.n
  * second job would overwrite the first.
  */
 export function separateByEnvironment(jobs: readonly Converted[]): readonly Converted[] {
-  const keys = jobs.flatMap(({ object }) => (object === undefined ? [] : [keyOf(object)]));
+  const counts = new Map<string, number>();
+  for (const { object } of jobs)
+    if (object !== undefined) counts.set(keyOf(object), (counts.get(keyOf(object)) ?? 0) + 1);
   return jobs.map((job) => {
     const { object, notes } = job;
-    if (object === undefined || keys.filter((key) => key === keyOf(object)).length < 2) return job;
+    if (object === undefined || counts.get(keyOf(object)) === 1) return job;
     const { name, labels } = object.metadata;
     const namespace = labels?.['environment'];
     if (namespace === undefined) return job;

@@ -87,7 +87,7 @@ test.each([
   expect(converted?.notes).toEqual([]);
 });
 
-test('adds a note if a job expects an HTTP call before being stopped', () => {
+test('adds a note if a job has no port for the calls of its lifecycle', () => {
   const lifecycle = 'lifecycle = LifecycleConfig(http = HttpLifecycleConfig())';
   const [converted] = read(`${HELLO}jobs = [Service(name = 'a', task = task, ${lifecycle})]`);
   expect(converted?.notes).toContainEqual(expect.stringContaining('SIGTERM'));
@@ -167,23 +167,6 @@ jobs = [Service(name = 'a', task = task)]`;
   ]);
 });
 
-test('joins sequential processes into one command, and rejects parallel processes', () => {
-  const of = (type: string, more = '') =>
-    read(`a = Process(name = 'a', cmdline = 'one')
-b = Process(name = 'b', cmdline = 'two')
-jobs = [Service(name = 'a', task = ${type}(processes = [a, b], resources = Resources(cpu = 1, ram = 64*MB)${more}))]`)[0];
-  const command = ['/bin/sh', '-c', '(\none\n) && (\ntwo\n)'];
-  expect(of('SequentialTask')?.object?.spec).toMatchObject({ template: { command } });
-  expect(of('Task', ', constraints = order(a, b)')?.object?.spec).toMatchObject({
-    template: { command },
-  });
-  for (const order of ['order(b, a)', "[Constraint(order = ['b', 'a'])]"])
-    expect(of('Task', `, constraints = ${order}`)?.object?.spec).toMatchObject({
-      template: { command: ['/bin/sh', '-c', '(\ntwo\n) && (\none\n)'] },
-    });
-  expect(of('Task')?.problems).toEqual([expect.stringContaining('podTemplate')]);
-});
-
 test('assigns a number to a port that appears only in a --bind value', () => {
   const service = "jobs = [Service(name = 'a', task = SimpleTask('a', 'run {{more}}'))]";
   const [converted] = read(service, { more: '--port={{thermos.ports[http]}}' });
@@ -215,7 +198,7 @@ jobs = [Service(name = 'a', task = task, ${more})]`,
       "health_check_config = HealthCheckConfig(min_consecutive_successes = 3), announce = Announcer(portmap = {'health': 'http'})",
       'health_check_config.min_consecutive_successes: one successful check marks a task healthy',
     ],
-    ["contact = 'ops@example.com'", 'contact: ignored: configure notifications'],
+    ["contact = 'ops@example.com'", 'contact: Mezzo sends no email'],
     ['update_config = UpdateConfig(wait = True)', 'update_config.wait: unknown'],
   ])('%s', (more, said) => {
     expect(of(more)?.notes).toContainEqual(expect.stringContaining(said));

@@ -1,4 +1,5 @@
-import { isDictionary, isList, type Struct, type Value, wordOf } from './values.ts';
+import { Budget } from './budget.ts';
+import { type Entries, isDictionary, isList, type Value, wordOf } from './values.ts';
 
 /**
  * Python's string formatting. The functions return undefined for features that are not supported
@@ -10,18 +11,22 @@ type Groups = (string | undefined)[];
 const PERCENT = /%(?:\((\w+)\))?(-?)(0?)(\d{0,3})(?:\.(\d\d?))?([sdif%])|%/g;
 
 /** Implements `%` formatting, such as `'%s-%02d' % (a, b)` and `'%(a)s' % {'a': 1}`. */
-export function percentFilled(text: string, value: Value): string | undefined {
+export function percentFilled(
+  text: string,
+  value: Value,
+  budget = new Budget(),
+): string | undefined {
   const names = isDictionary(value) ? value.entries : undefined;
-  const waiting = isList(value) ? [...value] : names === undefined ? [value] : [];
+  const waiting = isList(value) ? value.toReversed() : names === undefined ? [value] : [];
   const words: Groups = [];
   const filled = text.replaceAll(PERCENT, (_, ...groups: Groups) => {
     const [name, left, zero, width, digits, type] = groups;
     if (type === '%') return '%';
-    const next = name === undefined ? waiting.shift() : names?.[name];
+    const next = name === undefined ? waiting.pop() : names?.[name];
     const word = type === undefined ? undefined : wordAs(next, type, digits);
     words.push(word);
     const isZero = zero === '0' && type !== 's';
-    return padded(word ?? '', { isLeft: left === '-', isZero, width: Number(width) });
+    return budget.text(padded(word ?? '', { isLeft: left === '-', isZero, width: Number(width) }));
   });
   return words.includes(undefined) || waiting.length > 0 ? undefined : filled;
 }
@@ -32,7 +37,11 @@ const BRACES = /\{\{|\}\}|\{(\w*)(?::([<>]?)(0?)(\d{0,3})(?:\.(\d\d?))?([sdf]?))
  * Implements `str.format`, such as `'{}-{name:02d}'.format(a, name = b)`. Positional values are
  * keyed by their index.
  */
-export function bracesFilled(text: string, values: Struct['fields']): string | undefined {
+export function bracesFilled(
+  text: string,
+  values: Entries,
+  budget = new Budget(),
+): string | undefined {
   const words: Groups = [];
   let position = 0;
   const filled = text.replaceAll(BRACES, (found, ...groups: Groups) => {
@@ -43,7 +52,9 @@ export function bracesFilled(text: string, values: Struct['fields']): string | u
     const word = wordAs(value, type, digits);
     words.push(word);
     const isLeft = side === '<' || (side !== '>' && typeof value !== 'number');
-    return padded(word ?? '', { isLeft, isZero: zero === '0', width: Number(width ?? 0) });
+    return budget.text(
+      padded(word ?? '', { isLeft, isZero: zero === '0', width: Number(width ?? 0) }),
+    );
   });
   return words.includes(undefined) ? undefined : filled;
 }
@@ -54,7 +65,6 @@ function wordAs(value: Value, type: string, digits: string | undefined): string 
   if (digits !== undefined) return undefined;
   if (type === 'd' || type === 'i')
     return typeof value === 'number' ? String(Math.trunc(value)) : undefined;
-  if (typeof value === 'boolean') return value ? 'True' : 'False';
   return value === null ? 'None' : wordOf(value);
 }
 

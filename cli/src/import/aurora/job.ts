@@ -1,18 +1,13 @@
-import {
-  ALERTS,
-  LOST_AGENT,
-  noteRest,
-  RESTART_BACKOFF,
-  type UnsupportedFields,
-} from '../advice.ts';
+import { ALERTS, LOST_AGENT, noteRest, type UnsupportedFields } from '../advice.ts';
 import { Fields } from '../fields.ts';
 import { cronLineOf } from '../schedule.ts';
 import { type Choices, type Converted, compact, Findings, type JobManifest } from '../types.ts';
 import { dashed, jobNameOf, type Port } from '../values.ts';
-import { filledIn, portsIn, type Scope } from './mustache.ts';
-import { processNames } from './task.ts';
+import { LOGIN } from './builtins.ts';
+import { filledIn, loginNote, type Scope } from './lateNames.ts';
+import { namedPortsOf } from './ports.ts';
 import { templateOf } from './template.ts';
-import { isStruct, plainOf, type Struct, wordOf } from './values.ts';
+import { plainOf, type Struct } from './values.ts';
 
 const KNOWN: UnsupportedFields = {
   advice: {
@@ -20,8 +15,7 @@ const KNOWN: UnsupportedFields = {
     announce: 'only a ServiceJob supports service discovery',
     zk_path: 'clients find the job by its DNS name, not through ZooKeeper',
     partition_policy: LOST_AGENT,
-    min_duration: RESTART_BACKOFF,
-    max_failures: 'a failed process ends its task, and the whole task is restarted',
+    image_id: 'App Container images do not run on Kubernetes, so the image of --image is used',
     executor_config: 'programs start without an executor',
     metadata: 'use template.labels',
     logger: 'program output goes to the container log',
@@ -29,12 +23,10 @@ const KNOWN: UnsupportedFields = {
     expected_response_code: 'a status from 200 to 399 is healthy, any other is not',
   },
   quiet: `
-    type name cluster enable_hooks production task.constraints max_concurrency primary_port portmap
+    type name cluster enable_hooks production processes.resources primary_port portmap
     update_config sla_policy duration_secs
   `,
   defaults: {
-    min_duration: [5],
-    max_failures: [1],
     min_consecutive_successes: [1],
     expected_response_code: [200],
   },
@@ -49,17 +41,19 @@ const TIERS: { readonly [tier: string]: string } = {
 const COLLISION: { readonly [policy: string]: string } = {
   KILL_EXISTING: 'KillExisting',
   CANCEL_NEW: 'CancelNew',
-  RUN_OVERLAP: 'Allow',
+  // Aurora removed this policy, and skipped the new run of jobs that still had it.
+  RUN_OVERLAP: 'CancelNew',
 };
 
-/** Converts one job of an Aurora file. */
+/** Converts one job of an Aurora file, after the file's own `{{names}}` have been filled in. */
 export function convertJob(struct: Struct, choices: Choices): Converted {
   const findings = new Findings();
-  const scope = scopeOf(struct, choices, findings);
-  const job = new Fields(plainOf(struct), (text) => filledIn(text, scope));
-  const task = job.at('task');
-  const given = job.text('name') ?? task.text('name') ?? processNames(task)[0] ?? '';
-  const isService = job.text('type') === 'Service' || job.isTrue('service');
+  const plain = plainOf(struct);
+  const ports = namedPortsOf(new Fields(plain), findings);
+  const scope: Scope = { ports, role: choices.role, unbound: new Set(), findings };
+  const job = new Fields(plain, (text) => filledIn(text, scope));
+  const given = job.text('name') ?? '';
+  const isService = job.isTrue('service');
   const kind: JobManifest['kind'] = job.has('cron_schedule')
     ? 'CronJob'
     : isService
@@ -68,7 +62,7 @@ export function convertJob(struct: Struct, choices: Choices): Converted {
   const instances = job.number('instances') ?? 1;
   const tier = tierOf(job, findings);
   const common = {
-    role: job.text('role') ?? choices.role,
+    role: roleOf(job, choices, findings),
     instances,
     tier,
     priority: job.number('priority'),
@@ -78,27 +72,26 @@ export function convertJob(struct: Struct, choices: Choices): Converted {
   const failures = job.number('max_task_failures') ?? 1;
   const ending = compact({ ...common, maxRetries: failures < 0 ? 1000 : failures - 1 });
   const specs = {
-    ServiceJob: () => ({ ...common, ...serviceOf(job, scope.ports, { instances, findings }) }),
+    ServiceJob: () => ({
+      ...common,
+      ...serviceOf(job, [...ports.values()], { instances, findings }),
+    }),
     AdhocJob: () => ending,
     CronJob: () => ({
       schedule: cronLineOf(job.text('cron_schedule'), findings),
       timeZone: 'Etc/UTC',
-      collisionPolicy: COLLISION[job.text('cron_collision_policy') ?? 'KILL_EXISTING'],
+      collisionPolicy: collisionPolicyOf(job, findings),
       catchUp: 'Skip',
       jobTemplate: { spec: ending },
     }),
   };
   const spec = compact(specs[kind]());
-  const lifecycle = job.at('lifecycle');
-  if (lifecycle.has('http'))
-    findings.note('lifecycle: instances are stopped by SIGTERM, not by an HTTP call');
-  lifecycle.skip();
   const environment = dashed(job.text('environment') ?? '');
   const labels: { readonly [name: string]: string } = environment === '' ? {} : { environment };
-  if (scope.unbound.size > 0)
-    findings.problem(
-      `give values to these names with --bind NAME=VALUE: ${[...scope.unbound].join(', ')}`,
-    );
+  if (scope.unbound.size > 0) {
+    const problem = `give values to these names with --bind NAME=VALUE: ${[...scope.unbound].join(', ')}`;
+    return { source: given, problems: [problem], notes: [] };
+  }
   noteRest([job], KNOWN, findings);
   return findings.of(given, {
     kind,
@@ -107,14 +100,21 @@ export function convertJob(struct: Struct, choices: Choices): Converted {
   });
 }
 
-function scopeOf(job: Struct, choices: Choices, findings: Findings): Scope {
-  const { announce } = job.fields;
-  const primary = isStruct(announce) ? [wordOf(announce.fields['primary_port']) ?? 'http'] : [];
-  return {
-    ...portsIn([job, choices.bind], primary, findings),
-    bound: { ...job.fields, ...job.bound, ...choices.bind },
-    unbound: new Set(),
-  };
+function roleOf(job: Fields, { role = '*' }: Choices, findings: Findings): string {
+  if (job.literal('role') === `{{${LOGIN}}}`) {
+    findings.note(loginNote(role));
+    return role;
+  }
+  return job.text('role') ?? role;
+}
+
+function collisionPolicyOf(job: Fields, findings: Findings): string | undefined {
+  const policy = job.text('cron_collision_policy') ?? 'KILL_EXISTING';
+  if (!Object.hasOwn(COLLISION, policy))
+    findings.problem(
+      `cron_collision_policy ${policy} is unknown: write KILL_EXISTING or CANCEL_NEW`,
+    );
+  return COLLISION[policy];
 }
 
 function tierOf(job: Fields, findings: Findings): string | undefined {
@@ -179,7 +179,7 @@ function updateOf(config: Fields, instances: number, findings: Findings): object
       `update_strategy: only the first ${MAX_STEPS} batches are converted to update steps`,
     );
   return compact({
-    batchSize: Math.max(batchSize, ...sizes),
+    batchSize: sizes.reduce((largest, size) => Math.max(largest, size), batchSize),
     waitForBatch: config.isTrue('wait_for_batch_completion') || /Batch/.test(kind) || undefined,
     steps: steps.length === 0 ? undefined : steps.slice(0, MAX_STEPS),
     watchSeconds: config.number('watch_secs') ?? 45,

@@ -1,142 +1,179 @@
-import { bracesFilled, percentFilled } from './format.ts';
+import { BUILTIN_NAMES, CONSTANTS, FUNCTIONS, type Program } from './builtins.ts';
+import { called, indexed, methodOf, type Operator, operated, unsupported } from './operations.ts';
 import { ReadError, type Token, tokensOf } from './tokens.ts';
-import { isList, isStruct, type Struct, type Value, wordOf } from './values.ts';
+import {
+  type Call,
+  dictionaryOf,
+  isBuiltin,
+  isDictionary,
+  isList,
+  structOf,
+  type Value,
+  ValueError,
+  wordOf,
+} from './values.ts';
 
-/** Names that a file defines. */
-export type Names = Map<string, Value>;
-
-const UNITS: { readonly [name: string]: Value } = {
-  KB: 2 ** 10,
-  MB: 2 ** 20,
-  GB: 2 ** 30,
-  TB: 2 ** 40,
-  True: true,
-  False: false,
-  None: null,
-};
-
-/** Names of the positional arguments of each type. */
-const POSITIONAL: { readonly [type: string]: readonly string[] } = {
-  SimpleTask: ['name', 'command'],
-};
+const CONTROL_FLOW = /^(def|for|while|if|with|try|lambda|and|or|not)$/;
 
 /**
- * Parses the assignments in an Aurora file. The file is Python but is never executed, so anything
- * other than plain values is an error.
+ * Parses the assignments and `Struct` classes in an Aurora file. The file is Python but is never
+ * executed, so anything other than plain values is an error.
  */
 export class Reader {
   readonly #tokens: readonly Token[];
-  readonly #names: Names;
-  readonly #include: (file: string, names: Names) => void;
+  readonly #program: Program;
   #at = 0;
-  /**
-   * The error for the first undefined name. It is thrown only at the end of the file. That gives
-   * priority to a syntax error, which may be the real cause.
-   */
-  #undefinedName: ReadError | undefined;
 
-  constructor(source: string, names: Names, include: (file: string, names: Names) => void) {
+  constructor(source: string, program: Program) {
     this.#tokens = tokensOf(source);
-    this.#names = names;
-    this.#include = include;
+    this.#program = program;
   }
 
+  /** Defines the names of the file in the program. Errors: `ReadError`. */
   readAll(): void {
-    while (this.#next.kind !== 'end') {
-      if (this.#next.kind === 'newline' || this.#takes(';')) {
+    // Control flow is reported first, because it also explains names that seem to be undefined.
+    const control = this.#tokens.find(
+      ({ kind, text }) => kind === 'name' && CONTROL_FLOW.test(text),
+    );
+    if (control !== undefined)
+      throw new ReadError(control.line, unsupported(`\`${control.text}\``).message);
+    try {
+      while (this.#next.kind !== 'end') {
         if (this.#next.kind === 'newline') this.#at += 1;
-        continue;
+        else this.#statement();
       }
-      this.#statement();
+    } catch (error) {
+      throw error instanceof ValueError ? new ReadError(this.#last.line, error.message) : error;
     }
-    if (this.#undefinedName !== undefined) throw this.#undefinedName;
   }
 
   get #next(): Token {
-    return this.#tokens[this.#at] as Token;
+    return (this.#tokens[this.#at] ?? this.#tokens.at(-1)) as Token;
   }
 
-  #takes(sign: string): boolean {
-    const { kind, text } = this.#next;
-    if (kind !== 'sign' || text !== sign) return false;
-    this.#at += 1;
+  get #last(): Token {
+    return this.#tokens[this.#at - 1] ?? this.#next;
+  }
+
+  /** Whether a sign or a word comes next, or `ahead` tokens later. */
+  #sees(text: string, ahead = 0): boolean {
+    const token = this.#tokens[this.#at + ahead];
+    return token?.text === text && token.kind !== 'string';
+  }
+
+  #takes(...texts: readonly string[]): boolean {
+    if (!texts.every((text, ahead) => this.#sees(text, ahead))) return false;
+    this.#at += texts.length;
     return true;
   }
 
-  #fail(message: string): never {
-    throw new ReadError(this.#next.line, message);
-  }
-
-  /**
-   * Consumes the expected punctuation. If it is missing, the error points to the line of the
-   * previous token.
-   */
   #expect(sign: string): void {
     if (this.#takes(sign)) return;
-    const { line, text } = this.#tokens[this.#at - 1] as Token;
-    throw new ReadError(line, `${sign === ')' ? 'a comma or )' : sign} is missing after ${text}`);
+    const missing = sign === ')' ? 'a comma or )' : sign;
+    throw new ValueError(`${missing} is missing after ${this.#last.text}`);
+  }
+
+  #unexpected(): never {
+    const { kind, text, line } = this.#next;
+    throw new ReadError(
+      line,
+      `${kind === 'newline' ? 'the end of the line' : text} is not expected here`,
+    );
+  }
+
+  #name(): string {
+    if (this.#next.kind !== 'name') this.#unexpected();
+    this.#at += 1;
+    return this.#last.text;
   }
 
   #statement(): void {
-    const { kind, text } = this.#next;
-    if (kind === 'name' && (text === 'import' || text === 'from')) {
-      while (this.#next.kind !== 'newline') this.#at += 1;
+    if (this.#takes('class')) {
+      this.#class();
       return;
     }
-    const after = this.#tokens[this.#at + 1];
-    if (kind === 'name' && after?.kind === 'sign' && after.text === '=') {
-      this.#at += 2;
-      this.#names.set(text, this.#sum());
-    } else if (kind === 'name' && /^(def|class|for|while|if|with|try|lambda)$/.test(text))
-      this.#fail(
-        `\`${text}\` is not supported, because Python is parsed but not run: replace it with its result`,
-      );
+    const { names, budget } = this.#program;
+    const { text: name } = this.#next;
+    const add = (more: Value) => names.set(name, operated('+', [this.#named(name), more], budget));
+    if (this.#sees('import') || this.#sees('from')) this.#import();
+    else if (this.#takes(name, '=')) names.set(name, this.#sum());
+    else if (this.#takes(name, '+', '=')) add(this.#sum());
+    else if (this.#takes(name, '.', 'append', '(')) add(this.#list(')'));
+    else if (this.#takes(name, '.', 'extend', '(')) add(this.#list(')')[0]);
     else this.#sum();
-    if (this.#next.kind !== 'newline' && !this.#takes(';'))
-      this.#fail(`${this.#next.text} is not expected here`);
+    if (this.#next.kind !== 'newline' && !this.#takes(';')) this.#unexpected();
+  }
+
+  /** Skips an import, except that `from os import getenv` defines `getenv`. */
+  #import(): void {
+    const module = this.#tokens[this.#at + 1]?.text;
+    for (; this.#next.kind !== 'newline' && !this.#sees(';'); this.#at += 1) {
+      const name = `${module}.${this.#next.text}`;
+      if (FUNCTIONS.has(name)) this.#program.names.set(this.#next.text, { kind: 'builtin', name });
+    }
+  }
+
+  /** Reads `class Name(Struct):` as an object whose fields have their defaults. */
+  #class(): void {
+    const type = this.#name();
+    if (!this.#takes('(', 'Struct', ')', ':')) throw unsupported('a class that is not a Struct');
+    const fields = new Map<string, Value>();
+    while (this.#next.kind === 'newline' || this.#next.isIndented) {
+      if (this.#next.kind === 'newline' || this.#next.kind === 'string') this.#at += 1;
+      else if (!this.#takes('pass')) fields.set(this.#name(), this.#fieldDefault());
+    }
+    this.#program.names.set(type, {
+      ...structOf(type, Object.fromEntries(fields)),
+      isDeclared: true,
+    });
+  }
+
+  /** Reads `= Default(Type, value)`, `= Required(Type)` or `= Type`, and returns the value. */
+  #fieldDefault(): Value {
+    this.#expect('=');
+    const hasDefault = this.#takes('Default', '(');
+    this.#skipType();
+    if (!hasDefault) return undefined;
+    this.#expect(',');
+    return this.#list(')')[0];
+  }
+
+  #skipType(): void {
+    if (this.#next.kind === 'string') this.#at += 1;
+    else if (this.#takes('[')) this.#each(']', () => this.#skipType());
+    else this.#name();
+    if (this.#takes('(')) this.#each(')', () => this.#skipType());
   }
 
   #sum(): Value {
-    let left = this.#product();
+    return this.#chain(['+', '-'], () => this.#chain(['*', '//', '/', '%'], () => this.#unary()));
+  }
+
+  #chain(signs: readonly Operator[], operand: () => Value): Value {
+    let left = operand();
     for (;;) {
-      if (this.#takes('+')) left = this.#added(left, this.#product());
-      else if (this.#takes('-')) left = this.#number(left) - this.#number(this.#product());
-      else return left;
-    }
-  }
-
-  #added(left: Value, right: Value): Value {
-    if (isList(left) && isList(right)) return [...left, ...right];
-    if (typeof left === 'string' && typeof right === 'string') return left + right;
-    return this.#number(left) + this.#number(right);
-  }
-
-  #number(value: Value): number {
-    return typeof value === 'number' ? value : this.#fail('a number is expected here');
-  }
-
-  #product(): Value {
-    let left = this.#unary();
-    for (;;) {
-      if (this.#takes('*')) left = this.#number(left) * this.#number(this.#unary());
-      else if (this.#takes('//'))
-        left = Math.floor(this.#number(left) / this.#number(this.#unary()));
-      else if (this.#takes('/')) left = this.#number(left) / this.#number(this.#unary());
-      else if (this.#takes('%'))
-        left =
-          typeof left === 'string'
-            ? this.#filled(percentFilled(left, this.#unary()))
-            : this.#number(left) % this.#number(this.#unary());
-      else return left;
+      const sign = signs.find((candidate) => this.#takes(candidate));
+      if (sign === undefined) return left;
+      left = operated(sign, [left, operand()], this.#program.budget);
     }
   }
 
   #unary(): Value {
-    if (this.#takes('-')) return -this.#number(this.#unary());
+    const { budget } = this.#program;
+    const isNegative = this.#takes('-');
+    const base = this.#postfix();
+    const value = this.#takes('**') ? operated('**', [base, this.#postfix()], budget) : base;
+    return isNegative ? operated('-', [0, value], budget) : value;
+  }
+
+  #postfix(): Value {
     let value = this.#atom();
     for (;;) {
+      if (typeof value === 'string') this.#program.budget.text(value);
       if (this.#takes('.')) value = this.#member(value);
-      else if (this.#takes('(')) value = this.#called(value);
+      else if (this.#takes('(')) value = called(value, this.#arguments(), this.#program);
+      else if (this.#takes('[')) value = indexed(value, this.#list(']')[0], this.#program);
+      else if (isBuiltin(value)) throw unsupported(value.name);
       else return value;
     }
   }
@@ -151,146 +188,77 @@ export class Reader {
     if (this.#takes('[')) return this.#list(']');
     if (this.#takes('(')) {
       const items = this.#list(')');
-      return items.length === 1 && (this.#tokens[this.#at - 2] as Token).text !== ','
-        ? items[0]
-        : items;
+      return items.length === 1 && !this.#sees(',', -2) ? items[0] : items;
     }
     if (this.#takes('{')) return this.#dictionary();
-    if (kind !== 'name' && kind !== 'number') return this.#fail(`${text} is not expected here`);
+    if (kind !== 'number') return this.#named(this.#name());
     this.#at += 1;
-    if (kind === 'number') return Number(text.replaceAll('_', ''));
-    return this.#named(text);
+    return Number(text.replaceAll('_', ''));
   }
 
   #named(name: string): Value {
-    if (this.#names.has(name)) return this.#names.get(name);
-    if (Object.hasOwn(UNITS, name)) return UNITS[name];
-    const isCall = this.#next.kind === 'sign' && this.#next.text === '(';
-    if (name === 'include' && isCall) {
-      this.#at += 1;
-      const [file] = this.#list(')');
-      if (typeof file !== 'string') return this.#fail('include() takes the name of a file');
-      this.#include(file, this.#names);
-      return undefined;
-    }
-    if (name === 'os') return this.#environment();
-    if (isCall && (name === 'order' || /^[A-Z]/.test(name))) return structOf(name, {});
-    const { line } = this.#tokens[this.#at - 1] as Token;
-    this.#undefinedName ??= new ReadError(line, `${name} is not defined`);
-    return structOf(name, {});
+    const { names } = this.#program;
+    if (names.has(name)) return names.get(name);
+    if (Object.hasOwn(CONSTANTS, name)) return CONSTANTS[name];
+    if (BUILTIN_NAMES.has(name)) return { kind: 'builtin', name };
+    if (!this.#sees('(')) throw new ValueError(`${name} is not defined`);
+    if (/^[A-Z]/.test(name)) return structOf(name, {});
+    throw unsupported(`${name}()`);
   }
 
-  /**
-   * Skips `os.getenv('USER')` and `os.environ['USER']`, because the importer does not run in the
-   * job's environment.
-   */
-  #environment(): undefined {
-    while (this.#takes('.') || this.#next.kind === 'name')
-      if (this.#next.kind === 'name') this.#at += 1;
-    if (this.#takes('(')) this.#list(')');
-    else if (this.#takes('[')) this.#list(']');
-    return undefined;
-  }
-
-  #list(end: ')' | ']'): readonly Value[] {
-    const items: Value[] = [];
+  /** Reads comma-separated items up to a closing bracket. */
+  #each<T>(end: string, item: () => T): readonly T[] {
+    const items: T[] = [];
     while (!this.#takes(end)) {
-      items.push(this.#sum());
-      if (this.#next.text === 'for')
-        this.#fail(
-          '`for` is not supported, because Python is parsed but not run: write the list out',
-        );
-      if (!this.#takes(',')) {
-        this.#expect(end);
-        break;
-      }
+      items.push(item());
+      if (this.#takes(',')) continue;
+      this.#expect(end);
+      break;
     }
     return items;
   }
 
+  #list(end: ')' | ']'): readonly Value[] {
+    return this.#each(end, () => this.#sum());
+  }
+
   #dictionary(): Value {
-    const entries: { [key: string]: Value } = {};
-    while (!this.#takes('}')) {
-      const key = this.#sum();
+    const entries = this.#each('}', () => {
+      const key = wordOf(this.#sum()) ?? '';
       this.#expect(':');
-      entries[wordOf(key) ?? ''] = this.#sum();
-      if (!this.#takes(',')) {
-        this.#expect('}');
-        break;
-      }
-    }
-    return { kind: 'dictionary', entries };
+      return [key, this.#sum()] as const;
+    });
+    return dictionaryOf(Object.fromEntries(entries));
   }
 
   #member(value: Value): Value {
+    const name = this.#name();
+    if (isBuiltin(value)) return { ...value, name: `${value.name}.${name}` };
+    const method = methodOf(value, name, this.#program.budget);
+    if (method === undefined || !this.#takes('(')) throw unsupported(`.${name}`);
+    return method(this.#arguments());
+  }
+
+  #arguments(): Call {
+    const all = this.#each(')', () => this.#argument()).flat();
+    return {
+      positional: all.filter(([name]) => name === '').map(([, value]) => value),
+      named: Object.fromEntries(all.filter(([name]) => name !== '')),
+    };
+  }
+
+  /** Reads one argument, or the many of `*list` and `**dictionary`. Positional ones have no name. */
+  #argument(): readonly (readonly [name: string, Value])[] {
     const { text } = this.#next;
-    this.#at += 1;
-    if (isStruct(value) && text === 'bind') {
-      this.#expect('(');
-      const { fields } = this.#arguments(structOf('', {}));
-      return { ...value, bound: { ...value.bound, ...fields } };
-    }
-    if (typeof value === 'string' && text === 'join') {
-      this.#expect('(');
-      const [items] = this.#list(')');
-      return isList(items) ? items.map(wordOf).join(value) : this.#fail('join() takes a list');
-    }
-    if (typeof value === 'string' && text === 'format') {
-      this.#expect('(');
-      const { fields } = this.#arguments(structOf('', {}));
-      return this.#filled(bracesFilled(value, fields));
-    }
-    return this.#fail(
-      `.${text} is not supported, because Python is parsed but not run: replace it with its result`,
-    );
-  }
-
-  /**
-   * Returns the formatted text, or fails if formatting was not possible. If an undefined name was
-   * seen earlier, does not fail here; that name is reported later instead.
-   */
-  #filled(text: string | undefined): string {
-    if (text !== undefined) return text;
-    if (this.#undefinedName !== undefined) return '';
-    return this.#fail(
-      'this string cannot be formatted without running Python: replace it with its result',
-    );
-  }
-
-  #called(value: Value): Value {
-    if (!isStruct(value))
-      return this.#fail('only names such as Job, Task and Process can be called');
-    return this.#arguments(value);
-  }
-
-  /**
-   * Parses call arguments and returns the struct with those fields set. A positional argument is
-   * keyed by its name in `POSITIONAL`, or else by its index.
-   */
-  #arguments(struct: Struct): Struct {
-    const fields: { [name: string]: Value } = { ...struct.fields };
-    let position = 0;
-    while (!this.#takes(')')) {
-      const [name, sign] = [this.#next, this.#tokens[this.#at + 1]];
-      if (name.kind === 'name' && sign?.text === '=') {
-        this.#at += 2;
-        fields[name.text] = this.#sum();
-      } else {
-        fields[POSITIONAL[struct.type]?.[position] ?? String(position)] = this.#sum();
-        position += 1;
-      }
-      if (!this.#takes(',')) {
-        this.#expect(')');
-        break;
-      }
-    }
-    return { ...struct, fields };
+    if (this.#takes(text, '=')) return [[text, this.#sum()]];
+    if (!this.#takes('*') && !this.#takes('**')) return [['', this.#sum()]];
+    const value = this.#sum();
+    if (!isList(value) && !isDictionary(value))
+      throw new ValueError(`${text} takes a list or a dictionary`);
+    const spread = isList(value)
+      ? value.map((item) => ['', item] as const)
+      : Object.entries(value.entries);
+    this.#program.budget.spend(spread.length);
+    return spread;
   }
 }
-
-const structOf = (type: string, fields: Struct['fields']): Struct => ({
-  kind: 'struct',
-  type,
-  fields,
-  bound: {},
-});

@@ -1,65 +1,83 @@
-import { type Fields, isObject, textOf } from '../fields.ts';
-import type { Findings } from '../types.ts';
+import type { ProcessTemplate } from '../../../../common/model/processes/plan.ts';
+import { processFaults } from '../../../../common/model/processes/processFaults.ts';
+import type { Fields } from '../fields.ts';
+import { compact, type Findings } from '../types.ts';
+import { rooted, shell } from '../values.ts';
+import type { Scope } from './lateNames.ts';
+import { type Processes, processesOf } from './processes.ts';
 
-/** Names of the processes of a task. */
-export const processNames = (task: Fields): readonly string[] =>
-  task.objects('processes').map((process) => process.text('name') ?? '');
+type Runner = NonNullable<ProcessTemplate['runner']>;
 
-/** One shell command that runs the processes of a task in sequence. */
-export function commandOf(task: Fields, findings: Findings): string {
-  const simple = task.text('command');
-  if (simple !== undefined) return simple;
-  const processes = task.objects('processes');
-  if (processes.length === 0) findings.problem('its task has no processes');
-  const kept = processes.filter((process) => !process.isTrue('final'));
-  if (kept.length < processes.length)
-    findings.note('final processes are left out: use podTemplate with a preStop hook');
-  for (const process of processes) if (!kept.includes(process)) process.skip();
-  const isBeside = kept.some((process) => process.isTrue('daemon') || process.isTrue('ephemeral'));
-  const ordered = inOneOrder(task, kept);
-  if (isBeside || ordered === undefined)
-    findings.problem(
-      'some of its processes run in parallel: write them as containers of a spec.podTemplate',
+/** Returns the fields of a template that say what a job's task runs, and how it is stopped. */
+export function programOf(
+  job: Fields,
+  scope: Scope,
+): ProcessTemplate & { readonly command?: readonly string[] } {
+  const { findings } = scope;
+  const task = job.at('task');
+  const processes = processesOf(task, scope);
+  const killGraceSeconds = task.number('finalization_wait');
+  const runner = compact({
+    maxFailures: task.number('max_failures'),
+    maxConcurrency: task.number('max_concurrency'),
+    finalizationSeconds: processes.some(({ final }) => final) ? killGraceSeconds : undefined,
+    shutdown: shutdownOf(job, scope),
+  });
+  if (findings.problems.length === 0)
+    for (const fault of processFaults({ processes, runner })) findings.problem(fault);
+  if (runner.finalizationSeconds !== undefined)
+    findings.note(
+      `finalization_wait: the processes get ${killGraceSeconds} seconds to stop, and the final ones another ${killGraceSeconds}; in Aurora they shared this time, and a kill allowed 60 seconds`,
     );
-  const lines = (ordered ?? kept).map((process) => process.text('cmdline') ?? '');
-  if (lines.length < 2) return dedented(lines[0] ?? '');
-  findings.note('if one process fails, all processes of the task restart');
-  return lines.map((line) => `(\n${dedented(line)}\n)`).join(' && ');
+  const command = plainCommandOf(processes, runner);
+  return { ...(command === undefined ? { processes, runner } : { command }), killGraceSeconds };
 }
 
-/** Removes common indentation, unless the text may contain a here-document. */
-function dedented(text: string): string {
-  if (text.includes('<<')) return text;
-  const lines = text.replace(/^\s*\n|\s+$/g, '').split('\n');
-  const indents = lines.filter((line) => line.trim() !== '').map((line) => line.search(/\S/));
-  return lines.map((line) => line.slice(Math.min(...indents))).join('\n');
+/** Returns the command of a task that behaves the same without a runner. */
+function plainCommandOf(
+  [only, ...others]: Processes,
+  runner: Runner,
+): readonly string[] | undefined {
+  if (only === undefined || others.length > 0 || runner.shutdown !== undefined) return undefined;
+  const failsWithFirstRun = [only, runner].every(({ maxFailures = 1 }) => maxFailures === 1);
+  if (only.daemon === true || !failsWithFirstRun) return undefined;
+  return only.command ?? shell(only.shell ?? '');
 }
 
 /**
- * Returns the processes in execution order, which comes from a SequentialTask or an `order()`
- * constraint. Returns undefined if some processes run in parallel.
+ * Returns the HTTP calls before a kill. Every job with a port `health` gets them, unless its
+ * `lifecycle` says otherwise. Source: Aurora, `HttpLifecycleManager.wrap`.
  */
-function inOneOrder(task: Fields, processes: readonly Fields[]): readonly Fields[] | undefined {
-  if (processes.length < 2 || task.text('type') === 'SequentialTask') return processes;
-  const constraints = task.peek('constraints');
-  const orders: readonly unknown[] = Array.isArray(constraints) ? constraints : [constraints];
-  return orders
-    .filter(isObject)
-    .map(({ type: _type, order, ...unnamed }) => {
-      const members: readonly unknown[] = Array.isArray(order) ? order : Object.values(unnamed);
-      return members.flatMap(
-        (member) => processes.find((process) => nameOf(member) === process.peek('name')) ?? [],
+function shutdownOf(job: Fields, { ports, findings }: Scope): Runner['shutdown'] {
+  const lifecycle = job.at('lifecycle');
+  const isImplicit = !job.has('lifecycle');
+  if (!isImplicit && !lifecycle.has('http')) return undefined;
+  const http = lifecycle.at('http');
+  const name = http.text('port') ?? 'health';
+  const port = ports.get(name)?.name;
+  if (port === undefined) {
+    if (!isImplicit)
+      findings.note(
+        `lifecycle: the job has no port ${name}, so it gets only SIGTERM, as in Aurora`,
       );
-    })
-    .find((ordered) => new Set(ordered).size === processes.length);
+    http.skip();
+    return undefined;
+  }
+  if (isImplicit)
+    findings.note(
+      'as in Aurora, its port health gets POST /quitquitquit and /abortabortabort before SIGTERM: remove runner.shutdown if the program ignores them',
+    );
+  const pathOf = (field: string) => (http.has(field) ? rooted(http.text(field) ?? '') : undefined);
+  return compact({
+    port,
+    quitPath: pathOf('graceful_shutdown_endpoint'),
+    quitSeconds: http.number('graceful_shutdown_wait_secs'),
+    abortPath: pathOf('shutdown_endpoint'),
+    abortSeconds: http.number('shutdown_wait_secs'),
+  });
 }
 
-const nameOf = (process: unknown): string | undefined =>
-  textOf(isObject(process) ? process['name'] : process);
-
-/**
- * Returns a task's resources. A SimpleTask specifies no resources, so it gets Aurora's defaults.
- */
+/** Returns a task's resources; those of a SimpleTask if it has none. */
 export function amountsOf(
   task: Fields,
   findings: Findings,

@@ -2,9 +2,11 @@ import { type Fields, isObject } from '../fields.ts';
 import { dockerOptions, noteHostFolders } from '../mesosContainer.ts';
 import { mesosTemplate } from '../mesosTemplate.ts';
 import { type Choices, compact, type Findings } from '../types.ts';
-import { envOf, imageOf, resourcesOf, shell } from '../values.ts';
-import type { Scope } from './mustache.ts';
-import { amountsOf, commandOf } from './task.ts';
+import { envOf, imageOf, noteUser, resourcesOf, rooted, shell } from '../values.ts';
+import type { Scope } from './lateNames.ts';
+import { lineOf } from './processes.ts';
+import { bashCommandOf } from './shellLine.ts';
+import { amountsOf, programOf } from './task.ts';
 
 interface Context {
   readonly choices: Choices;
@@ -25,6 +27,7 @@ export function templateOf(
       `${image} is a mutable tag, and Aurora resolved it to a digest: pin the image as ${image?.replace(/:[^:/]*$/, '')}@sha256:…`,
     );
   noteHostFolders(container.objects('volumes'), findings);
+  noteUser(task.text('user'), findings);
   const amounts = amountsOf(task, findings);
   const { cpus, memMb, ...others } = amounts;
   const isLent = tier === 'revocable';
@@ -33,12 +36,11 @@ export function templateOf(
   return mesosTemplate(
     {
       image: imageOf(image, choices.image, findings),
-      command: shell(commandOf(task, findings)),
+      ...programOf(job, scope),
       env: envOf(dockerOptions(container, findings), findings),
-      ports: scope.ports,
+      ports: [...new Set(scope.ports.values())],
       resources: resourcesOf(isLent ? { cpus, memMb } : amounts),
       health: healthOf(job, scope, findings),
-      killGraceSeconds: task.number('finalization_wait'),
     },
     findings,
   );
@@ -54,35 +56,44 @@ function containerOf(container: Fields): Fields {
 function imageIn(container: Fields): string | undefined {
   if (!isObject(container.peek('image'))) return container.text('image');
   const image = container.at('image');
+  // Kubernetes cannot run an App Container image.
+  if (image.text('type') === 'AppcImage') return undefined;
   return `${image.text('name')}:${image.text('tag') ?? 'latest'}`;
 }
 
+/** A port named `health` turns the check on, even without a `health_check_config`. */
 function healthOf(job: Fields, scope: Scope, findings: Findings): object | undefined {
-  if (!job.has('health_check_config')) return undefined;
   const config = job.at('health_check_config');
-  const checker = config.at('health_checker');
-  const command = checker.at('shell').text('shell_command');
-  const portmap = job.at('announce').at('portmap');
-  const alias = portmap.text('health') ?? 'health';
-  portmap.skip();
-  const port = scope.ports[scope.portNames.indexOf(alias)];
-  if (command === undefined && port === undefined) {
-    findings.note('the health check is left out: the job has no port named health');
+  const probe = probeOf(config, scope);
+  if (probe === undefined) {
+    if (job.has('health_check_config'))
+      findings.note('the health check is left out: the job has no port named health');
     config.skip();
     return undefined;
   }
-  const http = checker.at('http');
-  if (http.text('expected_response') !== undefined)
-    findings.note('the health check uses the HTTP status and ignores the response body');
   return compact({
-    command: command === undefined ? undefined : shell(command),
-    http:
-      command === undefined && port !== undefined
-        ? { path: http.text('endpoint') ?? '/health', port: port.name }
-        : undefined,
+    ...probe,
     initialDelaySeconds: config.number('initial_interval_secs') ?? 15,
     intervalSeconds: config.number('interval_secs') ?? 10,
     timeoutSeconds: config.number('timeout_secs') ?? 1,
     maxConsecutiveFailures: config.number('max_consecutive_failures') ?? 0,
   });
+}
+
+function probeOf(config: Fields, scope: Scope): object | undefined {
+  const checker = config.at('health_checker');
+  if (checker.has('shell')) {
+    const line = lineOf(checker.at('shell'), 'shell_command', scope);
+    return { command: bashCommandOf(line, 'the health check', scope.findings) ?? shell(line) };
+  }
+  const port = scope.ports.get('health');
+  if (port === undefined) return undefined;
+  // Older files have the fields of the HTTP check in the HealthCheckConfig itself.
+  const http = checker.has('http') ? checker.at('http') : config;
+  const body = http.text('expected_response') ?? 'ok';
+  if (body !== '')
+    scope.findings.note(
+      `the health check uses the HTTP status, and does not require the response "${body}"`,
+    );
+  return { http: { path: rooted(http.text('endpoint') ?? '/health'), port: port.name } };
 }

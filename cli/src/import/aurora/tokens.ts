@@ -1,8 +1,12 @@
+import { MAX_DEPTH } from './budget.ts';
+
 /** Tokens of the Python that Aurora files are written in. */
 export interface Token {
   readonly kind: 'name' | 'number' | 'string' | 'sign' | 'newline' | 'end';
   readonly text: string;
   readonly line: number;
+  /** Whether the token starts after the first column of its line. */
+  readonly isIndented: boolean;
 }
 
 /** A parse error and its line number. */
@@ -14,14 +18,20 @@ export class ReadError extends Error {
   }
 }
 
-const BLANK = /(?:[ \t\f]|\\\n|#[^\n]*)+/y;
+const BLANK = /[ \t\f]+|\\\n|#[^\n]*/y;
 const NAME = /[A-Za-z_]\w*/y;
-const NUMBER = /\d[\d_]*(?:\.\d+)?(?:[eE][+-]?\d+)?|\.\d+/y;
+const NUMBER = /\d[\d_]*(?:\.\d*)?(?:[eE][+-]?\d+)?|\.\d+/y;
 const STRING_START = /([rRuUbB]{0,2})('''|"""|'|")/y;
 const SIGN = /\*\*|\/\/|[=!<>]=|[-+*/%=()[\]{},.:;<>@|&^~]/y;
 
-const OPENING = new Set(['(', '[', '{']);
-const CLOSING = new Set([')', ']', '}']);
+/** Returns the number of open brackets after a token. */
+function depthAfter(text: string, depth: number, line: number): number {
+  if (')]}'.includes(text)) return Math.max(0, depth - 1);
+  if (!'([{'.includes(text)) return depth;
+  if (depth >= MAX_DEPTH)
+    throw new ReadError(line, `brackets are nested more than ${MAX_DEPTH} levels deep`);
+  return depth + 1;
+}
 
 /** Tokenizes the source. Newlines inside brackets are not significant, and are dropped. */
 export function tokensOf(source: string): readonly Token[] {
@@ -34,7 +44,7 @@ export function tokensOf(source: string): readonly Token[] {
     return pattern.exec(source);
   };
   const add = (kind: Token['kind'], text: string, length: number): void => {
-    tokens.push({ kind, text, line });
+    tokens.push({ kind, text, line, isIndented: at > 0 && source[at - 1] !== '\n' });
     line += source.slice(at, at + length).split('\n').length - 1;
     at += length;
   };
@@ -64,11 +74,11 @@ export function tokensOf(source: string): readonly Token[] {
     const sign = name === undefined && number === undefined ? match(SIGN)?.[0] : undefined;
     const text = name ?? number ?? sign;
     if (text === undefined) throw new ReadError(line, `${source[at]} is not expected here`);
-    if (OPENING.has(text)) depth += 1;
-    if (CLOSING.has(text)) depth -= 1;
+    depth = depthAfter(text, depth, line);
     add(name !== undefined ? 'name' : number !== undefined ? 'number' : 'sign', text, text.length);
   }
-  tokens.push({ kind: 'newline', text: '\n', line }, { kind: 'end', text: 'the end', line });
+  add('newline', '\n', 0);
+  tokens.push({ kind: 'end', text: 'the end', line, isIndented: false });
   return tokens;
 }
 
@@ -76,11 +86,24 @@ const ESCAPES: { readonly [letter: string]: string } = {
   n: '\n',
   t: '\t',
   r: '\r',
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  v: '\v',
   '\\': '\\',
   "'": "'",
   '"': '"',
   '\n': '',
 };
+
+const ESCAPE = /^\\(?:[0-7]{1,3}|x[\da-fA-F]{2}|[^])/;
+
+function unescaped(sequence: string): string {
+  const code = sequence.slice(1);
+  if (/^[0-7]/.test(code)) return String.fromCodePoint(Number.parseInt(code, 8));
+  if (code.length > 1) return String.fromCodePoint(Number.parseInt(code.slice(1), 16));
+  return ESCAPES[code] ?? sequence;
+}
 
 function stringAt(
   source: string,
@@ -94,10 +117,10 @@ function stringAt(
     const letter = source[index];
     if (letter === undefined || (letter === '\n' && quote.length === 1))
       throw new ReadError(line, `the string that begins here has no closing ${quote}`);
-    const next = source[index + 1] ?? '';
-    const isEscape = letter === '\\' && !/r/i.test(prefix);
-    text += isEscape ? (ESCAPES[next] ?? `\\${next}`) : letter;
-    index += isEscape ? 2 : 1;
+    const sequence = letter === '\\' ? ESCAPE.exec(source.slice(index, index + 4))?.[0] : undefined;
+    text +=
+      sequence === undefined || /r/i.test(prefix) ? (sequence ?? letter) : unescaped(sequence);
+    index += sequence?.length ?? 1;
   }
   return { text, length: index + quote.length - at };
 }

@@ -7,11 +7,29 @@ export type Value =
   | undefined
   | readonly Value[]
   | Dictionary
-  | Struct;
+  | Struct
+  | Builtin;
+
+export type Entries = { readonly [name: string]: Value };
+
+/** A function or a module, such as `order` or `os.environ`. */
+interface Builtin {
+  readonly kind: 'builtin';
+  readonly name: string;
+}
+
+/** The arguments of a call. */
+export interface Call {
+  readonly positional: readonly Value[];
+  readonly named: Entries;
+}
+
+/** A value that cannot be computed. The caller adds the place in the file. */
+export class ValueError extends Error {}
 
 export interface Dictionary {
   readonly kind: 'dictionary';
-  readonly entries: { readonly [key: string]: Value };
+  readonly entries: Entries;
 }
 
 /**
@@ -21,16 +39,39 @@ export interface Dictionary {
 export interface Struct {
   readonly kind: 'struct';
   readonly type: string;
-  readonly fields: { readonly [name: string]: Value };
-  /** Values assigned with `bind()`, keyed by name. */
-  readonly bound: { readonly [name: string]: Value };
+  readonly fields: Entries;
+  /** The dictionaries and objects given to `bind()`, the latest first. */
+  readonly bound: readonly Value[];
+  /** Whether a class in the file declares the type. `fields` then lists all fields of the type. */
+  readonly isDeclared?: boolean;
 }
 
-/** The value as text; undefined for lists, dictionaries and structs. */
-export const wordOf = (value: Value): string | undefined =>
-  typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
-    ? String(value)
-    : undefined;
+export const structOf = (type: string, fields: Entries): Struct => ({
+  kind: 'struct',
+  type,
+  fields,
+  bound: [],
+});
+
+export const dictionaryOf = (entries: Entries): Dictionary => ({ kind: 'dictionary', entries });
+
+/** The value as Python prints it; undefined for lists, dictionaries and structs. */
+export function wordOf(value: Value): string | undefined {
+  if (typeof value === 'boolean') return value ? 'True' : 'False';
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
+}
+
+/** Returns a field, an entry or an element; undefined if there is none. */
+export function memberOf(value: Value, key: string): Value {
+  if (isList(value)) return /^-?\d+$/.test(key) ? value.at(Number(key)) : undefined;
+  const entries = isStruct(value) ? value.fields : isDictionary(value) ? value.entries : {};
+  return Object.hasOwn(entries, key) ? entries[key] : undefined;
+}
+
+export const itemsOf = (value: Value): readonly Value[] => (isList(value) ? value : []);
+
+export const isBuiltin = (value: Value): value is Builtin =>
+  typeof value === 'object' && value !== null && 'kind' in value && value.kind === 'builtin';
 
 export const isStruct = (value: Value): value is Struct =>
   typeof value === 'object' && value !== null && 'kind' in value && value.kind === 'struct';
@@ -50,5 +91,5 @@ export function plainOf(value: Value): unknown {
   return isDictionary(value) ? plainFields(value.entries) : value;
 }
 
-const plainFields = (fields: Struct['fields']): object =>
+const plainFields = (fields: Entries): object =>
   Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, plainOf(value)]));
