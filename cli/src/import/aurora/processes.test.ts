@@ -21,6 +21,7 @@ function convert(task: string, more = '') {
 test.each([
   ['Task(processes = [a, b])', 'a b'],
   ['SequentialTask(processes = [a, b, c])', 'a b<a c<b'],
+  ['SequentialTask(processes = [a, b(daemon = True)], max_concurrency = 1)', 'a b<a'],
   ['Tasks.sequential(Task(processes = [b, a]))', 'b a<b'],
   ["Task(processes = [a, b], constraints = [Constraint(order = ['b', a.name()])])", 'b a<b'],
   [
@@ -55,6 +56,7 @@ test.each([
   ['[a], constraints = order(a, a)', 'cycle (a after a)'],
   ['[a(daemon = True), b], constraints = order(a, b)', 'process b follows a daemon'],
   ['[a, b(final = True)], constraints = order(a, b)', 'process b mixes final and ordinary'],
+  ['[a(daemon = True), b], max_concurrency = 1', 'above the number of daemons'],
   ['[a, b, a]', 'process a is listed twice'],
   ['[a, b], constraints = order(a, c)', 'an order names c,'],
   ['[a, b], constraints = [order(a, b)]', 'constraints of its task cannot be read'],
@@ -70,15 +72,16 @@ test.each([
 test('keeps all flags and limits, including 0 for no limit', () => {
   const { template } =
     convert(`Task(max_failures = 0, max_concurrency = 2, finalization_wait = 900, processes = [
-    a(max_failures = 0, min_duration = 0), b(daemon = True, ephemeral = True), c(final = True)])`);
+    a(max_failures = 0, min_duration = 0), b(daemon = True, ephemeral = True), c(final = True), d])`);
   expect(template).toMatchObject({
     processes: [
       { name: 'a', shell: 'run a', maxFailures: 0, minDurationSeconds: 0 },
       { name: 'b', daemon: true, ephemeral: true },
       { name: 'c', final: true },
+      { name: 'd' },
     ],
     runner: { maxFailures: 0, maxConcurrency: 2, finalizationSeconds: 900 },
-    killGraceSeconds: 900,
+    killGraceSeconds: 30,
   });
 });
 

@@ -16,21 +16,49 @@ export function programOf(
   const { findings } = scope;
   const task = job.at('task');
   const processes = processesOf(task, scope);
-  const killGraceSeconds = task.number('finalization_wait');
+  const { killGraceSeconds, finalizationSeconds } = waitsOf(task, processes, findings);
+  const limit = task.number('max_concurrency') ?? 0;
   const runner = compact({
     maxFailures: task.number('max_failures'),
-    maxConcurrency: task.number('max_concurrency'),
-    finalizationSeconds: processes.some(({ final }) => final) ? killGraceSeconds : undefined,
+    // A limit that the order implies is left out: Mezzo refuses one that daemons alone could fill.
+    maxConcurrency: limit > 0 && limit < chainsIn(processes) ? limit : undefined,
+    finalizationSeconds,
     shutdown: shutdownOf(job, scope),
   });
   if (findings.problems.length === 0)
     for (const fault of processFaults({ processes, runner })) findings.problem(fault);
-  if (runner.finalizationSeconds !== undefined)
-    findings.note(
-      `finalization_wait: the processes get ${killGraceSeconds} seconds to stop, and the final ones another ${killGraceSeconds}; in Aurora they shared this time, and a kill allowed 60 seconds`,
-    );
   const command = plainCommandOf(processes, runner);
   return { ...(command === undefined ? { processes, runner } : { command }), killGraceSeconds };
+}
+
+/** The default of `killGraceSeconds`. */
+const KILL_GRACE_SECONDS = 30;
+
+/** Splits `finalization_wait`, which in Thermos covered both SIGTERM and the final processes. */
+function waitsOf(
+  task: Fields,
+  processes: Processes,
+  findings: Findings,
+): Pick<ProcessTemplate & Runner, 'killGraceSeconds' | 'finalizationSeconds'> {
+  const wait = task.number('finalization_wait');
+  if (wait === undefined || !processes.some(({ final }) => final))
+    return { killGraceSeconds: wait };
+  const killGraceSeconds = Math.min(wait, KILL_GRACE_SECONDS);
+  findings.note(
+    `finalization_wait: the processes get ${killGraceSeconds} seconds to stop, then the final ones get ${wait}; in Aurora they shared ${wait} seconds, or 60 on a kill`,
+  );
+  return { killGraceSeconds, finalizationSeconds: wait };
+}
+
+/** Splits sorted processes into chains, and counts them. No more processes can run concurrently. */
+function chainsIn(processes: Processes): number {
+  const [ordinaryEnds, finalEnds] = [new Set<string>(), new Set<string>()];
+  for (const { name, after = [], final } of processes) {
+    const ends = final === true ? finalEnds : ordinaryEnds;
+    ends.delete(after.find((leader) => ends.has(leader)) ?? '');
+    ends.add(name);
+  }
+  return Math.max(ordinaryEnds.size, finalEnds.size);
 }
 
 /** Returns the command of a task that behaves the same without a runner. */
