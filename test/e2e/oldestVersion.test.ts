@@ -7,6 +7,7 @@ import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 import { startFakeNodes } from '../../local-cluster/nodes/fakeNodes.ts';
 import { admitNamespace } from '../../local-cluster/up/gate.ts';
 import { deployment, podTemplate } from '../integration/operator/kubeScheduler/workloads.ts';
+import { runMezzo } from '../support/mezzoCommand.ts';
 import { CHART, type ChartCluster, installChart, startChartCluster } from './chart/cluster.ts';
 import { listOf, quotaOf, roleOf, sleepers } from './chart/manifests.ts';
 import { realNodesSuite } from './realNodes.ts';
@@ -43,6 +44,20 @@ realNodesSuite('on the oldest Kubernetes that the chart allows', () => {
       expect(await cluster.kubectl(['get', ...phases])).toBe('Running Running');
     },
     8 * MINUTE,
+  );
+
+  test(
+    "ordered processes run in an image without libraries, under the runner from the chart's image",
+    async () => {
+      await cluster.apply(
+        await readFile(join(CHART, '../../examples/jobs/processes.yaml'), 'utf8'),
+      );
+      await cluster.kubectl(['wait', '--for=condition=Ready', 'sj/site', '--timeout=110s']);
+      const status = await runMezzo(cluster.kubeconfigPath, ['task', 'status', 'site']);
+      expect(status).toMatch(/fetch +0 +Succeeded .*\nserve +0 +Running /);
+      await cluster.kubectl(['delete', 'sj/site', '--wait=false']);
+    },
+    3 * MINUTE,
   );
 
   test(

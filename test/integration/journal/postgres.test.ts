@@ -2,11 +2,13 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { CompiledQuery } from 'kysely';
 import { Client } from 'pg';
 import { type Postgres, startPostgres } from '../../../local-cluster/postgres.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import { journalCommand } from '../../../operator/src/commands/journal/command.ts';
 import type { JournalPlace } from '../../../operator/src/journal/store/journalPlace.ts';
+import { postgresDialect } from '../../../operator/src/journal/store/postgresDatabase.ts';
 import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
 import { createThreadJournal } from '../../../operator/src/journal/store/threadJournal.ts';
 import { describeJournal, entry } from '../../contract/journal.contract.ts';
@@ -134,32 +136,30 @@ describe('a journal in PostgreSQL', () => {
     await journal.close();
   }, 120_000);
 
-  test('reconnects after its connection is terminated during a write', async () => {
-    const database = await newDatabase();
-    const journal = createThreadJournal({ kind: 'postgres', url: urlOf(database) });
-    await journal.append([entry('a', 1)]);
-    await execute(
-      database,
-      `CREATE FUNCTION quit() RETURNS trigger LANGUAGE plpgsql AS
-         'BEGIN PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(60); RETURN NEW; END';
-       CREATE TRIGGER quit BEFORE INSERT ON journal FOR EACH ROW WHEN (NEW.id = 'cut') EXECUTE FUNCTION quit()`,
-    );
-    const failure = await journal.append([entry('cut', 2)]).then(String, String);
-    expect(failure).toMatch(/connection/i);
-    expect(failure).not.toContain('worker thread');
-    await journal.append([entry('b', 3)]);
-    expect((await journal.read({ limit: 10 })).entries).toHaveLength(2);
-    await journal.close();
-  });
-
-  test('reconnects after its idle connection is terminated', async () => {
-    const journal = createThreadJournal({ kind: 'postgres', url: urlOf(await newDatabase()) });
-    await journal.append([entry('a', 1)]);
-    await execute(
+  const terminateConnections = (): Promise<void> =>
+    execute(
       'postgres',
       `SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'mezzo-journal'`,
     );
-    await journal.append([entry('b', 2)]).catch(() => journal.append([entry('b', 2)]));
+
+  test('a connection that is terminated while in use fails only its query', async () => {
+    const driver = postgresDialect({ kind: 'postgres', url: urlOf('postgres') }).createDriver();
+    await driver.init();
+    const connection = await driver.acquireConnection();
+    await terminateConnections();
+    await expect(connection.executeQuery(CompiledQuery.raw('SELECT 1'))).rejects.toThrow(
+      /connection/i,
+    );
+    await driver.releaseConnection(connection);
+    await driver.destroy();
+  });
+
+  test('reconnects after its connections are terminated', async () => {
+    const journal = createThreadJournal({ kind: 'postgres', url: urlOf(await newDatabase()) });
+    await journal.append([entry('a', 1)]);
+    await terminateConnections();
+    // The pool hands out a terminated connection until its socket has closed.
+    await waitFor('a write', () => journal.append([entry('b', 2)]), { timeoutMs: 60_000 });
     expect((await journal.read({ limit: 10 })).entries).toHaveLength(2);
     await journal.close();
   });
