@@ -27,6 +27,7 @@ const JOBS = [
   run('read', 2, { counts: { running: 1 } }),
   run('read', 1, { result: 'Failed' }),
   run('load', 1, { result: 'Failed', after: { state: 'Skipped' } }),
+  run('load', 0, { after: { parents: [{ job: 'read-0', state: 'Succeeded' }] } }),
   job('AdhocJob', 'a', 'x'),
   job('AdhocJob', 'x', 'y', 'typo'),
   job('ServiceJob', 'y', 'x'),
@@ -47,6 +48,7 @@ test.each([
     'a',
     /\ntypo - Missing.*\n y x .*\n x y \(Ready\), typo .*\n a x/,
   ],
+  ['the result of a deleted run', 'load-0', /read - Succeeded - read-0 has been deleted/],
   ['that a job has no graph', 'alone', /^alone has no spec.after/],
 ])('shows %s', async (_what, name, expected) => {
   expect(await graph(name)).toMatch(expected);

@@ -53,6 +53,11 @@ interface Vertex {
   readonly children: string[];
 }
 
+interface Runs {
+  readonly round: Round | undefined;
+  readonly find: FindJob;
+}
+
 type Vertices = ReadonlyMap<string, Vertex>;
 
 const idOf = ({ kind, metadata }: LinkedJob): string => `${kind}/${metadata.name}`;
@@ -150,7 +155,7 @@ function roundsIn(jobs: readonly LinkedJob[], ids: ReadonlySet<string>): JobGrap
 function nodesOf(
   layers: readonly (readonly string[])[],
   vertices: Vertices,
-  { round, find }: { readonly round: Round | undefined; readonly find: FindJob },
+  { round, find }: Runs,
 ): readonly GraphNode[] {
   const nodes = new Map<string, GraphNode>();
   for (const [layer, ids] of layers.entries())
@@ -158,10 +163,13 @@ function nodesOf(
       const { name = '', job, parents = [] } = vertices.get(id) ?? {};
       const run =
         job?.kind === 'CronJob' ? round && find('AdhocJob', runNameIn(round, name)) : undefined;
-      const shown = describe(
-        run ?? job,
-        parents.flatMap((parent) => nodes.get(parent.id) ?? []),
-      );
+      const gone = job === undefined || (job.kind === 'CronJob' && run === undefined);
+      const shown =
+        (gone ? describeDeleted(id, vertices, { round, find }) : undefined) ??
+        describe(
+          run ?? job,
+          parents.flatMap((parent) => nodes.get(parent.id) ?? []),
+        );
       nodes.set(id, {
         id,
         kind: job?.kind,
@@ -173,6 +181,28 @@ function nodesOf(
       });
     }
   return [...nodes.values()];
+}
+
+/** Returns the result that a child recorded for a job or run that has since been deleted. */
+function describeDeleted(
+  id: string,
+  vertices: Vertices,
+  { round, find }: Runs,
+): Pick<GraphNode, 'state' | 'message'> | undefined {
+  const { name = '', job, children = [] } = vertices.get(id) ?? {};
+  const deleted = job === undefined ? name : round && runNameIn(round, name);
+  const state = children
+    .flatMap((child) => vertices.get(child)?.job ?? [])
+    .map((child) =>
+      child.kind === 'CronJob'
+        ? round && find('AdhocJob', runNameIn(round, child.metadata.name))
+        : child,
+    )
+    .flatMap((child) => child?.status?.after?.parents ?? [])
+    .find((parent) => parent.job === deleted)?.state;
+  return state === 'Succeeded' || state === 'Failed'
+    ? { state, message: `${deleted} has been deleted` }
+    : undefined;
 }
 
 const UNDER_WAY: ReadonlySet<NodeState> = new Set(['Waiting', 'Pending', 'Running']);

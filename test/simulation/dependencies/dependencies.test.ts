@@ -36,7 +36,7 @@ describe('a diamond of CronJobs', () => {
   test('runs each job once and in order, with a kill after every write and no history', async () => {
     jobs.diamond(NO_HISTORY, { ttlSecondsAfterFinished: 0 });
     jobs.killAfterEveryWrite();
-    await jobs.at(rounds * 60 + 55);
+    await jobs.at(rounds * 60 + 25);
     const minutes = Array.from({ length: rounds }, (_, index) => index + 1);
     const runs = minutes.flatMap((minute) => ['a', 'b', 'c', 'd'].map((job) => `${job}@${minute}`));
     expect(jobs.started).toBe(runs.toSorted().join(' '));
@@ -82,7 +82,7 @@ describe('a diamond of CronJobs', () => {
 
   test('waits for a deleted parent, and keeps its spec', async () => {
     jobs.diamond();
-    await jobs.at(5);
+    await jobs.at(60.5);
     jobs.delete('c');
     await jobs.at(70);
     expect(jobs.started).toBe('a@1 b@1');
@@ -188,13 +188,13 @@ describe('AdhocJobs and ServiceJobs', () => {
       maxRunSeconds: 5,
       template: { image: 'batch:1', resources: { cpus: '3' } },
     });
-    await jobs.at(60);
+    await jobs.at(15);
     expect(jobs.report('b')).toBe('ParentNotFound: waits for a, which does not exist');
     const { counts, pending, preemptions, gathering } = jobs.get('b').status ?? {};
     expect(counts?.pending ?? pending ?? preemptions ?? gathering).toBeUndefined();
     expect(jobs.log).toEqual(['+full']);
     jobs.job('a', { ttlSecondsAfterFinished: 0 });
-    await jobs.at(110);
+    await jobs.at(30);
     expect(jobs.log.slice(1, 6)).toEqual(['+a', '-a', '-full', '+b', '-b']);
     expect(jobs.kept).toBe('b');
   });

@@ -74,7 +74,6 @@ export class Pipeline {
       ended.add(pod.metadata.uid);
       this.log.push(`-${jobOf(pod)}`);
     });
-    this.#startOperator();
   }
 
   /** Kills each operator at its first write to a job or a Pod, and starts another. */
@@ -182,6 +181,11 @@ export class Pipeline {
 
   /** Runs until this many seconds have passed since the start. */
   async at(seconds: number): Promise<void> {
+    if (this.#operator === undefined) {
+      // An idle operator costs processor time, so it starts just before the first scheduled time.
+      if (seconds >= 60) await this.clock.advance(59_000);
+      this.#startOperator();
+    }
     await this.clock.advance(START * 60_000 + seconds * 1000 - this.clock.nowMs());
   }
 }

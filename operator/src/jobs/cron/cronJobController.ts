@@ -84,6 +84,7 @@ const WAITING_CHECK_MS = 1_000;
  * times.
  */
 const MAX_SLEEP_MS = 10 * 60_000;
+const REST = { fewRuns: 20, perRunMs: 2, longestMs: 2_000 } as const;
 
 /** Starts the runs of CronJobs. Keys are `namespace/name`. */
 export function createCronJobController(options: CronJobOptions): Controller {
@@ -209,7 +210,14 @@ async function runCron(
   return {
     kind: 'requeueAfter',
     delayMs: Math.max(Math.min(untilMs, stallsInMs, expiresInMs, MAX_SLEEP_MS), 1),
+    ...restAfter(facts),
   };
+}
+
+/** Each change of a run causes a reconcile that reads all runs, so with many runs changes are batched. */
+function restAfter({ runs, follower }: CronFacts): Pick<WorkResult, 'restMs'> {
+  const read = runs.length + (follower?.openRounds ?? 0);
+  return read > REST.fewRuns ? { restMs: Math.min(read * REST.perRunMs, REST.longestMs) } : {};
 }
 
 /**

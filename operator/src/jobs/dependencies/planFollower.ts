@@ -17,6 +17,7 @@ export interface FollowerPlan {
   readonly kill: readonly string[];
   /** True if a run waits for an earlier one to end. */
   readonly isQueued: boolean;
+  readonly openRounds: number;
   readonly trigger: Trigger;
   readonly following: { job: string; since: string }[];
   readonly wakeAtMs: number;
@@ -39,6 +40,7 @@ export function planFollower(
     create: decision.create.map((due) => followerRun({ cron, plain }, due)),
     kill: decision.kill,
     isQueued: decision.queued.length > 0,
+    openRounds: rounds.length,
     trigger: followerCondition(cron, decision, jobs),
     following: after.map(({ job }) => ({ job, since: followingSince(cron, job, nowMs) })),
     wakeAtMs: decision.wakeAtMs,

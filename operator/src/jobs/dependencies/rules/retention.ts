@@ -10,7 +10,7 @@ import { isFollowedBy, openRound } from './rounds.ts';
 
 /** The reasons to keep an ended job beyond its history limit or time to live. */
 const KEEPS: readonly ((job: AdhocJobObject, jobs: Neighbours) => boolean)[] = [
-  (job) => requestedRepair(job) !== undefined,
+  isBeingRepaired,
   isUnreadByChild,
   awaitsFollower,
   isUnknownToParent,
@@ -38,6 +38,12 @@ export const parentRuns = (
   (jobs.cron(cronOfRun(run) ?? '')?.spec.after ?? []).flatMap(
     ({ job }) => jobs.run(runNameIn(roundOf(run), job)) ?? [],
   );
+
+/** Reads the job again, because a request may have arrived since the reconcile began. */
+function isBeingRepaired(job: AdhocJobObject, jobs: Neighbours): boolean {
+  const current = jobs.run(job.metadata.name) ?? job;
+  return requestedRepair(current) !== undefined || current.status?.result !== job.status?.result;
+}
 
 function isUnreadByChild(job: AdhocJobObject, jobs: Neighbours): boolean {
   return [job.metadata.name, cronOfRun(job) ?? ''].some((name) =>
