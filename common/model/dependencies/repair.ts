@@ -1,11 +1,15 @@
 import { ok, type Result, refuse } from '../result.ts';
 import { isSkipped, type LinkedJob } from './linkedJob.ts';
+import { cronOfRun } from './round.ts';
 
 /**
  * The annotations that request the repair of a failed AdhocJob. The value is the job's
  * `status.finishedAt`, so a request applies to one failure, however often it is sent.
  */
 const REQUESTS = { retry: 'mezzo.dev/retry', succeed: 'mezzo.dev/mark-succeeded' } as const;
+
+/** On a run that was created without all its parameters: why. Such a run cannot be retried. */
+export const PARAMETER_FAULT = 'mezzo.dev/parameter-fault';
 
 export type Repair = keyof typeof REQUESTS;
 
@@ -18,6 +22,7 @@ export function requestedRepair({
 }: Job): Repair | undefined {
   if (status?.result !== 'Failed' || status.finishedAt === undefined) return undefined;
   if (annotations[REQUESTS.succeed] === status.finishedAt) return 'succeed';
+  if (annotations[PARAMETER_FAULT] !== undefined) return undefined;
   const isRequested = annotations[REQUESTS.retry] === status.finishedAt;
   return isRequested && status.retry?.of !== status.finishedAt ? 'retry' : undefined;
 }
@@ -29,13 +34,17 @@ interface RepairPatch {
 /** Returns the merge patch that requests a repair of an AdhocJob, or why it cannot be repaired. */
 export function repairPatch(job: LinkedJob, repair: Repair): Result<RepairPatch, string> {
   const {
-    metadata: { name },
+    metadata: { name, annotations },
     spec,
     status,
   } = job;
   if (status?.result !== 'Failed' || status.finishedAt === undefined)
     return refuse(
       `${name} has ${status?.result === undefined ? 'not ended' : 'succeeded'}; only a failed or skipped job can be run again or marked as succeeded`,
+    );
+  if (repair === 'retry' && annotations?.[PARAMETER_FAULT] !== undefined)
+    return refuse(
+      `${name} was created without all its parameters; start a new run: mezzo job run ${cronOfRun(job)} --set NAME=VALUE`,
     );
   const failed = status.after?.parents.find(
     (parent) =>

@@ -134,6 +134,13 @@ describe('a CronJob after another', () => {
     expect([jobs.started, jobs.kept]).toEqual(['a@1 b@1', 'a@1']);
   });
 
+  test('never runs without a required parameter', async () => {
+    jobs.cron('b', { ...after('a'), parameters: [{ name: 'DAY' }] });
+    await jobs.at(64);
+    expect(jobs.report('b@1')).toContain('no parent of b has a value for DAY');
+    expect(() => jobs.repair('b@1', 'retry')).toThrow('mezzo job run b --set');
+  });
+
   test('applies its collision policy when the parent has ended', async () => {
     const policies = {
       allow: { collisionPolicy: 'Allow' },

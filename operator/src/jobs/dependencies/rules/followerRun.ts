@@ -1,3 +1,4 @@
+import { PARAMETER_FAULT } from '../../../../../common/model/dependencies/repair.ts';
 import { roundAnnotations, runNameIn } from '../../../../../common/model/dependencies/round.ts';
 import { MAX_PARAMETERS, runParameters } from '../../../../../common/model/runParameters.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
@@ -28,7 +29,8 @@ export function followerRun(
     cron.spec,
     parents.flatMap(({ run }) => run?.spec.parameters ?? []),
   );
-  const cause = skip ?? parameterFault(cron, parameters);
+  const fault = parameterFault(cron, parameters);
+  const cause = skip ?? fault;
   return {
     ...plain,
     metadata: {
@@ -36,6 +38,7 @@ export function followerRun(
       name: runNameIn(round, cron.metadata.name),
       annotations: {
         ...roundAnnotations(round),
+        ...(fault === undefined ? {} : { [PARAMETER_FAULT]: fault }),
         ...(cause === undefined ? {} : { [SKIP_CAUSE]: cause }),
       },
     },
