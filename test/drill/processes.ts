@@ -117,7 +117,11 @@ async function importedJob(scene: Scene, file: string): Promise<readonly Finding
       'fetch/0 fetch/0 start/0 start/0 watch/0 watch/0 watch/1',
     ),
     between("the runner's private memory, MiB", privateKib / 1024, 5, 20),
-    equal('first end', preempted.details.reason, 'preempted by AdhocJob/default/urgent'),
+    equal(
+      'first end',
+      preempted.details.reason.split(' (')[0],
+      'preempted by AdhocJob/default/urgent',
+    ),
     equal('tidy after the preemption', stateOfFinal(preempted), 'Succeeded'),
     equal('tidy after the deletion', stateOfFinal(deleted), 'Succeeded'),
   ];

@@ -2,7 +2,6 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { CompiledQuery } from 'kysely';
 import { Client } from 'pg';
 import { type Postgres, startPostgres } from '../../../local-cluster/postgres.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
@@ -147,9 +146,7 @@ describe('a journal in PostgreSQL', () => {
     await driver.init();
     const connection = await driver.acquireConnection();
     await terminateConnections();
-    await expect(connection.executeQuery(CompiledQuery.raw('SELECT 1'))).rejects.toThrow(
-      /connection/i,
-    );
+    await expect(driver.beginTransaction(connection, {})).rejects.toThrow(/connection/i);
     await driver.releaseConnection(connection);
     await driver.destroy();
   });

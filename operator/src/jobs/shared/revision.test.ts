@@ -101,6 +101,19 @@ const FIRST_DEFAULTS = [
   'template.health.timeoutSeconds',
   'template.imagePullPolicy',
   'template.killGraceSeconds',
+  // These came together with their parent fields, so no stored template lacks them.
+  'template.processes.daemon',
+  'template.processes.ephemeral',
+  'template.processes.final',
+  'template.processes.maxFailures',
+  'template.processes.minDurationSeconds',
+  'template.runner.finalizationSeconds',
+  'template.runner.maxConcurrency',
+  'template.runner.maxFailures',
+  'template.runner.shutdown.abortPath',
+  'template.runner.shutdown.abortSeconds',
+  'template.runner.shutdown.quitPath',
+  'template.runner.shutdown.quitSeconds',
   'tier',
 ];
 
