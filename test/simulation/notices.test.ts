@@ -7,9 +7,10 @@ const notify = [{ name: 'team', url: 'https://gate.test/team', longWaitSeconds: 
 const template = (image: string, cpus = '1') => ({ image, resources: { cpus, mem: '64Mi' } });
 const FAILING = { role: 'eng', template: template('crashes') };
 
-function listen(shop: Shop): Notice[] {
+function listen(shop: Shop, { refusals = 0 } = {}): Notice[] {
   const heard: Notice[] = [];
   shop.gate = (body) => {
+    if (shop.asked.length <= refusals) return Promise.resolve({ status: 503, body: '' });
     heard.push(...(body as { notices: Notice[] }).notices);
     return Promise.resolve({ status: 200, body: '' });
   };
@@ -23,7 +24,7 @@ describe('a failed run', () => {
     const deliveries: number[] = [];
     for (let killAt = 1, writes = 1; writes >= killAt - 1; killAt += 1) {
       const shop = new Shop({ instances: 0 });
-      const heard = listen(shop);
+      const heard = listen(shop, { refusals: 1 });
       writes = 0;
       shop.refusal = (what, identity) => {
         if (/^(update|delete) adhocjobs/.test(what) && ++writes === killAt)
