@@ -106,7 +106,8 @@ export type Mark =
   | 'failed'
   | 'lost'
   | 'stopping'
-  | 'finished';
+  | 'finished'
+  | 'idle';
 
 /**
  * A link to a console page. The path is relative to `/console/` and has no leading slash:

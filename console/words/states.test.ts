@@ -27,7 +27,7 @@ test.each([
   [{ counts: { desired: 0 } }, 'Scaled to 0'],
   [{ job: 'CronJob/a/b', paused: true, counts: {} }, 'Suspended'],
   [{ job: 'CronJob/a/b', counts: { running: 0 } }, 'Scheduled'],
-  [{ result: 'Succeeded', counts: { desired: 3 } }, 'Succeeded'],
+  [{ result: 'Succeeded' as const, counts: { desired: 3 } }, 'Succeeded'],
 ])('%j is shown as %s', (more, label) => {
   expect(jobShown(job(more)).label).toBe(label);
 });

@@ -9,7 +9,7 @@ import { openView, seeViews, VIEWS } from './views.ts';
 
 const FOLDER = fileURLToPath(new URL('../../docs/guide/console/', import.meta.url));
 /** Views to capture. Each file is named after its view. */
-const SHOWN = ['overview', 'job', 'task', 'roles', 'agents', 'activity'];
+const SHOWN = ['overview', 'job', 'job-graph', 'task', 'roles', 'agents', 'activity'];
 const QUALITY = 82;
 
 await mkdir(FOLDER, { recursive: true });

@@ -20,4 +20,32 @@ export const RUN_WALKS: readonly Walk[] = [
       assert.match(await page.innerText('.parameters'), /ACCOUNT\s+(first|second)\s+FORMAT\s+pdf/);
     },
   },
+  {
+    name: 'the graph explains a skipped step, and repairs the failed step of the chosen time only',
+    go: async (page, { url }) => {
+      const step = (name: string): string => `.graph button:has(.strong:text-is("${name}"))`;
+      const repair = async (title: string): Promise<void> => {
+        await page.click(`.graph-step button:text("${title}")`);
+        await page.getByLabel('Reason of the change').fill('the input was corrected');
+        await page.keyboard.press('Enter');
+      };
+      await page.goto(`${url}jobs/CronJob/data/load`);
+      await page.getByLabel('Scheduled time').selectOption({ index: 2 });
+      await page.press(step('publish'), 'Enter');
+      await page.waitForSelector('.graph-step:has-text("Skipped"):has-text("convert")');
+      await page.press(step('convert'), 'Enter');
+      const retried = page.waitForResponse(
+        async (response) =>
+          response.url().includes('/adhocjobs/convert-') &&
+          (await response.text().catch(() => '')).includes('"retry":{'),
+      );
+      await repair('Run again');
+      await retried;
+      await page.getByLabel('Scheduled time').selectOption({ index: 1 });
+      await repair('Mark as succeeded');
+      await page.waitForSelector('h2:text("Dependencies: 6 succeeded")');
+      await page.getByLabel('Scheduled time').selectOption({ index: 2 });
+      await page.waitForSelector('h2:text("Dependencies: 1 failed, 2 skipped, 3 succeeded")');
+    },
+  },
 ];

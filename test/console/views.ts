@@ -75,6 +75,8 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
       press: 'button:text("Run now")',
       type: '48113',
     },
+    { name: 'job-graph', path: 'jobs/CronJob/data/load', shows: 'button:text("Run again")' },
+    { name: 'job-graph-table', path: 'jobs/CronJob/data/load?steps=table', shows: '.graph-table' },
     { name: 'owner', path: 'jobs/Deployment/tools/wiki', shows: 'a:text("wiki-7d9f-b2x8k")' },
     { name: 'owner-waits', path: 'jobs/Job/reports/yearly', shows: 'table.why' },
     {

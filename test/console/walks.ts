@@ -96,7 +96,9 @@ const LOGINS: readonly Walk[] = [
       await page.keyboard.press('g');
       await page.keyboard.press('t');
       await page.waitForSelector('table[aria-label=Tasks] [data-row]');
-      await page.keyboard.press('j');
+      const wanted = page.locator('[data-row]:focus:has-text("checkout")');
+      for (let rows = 0; rows < 10 && (await wanted.count()) === 0; rows += 1)
+        await page.keyboard.press('j');
       await page.keyboard.press('Enter');
       await page.waitForSelector('.log .line');
       assert.match(await text(page, '.said'), /cannot reach payments/);

@@ -326,7 +326,7 @@ groups:
         annotations:
           summary: CronJob {{ $labels.namespace }}/{{ $labels.cron_job }} missed a run.
           description: >-
-            In the last hour a scheduled start of CronJob {{ $labels.namespace }}/{{ $labels.cron_job }}
+            In the last hour a due start of CronJob {{ $labels.namespace }}/{{ $labels.cron_job }}
             did not happen.
           runbook: docs/runbooks/CronRunsMissed.md
       - alert: TasksHeld

@@ -59,7 +59,7 @@ tests:
           - exp_labels: {severity: warning, namespace: apps, cron_job: tick}
             exp_annotations:
               summary: CronJob apps/tick missed a run.
-              description: In the last hour a scheduled start of CronJob apps/tick did not happen.
+              description: In the last hour a due start of CronJob apps/tick did not happen.
               runbook: docs/runbooks/CronRunsMissed.md
       - {eval_time: 90m, alertname: CronRunsMissed, exp_alerts: []}
       - eval_time: 30m

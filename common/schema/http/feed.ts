@@ -1,4 +1,6 @@
 import type { Trigger } from '../../model/cronTrigger.ts';
+import type { Dependency } from '../../model/dependencies/linkedJob.ts';
+import type { Round } from '../../model/dependencies/round.ts';
 import type { Resources } from '../../model/resources.ts';
 import type { ServiceJobObject } from '../mezzoKinds.ts';
 
@@ -56,24 +58,28 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   readonly update?: string | undefined;
   /** Set while the update waits for a person: the value for `spec.update.approved`. */
   readonly approval?: string | undefined;
-  /** Set while a ServiceJob or CronJob does not continue by itself: its condition Stalled. */
+  /** The condition Stalled of a ServiceJob, a CronJob, or an AdhocJob that waits for parents. */
   readonly stalled?: { readonly reason: string; readonly message: string } | undefined;
   /** True if the job's update is paused or its schedule is suspended. */
   readonly paused: boolean;
   /** When the job's instances became pending. Absent while `spec.parallelism` holds them back. */
   readonly waitingSince?: number | undefined;
-  /** Human-readable reason why instances are pending. */
+  /** Human-readable reason why the job waits, failed or was skipped, or a CronJob is not ready. */
   readonly why?: string | undefined;
   /** Result of a job that has ended. */
-  readonly result?: string | undefined;
+  readonly result?: 'Succeeded' | 'Failed' | undefined;
   /** Time of the next scheduled run. */
   readonly next?: number | undefined;
   /** What starts the runs of a CronJob. */
   readonly trigger?: Trigger | undefined;
-  /** Set for a run: the key of its CronJob, its creation time, and its scheduled time if any. */
+  /** Set for a run: the key of its CronJob, its creation time, and its round. */
   readonly run?:
-    | { readonly of: string; readonly created: number; readonly due?: number | undefined }
+    | { readonly of: string; readonly created: number; readonly round: Round }
     | undefined;
+  /** The jobs that this job or its runs wait for. Absent for a run. */
+  readonly parents?: readonly Dependency[] | undefined;
+  /** The last observed state of each parent. It remains when the parent is deleted. */
+  readonly parentStates?: readonly { readonly job: string; readonly state: string }[] | undefined;
   /** Set if the job waits for the jobs in its `spec.after`, or was skipped because of them. */
   readonly after?: 'Waiting' | 'Skipped' | undefined;
   /** Set if the row stands for the guests of one owner, such as a Deployment. */
@@ -208,6 +214,8 @@ export const FEED_COLUMNS = {
     'trigger',
     'run',
     'after',
+    'parents',
+    'parentStates',
   ],
   agents: [
     'agent',

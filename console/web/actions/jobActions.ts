@@ -2,6 +2,7 @@ import { isPerAgent } from '../../../common/model/desiredInstances.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { countText, numberText } from '../../words/numbers.ts';
 import type { Action, Target } from './plan.ts';
+import { repairActions } from './repairActions.ts';
 import { updateActions } from './updateActions.ts';
 import { withManagerWarning } from './withManagerWarning.ts';
 import { deleted, MESSAGE, patched, rightTo, scaled, targetOf } from './writes.ts';
@@ -77,7 +78,7 @@ export function serviceJobActions(job: ServiceJobObject, nowMs: number): ActionS
 }
 
 export const adhocJobActions = (job: AdhocJobObject): ActionSet => ({
-  shown: [],
+  shown: repairActions(job),
   more: [remove(targetOf('AdhocJob', job), stopsText(job.status?.counts?.running))].map((action) =>
     withManagerWarning(job, action),
   ),

@@ -49,10 +49,14 @@ type WriteParts = Pick<Plan, 'write' | 'object' | 'kubectl'>;
  */
 export function patched(target: Target, patch: object, message = ''): WriteParts {
   const cause = message.trim() || null;
+  const { metadata } = patch as Partial<KubeObject>;
   const body =
     cause === null && target.cause === undefined
       ? patch
-      : { ...patch, metadata: { annotations: { [CHANGE_CAUSE]: cause } } };
+      : {
+          ...patch,
+          metadata: { annotations: { ...metadata?.annotations, [CHANGE_CAUSE]: cause } },
+        };
   const path = kubePath(target);
   return {
     write: { method: 'PATCH', path, body },

@@ -10,6 +10,7 @@ const SHAPES: { readonly [Name in MarkName]: string } = {
   failed: 'M1.2 1.2l7.6 7.6M8.8 1.2l-7.6 7.6',
   lost: 'M2.4 3.1a2.6 2.4 0 1 1 3.9 2c-.9.5-1.3.9-1.3 1.9M5 9.1v.3',
   stopping: 'M.3 1.2h9.4L5 9.4z',
+  idle: 'M1 4h8v2H1z',
   finished: 'M1 5.4l2.7 2.8L9 1.8',
 };
 const LINES: ReadonlySet<MarkName> = new Set(['failed', 'lost', 'finished']);

@@ -54,6 +54,7 @@ export const STORY: Story = [
   [6, (api) => make(api, SERVICE_JOBS, 'ml/chat', work('chat:1.0.0', 'ml/serve', 4, GPU_TASK))],
   [6, (api) => make(api, ADHOC_JOBS, 'ml/train-large', TRAIN_LARGE)],
   [6, addGatedPods],
+  [5, addPipeline],
   [3, addStages],
   [2, async (_, operator) => void (await startFramework(operator, 'spark', 6))],
   [2, async (_, operator) => (await startFramework(operator, 'flink', 2)).stop()],
@@ -169,6 +170,25 @@ function addStages(api: Api): void {
   const expiresAt = timestamp(api.clock.nowMs() + 48 * 3_600_000);
   make(api, STAGES, 'stage-bob', { base: 'find', owner: 'bob', role: 'eng/search', expiresAt });
   make(api, STAGES, 'stage-eve', { base: 'old', owner: 'eve', role: 'eng/search', expiresAt });
+}
+
+/** Cron jobs that follow each other. The schedule fires twice, and `convert` fails each time. */
+function addPipeline(api: Api): void {
+  const step = (name: string, trigger: object): void =>
+    make(api, CRON_JOBS, `data/${name}`, {
+      ...trigger,
+      jobTemplate: { spec: batch(`steps/${name}:1`, 'data/etl', 1, cpus(1)) },
+    });
+  const after = (...jobs: readonly string[]) => ({ after: jobs.map((job) => ({ job })) });
+  const minutes = [1, 3].map((ahead) =>
+    new Date(api.clock.nowMs() + ahead * 60_000).getUTCMinutes(),
+  );
+  step('extract', { schedule: `${minutes.join(',')} * * * *` });
+  step('convert', after('extract'));
+  step('validate', after('extract'));
+  step('load', after('convert', 'validate'));
+  step('publish', after('load'));
+  step('clean-up', { after: [{ job: 'extract' }, { job: 'load', until: 'Ended' }] });
 }
 
 function addMaintenance(api: Api): void {

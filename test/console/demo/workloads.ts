@@ -25,6 +25,8 @@ export function stepsOf({ metadata, spec }: Pod): readonly PodStep[] {
     return [{ afterMs: 20_000, exitCode: 1, message: `connecting to payments:8443\n${REFUSED}` }];
   if (image.endsWith('/landing:2.1.0'))
     return [{ afterMs: 5_000, exitCode: 2, message: 'unknown option --theme' }];
+  if (image.includes('/steps/'))
+    return [{ afterMs: 1_000, exitCode: image.includes('/convert:') ? 1 : 0 }];
   if (/\/(reindex|settle):/.test(image)) return [{ afterMs: (4 + instance) * 60_000, exitCode: 0 }];
   return [];
 }

@@ -10,6 +10,7 @@ import { hrefOf } from '../../route/route.ts';
 import { Blocks } from './blocks.tsx';
 import { countBlocks } from './decideBlocks.ts';
 import { decideStrip } from './decideStrip.ts';
+import { Dependencies } from './graph/dependencies.tsx';
 import { JobFacts, JobHead, type JobViewProps } from './jobHead.tsx';
 import { JobTabs } from './jobTabs.tsx';
 import { LogsLink, tasksPart } from './jobTasks.tsx';
@@ -59,6 +60,7 @@ export function AdhocJobView({ job, object, row }: JobViewProps<AdhocJobObject>)
       </JobFacts>
       <WhyBlock pending={status.pending} job={job} needs={spec.template?.resources} />
       <Warnings of={status.conditions} />
+      <Dependencies job={job} />
       <Preemptions status={status} />
       {row?.run === undefined ? null : <Parameters of={spec.parameters} />}
       {instances === 1 ? null : (

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { triggerText } from '../../../../common/model/cronTrigger.ts';
 import { jobWarnings } from '../../../../common/model/jobWarnings.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
-import { isManualRun } from '../../../../common/schema/cronRun.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { inZone } from '../../../words/schedule.ts';
@@ -20,6 +20,7 @@ import { Clock } from '../../parts/time.tsx';
 import { WarningList } from '../../parts/warningList.tsx';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
 import { hrefOf } from '../../route/route.ts';
+import { Dependencies } from './graph/dependencies.tsx';
 import { JobFacts, JobHead, type JobViewProps } from './jobHead.tsx';
 import { JobTabs } from './jobTabs.tsx';
 import { RightSize } from './rightSize.tsx';
@@ -57,8 +58,12 @@ function NextStarts({ spec }: Pick<CronJobObject, 'spec'>) {
   );
 }
 
-const originText = (run: string): string =>
-  isManualRun(run) ? 'started manually' : 'follows a manual run';
+function dueText({ job, run }: FeedRows['jobs'], timeZone: string): string {
+  if (run === undefined) return '';
+  const { round } = run;
+  if (round.kind === 'scheduled') return inZone(round.atMs, timeZone);
+  return round.run === parseJobKey(job).name ? 'started manually' : `follows ${round.run}`;
+}
 
 function Runs({ job, timeZone }: { readonly job: string; readonly timeZone: string }) {
   const jobs = useRows('jobs');
@@ -94,9 +99,7 @@ function Runs({ job, timeZone }: { readonly job: string; readonly timeZone: stri
               <State {...jobShown(row)} />
             </td>
             <td>{row.run === undefined ? null : <Clock at={row.run.created} />}</td>
-            <td class="fill at-600">
-              {row.run?.due === undefined ? originText(row.job) : inZone(row.run.due, timeZone)}
-            </td>
+            <td class="fill at-600">{dueText(row, timeZone)}</td>
           </tr>
         ))}
       </tbody>
@@ -124,10 +127,13 @@ export function CronJobView({ job, object, row }: JobViewProps<CronJobObject>) {
         )}
         <Fact name="Active runs">{numberText(status.activeCount ?? 0)}</Fact>
         {spec.onDemand === true ? null : (
-          <Fact name="Missed">{numberText(status.missed ?? 0)}</Fact>
+          <Fact name="Missed">
+            {numberText((spec.schedule === undefined ? status.skipped : status.missed) ?? 0)}
+          </Fact>
         )}
       </JobFacts>
       <WarningList warnings={[...notReady, ...jobWarnings(status.conditions)]} />
+      <Dependencies job={job} />
       {row?.stalled === undefined ? <NextStarts spec={spec} /> : null}
       <JobTabs
         job={job}

@@ -2,7 +2,8 @@ import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 
 type JobRow = FeedRows['jobs'];
 
-const startMs = ({ run }: JobRow): number => run?.due ?? run?.created ?? 0;
+const startMs = ({ run }: JobRow): number =>
+  run?.round.kind === 'scheduled' ? run.round.atMs : (run?.created ?? 0);
 
 /** Returns the runs of the CronJob with this key, newest first. */
 export const runsOf = (cronJob: string, jobs: Iterable<JobRow>): readonly JobRow[] =>

@@ -5,6 +5,7 @@ import { editNotes } from '../../actions/updateActions.ts';
 import { useOwnTasks } from '../../data/ownTasks.ts';
 import { HistoryChart } from '../../parts/chart/historyChart.tsx';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
+import { Dependencies } from './graph/dependencies.tsx';
 import { JobFacts, JobHead, type JobViewProps } from './jobHead.tsx';
 import { JobTabs } from './jobTabs.tsx';
 import { LogsLink, tasksPart } from './jobTasks.tsx';
@@ -37,6 +38,7 @@ export function ServiceJobView({ job, object, row }: JobViewProps<ServiceJobObje
       {update !== undefined && isNotable(update) ? (
         <UpdateBlock job={object} update={update} tasks={own.tasks} />
       ) : null}
+      <Dependencies job={job} />
       <JobTabs
         job={job}
         object={object}

@@ -1,5 +1,10 @@
 import { triggerField } from '../../../../common/model/cronTrigger.ts';
-import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
+import {
+  dependenciesOf,
+  type LinkedJob,
+  mainCondition,
+} from '../../../../common/model/dependencies/linkedJob.ts';
+import { cronOfRun, roundOf } from '../../../../common/model/dependencies/round.ts';
 import { type Resources, resources } from '../../../../common/model/resources.ts';
 import { stalledOf } from '../../../../common/model/update/situation.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
@@ -155,17 +160,24 @@ export const serviceJobRow = (
   paused: spec.update?.paused === true,
   waitingSince: timeOf(status?.pending?.since),
   why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
-  ...afterCells(status),
+  ...graphCells({ metadata, spec, status }),
 });
 
-type JobStatus = (ServiceJobObject | AdhocJobObject)['status'];
-
-/** The cells of a job that waits for the jobs in `spec.after`, or was skipped because of them. */
-function afterCells(status: JobStatus): Pick<FeedRows['jobs'], 'after' | 'why'> {
-  const after = status?.after?.state;
-  if (after === undefined || after === 'Met') return {};
-  const main = status?.conditions?.find(({ type }) => type === 'Ready' || type === 'Succeeded');
-  return { after, why: main?.message.slice(0, MAX_MESSAGE_LENGTH) };
+/** The cells from which the console draws the graph of `spec.after`. */
+function graphCells(
+  job: LinkedJob,
+  hasFault = false,
+): Pick<FeedRows['jobs'], 'parents' | 'parentStates' | 'after' | 'why'> {
+  const state = job.status?.after?.state;
+  const after = state === 'Met' ? undefined : state;
+  const parents = cronOfRun(job) === undefined ? dependenciesOf(job) : [];
+  const why = mainCondition(job)?.message.slice(0, MAX_MESSAGE_LENGTH);
+  return {
+    parents: parents.length === 0 ? undefined : parents,
+    parentStates: job.status?.after?.parents,
+    after,
+    ...(hasFault || after !== undefined ? { why } : {}),
+  };
 }
 
 function runCell(metadata: AdhocJobObject['metadata']): FeedRows['jobs']['run'] {
@@ -174,13 +186,13 @@ function runCell(metadata: AdhocJobObject['metadata']): FeedRows['jobs']['run'] 
     owner && {
       of: `CronJob/${metadata.namespace}/${owner.name}`,
       created: timeOf(metadata.creationTimestamp) ?? 0,
-      due: timeOf(metadata.annotations?.[SCHEDULED_AT]),
+      round: roundOf({ metadata }),
     }
   );
 }
 
 function stalledCell(
-  status: (ServiceJobObject | CronJobObject)['status'],
+  status: (ServiceJobObject | CronJobObject | AdhocJobObject)['status'],
 ): FeedRows['jobs']['stalled'] {
   const stalled = stalledOf({ status });
   return (
@@ -198,7 +210,8 @@ export const adhocJobRow = (
   why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
   result: status?.result,
   run: runCell(metadata),
-  ...afterCells(status),
+  stalled: status?.after?.state === 'Waiting' ? stalledCell(status) : undefined,
+  ...graphCells({ metadata, spec, status }, status?.result === 'Failed'),
 });
 
 /** True if as many instances are live as `spec.parallelism` allows. */
@@ -217,6 +230,10 @@ export const cronJobRow = (
   paused: spec.suspend === true,
   next: timeOf(status?.nextScheduleTime),
   trigger: triggerField(spec),
+  ...graphCells(
+    { metadata, spec, status },
+    spec.suspend === true || mainCondition({ status })?.status === 'False',
+  ),
   stalled: stalledCell(status),
 });
 

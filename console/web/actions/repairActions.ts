@@ -1,0 +1,49 @@
+import {
+  type Repair,
+  repairPatch,
+  requestedRepair,
+} from '../../../common/model/dependencies/repair.ts';
+import type { AdhocJobObject } from '../../../common/schema/mezzoKinds.ts';
+import type { Action } from './plan.ts';
+import { MESSAGE, patched, rightTo, targetOf } from './writes.ts';
+
+const REPAIRS = [
+  {
+    repair: 'retry',
+    title: 'Run again',
+    effect: 'will run again',
+    followers: 'follow once it has succeeded',
+  },
+  {
+    repair: 'succeed',
+    title: 'Mark as succeeded',
+    effect: 'will count as succeeded without running',
+    followers: 'follow',
+  },
+] as const satisfies readonly { readonly repair: Repair; readonly [text: string]: string }[];
+
+/** Returns the actions that can repair a failed or skipped job, like `mezzo job retry`. */
+export function repairActions(job: AdhocJobObject): readonly Action[] {
+  const target = targetOf('AdhocJob', job);
+  return REPAIRS.flatMap(({ repair, title, effect, followers }): Action | [] => {
+    const patch = repairPatch(job, repair);
+    if (!patch.ok) return [];
+    return {
+      name: repair,
+      title,
+      right: rightTo('patch', target),
+      takesMessage: true,
+      decide: ({ [MESSAGE]: message }) =>
+        requestedRepair(job) === undefined
+          ? {
+              summary: `${target.name} ${effect}. Any jobs that were skipped because of it ${followers}.`,
+              changes: [],
+              warnings: [],
+              ...patched(target, patch.value, message),
+              done: `${target.name} ${effect}`,
+              undo: { kind: 'none', why: 'jobs may start immediately' },
+            }
+          : 'a repair has been requested, and the operator has not carried it out yet',
+    };
+  });
+}

@@ -1,0 +1,32 @@
+import { useEffect, useState } from 'preact/hooks';
+import { parseJobKey } from '../../../../../common/model/keys.ts';
+import { useRows } from '../../../data/live.ts';
+import { Block } from '../../../parts/layout.tsx';
+import { suggestReload } from '../../../parts/suggestReload.ts';
+
+/**
+ * Shows why a job waits or was skipped, and its graph. The graph's code is loaded only if a job of
+ * the namespace has parents.
+ */
+export function Dependencies({ job }: { readonly job: string }) {
+  const { namespace } = parseJobKey(job);
+  const rows = useRows('jobs');
+  const { after, why } = rows?.get(job) ?? {};
+  const isNeeded = [...(rows?.values() ?? [])].some(
+    (row) => row.parents !== undefined && parseJobKey(row.job).namespace === namespace,
+  );
+  const [loaded, setLoaded] = useState<typeof import('./graphBlock.tsx')>();
+  useEffect(() => {
+    if (isNeeded) import('./graphBlock.tsx').then(setLoaded).catch(suggestReload);
+  }, [isNeeded]);
+  return (
+    <>
+      {after === undefined ? null : (
+        <Block title={after === 'Skipped' ? 'Why it was skipped' : 'Why it waits'}>
+          <p>{why}</p>
+        </Block>
+      )}
+      {isNeeded && loaded !== undefined ? <loaded.GraphBlock job={job} /> : null}
+    </>
+  );
+}
