@@ -8,22 +8,17 @@ import { useLoaded } from '../data/loaded.ts';
 import { OverviewContext } from '../data/overview.ts';
 import { KEY_HELP } from '../keys/decideKey.ts';
 import { isHelpOpen } from '../keys/keys.ts';
-import { AboutPage } from '../pages/about/aboutPage.tsx';
 import { ActivityPage } from '../pages/activity/activityPage.tsx';
 import { AgentPage } from '../pages/agents/agentPage.tsx';
 import { AgentsPage } from '../pages/agents/agentsPage.tsx';
-import { FrameworkPage } from '../pages/frameworks/frameworkPage.tsx';
-import { FrameworksPage } from '../pages/frameworks/frameworksPage.tsx';
 import { JobPage } from '../pages/job/jobPage.tsx';
 import { JobsPage } from '../pages/jobs/jobsPage.tsx';
-import { MaintenancePage } from '../pages/maintenance/maintenancePage.tsx';
 import { OverviewPage } from '../pages/overview/overviewPage.tsx';
 import { RolePage } from '../pages/roles/rolePage.tsx';
 import { RolesPage } from '../pages/roles/rolesPage.tsx';
-import { StagesPage } from '../pages/stages/stagesPage.tsx';
 import { TaskPage } from '../pages/task/taskPage.tsx';
 import { TasksPage } from '../pages/tasks/tasksPage.tsx';
-import { WastePage } from '../pages/waste/wastePage.tsx';
+import { lazy } from '../parts/lazy.tsx';
 import { Empty, Failure } from '../parts/states.tsx';
 import { route } from '../route/navigation.ts';
 import { hrefOf, type PageProps, type Route } from '../route/route.ts';
@@ -49,13 +44,13 @@ const PAGES: { readonly [Name in Route['page']]: ComponentType<PageProps> } = {
   role: RolePage,
   agents: AgentsPage,
   agent: AgentPage,
-  frameworks: FrameworksPage,
-  framework: FrameworkPage,
+  frameworks: lazy<PageProps>(async () => (await import('./rarePages.ts')).FrameworksPage),
+  framework: lazy<PageProps>(async () => (await import('./rarePages.ts')).FrameworkPage),
   activity: ActivityPage,
-  waste: WastePage,
-  stages: StagesPage,
-  maintenance: MaintenancePage,
-  about: AboutPage,
+  waste: lazy<PageProps>(async () => (await import('./rarePages.ts')).WastePage),
+  stages: lazy<PageProps>(async () => (await import('./rarePages.ts')).StagesPage),
+  maintenance: lazy<PageProps>(async () => (await import('./rarePages.ts')).MaintenancePage),
+  about: lazy<PageProps>(async () => (await import('./rarePages.ts')).AboutPage),
   unknown: Unknown,
 };
 

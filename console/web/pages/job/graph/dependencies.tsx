@@ -1,8 +1,9 @@
-import { useEffect, useState } from 'preact/hooks';
 import { parseJobKey } from '../../../../../common/model/keys.ts';
 import { useRows } from '../../../data/live.ts';
 import { Block } from '../../../parts/layout.tsx';
-import { suggestReload } from '../../../parts/suggestReload.ts';
+import { lazy } from '../../../parts/lazy.tsx';
+
+const GraphBlock = lazy(async () => (await import('./graphBlock.tsx')).GraphBlock);
 
 /**
  * Shows why a job waits or was skipped, and its graph. The graph's code is loaded only if a job of
@@ -15,10 +16,6 @@ export function Dependencies({ job }: { readonly job: string }) {
   const isNeeded = [...(rows?.values() ?? [])].some(
     (row) => row.parents !== undefined && parseJobKey(row.job).namespace === namespace,
   );
-  const [loaded, setLoaded] = useState<typeof import('./graphBlock.tsx')>();
-  useEffect(() => {
-    if (isNeeded) import('./graphBlock.tsx').then(setLoaded).catch(suggestReload);
-  }, [isNeeded]);
   return (
     <>
       {after === undefined ? null : (
@@ -26,7 +23,7 @@ export function Dependencies({ job }: { readonly job: string }) {
           <p>{why}</p>
         </Block>
       )}
-      {isNeeded && loaded !== undefined ? <loaded.GraphBlock job={job} /> : null}
+      {isNeeded ? <GraphBlock job={job} /> : null}
     </>
   );
 }
