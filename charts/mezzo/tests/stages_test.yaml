@@ -1,5 +1,5 @@
 suite: stages
-templates: [rbac/stages.yaml]
+templates: [rbac/stages.yaml, rbac/operator-stages.yaml]
 tests:
   - it: grants nothing without the admission policy that confines it
     set: {admissionPolicy.enabled: false}
@@ -8,13 +8,13 @@ tests:
   - it: lets neither operator nor users create namespaces if that is switched off
     set: {stages.createNamespaces: false}
     asserts:
-      - hasDocuments: {count: 1}
-      - lengthEqual: {path: rules, count: 1}
+      - {template: rbac/operator-stages.yaml, hasDocuments: {count: 0}}
+      - {template: rbac/stages.yaml, lengthEqual: {path: rules, count: 1}}
   - it: creates no namespaces in which the operator could not run tasks
     set: {operator.watchNamespaces: [web]}
     asserts:
-      - hasDocuments: {count: 1}
+      - {template: rbac/operator-stages.yaml, hasDocuments: {count: 0}}
   - it: uses the defaults with the values of an older release
     set: {stages: null}
     asserts:
-      - hasDocuments: {count: 3}
+      - {template: rbac/operator-stages.yaml, hasDocuments: {count: 2}}

@@ -1,0 +1,42 @@
+{{- /* Only policy/stages.yaml confines these permissions, so they do not exist without it. */ -}}
+{{- if and .Values.rbac.create .Values.admissionPolicy.enabled }}
+{{- $cluster := include "mezzo.clusterName" . -}}
+{{- $stages := include "mezzo.stages" . | fromYaml -}}
+{{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
+{{- if $stages.createsNamespaces }}
+# The operator cannot change or delete a namespace: the garbage collector deletes it with its Stage.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $cluster }}-operator-stages
+  labels:
+    {{- $labels | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [create]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [rolebindings]
+    resourceNames: [mezzo-stage-owner]
+    verbs: [get, create, patch]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [clusterroles]
+    resourceNames: [{{ $stages.ownerRole | quote }}]
+    verbs: [bind]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $cluster }}-operator-stages
+  labels:
+    {{- $labels | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $cluster }}-operator-stages
+subjects:
+  - kind: ServiceAccount
+    name: {{ include "mezzo.operator.serviceAccount" . }}
+    namespace: {{ .Release.Namespace }}
+{{- end }}
+{{- end }}
