@@ -110,12 +110,7 @@ export function StagesPage() {
     <>
       <Head title="Stages">
         {stages.length === 0 || session.value?.actions === false ? null : (
-          <PanelButton
-            title="New stage"
-            label="New stage"
-            refusal={refusal}
-            button={{ class: 'button main' }}
-          >
+          <PanelButton title="New stage" label="New stage" refusal={refusal}>
             {(close) => <StageForm stages={stages} close={close} />}
           </PanelButton>
         )}
