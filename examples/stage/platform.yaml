@@ -24,7 +24,7 @@ metadata: {name: shared}
 spec:
   role: staging
   defaultRole: sandbox
-  parameters: {CURRENCY: EUR}
+  parameters: {CURRENCY: euros}
 ---
 # Developers may create stages,
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,4 +1,4 @@
-# Ten services. Each answers with its name, its namespace and a parameter: "cart in shared, prices in EUR".
+# Ten services. Each answers with its name, its namespace and a parameter: "cart in shared, prices in euros".
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: shop, namespace: shared}

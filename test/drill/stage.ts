@@ -14,7 +14,7 @@ import { exampleFile } from './guests/exampleDrill.ts';
 const SHARED = 'accounts catalog checkout email frontend orders payments search shipping'.split(
   ' ',
 );
-const CREATE = `stage create ann --from shared --set cart=${BUSYBOX_IMAGE} --param CURRENCY=CHF --ttl 1h`;
+const CREATE = `stage create ann --from shared --set cart=${BUSYBOX_IMAGE} --param CURRENCY=francs --ttl 1h`;
 const WAIT = { timeoutMs: 300_000, pollMs: 1_000 };
 
 interface User {
@@ -115,7 +115,7 @@ async function overrideCart({ admin, ann }: Run): Promise<readonly Finding[]> {
   const unreached: string[] = [];
   for (const name of SHARED) {
     const answer = await callFromCart(ann, name);
-    if (answer !== `${name} in shared, prices in EUR`) unreached.push(`${name}: ${answer}`);
+    if (answer !== `${name} in shared, prices in euros`) unreached.push(`${name}: ${answer}`);
   }
   const fromShared = await admin(
     '-n shared exec service/frontend -- wget -qO- http://cart'.split(' '),
@@ -133,7 +133,7 @@ async function overrideCart({ admin, ann }: Run): Promise<readonly Finding[]> {
     equal(
       'cart, called from her stage',
       await callFromCart(ann, 'cart'),
-      'cart in stage-ann, prices in CHF',
+      'cart in stage-ann, prices in francs',
     ),
     has('cart, called by a shared service', fromShared, 'cart in shared'),
     has('the command, repeated', await ann.mezzo(CREATE), 'stage-ann is ready'),
