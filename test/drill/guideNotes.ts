@@ -85,6 +85,7 @@ export const NOTES: { readonly [page: string]: Notes } = {
     },
   },
   'docs/guide/dividing.md': {},
+  'docs/guide/processes.md': {},
   'docs/guide/stages.md': {},
   'docs/guide/install.md': {
     values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
