@@ -80,7 +80,7 @@ function preview({ stage, inputs, withheld, others, jobs, notes }: StagePlan): A
   const lines = [
     `${namespace} would be a stage that ${expiryText(stage)}`,
     ...[...inputs, ...copies.map(({ kind, metadata }) => ({ kind, ...metadata }))].map(
-      ({ kind, name }) => `${kind} ${name} would be copied`,
+      ({ kind, name }) => `${kind} ${name} would be copied unless the stage has it`,
     ),
     ...withheld.map(({ name }) => `Secret ${name} would not be copied without --secret ${name}`),
     ...notes,

@@ -32,6 +32,15 @@ export async function findStage(api: StageApi, name: string): Promise<StageManif
   return stage;
 }
 
+/** Replaces a refusal for lack of permission, whose general advice does not fit stages. */
+const ifForbidden =
+  (message: string) =>
+  (error: unknown): never => {
+    throw /is forbidden: User/.test(errorMessage(error))
+      ? new Error(message, { cause: error })
+      : error;
+  };
+
 /** Reads the jobs and Services of a stage and its bases, except runs and generated Services. */
 export async function readBase(api: StageApi, name: string): Promise<Base> {
   const stage = await findStage(api, name);
@@ -39,8 +48,13 @@ export async function readBase(api: StageApi, name: string): Promise<Base> {
   const nearest = new Map<string, Manifest>();
   let next: StageManifest | undefined = stage;
   while (next !== undefined && !visited.has(next.metadata.name)) {
-    visited.add(next.metadata.name);
-    for (const object of await api.list([...JOB_KINDS, 'Service'], next.metadata.name)) {
+    const namespace = next.metadata.name;
+    visited.add(namespace);
+    const refusal = `you may not read the jobs and Services of the base ${namespace}; ask an administrator for the ClusterRole view in that namespace`;
+    const objects = await api
+      .list([...JOB_KINDS, 'Service'], namespace)
+      .catch(ifForbidden(refusal));
+    for (const object of objects) {
       const key = `${object.kind}/${object.metadata.name}`;
       if (!isGenerated(object) && !nearest.has(key)) nearest.set(key, object);
     }
@@ -80,6 +94,9 @@ export const stageWarnings = (stage: StageManifest): readonly string[] =>
 /** The reasons that can end without a change by the user. */
 const PASSING = ['Ready', 'NamespaceTerminating', 'OverrideMissing', 'JobsNotReady'];
 
+/** The role of a job cannot be changed, so no copy is created with a role that does not fit. */
+const ROLE_FAULTS = ['RoleNotFound', 'NamespaceNotAllowed', 'NameReserved'];
+
 /** Polls until `isDone`, a lasting fault or the timeout, and returns the last state. */
 export async function awaitStage(
   api: StageApi,
@@ -99,7 +116,7 @@ export async function awaitStage(
  * Writes the Stage, waits for its namespace, and creates the copies. Returns a line for each copy.
  * Guarantees: nothing is written unless all inputs are readable. The Stage comes first and owns the
  * copies, so they expire even after an interruption. A repetition completes the work; it changes
- * only the requested images in existing objects.
+ * only the requested images in existing objects, and in an existing namespace only in copies.
  */
 export async function createStage(api: StageApi, plan: StagePlan): Promise<readonly string[]> {
   const inputs: Manifest[] = [];
@@ -112,6 +129,8 @@ export async function createStage(api: StageApi, plan: StagePlan): Promise<reado
     await api.patch(placeOf(plan.stage), { spec: { ...spec, expiresAt: spec.expiresAt ?? null } });
   try {
     const stage = await awaitStage(api, name, isProvisioned);
+    if (ROLE_FAULTS.includes(readyOf(stage)?.reason ?? ''))
+      throw new Error(`${stageMessage(stage)} (--role sets spec.role)`);
     if (!isProvisioned(stage)) throw new Error(stageMessage(stage));
     const lines: string[] = [];
     for (const object of [...inputs, ...plan.others])
@@ -134,7 +153,10 @@ const isProvisioned = (stage: StageManifest): boolean =>
 
 async function readInput(api: StageApi, input: Input): Promise<readonly Manifest[]> {
   const { kind, name, namespace, isOptional } = input;
-  const found = await api.find(input);
+  const alternative =
+    kind === 'Secret' ? `, or leave out --secret ${name} and create your own` : '';
+  const refusal = `you may not read the ${kind} ${name} in namespace ${namespace}; ask an administrator for the permission${alternative}`;
+  const found = await api.find(input).catch(ifForbidden(refusal));
   if (found === undefined && isOptional) return [];
   if (found === undefined)
     throw new Error(
@@ -168,6 +190,12 @@ async function createCopy(
   const spec = found && withImages(found.spec, images);
   if (spec === undefined || equalJson(spec, found?.spec))
     return `${title} exists, and is unchanged`;
+  const isCopy = found?.metadata.ownerReferences?.some((owner) => owner.kind === kind) === true;
+  // The change would outlast the stage.
+  if (!isCopy && stage.spec.owner === undefined)
+    throw new Error(
+      `${title} in namespace ${namespace} is not a copy of the stage, so it keeps its image; change that job yourself, and leave out its --set`,
+    );
   const { template, podTemplate, jobTemplate } = spec;
   await api.patch(placeOf(copy), { spec: { template, podTemplate, jobTemplate } });
   return `${title} gets the new image`;

@@ -152,6 +152,11 @@ test.each<[string, Partial<StageRequest>, Partial<Situation>]>([
   ['the base shared expired', {}, { nowMs: 1e12 }],
   ['name the base', {}, { base: undefined }],
   ['belongs to bob', {}, { existing: manifest('Stage', 'stage-ann', { owner: 'bob' }) }],
+  [
+    'add --from shared',
+    {},
+    { base: undefined, existing: manifest('Stage', 'stage-ann', { owner: 'ann', base: 'shared' }) },
+  ],
 ])('refuses with "%s"', (message, request, situation) => {
   expect(plan(SIDECAR, request, situation)).toHaveProperty(
     'refusal',
@@ -164,4 +169,13 @@ test('an extension never shortens the life of a stage', () => {
   expect(extendedExpiry(stage, '3d', 0)).toHaveProperty('value', '1970-01-04T00:00:00Z');
   expect(extendedExpiry(stage, '1d', 0).ok).toBe(false);
   expect(extendedExpiry({ ...stage, spec: {} }, '3d', 0).ok).toBe(false);
+});
+
+test.each([
+  ['keep their value of B until', { parameters: { A: '1', B: '2' } }],
+  ['keep their role', { role: 'other' }],
+])('a repetition warns: %s', (note, request) => {
+  const spec = { owner: 'ann', base: 'shared', role: 'dev', parameters: { A: '1' } };
+  const existing = { ...manifest('Stage', 'stage-ann', spec), status: { services: 1 } };
+  expect(JSON.stringify(plan(SIDECAR, request, { existing }))).toContain(note);
 });

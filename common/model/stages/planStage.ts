@@ -94,8 +94,29 @@ export function planStage(request: StageRequest, situation: Situation): Result<S
   const metadata = { name: stageNameOf(request) };
   return ok({
     ...copies,
+    notes: [...copies.notes, ...notesAboutChanges(request, existing)],
     stage: { apiVersion: 'mezzo.dev/v1alpha1', kind: 'Stage', metadata, spec },
   });
+}
+
+/** Names the changes of a repeated request that do not reach what already runs. */
+function notesAboutChanges(
+  { parameters = {}, role }: StageRequest,
+  existing: StageManifest | undefined,
+): readonly string[] {
+  if (!existing?.status?.services) return [];
+  const { spec } = existing;
+  const changed = Object.keys(parameters).filter(
+    (key) => parameters[key] !== spec.parameters?.[key],
+  );
+  const notes: string[] = [];
+  if (changed.length > 0)
+    notes.push(
+      `running tasks keep their value of ${changed.join(', ')} until \`mezzo job restart JOB -n ${nameOf(existing)}\``,
+    );
+  if (role !== undefined && role !== spec.role)
+    notes.push('existing jobs keep their role; delete a copy and repeat the command to change it');
+  return notes;
 }
 
 export const proposedRole = (base: StageManifest | undefined): string | undefined =>
@@ -116,6 +137,8 @@ function stageFault(
   const { owner, base: former } = existing.spec;
   if (owner !== request.owner)
     return `${name} exists and belongs to ${owner ?? 'the users of its namespace'}; choose another name`;
+  if (former !== undefined && baseName === undefined)
+    return `${name} exists with the base ${former}; add --from ${former} to change that stage`;
   return former === baseName
     ? undefined
     : `${name} exists with ${former ? `the base ${former}` : 'no base'}; choose another name, or change its spec.base`;

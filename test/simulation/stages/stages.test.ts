@@ -212,6 +212,28 @@ describe('bad input', () => {
     expect(reason()).toBe('Ready');
   });
 
+  test('copies nothing into an existing namespace until the role is corrected', async () => {
+    cluster.add(NAMESPACES, 'team');
+    cluster.add(ROLES, 'closed', { path: 'closed', namespaces: ['shared'] });
+    const team = { ...CART, name: 'team', owner: undefined };
+    for (const role of ['none', 'closed'])
+      await expect(cluster.create({ ...team, role })).rejects.toThrow('--role');
+    await cluster.create({ ...team, role: 'dev' });
+    expect(reason('team')).toBe('Ready');
+  });
+
+  test('in an existing namespace, changes the images of copies only', async () => {
+    cluster.add(NAMESPACES, 'team');
+    cluster.add(SERVICE_JOBS, 'team/cart', serviceSpec());
+    const team = { ...CART, name: 'team', owner: undefined };
+    await expect(cluster.create(team)).rejects.toThrow('is not a copy');
+    expect(cluster.find(SERVICE_JOBS, 'team/cart')).toHaveProperty('spec.template.image', 'shop:1');
+    await cluster.remove(SERVICE_JOBS, 'team/cart');
+    await cluster.create(team);
+    await cluster.create({ ...team, images: { cart: 'shop:3' } });
+    expect(cluster.find(SERVICE_JOBS, 'team/cart')).toHaveProperty('spec.template.image', 'shop:3');
+  });
+
   test('reports a missing parameter until it is set', async () => {
     const env = [
       { name: 'A', valueFrom: { configMapKeyRef: { name: 'mezzo-stage', key: 'ZONE' } } },
