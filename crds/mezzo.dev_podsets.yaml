@@ -490,6 +490,10 @@ spec:
                       description: When preemptions last became a notice.
                       type: string
                       maxLength: 64
+                    blockedSince:
+                      description: When Mezzo first saw the fault that blocks the job.
+                      type: string
+                      maxLength: 64
                     waitSince:
                       description: Start of the last long wait that was handled.
                       type: string

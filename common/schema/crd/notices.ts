@@ -47,7 +47,11 @@ export const ReceiverSpec = z
       .max(NoticeEvent.options.length)
       .optional()
       .meta(kube({ description: 'Events to send; all of them when left out.', list: 'set' })),
-    longWaitSeconds: seconds(1, 604_800, 'How long instances are pending before LongWait is sent.')
+    longWaitSeconds: seconds(
+      1,
+      604_800,
+      'How long instances are pending or blocked before LongWait is sent.',
+    )
       .optional()
       .meta(kube({ default: DEFAULT_LONG_WAIT_SECONDS })),
   })
@@ -121,6 +125,7 @@ export const Outbox = z
     updateAt: time('Time of the last rollback or failed update that was handled.').optional(),
     preempted: count('Number of the last entry of status.preempted that was handled.').optional(),
     preemptedAt: time('When preemptions last became a notice.').optional(),
+    blockedSince: time('When Mezzo first saw the fault that blocks the job.').optional(),
     waitSince: time('Start of the last long wait that was handled.').optional(),
     waitTo: receiverKeys('Receivers for which that wait became a notice.').optional(),
   })

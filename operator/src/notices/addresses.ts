@@ -59,7 +59,7 @@ export class Addresses {
   async #read(namespace: string, name: string): Promise<Address> {
     const secret = `Secret ${namespace}/${name}`;
     const missing = {
-      problem: `there is no ${secret} with the type ${WEBHOOK_SECRET_TYPE} and the key url; create it: kubectl create secret generic ${name} -n ${namespace} --type=${WEBHOOK_SECRET_TYPE} --from-literal=url=ADDRESS`,
+      problem: `there is no ${secret} with the type ${WEBHOOK_SECRET_TYPE} and the key url; a type cannot be changed, so replace a Secret that has another one, or create it: kubectl create secret generic ${name} -n ${namespace} --type=${WEBHOOK_SECRET_TYPE} --from-literal=url=ADDRESS`,
     };
     const release = await this.#reads.acquire();
     try {

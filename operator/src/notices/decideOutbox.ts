@@ -47,7 +47,7 @@ export function decideOutbox(
     overflow.flatMap(({ to }) => to).length +
     stored.flatMap(({ id, to }) => to.filter((key) => outcomeOf(key, id) === 'dropped')).length;
   const outbox = {
-    ...marks,
+    ...Object.fromEntries(Object.entries(marks).filter(([, mark]) => mark !== undefined)),
     ...(unsent.length > 0 && { unsent }),
     ...(dropped > 0 && { dropped }),
   };

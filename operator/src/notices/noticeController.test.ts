@@ -173,6 +173,23 @@ test('each receiver is notified of a wait once, at its own time', async () => {
   expect(counts).toEqual(['0 0', '1 0', '1 1']);
 });
 
+test.each(['ImagePullBackOff', 'CreateContainerConfigError', 'ParentNotFound'])(
+  '%s is a long wait only if it lasts',
+  async (fault) => {
+    const scene = new Scene([receiver('up', { longWaitSeconds: 60 })]);
+    const job = scene.fail('run', {}, { result: null, finishedAt: null });
+    const condition = { type: 'Succeeded', status: 'Unknown', lastTransitionTime: scene.now };
+    const counts: number[] = [];
+    for (const reason of [fault, 'Running', fault, fault, fault]) {
+      scene.setStatus(ADHOC_JOBS, job, { conditions: [{ ...condition, reason, message: reason }] });
+      await scene.clock.advance(50_000);
+      counts.push(scene.heard().length);
+    }
+    expect(counts).toEqual([0, 0, 0, 1, 1]);
+    expect(scene.heard()[0]?.message).toContain(fault);
+  },
+);
+
 describe('limits', () => {
   test('1,000 preemptions in 100 workloads take three requests and two writes for each workload', async () => {
     const scene = new Scene([receiver('up'), receiver('hangs')]);
@@ -253,7 +270,7 @@ describe('an address in a Secret appears in no status or event', () => {
     { url: `${SERVER}/TOKEN/throws`, isCalled: true, message: 'got no answer;' },
     { url: `${SERVER}/TOKEN/hangs`, isCalled: true, message: 'no answer within 10 s' },
     { url: 'https://other.test/TOKEN', message: 'does not allow the address in Secret apps/chat' },
-    { type: 'Opaque', message: 'with the type mezzo.dev/webhook' },
+    { type: 'Opaque', message: 'replace a Secret that has another one' },
     { namespace: 'system', message: 'there is no Secret apps/chat' },
     { refusal: 'User "mezzo" cannot get', message: 'kubectl create role mezzo-reads-chat -n apps' },
   ])('$message', async (row) => {

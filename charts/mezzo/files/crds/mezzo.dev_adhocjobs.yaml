@@ -1677,7 +1677,7 @@ spec:
                             - LongWait
                         x-kubernetes-list-type: set
                       longWaitSeconds:
-                        description: How long instances are pending before LongWait is sent.
+                        description: How long instances are pending or blocked before LongWait is sent.
                         type: integer
                         default: 600
                         minimum: 1
@@ -2515,6 +2515,10 @@ spec:
                       maximum: 2147483647
                     preemptedAt:
                       description: When preemptions last became a notice.
+                      type: string
+                      maxLength: 64
+                    blockedSince:
+                      description: When Mezzo first saw the fault that blocks the job.
                       type: string
                       maxLength: 64
                     waitSince:

@@ -343,7 +343,7 @@ spec:
                             - LongWait
                         x-kubernetes-list-type: set
                       longWaitSeconds:
-                        description: How long instances are pending before LongWait is sent.
+                        description: How long instances are pending or blocked before LongWait is sent.
                         type: integer
                         default: 600
                         minimum: 1

@@ -1,7 +1,7 @@
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
+import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { STUCK_REASONS } from '../shared/decideCommon.ts';
 import { askedHashOf } from './currentUpdate.ts';
 import { isUpdateTo } from './rules/requests.ts';
 import type { ServiceJobFacts } from './types.ts';

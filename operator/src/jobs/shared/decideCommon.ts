@@ -5,7 +5,7 @@ import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { isStoppedByDeadline } from '../../tasks/containerFacts.ts';
 import { hasLeft } from '../../tasks/discovery.ts';
 import { podFailureOf } from '../../tasks/rules/podFailure.ts';
-import { CRASH_LOOP, INTENT_STATES, type Intent } from '../../tasks/rules/podState.ts';
+import { INTENT_STATES, type Intent, STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { decideGangBlocked } from '../gang/decideGangBlocked.ts';
 import { demandOf, slotPodOf } from './decideSlotPlan.ts';
@@ -252,18 +252,6 @@ export function findProblemTask(tasks: readonly TaskView[]): TaskView | undefine
 const wasRefused = ({ pod }: TaskView): boolean =>
   podFailureOf(pod.status?.reason, pod.status?.message) === 'refused' &&
   pod.status?.reason?.startsWith('OutOf') !== true;
-
-/** Container waiting reasons that do not resolve by themselves. */
-export const STUCK_REASONS: ReadonlySet<string> = new Set([
-  'ImagePullBackOff',
-  'ErrImagePull',
-  'ErrImageNeverPull',
-  'InvalidImageName',
-  'CreateContainerConfigError',
-  'CreateContainerError',
-  'RunContainerError',
-  CRASH_LOOP,
-]);
 
 const byEnd = (left: TaskView, right: TaskView): number =>
   (left.terminalAtMs ?? 0) - (right.terminalAtMs ?? 0);

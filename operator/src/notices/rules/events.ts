@@ -1,6 +1,7 @@
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { DEFAULT_LONG_WAIT_SECONDS } from '../../../../common/schema/crd/notices.ts';
 import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
+import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import type { Outbox, Receiver, Subject, UnsentNotice } from '../types.ts';
 
 export interface EventFacts {
@@ -18,7 +19,7 @@ interface NewEvent extends Omit<UnsentNotice, 'id' | 'to'> {
 
 interface Finding {
   readonly events?: readonly NewEvent[];
-  /** The fields that mark these events as handled. */
+  /** The fields that mark these events as handled. An undefined value removes the mark. */
   readonly marks?: Outbox;
   readonly wakeAtMs?: number;
 }
@@ -112,11 +113,37 @@ function isTakingTurns({ spec: { parallelism }, status }: Subject): boolean {
   );
 }
 
+/** These faults keep a job from running, although it has no pending instance. */
+const BLOCKING = new Set([...STUCK_REASONS, 'ParentNotFound', 'InvalidParent', 'DependencyCycle']);
+
+const blockageOf = ({ status }: Subject) =>
+  status?.conditions?.find(
+    ({ type, reason }) => (type === 'Ready' || type === 'Succeeded') && BLOCKING.has(reason),
+  );
+
+/** A condition keeps its time when only its reason changes, so the start needs its own mark. */
+const blockageStart: EventRule = ({ subject, nowMs }, { blockedSince = isoTime(nowMs) }) => ({
+  marks: { blockedSince: blockageOf(subject) && blockedSince },
+});
+
+function currentWait(subject: Subject, { blockedSince }: Outbox) {
+  const pending = subject.status?.pending;
+  if (pending?.since !== undefined && !isTakingTurns(subject)) {
+    const { since, instances: count, summary } = pending;
+    const message = `${count} ${count === 1 ? 'instance is' : 'instances are'} pending, and the wait began at ${since}: ${summary}`;
+    return { since, count, message };
+  }
+  const blockage = blockageOf(subject);
+  if (blockage === undefined || blockedSince === undefined) return undefined;
+  const message = `the job has been blocked since ${blockedSince}: ${blockage.message}`;
+  return { since: blockedSince, message };
+}
+
 /** A wait that still lasts is not history, so a receiver that is added during it is notified. */
 const longWait: EventRule = ({ subject, receivers, nowMs }, handled) => {
-  const pending = subject.status?.pending;
-  if (pending?.since === undefined || isTakingTurns(subject)) return {};
-  const { since, instances: count, summary } = pending;
+  const wait = currentWait(subject, handled);
+  if (wait === undefined) return {};
+  const { since, ...content } = wait;
   const isNotified = ({ key }: Receiver): boolean =>
     handled.waitSince === since && handled.waitTo?.includes(key) === true;
   const dueMs = ({ spec }: Receiver): number =>
@@ -125,12 +152,9 @@ const longWait: EventRule = ({ subject, receivers, nowMs }, handled) => {
   const audience = open.filter((it) => dueMs(it) <= nowMs);
   const wakeAtMs = Math.min(...open.map(dueMs).filter((ms) => ms > nowMs));
   if (audience.length === 0) return { wakeAtMs };
-  const message = `${count} ${count === 1 ? 'instance is' : 'instances are'} pending, and the wait began at ${since}: ${summary}`;
   const waitTo = [...receivers.filter(isNotified), ...audience].map(({ key }) => key);
   return {
-    events: [
-      { event: 'LongWait', occurrence: since, at: isoTime(nowMs), message, count, audience },
-    ],
+    events: [{ event: 'LongWait', occurrence: since, at: isoTime(nowMs), ...content, audience }],
     marks: { waitSince: since, waitTo },
     wakeAtMs,
   };
@@ -140,4 +164,10 @@ export const asksFor = ({ spec }: Receiver, event: NewEvent['event']): boolean =
   spec.events?.includes(event) ?? true;
 
 /** Each rule finds one sort of event in a stored status. */
-export const EVENT_RULES: readonly EventRule[] = [preemptions, longWait, failedUpdates, failedRun];
+export const EVENT_RULES: readonly EventRule[] = [
+  preemptions,
+  blockageStart,
+  longWait,
+  failedUpdates,
+  failedRun,
+];

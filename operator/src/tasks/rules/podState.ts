@@ -55,6 +55,18 @@ export const CREATING: ReadonlySet<string> = new Set(['ContainerCreating', 'PodI
 /** The waiting reason of a container that exited and is waiting to be restarted. */
 export const CRASH_LOOP = 'CrashLoopBackOff';
 
+/** Container waiting reasons that do not resolve by themselves. */
+export const STUCK_REASONS: ReadonlySet<string> = new Set([
+  'ImagePullBackOff',
+  'ErrImagePull',
+  'ErrImageNeverPull',
+  'InvalidImageName',
+  'CreateContainerConfigError',
+  'CreateContainerError',
+  'RunContainerError',
+  CRASH_LOOP,
+]);
+
 /** The state of a Pod's task, with the reason. */
 export function taskStateOf(pod: Pod): PodTaskState {
   if (!hasPodEnded(pod) && neverRuns(pod) && isUnbound(pod))
