@@ -100,6 +100,11 @@ function startFailure(
       exitCode: 126,
       note: `the working directory ${workingDir.slice(0, MAX_PATH_SHOWN)} does not exist`,
     };
+  if (code === 'ENOENT' && /\s/.test(program))
+    return {
+      exitCode: 127,
+      note: `the program "${shown}" was not found; for a command line, use shell`,
+    };
   if (code === 'ENOENT')
     return { exitCode: 127, note: `the program ${shown} or its interpreter was not found` };
   const why = code === 'EACCES' ? 'permission denied' : code;

@@ -19,18 +19,20 @@ const POD_PREFIX = /^\[pod\/\S+\] /;
 
 /**
  * Keeps the lines of one process or run, and kubectl's own messages. With `tail`, keeps only that
- * many per task, and yields them at the end.
+ * many per task, and yields them at the end. Calls `onEmpty` if the process has no line.
  */
 export async function* linesOfProcess(
   lines: AsyncIterable<string>,
   source: string,
-  tail?: number,
+  { tail, onEmpty }: { readonly tail?: number | undefined; readonly onEmpty?: () => void } = {},
 ): AsyncIterable<string> {
   const tails = new Map<string, string[]>();
+  let isEmpty = true;
   for await (const line of lines) {
     const [prefix = ''] = POD_PREFIX.exec(line) ?? [];
     if (line.startsWith('error: ')) yield line;
     if (outputOf(line.slice(prefix.length), source) === undefined) continue;
+    isEmpty = false;
     if (tail === undefined) yield line;
     else {
       const kept = tails.get(prefix) ?? [];
@@ -38,5 +40,6 @@ export async function* linesOfProcess(
       tails.set(prefix, kept);
     }
   }
+  if (isEmpty) onEmpty?.();
   yield* [...tails.values()].flat();
 }

@@ -146,10 +146,17 @@ async function logs({ cluster, args: [name = ''], options }: Call): Promise<unde
   const isFiltered = typeof source === 'string';
   if (isFiltered) checkProcess(source, await cluster.list<PodObject>('pods', selector));
   const ownTail = isFiltered && follows !== true && Number(tail) >= 0 ? Number(tail) : undefined;
+  const onEmpty = (): void => {
+    if (follows !== true)
+      process.stderr.write(
+        `no output of ${source} was found; mezzo task status ${name} shows whether it ran\n`,
+      );
+  };
   const reader: LogReader = {
     cluster,
     job,
-    filter: (lines) => (isFiltered ? linesOfProcess(lines, source, ownTail) : lines),
+    filter: (lines) =>
+      isFiltered ? linesOfProcess(lines, source, { tail: ownTail, onEmpty }) : lines,
   };
   const flags = [
     `--tail=${typeof tail === 'string' && ownTail === undefined ? tail : -1}`,

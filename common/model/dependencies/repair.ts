@@ -53,7 +53,7 @@ export function repairPatch(job: LinkedJob, repair: Repair): Result<RepairPatch,
   );
   if (repair === 'retry' && isSkipped(job) && failed !== undefined)
     return refuse(
-      `${name} would be skipped again, because ${status.after?.cause}; repair that job, and ${name} follows by itself`,
+      `${name} would be skipped again, because ${status.after?.cause}; ${name} follows by itself once ${failed.job} succeeds, or is removed from its spec.after`,
     );
   return ok({ metadata: { annotations: { [REQUESTS[repair]]: status.finishedAt } } });
 }

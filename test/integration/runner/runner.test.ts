@@ -167,6 +167,12 @@ const isAlive = (pid: string | undefined): boolean => existsSync(`/proc/${pid}/c
     ]);
   });
 
+  test('a command line in place of a program points to shell', async () => {
+    const task = start({ processes: [{ name: 'a', command: ['echo hi'] }] });
+    expect(await task.exitCode).toBe(127);
+    expect(outcomeIn(task.message())?.problems).toContain('for a command line, use shell');
+  });
+
   test('much output, also by /dev/stdout, arrives whole, in at most 20 MiB of private memory', async () => {
     const task = start({
       processes: [

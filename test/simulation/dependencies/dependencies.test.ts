@@ -230,6 +230,25 @@ describe('AdhocJobs and ServiceJobs', () => {
     expect(jobs.started).toBe('a a a a b c tidy web');
   });
 
+  test('a skipped job outlives its time to live while its parent can be repaired', async () => {
+    for (const [first, second, third] of [
+      ['a', 'b', 'c'],
+      ['x', 'y', 'z'],
+    ] as const) {
+      jobs.failing.add(`${first}#0`);
+      jobs.job(first);
+      jobs.job(second, { ...after(first), ttlSecondsAfterFinished: 0 });
+      jobs.job(third, after(second));
+    }
+    await jobs.at(15);
+    jobs.repair('a', 'succeed');
+    jobs.delete('x');
+    await jobs.at(35);
+    expect(jobs.started).toBe('a b c x');
+    expect(jobs.kept).toBe('a c z');
+    expect(jobs.report('z')).toMatch(/because x failed: .*; y was deleted$/);
+  });
+
   test('Ready needs a healthy instance, may time out, and gates only the first start', async () => {
     const limited = { after: [{ job: 'db', timeoutSeconds: 5 }] };
     jobs.service('db', { instances: 0 });

@@ -58,7 +58,9 @@ export function viewParent(child: JobObject, entry: Dependency, jobs: Neighbours
 /** The stored cause belongs to the first failed parent. */
 function causeOfDeleted({ status }: JobObject, name: string): string {
   const isFirst = status?.after?.parents.find(({ state }) => state === 'Failed')?.job === name;
-  return (isFirst ? status?.after?.cause : undefined) ?? `${name} failed and was deleted`;
+  const cause = (isFirst ? status?.after?.cause : undefined) ?? `${name} failed`;
+  const note = `; ${name} was deleted`;
+  return cause.endsWith(note) ? cause : `${cause}${note}`;
 }
 
 function whyInvalid(

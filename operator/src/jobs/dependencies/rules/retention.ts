@@ -15,6 +15,7 @@ const KEEPS: readonly ((job: AdhocJobObject, jobs: Neighbours) => boolean)[] = [
   awaitsFollower,
   isUnknownToParent,
   mayFollowRepair,
+  hasRepairableParent,
 ];
 
 /** True if deleting this ended job now would lose a run, or cause a second one. */
@@ -79,4 +80,14 @@ function mayFollowRepair(run: AdhocJobObject, jobs: Neighbours): boolean {
     isSkipped(run) &&
     parentRuns(run, jobs).some(({ metadata }) => recordedState(run, metadata.name) === 'Failed')
   );
+}
+
+/** Excludes runs: one failed AdhocJob would keep every run of a CronJob that waits for it. */
+function hasRepairableParent(job: AdhocJobObject, jobs: Neighbours): boolean {
+  if (!isSkipped(job) || cronOfRun(job) !== undefined) return false;
+  const hasFailedParent = (job.spec.after ?? []).some(
+    ({ job: name, until }) =>
+      until !== 'Ended' && recordedState(job, name) === 'Failed' && jobs.run(name) !== undefined,
+  );
+  return hasFailedParent && describeCycle(job, jobs.find) === undefined;
 }

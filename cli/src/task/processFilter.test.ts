@@ -1,0 +1,15 @@
+import { Readable } from 'node:stream';
+import { expect, jest, test } from '@jest/globals';
+import { linesOfProcess } from './processFilter.ts';
+
+test.each([
+  ['fetch', ['[fetch/0] two'], 0],
+  ['fetch/1', [], 1],
+  ['serve', [], 1],
+])('%s has the last lines %j, and an empty log is reported', async (source, expected, calls) => {
+  const onEmpty = jest.fn();
+  const log = Readable.from(['[fetch/0] one', '[fetch/0] two']);
+  const lines = linesOfProcess(log, source, { tail: 1, onEmpty });
+  expect(await Readable.from(lines).toArray()).toEqual(expected);
+  expect(onEmpty).toHaveBeenCalledTimes(calls);
+});
