@@ -63,7 +63,7 @@ const CASES: readonly Case[] = [
   },
   {
     why: 'waits for preemption',
-    cause: /1 task is being stopped on mezzo-fake-\d to make room/,
+    cause: /1 task is being stopped to make room on mezzo-fake-\d/,
     spec: { tier: 'production', template: template('2') },
     prepare: fillWithSlowTasks,
   },

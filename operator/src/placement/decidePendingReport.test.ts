@@ -138,9 +138,9 @@ describe('reporting of placement rules from the template and other Pods', () => 
 
 describe('the pending summary', () => {
   test('first mentions the tasks that are being stopped to make room', () => {
-    const roomBeingMade = '2 tasks are being stopped on node-1 to make room';
+    const roomBeingMade = '2 tasks are being stopped to make room on node-1';
     const { summary } = report([agent('node-1')], { free: { 'node-1': {} }, roomBeingMade });
-    expect(summary).toMatch(/^2 tasks are being stopped on node-1 to make room; the only agent/);
+    expect(summary).toMatch(/^2 tasks are being stopped to make room on node-1; the only agent/);
   });
 
   test('names the agent that is closest to fitting and the resources it lacks', () => {

@@ -30,5 +30,5 @@ export function roomBeingMade(
     .toSorted()
     .at(-1);
   const until = deadline === undefined ? '' : `, with a grace period until ${deadline}`;
-  return `${count} ${count === 1 ? 'task is' : 'tasks are'} being stopped on ${agents} to make room${until}`;
+  return `${count} ${count === 1 ? 'task is' : 'tasks are'} being stopped to make room on ${agents}${until}`;
 }
