@@ -147,7 +147,7 @@ async function logs({ cluster, args: [name = ''], options }: Call): Promise<unde
   if (isFiltered) checkProcess(source, await cluster.list<PodObject>('pods', selector));
   const ownTail = isFiltered && follows !== true && Number(tail) >= 0 ? Number(tail) : undefined;
   const onEmpty = (): void => {
-    if (follows !== true)
+    if (isFiltered && follows !== true)
       process.stderr.write(
         `no output of ${source} was found; mezzo task status ${name} shows whether it ran\n`,
       );
