@@ -156,6 +156,7 @@ export const STEPS: readonly Step[] = [
     'err',
   ),
   gate('dead code', 'knip'),
+  gate('size of the web pages', 'node', 'console/web/build.mjs', 'node_modules/.cache/pages'),
   // Rejects a lock file that lacks the optional packages for other platforms. `npm install` omits
   // those packages if node_modules exists.
   gate(
