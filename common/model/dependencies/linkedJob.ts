@@ -20,9 +20,13 @@ interface Condition {
   readonly message: string;
 }
 
+const LIVE_STATES = ['assigned', 'starting', 'running', 'killing'] as const;
+
 interface LinkedStatus {
   readonly conditions?: readonly Condition[] | undefined;
-  readonly counts?: { readonly running?: number | undefined } | undefined;
+  readonly counts?:
+    | { readonly [State in (typeof LIVE_STATES)[number]]?: number | undefined }
+    | undefined;
   readonly result?: 'Succeeded' | 'Failed' | undefined;
   readonly finishedAt?: string | undefined;
   readonly lastSuccessfulTime?: string | undefined;
@@ -78,6 +82,10 @@ export const dependenciesOf = ({
 /** Returns the condition that summarizes a job. */
 export const mainCondition = ({ status }: Pick<LinkedJob, 'status'>): Condition | undefined =>
   status?.conditions?.find(({ type }) => type === 'Ready' || type === 'Succeeded');
+
+/** True for a job that has failed, for example at its time limit, while its tasks still stop. */
+export const isStoppingTasks = ({ status }: Pick<LinkedJob, 'status'>): boolean =>
+  status?.result === 'Failed' && LIVE_STATES.some((state) => (status.counts?.[state] ?? 0) > 0);
 
 /** True for a job that ended without running. Its result is Failed. */
 export const isSkipped = ({ status }: Pick<LinkedJob, 'status'>): boolean =>

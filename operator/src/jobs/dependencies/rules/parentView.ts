@@ -2,6 +2,7 @@ import {
   candidatesFor,
   type Dependency,
   isSkipped,
+  isStoppingTasks,
   type LinkedJob,
   mainCondition,
   type Until,
@@ -48,7 +49,8 @@ export function viewParent(child: JobObject, entry: Dependency, jobs: Neighbours
   if (invalid !== undefined)
     return { state: 'Waiting', text: `${name}, ${invalid}`, fault: 'InvalidParent' };
   if (parent.kind !== 'CronJob') return viewJob(parent, until);
-  const results = new Set([result, ...jobs.runsOf(name).map(({ status }) => status?.result)]);
+  const runs = jobs.runsOf(name).filter((run) => !isStoppingTasks(run));
+  const results = new Set([result, ...runs.map(({ status }) => status?.result)]);
   const text = `a run of ${name} to ${GOALS[until]}`;
   if (parent.status?.lastSuccessfulTime !== undefined || results.has('Succeeded'))
     return { state: 'Succeeded', text };
@@ -80,6 +82,8 @@ function whyInvalid(
 function viewJob(parent: LinkedJob, until: Until): ParentView {
   const { name } = parent.metadata;
   const { result, counts, after } = parent.status ?? {};
+  if (until === 'Ended' && isStoppingTasks(parent))
+    return { state: 'Waiting', text: `the tasks of ${name} to stop` };
   if (result === 'Failed') {
     const cause = isSkipped(parent) ? after?.cause : undefined;
     return { state: result, text: cause ?? `${name} failed: ${mainCondition(parent)?.message}` };

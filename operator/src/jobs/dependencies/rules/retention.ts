@@ -1,4 +1,4 @@
-import { isSkipped } from '../../../../../common/model/dependencies/linkedJob.ts';
+import { isSkipped, isStoppingTasks } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { requestedRepair } from '../../../../../common/model/dependencies/repair.ts';
 import { cronOfRun, roundOf, runNameIn } from '../../../../../common/model/dependencies/round.ts';
 import { MAX_FOLLOWERS } from '../../../../../common/schema/crd/dependencies.ts';
@@ -56,7 +56,7 @@ function isUnreadByChild(job: AdhocJobObject, jobs: Neighbours): boolean {
         const recorded = recordedState(child, name);
         if (entry === undefined || (recorded === 'TimedOut' && isSkipped(child))) return false;
         const { state } = viewParent(child, entry, jobs);
-        return state !== 'Waiting' && state !== recorded;
+        return state === 'Waiting' ? isStoppingTasks(job) : state !== recorded;
       }),
   );
 }
