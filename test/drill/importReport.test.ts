@@ -13,7 +13,7 @@ const app = (more: object = {}): object => ({
 
 test('parses the import report job by job', () => {
   const apps = [app({ tty: true }), app({ id: 'pod', containers: [{ name: 'a' }, { name: 'b' }] })];
-  const { said, objects } = report(importMarathon(apps, {}));
+  const { said, objects } = report(importMarathon(apps, { role: '*' }));
   expect(parseImportReport(`${said}--role names another one\n`, 'apps.json')).toEqual([
     {
       about: '/shop/web: ServiceJob shop-web',

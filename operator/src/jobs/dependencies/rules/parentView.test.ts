@@ -8,7 +8,7 @@ test.each([
   [{ running: 1 }, 'Waiting'],
   [{ killing: 1 }, 'Waiting'],
   [{ killing: 0 }, 'Failed'],
-])('a clean-up sees a failed parent with %j as %s, and keeps it', (counts, state) => {
+])('a child sees a failed parent with %j as %s, and keeps it', (counts, state) => {
   const entry = { job: 'a', kind: 'AdhocJob', until: 'Ended' } as const;
   const child = { spec: { after: [entry] } } as AdhocJobObject;
   const status = { result: 'Failed', counts };
@@ -24,5 +24,6 @@ test.each([
     childrenOf: () => [child],
   };
   expect(viewParent(child, entry, jobs).state).toBe(state);
+  expect(viewParent(child, { ...entry, until: 'Succeeded' }, jobs).state).toBe(state);
   expect(isStillNeeded(parent, jobs)).toBe(true);
 });

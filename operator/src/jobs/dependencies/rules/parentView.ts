@@ -82,8 +82,8 @@ function whyInvalid(
 function viewJob(parent: LinkedJob, until: Until): ParentView {
   const { name } = parent.metadata;
   const { result, counts, after } = parent.status ?? {};
-  if (until === 'Ended' && isStoppingTasks(parent))
-    return { state: 'Waiting', text: `the tasks of ${name} to stop` };
+  // A skip waits too, or a clean-up further down would run beside these tasks.
+  if (isStoppingTasks(parent)) return { state: 'Waiting', text: `the tasks of ${name} to stop` };
   if (result === 'Failed') {
     const cause = isSkipped(parent) ? after?.cause : undefined;
     return { state: result, text: cause ?? `${name} failed: ${mainCondition(parent)?.message}` };
