@@ -331,8 +331,9 @@ describe('an update with a surge instance', () => {
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
     await shop.until('reported', () => shop.report.startsWith('UpdateHeld'));
+    await shop.until('explained', () => shop.report.includes('agents'));
     expect(shop.report).toContain(
-      'spec.sla.minAvailable 16 allows no working instance to be stopped, and an extra instance has found no room; lower minAvailable, or make room',
+      'spec.sla.minAvailable 16 allows no working instance to be stopped, and an extra instance has found no room; lower minAvailable, or make room: none of',
     );
     expect(shop.fewestReady).toBe(16);
     shop.change({ sla: { minAvailable: 15 } });

@@ -25,10 +25,10 @@ export const readStage = async (api: StageApi, name: string) =>
   (await api.find({ kind: 'Stage', name })) as StageManifest | undefined;
 
 /** Finds a stage by its name, with or without the prefix. Errors: there is none. */
-export async function findStage(api: StageApi, name: string): Promise<StageManifest> {
+export async function findStage(api: StageApi, name: string, advice = ''): Promise<StageManifest> {
   const stage = (await readStage(api, name)) ?? (await readStage(api, withStagePrefix(name)));
   if (stage === undefined)
-    throw new Error(`there is no stage ${name}; \`mezzo stage list\` shows all`);
+    throw new Error(`there is no stage ${name}; \`mezzo stage list\` shows all${advice}`);
   return stage;
 }
 
@@ -43,7 +43,11 @@ const ifForbidden =
 
 /** Reads the jobs and Services of a stage and its bases, except runs and generated Services. */
 export async function readBase(api: StageApi, name: string): Promise<Base> {
-  const stage = await findStage(api, name);
+  const stage = await findStage(
+    api,
+    name,
+    `, and \`mezzo stage create ${name} --existing\` shares a namespace of that name`,
+  );
   const visited = new Set<string>();
   const nearest = new Map<string, Manifest>();
   let next: StageManifest | undefined = stage;

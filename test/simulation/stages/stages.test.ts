@@ -126,8 +126,15 @@ describe('aliases', () => {
     expect(cluster.ready('stage-ann')?.message).toContain('waiting for cart (RoleNotFound)');
     await cluster.settle(31_000);
     expect(reason()).toBe('JobStalled');
+    cluster.add(SERVICE_JOBS, 'stage-ann/api', { ...serviceSpec(), after: [{ job: 'cart' }] });
+    await cluster.settle();
+    expect(cluster.ready('stage-ann')?.message).toMatch(/api \(.*`mezzo job why cart /);
     expect(cluster.leadsTo('stage-ann/cart')).toBeUndefined();
     expect(cluster.leadsTo('stage-bob/cart')).toBeUndefined();
+  });
+
+  test('a base that is not a stage is refused with the command that shares it', async () => {
+    await expect(cluster.create({ from: 'team' })).rejects.toThrow('stage create team --existing');
   });
 
   test('in a chain, names and copies come from the nearest stage', async () => {

@@ -273,7 +273,7 @@ describe('instances', () => {
   test('scaling down kills the highest-numbered instance and records the reason', () => {
     const plan = decideServiceJob(facts([running(0), running(1), running(2)]));
     expect(plan.kills.map(({ task, intent, why }) => [task.instance, intent, why])).toEqual([
-      [2, 'kill', 'the job was scaled down'],
+      [2, 'kill', 'the job was scaled down, or no longer needs this extra instance'],
     ]);
   });
   test('scaling down stops unready instances first, and records the remaining instance numbers', () => {

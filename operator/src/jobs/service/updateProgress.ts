@@ -146,12 +146,19 @@ function neededOf(facts: ServiceJobFacts, job: JobInstances, lost: number): numb
   return Math.max(staying - lost, least);
 }
 
+const whyPending = (facts: ServiceJobFacts): string | undefined =>
+  facts.rejection?.message ?? facts.pendingReport?.summary;
+
+function noRoom(facts: ServiceJobFacts): string {
+  const why = whyPending(facts);
+  return `found no room; lower minAvailable, or make room${why === undefined ? '' : `: ${why}`}`;
+}
+
 /** Explains why no more than `spec.sla.minAvailable` instances are ready, and how to fix it. */
 function whyNoMore(facts: ServiceJobFacts, least: number, surge: number): string {
   const { spec, exclusiveClaim } = facts;
   const { instances = 1, strictNumbers, update } = spec;
-  if (least < instances && surge === 0)
-    return 'the other instances have found no room; lower minAvailable, or make room';
+  if (least < instances && surge === 0) return `the other instances have ${noRoom(facts)}`;
   if (exclusiveClaim !== undefined)
     return `an extra instance could not mount PersistentVolumeClaim ${exclusiveClaim}; lower minAvailable`;
   if (facts.perAgent !== undefined)
@@ -164,7 +171,7 @@ function whyNoMore(facts: ServiceJobFacts, least: number, surge: number): string
   const needed = least - instances + 1;
   return needed > maxSurge
     ? `spec.update.maxSurge ${maxSurge} allows too few extra instances; set it to ${needed}, or lower minAvailable`
-    : 'an extra instance has found no room; lower minAvailable, or make room';
+    : `an extra instance has ${noRoom(facts)}`;
 }
 
 /** Why no working instance may be stopped although the update makes no progress. */
@@ -172,7 +179,7 @@ function whyBound(facts: ServiceJobFacts, working: number, surge: number): strin
   const { sla } = facts.spec;
   if (sla !== undefined && working <= sla.minAvailable)
     return `spec.sla.minAvailable ${sla.minAvailable} allows no working instance to be stopped, and ${whyNoMore(facts, sla.minAvailable, surge)}`;
-  const why = facts.rejection?.message ?? facts.pendingReport?.summary;
+  const why = whyPending(facts);
   return surge === 0 || why === undefined
     ? undefined
     : `an old instance is stopped once an extra instance has waited ${LONG_WAIT_MS / 1000} s for room: ${why}`;

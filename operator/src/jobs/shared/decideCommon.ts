@@ -30,7 +30,7 @@ export interface CommonPlan {
 const KILL_SENTENCES = {
   OtherJob: 'it belongs to an earlier job of the same name',
   Duplicate: 'another task runs the same instance',
-  Surplus: 'the job was scaled down',
+  Surplus: 'the job was scaled down, or no longer needs this extra instance',
   JobStopping: 'the job has ended or is being deleted',
   Lost: 'its agent was lost',
   InstanceDone: 'the instance has already finished',

@@ -1,8 +1,10 @@
 import { expect, test } from '@jest/globals';
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
+import { decideTaskEntry } from '../../journal/entries/decideTaskEntry.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { describeTrouble, describeUnready } from './describeTask.ts';
+import { recentFailures } from './recentFailures.ts';
 
 const STARTED = '2026-01-01T00:00:00Z';
 const at = (second: number): string => `2026-01-01T00:00:${String(second).padStart(2, '0')}Z`;
@@ -69,6 +71,17 @@ test.each<[string, End, RegExp]>([
   ],
 ])('describes the health check of a failed task, %s', (_how, end, text) => {
   expect(describeTrouble(taskViewOf(ended(end)))).toMatch(text);
+});
+
+test.each<[End, string]>([
+  [{ exitCode: 143, endedAt: 45 }, 'exited with 143; its health check had failed'],
+  [{ exitCode: 143, endedAt: 5 }, 'exited with 143'],
+  [{ exitCode: 3, endedAt: 45 }, 'exited with 3'],
+  [{ exitCode: 137, reason: 'OOMKilled', endedAt: 45 }, 'exited with 137'],
+])('the recent failures and the journal record %j as "%s"', (end, message) => {
+  const task = taskViewOf(ended(end));
+  expect(recentFailures({ status: {}, tasks: [task] })).toMatchObject([{ message }]);
+  expect(decideTaskEntry({ task, nowMs: 0, scheduler: 'a' })).toMatchObject({ message });
 });
 
 test('lists the required volumes of a task whose container is being created', () => {

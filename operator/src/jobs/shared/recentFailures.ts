@@ -2,6 +2,7 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
 import { exitOf, runnerOutcomeOf } from '../../tasks/program.ts';
+import { recordedMessage } from '../../tasks/recordedMessage.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { JobFacts } from './types.ts';
 
@@ -41,7 +42,7 @@ function lastFirst(left: RecentFailures[number], right: RecentFailures[number]):
 /** The failure of a task, or its last crash if its containers are restarted in place. */
 function failureOf(task: TaskView): RecentFailures {
   const crash = lastCrashOf(task.pod);
-  const failure = crash ?? (task.state.state === 'FAILED' ? task.state : processFailureOf(task));
+  const failure = crash ?? taskFailureOf(task) ?? processFailureOf(task);
   if (failure === undefined) return [];
   const { reason, message } = failure;
   const lastWords = (crash?.output ?? lastOutputOf(task)).slice(-MAX_TEXT_LENGTH);
@@ -56,6 +57,9 @@ function failureOf(task: TaskView): RecentFailures {
     },
   ];
 }
+
+const taskFailureOf = ({ pod, state }: TaskView) =>
+  state.state === 'FAILED' ? { ...state, message: recordedMessage(pod, state) } : undefined;
 
 /** Describes the processes that failed in a task that did not fail itself. */
 function processFailureOf({ pod, terminal }: TaskView) {

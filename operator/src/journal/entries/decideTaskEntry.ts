@@ -3,6 +3,7 @@ import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { shownJobOf } from '../../guests/shownJob.ts';
 import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
 import { exitOf } from '../../tasks/program.ts';
+import { recordedMessage } from '../../tasks/recordedMessage.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../tasks/rules/podState.ts';
 import { isReachable } from '../../tasks/rules/taskLifecycle.ts';
 import { DELETED_BY_OTHERS, type TaskView } from '../../tasks/taskView.ts';
@@ -71,7 +72,7 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
     job: shownJobOf(task) ?? '',
     role: task.role,
     status: state,
-    message,
+    message: recordedMessage(task.pod, { state, reason, message }),
     scheduler,
     details: {
       pod: name,

@@ -199,10 +199,10 @@ function jobsNotReady({ stage, serviceJobs }: StageFacts) {
   const unready = serviceJobs
     .filter((job) => whyNotServing(job) !== undefined)
     .toSorted((left, right) => (nameOf(left) < nameOf(right) ? -1 : 1));
-  const [first] = unready;
+  const first = unready.find(isStalled) ?? unready[0];
   return (
     first && {
-      reason: unready.some(isStalled) ? 'JobStalled' : 'JobsNotReady',
+      reason: isStalled(first) ? 'JobStalled' : 'JobsNotReady',
       message: `waiting for ${listed(unready.map((job) => `${nameOf(job)} (${whyNotServing(job)})`))}; see \`mezzo job why ${nameOf(first)} -n ${nameOf(stage)}\``,
     }
   );
