@@ -4,6 +4,7 @@ import { endWithReader } from '../common/system/endWithReader.ts';
 import { UsageError } from './src/command.ts';
 import { written } from './src/print.ts';
 import { createProgram } from './src/program.ts';
+import { printNote } from './src/terminal.ts';
 
 /** Exit codes: 0 for success, 1 for failure, 2 for an invalid command line. */
 export async function main(argv: readonly string[]): Promise<number> {
@@ -18,7 +19,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-    process.stderr.write(`mezzo: ${errorMessage(error)}\n`);
+    printNote(`mezzo: ${errorMessage(error)}`);
     return error instanceof UsageError ? 2 : 1;
   }
 }

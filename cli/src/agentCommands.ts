@@ -2,9 +2,12 @@ import { LABEL } from '../../common/model/labels.ts';
 import { API_VERSION } from '../../common/schema/apiGroup.ts';
 import { MESSAGE_OPTION, madeWithCause, withCause } from './cause.ts';
 import type { Cluster } from './cluster.ts';
-import { type Call, type CommandEntry, listOf } from './command.ts';
+import type { Call, CommandEntry } from './command.ts';
+import { listing } from './listing.ts';
 import type { AgentObject, KubeObject, WindowObject } from './objects.ts';
-import { type Column, formatTable } from './table.ts';
+import { withoutKind } from './reference.ts';
+import { inScope, LABELS_COLUMN } from './scope.ts';
+import type { Column } from './table.ts';
 
 const AGENTS = 'agents.mezzo.dev';
 const WINDOWS = 'maintenancewindows.mezzo.dev';
@@ -15,8 +18,14 @@ const WINDOWS = 'maintenancewindows.mezzo.dev';
  */
 const DRAIN_SECONDS = 31_536_000;
 
-const isDrain = ({ metadata }: WindowObject): boolean =>
-  metadata.labels?.[LABEL.agentDrain] === 'true';
+/**
+ * Whether a window is a drain or freeze of one agent by this command, the console or the operator
+ * API, rather than planned maintenance. The console names a freeze `freeze-AGENT-SECONDS`.
+ */
+const isManual = ({ metadata, spec }: WindowObject): boolean =>
+  spec.agents?.length === 1 &&
+  (metadata.labels?.[LABEL.agentDrain] === 'true' ||
+    (spec.mode === 'Freeze' && /^freeze-.+-\d{10}$/.test(metadata.name)));
 
 const columns = (windows: readonly WindowObject[]): readonly Column<AgentObject>[] => [
   ['AGENT', ({ metadata }) => metadata.name],
@@ -26,6 +35,9 @@ const columns = (windows: readonly WindowObject[]): readonly Column<AgentObject>
   ['CPU CAPACITY', ({ status }) => status?.capacity?.['cpus']],
   ['MEM', ({ status }) => status?.allocated?.['mem'] ?? 0],
   ['MEM CAPACITY', ({ status }) => status?.capacity?.['mem']],
+  ['GPUS', ({ status }) => status?.allocated?.['gpus'], 'wide'],
+  ['GPU CAPACITY', ({ status }) => status?.capacity?.['gpus'], 'wide'],
+  LABELS_COLUMN,
 ];
 
 /**
@@ -80,16 +92,16 @@ const setFreeze = async (call: Call, agent: AgentObject, freeze: boolean): Promi
 
 const activate: CommandEntry['run'] = async (call) => {
   const { cluster, args } = call;
-  const [name = ''] = args;
+  const name = withoutKind('Agent', args[0] ?? '');
   const agent = await findAgent(cluster, name);
   const windows = (await cluster.list<WindowObject>(WINDOWS)).filter((window) =>
     isFor(window, name),
   );
-  const drains = windows.filter((window) => isDrain(window) && window.spec.agents?.length === 1);
-  for (const { metadata } of drains) await cluster.remove(WINDOWS, metadata.name);
+  const manual = windows.filter(isManual);
+  for (const { metadata } of manual) await cluster.remove(WINDOWS, metadata.name);
   const data = await setFreeze(call, agent, false);
   const still = windows
-    .filter((window) => !drains.includes(window) && isActive(window))
+    .filter((window) => !manual.includes(window) && isActive(window))
     .map(({ metadata }) => metadata.name);
   const until = still.length === 0 ? '' : ` once its maintenance is over: ${still.join(', ')}`;
   return { text: `${name} accepts tasks again${until}`, data };
@@ -99,19 +111,18 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'agent list',
     does: 'lists agents with their capacity and allocated resources',
-    run: async ({ cluster }) => {
-      const agents = await cluster.list<AgentObject>(AGENTS);
+    ...listing([], async ({ cluster, options }) => {
+      const objects = await cluster.list<AgentObject>(AGENTS, ...inScope(options));
       const windows = await cluster.list<WindowObject>(WINDOWS);
-      const text = agents.length === 0 ? 'no agents' : formatTable(columns(windows), agents);
-      return { text, data: listOf(agents) };
-    },
+      return { objects, columns: () => columns(windows), none: 'no agents' };
+    }),
   },
   {
     usage: 'agent freeze <agent>',
     does: 'stops new tasks from starting on the agent; running tasks continue (spec.freeze)',
     options: [MESSAGE_OPTION],
     run: async (call) => {
-      const [name = ''] = call.args;
+      const name = withoutKind('Agent', call.args[0] ?? '');
       const data = await setFreeze(call, await findAgent(call.cluster, name), true);
       return { text: `${name} gets no new tasks until \`mezzo agent activate ${name}\``, data };
     },
@@ -123,7 +134,8 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
       ['--force', 'drain even if service jobs drop below sla.minAvailable'],
       MESSAGE_OPTION,
     ],
-    run: async ({ cluster, args: [name = ''], options, now }) => {
+    run: async ({ cluster, args, options, now }) => {
+      const name = withoutKind('Agent', args[0] ?? '');
       await findAgent(cluster, name);
       const drain = drainOf(name, now, options['force'] === true);
       // Use apply instead of create, because users often rerun a stuck drain with --force.
@@ -137,7 +149,7 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'agent activate <agent>',
-    does: 'ends a drain and a freeze',
+    does: 'ends a drain and a freeze, also those from the console; planned maintenance stays',
     options: [MESSAGE_OPTION],
     run: activate,
   },

@@ -1,4 +1,5 @@
 import type { Cluster } from './cluster.ts';
+import type { TableStyle } from './table.ts';
 
 /** Result of a command: `text` for humans, `data` for `--output`. */
 export interface Answer {
@@ -18,13 +19,19 @@ export interface Call {
   readonly args: readonly string[];
   readonly options: Options;
   readonly now: Date;
+  readonly style?: TableStyle;
 }
 
 /** A command-line option. The value of a repeatable option is a list. */
 export type OptionEntry = readonly [flags: string, does: string, how?: 'repeatable'];
 
 /** The output option that every command accepts, in addition to the kubectl options. */
-export const OUTPUT: OptionEntry = ['-o, --output <format>', 'json or yaml, for programs'];
+export const OUTPUT: OptionEntry = [
+  '-o, --output <format>',
+  'json or yaml, for programs; wide for all columns; name for KIND/NAME, in lists of objects',
+];
+
+export const NO_HEADERS: OptionEntry = ['--no-headers', 'prints only the rows of the table'];
 
 /** One row of the table of commands. */
 export interface CommandEntry {
@@ -32,6 +39,8 @@ export interface CommandEntry {
   readonly usage: string;
   readonly does: string;
   readonly options?: readonly OptionEntry[];
+  /** Further values of `--output`, for which the command formats its `text` itself. */
+  readonly formats?: readonly string[];
   /**
    * Whether this command runs when the user types only the group name. For example, `role` runs
    * `role tree`.

@@ -15,7 +15,7 @@ import { WHAT_IF_COMMANDS } from './whatIf.ts';
 
 /** Command groups and their descriptions. */
 export const GROUPS: { readonly [word: string]: string } = {
-  job: 'service and ad-hoc jobs',
+  job: 'service, ad-hoc and cron jobs',
   'job set': 'changes a part of the template of a job',
   task: 'tasks of jobs',
   cron: 'cron jobs',

@@ -1,11 +1,13 @@
 import { triggerText } from '../../common/model/cronTrigger.ts';
-import { MESSAGE_OPTION, withCause } from './cause.ts';
-import { type CommandEntry, listOf } from './command.ts';
+import { MESSAGE_OPTION } from './cause.ts';
+import { type CommandEntry, UsageError } from './command.ts';
+import { setSuspend } from './job/cronChanges.ts';
 import { CRON_JOBS, findCron } from './job/findJob.ts';
 import { RUN_COMMAND } from './job/runCommand.ts';
+import { listing } from './listing.ts';
 import type { CronObject } from './objects.ts';
-import { ALL_NAMESPACES, inScope, placeColumns } from './scope.ts';
-import { type Column, formatTable, since } from './table.ts';
+import { ALL_NAMESPACES, inScope, LABELS_COLUMN } from './scope.ts';
+import { type Column, since } from './table.ts';
 
 const columns = (now: Date): readonly Column<CronObject>[] => [
   ['NAME', ({ metadata }) => metadata.name],
@@ -17,33 +19,28 @@ const columns = (now: Date): readonly Column<CronObject>[] => [
   ['ACTIVE', ({ status }) => status?.activeCount ?? 0],
   ['SCHEDULE', ({ spec }) => triggerText(spec)],
   ['TIME ZONE', ({ spec }) => spec.schedule && spec.timeZone],
+  LABELS_COLUMN,
 ];
 
 const suspending = (suspend: boolean): Pick<CommandEntry, 'options' | 'run'> => ({
   options: [MESSAGE_OPTION],
-  run: async ({ cluster, args: [name = ''], options, now }) => {
-    const cron = await findCron(cluster, name);
-    const patch = withCause({ spec: { suspend } }, cron, { options, now });
-    return {
-      data: await cluster.patch(CRON_JOBS, cron.metadata.name, patch),
-      text: suspend ? `${name}: no more runs until \`mezzo cron resume\`` : `${name}: runs again`,
-    };
-  },
+  run: async (call) =>
+    await setSuspend(suspend)(await findCron(call.cluster, call.args[0] ?? ''), call),
 });
 
 export const CRON_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'cron next [cron]',
     does: 'lists cron jobs, also those on demand, and shows when they run next',
-    options: [ALL_NAMESPACES],
-    run: async ({ cluster, args: [name], options, now }) => {
+    ...listing([ALL_NAMESPACES], async ({ cluster, args: [name], options }) => {
+      if (name !== undefined && options['selector'] !== undefined)
+        throw new UsageError('a name and --selector exclude each other');
       const crons =
         name === undefined
           ? await cluster.list<CronObject>(CRON_JOBS, ...inScope(options))
           : [await findCron(cluster, name)];
-      const shown = formatTable([...placeColumns(options), ...columns(now)], crons);
-      return { text: crons.length === 0 ? 'no cron jobs here' : shown, data: listOf(crons) };
-    },
+      return { objects: crons, columns, none: 'no cron jobs here' };
+    }),
   },
   { ...RUN_COMMAND, usage: 'cron run <cron>', does: 'the same as job run' },
   { usage: 'cron suspend <cron>', does: 'sets spec.suspend', ...suspending(true) },

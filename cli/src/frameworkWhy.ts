@@ -1,6 +1,7 @@
 import type { Answer, Call, CommandEntry } from './command.ts';
 import type { FrameworkObject } from './objects.ts';
 import { OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from './operator/askOperator.ts';
+import { withoutKind } from './reference.ts';
 
 /** The operator's reply. See `RoleReasons` in the operator's source. */
 interface OfferReasons {
@@ -13,7 +14,7 @@ interface OfferReasons {
  * a completed framework.
  */
 const NAMES: readonly ((framework: FrameworkObject, name: string) => boolean)[] = [
-  ({ metadata }, name) => metadata.name === name,
+  ({ metadata }, name) => metadata.name === withoutKind('Framework', name),
   ({ spec }, name) => spec.frameworkId === name,
   ({ spec, status }, name) => spec.frameworkName === name && status?.completed !== true,
   ({ spec }, name) => spec.frameworkName === name,

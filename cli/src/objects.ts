@@ -102,7 +102,7 @@ export interface CronObject extends KubeObject {
     readonly suspend?: boolean;
     readonly jobTemplate: {
       readonly labels?: Amounts;
-      readonly spec: {
+      readonly spec: Partial<JobObject['spec']> & {
         readonly parameters?: readonly ParameterValue[];
         readonly ttlSecondsAfterFinished?: number;
       };
@@ -186,11 +186,12 @@ export interface ContainerObject {
 }
 
 export interface PodObject extends KubeObject {
-  readonly spec: { readonly nodeName?: string };
+  readonly spec: { readonly nodeName?: string; readonly containers?: readonly TemplateContainer[] };
   readonly status?: {
     readonly phase?: string;
     readonly reason?: string;
     readonly startTime?: string;
+    readonly podIP?: string;
     readonly initContainerStatuses?: readonly ContainerObject[];
     readonly containerStatuses?: readonly ContainerObject[];
   };

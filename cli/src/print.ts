@@ -1,5 +1,6 @@
 import { dump } from 'js-yaml';
 import type { Answer } from './command.ts';
+import { escapeControls, jsonOf } from './terminal.ts';
 
 export const yamlOf = (data: unknown): string => dump(data, { noRefs: true, lineWidth: -1 });
 
@@ -8,6 +9,11 @@ export const yamlOf = (data: unknown): string => dump(data, { noRefs: true, line
  * the format.
  */
 export function written({ text, data }: Answer, format: 'json' | 'yaml' | undefined): string {
-  if (data === undefined || format === undefined) return text === '' ? '' : `${text.trimEnd()}\n`;
-  return format === 'json' ? `${JSON.stringify(data, null, 2)}\n` : yamlOf(data);
+  if (data === undefined || format === undefined)
+    return text === '' ? '' : `${escapeControls(text.trimEnd())}\n`;
+  return format === 'json' ? `${jsonOf(data, 2)}\n` : yamlOf(data);
 }
+
+/** Formats one item of a stream as a line of JSON or as a YAML document. */
+export const streamItem = (data: unknown, format: 'json' | 'yaml'): string =>
+  format === 'json' ? jsonOf(data) : `---\n${yamlOf(data).slice(0, -1)}`;

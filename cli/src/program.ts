@@ -10,6 +10,7 @@ import {
   UsageError,
 } from './command.ts';
 import { COMMANDS, GROUPS } from './commands.ts';
+import type { TableStyle } from './table.ts';
 
 type Format = 'json' | 'yaml' | undefined;
 export type OnAnswer = (answer: Answer, format: Format) => void;
@@ -44,12 +45,13 @@ function addCommand(mezzo: Command, entry: CommandEntry, onAnswer: OnAnswer): vo
   if (readsOwnOptions === true) command.allowUnknownOption().helpOption(false);
   command.action(async () => {
     const given = command.optsWithGlobals<Options & Scope>();
-    const format = outputOf(given);
+    const format = outputOf(given, entry);
     const answer: Answer | undefined = await run({
       cluster: new Cluster(given),
       args: command.args,
       options: given,
       now: new Date(),
+      style: styleOf(given, process.stdout.columns),
     });
     if (answer !== undefined) onAnswer(answer, format);
   });
@@ -64,7 +66,22 @@ const groupOf = (parent: Command, name: string, does = ''): Command =>
   parent.commands.find((command) => command.name() === name) ??
   parent.command(name).description(does);
 
-function outputOf({ output }: Options): Format {
+function outputOf({ output }: Options, { formats = [] }: CommandEntry): Format {
   if (output === undefined || output === 'json' || output === 'yaml') return output;
-  throw new UsageError(`--output ${String(output)} is unknown; use json or yaml`);
+  const known = [...formats, 'wide'];
+  if (known.includes(String(output))) return undefined;
+  throw new UsageError(
+    `this command has no --output ${String(output)}; use ${known.join(', ')}, json or yaml`,
+  );
+}
+
+/** Files and pipes have no `terminalWidth`, and some terminals report 0. */
+export function styleOf({ output, headers }: Options, terminalWidth?: number): TableStyle {
+  const isWide = output === 'wide';
+  const hasHeaders = headers !== false;
+  return {
+    isWide,
+    hasHeaders,
+    width: isWide || !hasHeaders ? undefined : terminalWidth || undefined,
+  };
 }

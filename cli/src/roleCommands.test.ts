@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { mezzoWith } from '../../test/support/fakeKubectl.ts';
 import { roleTree } from './roleCommands.ts';
+import { formatTable } from './table.ts';
 
 test("indents child roles under their parent, and lists them before the parent's next sibling", () => {
   const roles = ['eng-ops', 'eng/web', 'ads', 'eng', 'eng/web/shop', 'eng/api'].map((path) => ({
@@ -8,7 +9,8 @@ test("indents child roles under their parent, and lists them before the parent's
     metadata: { name: path.replaceAll('/', '.') },
     spec: { path },
   }));
-  const lines = roleTree(roles).split('\n');
+  const { columns, objects } = roleTree(roles);
+  const lines = formatTable(columns(new Date()), objects).split('\n');
   expect(lines.slice(1).map((line) => line.replace(/ +1 .*$/, ''))).toEqual([
     'ads',
     'eng',

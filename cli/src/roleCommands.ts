@@ -1,6 +1,8 @@
-import { type CommandEntry, listOf } from './command.ts';
+import type { CommandEntry } from './command.ts';
+import { type Listing, listing } from './listing.ts';
 import type { QuotaObject, RoleObject } from './objects.ts';
-import { type Column, formatTable } from './table.ts';
+import { inScope } from './scope.ts';
+import type { Column } from './table.ts';
 
 const byPath = (left: string, right: string): number => {
   const [a, b] = [left.split('/'), right.split('/')];
@@ -20,7 +22,6 @@ function usedText({ status }: RoleObject, resource: string): string | undefined 
 }
 
 const ROLE_COLUMNS: readonly Column<RoleObject>[] = [
-  ['ROLE', ({ spec }) => indented(spec.path)],
   ['WEIGHT', ({ spec }) => spec.weight ?? 1],
   ['SHARE', ({ status }) => status?.dominantShare],
   ['TASKS', ({ status }) => status?.tasks],
@@ -46,36 +47,34 @@ const QUOTA_COLUMNS: readonly Column<QuotaObject>[] = [
   ['MEM GUARANTEE', ({ spec }) => spec.guarantees?.['mem']],
 ];
 
-export const roleTree = (roles: readonly RoleObject[]): string =>
-  formatTable(
-    ROLE_COLUMNS,
-    roles.toSorted((a, b) => byPath(a.spec.path, b.spec.path)),
-  );
+/** A row that may be printed without its parent needs its whole path. */
+export const roleTree = (roles: readonly RoleObject[], isPartial = false): Listing<RoleObject> => ({
+  objects: roles.toSorted((a, b) => byPath(a.spec.path, b.spec.path)),
+  columns: () => [
+    ['ROLE', ({ spec }) => (isPartial ? spec.path : indented(spec.path))],
+    ...ROLE_COLUMNS,
+  ],
+  none: isPartial ? 'no roles match' : 'no roles but *',
+});
 
 export const ROLE_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'role tree',
     does: 'roles with their allocation, usage, limits and entitlement',
     isDefault: true,
-    run: async ({ cluster }) => {
-      const roles = await cluster.list<RoleObject>('roles.mezzo.dev');
-      return {
-        text: roles.length === 0 ? 'no roles but *' : roleTree(roles),
-        data: listOf(roles),
-      };
-    },
+    ...listing([], async ({ cluster, options }) => {
+      const roles = await cluster.list<RoleObject>('roles.mezzo.dev', ...inScope(options));
+      return roleTree(roles, options['selector'] !== undefined || options['watch'] === true);
+    }),
   },
   {
     usage: 'quota list',
     does: 'limits and guarantees of roles, and their current consumption',
     isDefault: true,
-    run: async ({ cluster }) => {
-      const quotas = await cluster.list<QuotaObject>('quotas.mezzo.dev');
+    ...listing([], async ({ cluster, options }) => {
+      const quotas = await cluster.list<QuotaObject>('quotas.mezzo.dev', ...inScope(options));
       const sorted = quotas.toSorted((a, b) => byPath(a.spec.role, b.spec.role));
-      return {
-        text: quotas.length === 0 ? 'no quotas' : formatTable(QUOTA_COLUMNS, sorted),
-        data: listOf(quotas),
-      };
-    },
+      return { objects: sorted, columns: () => QUOTA_COLUMNS, none: 'no quotas' };
+    }),
   },
 ];

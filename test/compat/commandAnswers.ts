@@ -59,7 +59,7 @@ const withPath = (word: string): string =>
 export async function commandAnswers(served: ServedCluster): Promise<Answers> {
   const answers: { [line: string]: Answer } = {};
   for (const line of COMMAND_LINES) {
-    const running = runCommand(served, line.split(' ').map(withPath));
+    const running = runCommand(served, [...line.split(' ').map(withPath), '--output=json']);
     // Only this one waits for the clock; reports of usage and offers must not expire meanwhile.
     const answer = await (line.startsWith('what-if') ? served.whileTimePasses(running) : running);
     answers[line] = {

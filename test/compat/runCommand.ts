@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { Answer, Options } from '../../cli/src/command.ts';
 import { COMMANDS } from '../../cli/src/commands.ts';
-import { createProgram } from '../../cli/src/program.ts';
+import { createProgram, styleOf } from '../../cli/src/program.ts';
 import { ClusterInMemory } from './clusterInMemory.ts';
 import type { ServedCluster } from './servedCluster.ts';
 
@@ -19,6 +19,7 @@ export async function runCommand(
       cluster: new ClusterInMemory(served, options.namespace),
       args: command.args,
       options,
+      style: styleOf(options),
       now: new Date(served.clock.nowMs()),
     });
   const answer = await withoutStderr(running);

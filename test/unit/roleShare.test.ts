@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { RoleObject as CommandRole } from '../../cli/src/objects.ts';
 import { roleTree as commandTable } from '../../cli/src/roleCommands.ts';
+import { formatTable } from '../../cli/src/table.ts';
 import { formatShare } from '../../common/model/dominantShare.ts';
 import { ANNOTATION } from '../../common/model/labels.ts';
 import { sumOf } from '../../common/model/resources.ts';
@@ -84,7 +85,8 @@ test('a role has the same share in its status, the command, the metrics and the 
     const role = all.api.get(ROLES, { name }) as RoleObject;
     const share = role.status?.dominantShare;
     inStatus[path] = share;
-    expect(commandTable([role as CommandRole])).toContain(` ${share} `);
+    const { columns, objects } = commandTable([role as CommandRole]);
+    expect(formatTable(columns(new Date()), objects)).toContain(` ${share} `);
     const [, metric] = new RegExp(`dominant_share_ratio{role="${path}"} (.+)`).exec(metrics) ?? [];
     expect(formatShare(Number(metric))).toBe(share);
     const onRolesPage = shareOf(feedRow('roles', path).allocated, total);

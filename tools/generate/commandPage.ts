@@ -1,6 +1,7 @@
 import { KUBECTL_OPTIONS } from '../../cli/src/cluster.ts';
-import type { CommandEntry } from '../../cli/src/command.ts';
+import { type CommandEntry, OUTPUT } from '../../cli/src/command.ts';
 import { COMMANDS } from '../../cli/src/commands.ts';
+import { LIST_OPTIONS } from '../../cli/src/listing.ts';
 
 const INTRODUCTION = `# The command \`mezzo\`
 
@@ -18,7 +19,28 @@ In a checkout, \`npx mezzo\` runs it without an installation, from Node 18 on. \
 to try it on. In the installed package, that command and \`mezzo journal copy\` need Node 22.19 or newer.
 `;
 
-const CLOSING = `\`task history\` reads [the journal](../guide/journal.md) of the operator.
+const CLOSING = `\`task history\` and \`journal list\` read [the journal](../guide/journal.md) of the operator.
+
+## Names
+
+| a \`<job>\` may be | in |
+|---|---|
+| \`web\`, \`sj/web\`, \`aj/load\`, \`servicejob.mezzo.dev/web\` | all commands |
+| a CronJob: \`nightly\`, \`cronjob/nightly\` | \`job status\`, \`why\`, \`graph\`, \`history\`, \`run\`, \`pause\`, \`resume\`, \`kill\`, and \`task history\`. \`task status\`, \`logs\` and \`exec\` use its newest run |
+| a Pod: \`web-1a2b3c-0-0\`, \`pod/web-1a2b3c-0-0\` | \`task …\`, \`top tasks\` and \`job why\`, for that Pod; \`job status\` and \`job history\`, for its job |
+
+Agents, frameworks and stages may be written as \`KIND/NAME\` too.
+
+## Lists
+
+| option | meaning |
+|---|---|
+${LIST_OPTIONS.map(([flags, meaning]) => `| \`${flags}\` | ${meaning} |`).join('\n')}
+| \`-o name\` | prints \`KIND/NAME\`, which kubectl and \`mezzo\` accept |
+
+In a narrow terminal, tables wrap their messages and hide columns; \`-o wide\` shows all. Output to a file or pipe is never shortened.
+
+Control characters in the text of tasks are printed visibly, such as \`^[\` for ESC. \`task logs\` does this only in a terminal: add \`| cat\` to see a task's own colours.
 
 ## For scripts
 
@@ -38,7 +60,11 @@ const cell = (text: string): string => text.replaceAll('|', '\\|');
 
 const row = ({ usage, does, options = [], isDefault = false }: CommandEntry): string => {
   const words = isDefault ? usage.replace(/ (\w+)$/, ' [$1]') : usage;
-  const more = options.map(([flags, meaning]) => `<br>\`${flags}\`: ${meaning}`).join('');
+  const isList = LIST_OPTIONS.every((option) => options.includes(option));
+  const own = options.filter((option) => !isList || !LIST_OPTIONS.includes(option));
+  const more =
+    own.map(([flags, meaning]) => `<br>\`${flags}\`: ${meaning}`).join('') +
+    (isList ? '<br>[options of lists](#lists)' : '');
   return `| \`${cell(words)}\` | ${cell(does + more)} |`;
 };
 
@@ -50,13 +76,11 @@ export const commandPage = (): string =>
     '|---|---|',
     ...COMMANDS.map(row),
     '',
-    'A `<job>` is a name, or `sj/NAME` and `aj/NAME` where a ServiceJob and an AdhocJob share it. Every command but `up`, `status`, `down` and `journal copy` takes:',
+    'Every command but `up`, `status`, `down` and `journal copy` takes:',
     '',
     '| option | meaning |',
     '|---|---|',
-    ...[...KUBECTL_OPTIONS, ['-o, --output <format>', '`json` or `yaml`'] as const].map(
-      ([flags, meaning]) => `| \`${flags}\` | ${meaning} |`,
-    ),
+    ...[...KUBECTL_OPTIONS, OUTPUT].map(([flags, meaning]) => `| \`${flags}\` | ${meaning} |`),
     '',
     CLOSING,
   ].join('\n');

@@ -1,5 +1,6 @@
 import { type Answer, type CommandEntry, listOf, type Options, UsageError } from '../command.ts';
 import { yamlOf } from '../print.ts';
+import { escapeControls } from '../terminal.ts';
 import { separateByEnvironment } from './aurora/environments.ts';
 import { importAurora } from './aurora/file.ts';
 import { importChronos } from './chronos.ts';
@@ -43,7 +44,7 @@ function answerOf(
     ...hintsOf(objects, role as string | undefined),
     ...(objects.length > 0 ? formatHints : []),
   ].map((hint) => `${hint}\n`);
-  process.stderr.write(said + hints.join(''));
+  process.stderr.write(escapeControls(said + hints.join('')));
   return { text: objects.map(yamlOf).join('---\n'), data: listOf(objects), failed };
 }
 

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { boolYaml11Tag, CORE_SCHEMA, intCoreTag, loadAll, mergeTag, YAMLException } from 'js-yaml';
+import { printNote } from '../terminal.ts';
 
 const LATIN_1 = 'windows-1252';
 
@@ -17,7 +18,7 @@ const MAX_ALIASED = 4_000_000;
 export function readText(file: string): string {
   const bytes = bytesOf(file);
   if (encodingOf(bytes) === LATIN_1)
-    process.stderr.write(`${file}: it is not UTF-8, so it is read as Latin-1\n`);
+    printNote(`${file}: it is not UTF-8, so it is read as Latin-1`);
   return decode(bytes).replace(/\r\n?/g, '\n');
 }
 

@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster.ts';
 import type { Answer, Call, CommandEntry, OptionEntry } from '../command.ts';
 import type { JobObject } from '../objects.ts';
 import type { DecideChange } from './changes.ts';
-import { findJob, resourceOf } from './findJob.ts';
+import { CRON_JOBS, FoundCronJob, findJob, type RunOnCron, resourceOf } from './findJob.ts';
 
 const MAX_READS = 6;
 const READ_PAUSE_MS = 500;
@@ -46,6 +46,12 @@ async function change(decide: DecideChange, call: Call): Promise<Answer> {
   return { text, data: await cluster.patch(resourceOf(job), job.metadata.name, guarded) };
 }
 
+const refuseCron: RunOnCron = ({ metadata: { name } }) => {
+  throw new Error(
+    `${name} is a CronJob, and this command changes ServiceJobs; use mezzo job run ${name} to start a run, or kubectl edit ${CRON_JOBS}/${name} to change later runs`,
+  );
+};
+
 /**
  * Builds a command that patches the ServiceJob named by the first argument. `decide` computes the
  * patch.
@@ -53,6 +59,7 @@ async function change(decide: DecideChange, call: Call): Promise<Answer> {
 export const changing = (
   decide: DecideChange,
   more: readonly OptionEntry[] = [],
+  onCron = refuseCron,
 ): Pick<CommandEntry, 'options' | 'run'> => ({
   options: [...more, MESSAGE_OPTION],
   run: async (call) => {
@@ -60,6 +67,7 @@ export const changing = (
       try {
         return await change(decide, call);
       } catch (error) {
+        if (error instanceof FoundCronJob) return await onCron(error.cron, call);
         const isConflict = errorMessage(error).includes('the object has been modified');
         if (!isConflict || writes === MAX_WRITES) throw error;
       }

@@ -1,5 +1,7 @@
 import type { Cluster } from '../cluster.ts';
+import type { Answer, Call, CommandEntry } from '../command.ts';
 import type { CronObject, JobObject, KubeObject } from '../objects.ts';
+import { withoutKind } from '../reference.ts';
 
 /** Kinds of jobs, with their names in kubectl. */
 const KINDS = {
@@ -34,13 +36,47 @@ export class FoundCronJob extends JobNotFound {
   }
 }
 
+export type RunOnCron = (cron: CronObject, call: Call) => Promise<Answer>;
+
+/** Extends a command for jobs: if its argument names a CronJob, `onCron` runs instead. */
+export const orCron = (entry: CommandEntry, onCron: RunOnCron): CommandEntry => ({
+  ...entry,
+  run: (call) =>
+    entry.run(call).catch((error: unknown) => {
+      if (!(error instanceof FoundCronJob)) throw error;
+      return onCron(error.cron, call);
+    }),
+});
+
+export const isCronReference = (name: string): boolean => withoutKind('CronJob', name) !== name;
+
+async function cronNamed(cluster: Cluster, name: string): Promise<CronObject | undefined> {
+  const plain = withoutKind('CronJob', name);
+  return plain.includes('/')
+    ? undefined
+    : (await cluster.find<CronObject>(`${CRON_JOBS}/${plain}`))[0];
+}
+
+async function jobsNamed(cluster: Cluster, name: string): Promise<readonly JobObject[]> {
+  const { kinds, plain } = parseJobName(name);
+  return await cluster.find<JobObject>(...kinds.map((kind) => `${KINDS[kind].resource}/${plain}`));
+}
+
+function notCronText({ kind, metadata: { name } }: JobObject): string {
+  return kind === 'ServiceJob'
+    ? `${name} is a ServiceJob, not a CronJob: it runs all the time; mezzo job restart ${name} replaces its instances`
+    : `${name} is an AdhocJob, not a CronJob: it runs once; if it failed, mezzo job retry ${name} runs it again`;
+}
+
 /** Finds a CronJob by its name: `nightly`, or `mcron/nightly` as in kubectl. */
 export async function findCron(cluster: Cluster, name: string): Promise<CronObject> {
-  const plain = name.replace(/^(mcron|cronjobs?(\.mezzo\.dev)?)\//i, '');
-  const [cron] = plain.includes('/') ? [] : await cluster.find<CronObject>(`${CRON_JOBS}/${plain}`);
-  if (cron === undefined)
-    throw new Error(`there is no CronJob ${plain} in this namespace; mezzo cron next -A shows all`);
-  return cron;
+  const cron = await cronNamed(cluster, name);
+  if (cron !== undefined) return cron;
+  const [job] = await jobsNamed(cluster, name).catch(() => []);
+  if (job !== undefined) throw new Error(notCronText(job));
+  throw new JobNotFound(
+    `there is no CronJob ${withoutKind('CronJob', name)} in this namespace; mezzo cron next -A shows all`,
+  );
 }
 
 /**
@@ -48,12 +84,11 @@ export async function findCron(cluster: Cluster, name: string): Promise<CronObje
  * Errors: no job has the name, or two jobs of different kinds have it.
  */
 export async function findJob(cluster: Cluster, name: string): Promise<JobObject> {
-  const { kinds, plain } = parseJobName(name);
-  const found = await cluster.find<JobObject>(
-    ...kinds.map((kind) => `${KINDS[kind].resource}/${plain}`),
-  );
-  const [job, other] = found;
-  const cron = job === undefined ? await findCron(cluster, name).catch(() => undefined) : undefined;
+  if (isCronReference(name)) throw new FoundCronJob(await findCron(cluster, name));
+  const { plain } = parseJobName(name);
+  const [job, other] = await jobsNamed(cluster, name);
+  const cron =
+    job === undefined ? await cronNamed(cluster, name).catch(() => undefined) : undefined;
   if (cron !== undefined) throw new FoundCronJob(cron);
   if (job === undefined)
     throw new JobNotFound(
@@ -84,7 +119,7 @@ export function parseJobName(name: string): {
   const kinds = jobKindsIn(name);
   if (kinds.length === 0)
     throw new Error(
-      `${name} is not a valid job reference; write NAME, sj/NAME for a ServiceJob or aj/NAME for an AdhocJob`,
+      `${name} is not a valid job reference; write NAME, sj/NAME for a ServiceJob, aj/NAME for an AdhocJob or cronjob/NAME`,
     );
   return { kinds, plain: name.slice(name.indexOf('/') + 1) };
 }

@@ -1,14 +1,15 @@
 import { LABEL } from '../../../common/model/labels.ts';
 import { hasWorked, type Revision } from '../../../common/model/revisions.ts';
 import { revisionHashOf } from '../../../common/model/templateHash.ts';
-import type { Answer, Call, CommandEntry } from '../command.ts';
+import { type Answer, type Call, type CommandEntry, listOf, NO_HEADERS } from '../command.ts';
 import type { JobObject, KubeObject, PodObject, UpdateStatus } from '../objects.ts';
 import { yamlOf } from '../print.ts';
-import { type Column, formatTable } from '../table.ts';
+import { type Column, formatTable, remark, since } from '../table.ts';
 import { wholeNumber } from './changes.ts';
-import { findJob } from './findJob.ts';
+import { orCron, type RunOnCron } from './findJob.ts';
+import { findTarget, runsOf } from './findTarget.ts';
 import { podsOf } from './podsOf.ts';
-import { whyOf } from './show.ts';
+import { jobColumns, whyOf } from './show.ts';
 
 /** A ControllerRevision, in which the operator stores a template of a job. */
 interface StoredRevision extends KubeObject {
@@ -59,35 +60,61 @@ export function historyOf(
   }));
 }
 
-const COLUMNS: readonly Column<HistoryRow>[] = [
+const columns = (stored: readonly StoredRevision[], now: Date): readonly Column<HistoryRow>[] => [
   ['REVISION', ({ revision }) => revision],
   ['RUNNING', ({ running }) => running],
   ['STATE', ({ states }) => states.join(', ')],
   ['IMAGE', ({ image }) => image],
-  ['CAUSE', ({ cause }) => cause],
+  [
+    'AGE',
+    (row) =>
+      since(
+        stored.find(({ revision }) => revision === row.revision)?.metadata.creationTimestamp,
+        now,
+      ),
+  ],
+  ['CAUSE', ({ cause }) => cause, 'text'],
 ];
 
-async function history({ cluster, args: [name = ''], options }: Call): Promise<Answer> {
+async function history({ cluster, args: [name = ''], options, now, style }: Call): Promise<Answer> {
   const asked = options['revision'];
   const number = asked === undefined ? undefined : wholeNumber(String(asked), 1);
-  const job = await findJob(cluster, name);
+  const { job } = await findTarget(cluster, name);
   if (job.kind !== 'ServiceJob') throw new Error(`${name} is an AdhocJob, which has no revisions`);
+  const selector = `--selector=${LABEL.jobUid}=${job.metadata.uid}`;
+  const listStored = () => cluster.list<StoredRevision>('controllerrevisions.apps', selector);
   if (number === undefined) {
+    // A user who may not list ControllerRevisions gets the table without ages.
+    const shown = columns(await listStored().catch(() => []), now);
     const rows = historyOf(job, await podsOf(cluster, job));
-    const text = rows.length === 0 ? `no revision yet: ${whyOf(job)}` : formatTable(COLUMNS, rows);
+    const text =
+      rows.length === 0
+        ? remark(`no revision yet: ${whyOf(job)}`, style)
+        : formatTable(shown, rows, style);
     return { text, data: rows };
   }
-  const selector = `--selector=${LABEL.jobUid}=${job.metadata.uid}`;
-  const stored = await cluster.list<StoredRevision>('controllerrevisions.apps', selector);
+  const stored = await listStored();
   const template = stored.find(({ revision }) => revision === number)?.data;
   if (template !== undefined) return { text: yamlOf(template), data: template };
   const kept = stored.map(({ revision }) => revision).toSorted((left, right) => right - left);
   throw new Error(`there is no revision ${number}; available: ${kept.join(', ') || 'none'}`);
 }
 
-export const HISTORY_COMMAND: CommandEntry = {
-  usage: 'job history <job>',
-  does: 'lists the revisions of a job: which run, which have worked, their images and causes',
-  options: [['--revision <number>', 'prints the template of this revision']],
-  run: history,
+const listRuns: RunOnCron = async (cron, { cluster, options, now, style }) => {
+  if (options['revision'] !== undefined)
+    throw new Error(`${cron.metadata.name} is a CronJob, which has no revisions`);
+  const runs = await runsOf(cluster, cron);
+  const text =
+    runs.length === 0 ? remark('no runs', style) : formatTable(jobColumns(now), runs, style);
+  return { text, data: listOf(runs) };
 };
+
+export const HISTORY_COMMAND: CommandEntry = orCron(
+  {
+    usage: 'job history <job>',
+    does: 'lists the revisions of a job: which run, which have worked, their images and causes; for a CronJob, its runs',
+    options: [['--revision <number>', 'prints the template of this revision'], NO_HEADERS],
+    run: history,
+  },
+  listRuns,
+);

@@ -1,17 +1,15 @@
-import { type CommandEntry, listOf, type OptionEntry } from '../command.ts';
-import type { JobObject } from '../objects.ts';
-import { ALL_NAMESPACES, inScope, placeColumns } from '../scope.ts';
-import { formatTable } from '../table.ts';
+import type { CommandEntry, OptionEntry } from '../command.ts';
 import { changing } from './changeCommand.ts';
 import { act, rollback, scale } from './changes.ts';
+import { deleteCron, setSuspend } from './cronChanges.ts';
 import { DIFF_COMMAND } from './diffCommand.ts';
-import { findJob, JOBS, resourceOf } from './findJob.ts';
+import { findJob, orCron, resourceOf } from './findJob.ts';
 import { GRAPH_COMMAND } from './graphCommand.ts';
 import { HISTORY_COMMAND } from './historyCommand.ts';
+import { LIST_COMMAND } from './listCommand.ts';
 import { RETRY_COMMAND } from './retryCommand.ts';
 import { RUN_COMMAND } from './runCommand.ts';
 import { setImage } from './setImage.ts';
-import { jobColumns } from './show.ts';
 import { STATUS_COMMAND } from './statusCommand.ts';
 import { UPDATE_COMMAND } from './updateCommand.ts';
 import { WAIT_COMMAND } from './waitCommand.ts';
@@ -26,17 +24,7 @@ const ROLLBACK_OPTIONS: readonly OptionEntry[] = [
 ];
 
 export const JOB_COMMANDS: readonly CommandEntry[] = [
-  {
-    usage: 'job list',
-    does: 'service and ad-hoc jobs, with running and pending instances; cron next lists the CronJobs',
-    options: [ALL_NAMESPACES],
-    run: async ({ cluster, options, now }) => {
-      const jobs = await cluster.list<JobObject>(JOBS, ...inScope(options));
-      const columns = [...placeColumns(options), ...jobColumns(now)];
-      const text = jobs.length === 0 ? 'no jobs here' : formatTable(columns, jobs);
-      return { text, data: listOf(jobs) };
-    },
-  },
+  LIST_COMMAND,
   STATUS_COMMAND,
   WHY_COMMAND,
   GRAPH_COMMAND,
@@ -61,11 +49,15 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
     ...changing(act('restart')),
   },
   RETRY_COMMAND,
-  { usage: 'job pause <job>', does: 'sets spec.update.paused', ...changing(act('pause')) },
+  {
+    usage: 'job pause <job>',
+    does: 'pauses updates (spec.update.paused), or suspends a CronJob',
+    ...changing(act('pause'), [], setSuspend(true)),
+  },
   {
     usage: 'job resume <job>',
-    does: 'continues a paused or aborted update',
-    ...changing(act('resume')),
+    does: 'continues a paused or aborted update, or a suspended CronJob',
+    ...changing(act('resume'), [], setSuspend(false)),
   },
   {
     usage: 'job approve <job>',
@@ -82,13 +74,16 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
     does: 'runs an earlier revision again, until the template changes (spec.update.revision)',
     ...changing(rollback, ROLLBACK_OPTIONS),
   },
-  {
-    usage: 'job kill <job>',
-    does: 'deletes the job, which stops its tasks',
-    run: async ({ cluster, args: [name = ''] }) => {
-      const job = await findJob(cluster, name);
-      await cluster.remove(resourceOf(job), job.metadata.name);
-      return { text: `${job.kind} ${job.metadata.name} is deleted; its tasks stop`, data: job };
+  orCron(
+    {
+      usage: 'job kill <job>',
+      does: 'deletes the job, which stops its tasks; a CronJob must be written as cronjob/NAME',
+      run: async ({ cluster, args: [name = ''] }) => {
+        const job = await findJob(cluster, name);
+        await cluster.remove(resourceOf(job), job.metadata.name);
+        return { text: `${job.kind} ${job.metadata.name} is deleted; its tasks stop`, data: job };
+      },
     },
-  },
+    deleteCron,
+  ),
 ];

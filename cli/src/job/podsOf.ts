@@ -6,7 +6,7 @@ export const selectorOf = (
   { kind, metadata }: Pick<JobObject, 'kind' | 'metadata'>,
   instance?: string,
 ): string =>
-  `--selector=mezzo.dev/job=${metadata.name},mezzo.dev/job-kind=${kind}` +
+  `mezzo.dev/job=${metadata.name},mezzo.dev/job-kind=${kind}` +
   (instance === undefined ? '' : `,mezzo.dev/instance=${instance}`);
 
 /** Sorts by instance, then by generation: both numbers are in the name. */
@@ -19,4 +19,5 @@ export const podsOf = async (
   cluster: Cluster,
   job: JobObject,
   instance?: string,
-): Promise<readonly PodObject[]> => inOrder(await cluster.list('pods', selectorOf(job, instance)));
+): Promise<readonly PodObject[]> =>
+  inOrder(await cluster.list('pods', `--selector=${selectorOf(job, instance)}`));

@@ -1,4 +1,4 @@
-import { type LinkedJob } from '../../../common/model/dependencies/linkedJob.ts';
+import type { LinkedJob } from '../../../common/model/dependencies/linkedJob.ts';
 import { type Repair, repairPatch } from '../../../common/model/dependencies/repair.ts';
 import { cronOfRun } from '../../../common/model/dependencies/round.ts';
 import { equalJson } from '../../../common/model/hash.ts';
@@ -28,7 +28,7 @@ async function oldTemplateNote(cluster: Cluster, run: JobObject): Promise<string
   const name = cronOfRun(run);
   const cron = name === undefined ? undefined : await findCron(cluster, name);
   if (cron === undefined) return '';
-  const current = cron.spec.jobTemplate.spec as Partial<JobObject['spec']>;
+  const current = cron.spec.jobTemplate.spec;
   return equalJson(
     current.template ?? current.podTemplate,
     run.spec.template ?? run.spec.podTemplate,
@@ -58,12 +58,7 @@ export const RETRY_COMMAND: CommandEntry = {
       args: [name = ''],
       options,
     } = call;
-    const job = await findJob(cluster, name).catch(async (error: unknown) => {
-      if ((await findCron(cluster, name)) === undefined) throw error;
-      throw new Error(
-        `${name} is a CronJob; name one of its runs, which mezzo job status ${name} lists`,
-      );
-    });
+    const job = await findJob(cluster, name);
     const how = options['markSucceeded'] === true ? 'succeed' : 'retry';
     if (job.kind === 'AdhocJob') return await repair(job, how, call);
     if (how === 'succeed')

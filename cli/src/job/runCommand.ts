@@ -3,6 +3,7 @@ import { decideManualRun, RESULT_KEPT_SECONDS } from '../../../common/schema/cro
 import { MESSAGE_OPTION, madeWithCause } from '../cause.ts';
 import { type Answer, type Call, type CommandEntry, UsageError } from '../command.ts';
 import type { CronObject, JobObject } from '../objects.ts';
+import { printNote } from '../terminal.ts';
 import { findCron } from './findJob.ts';
 import { parameterLines } from './showCron.ts';
 import { deadlineOf, follow, resultText, TIMEOUT_OPTION } from './waitCommand.ts';
@@ -41,7 +42,7 @@ async function run(call: Call): Promise<Answer> {
   const created = (await cluster.create(madeWithCause(manifest, call))) as JobObject;
   const started = `started ${created.metadata.name}`;
   if (wait !== true) return { text: started, data: created };
-  process.stderr.write(`${started}\n`);
+  printNote(started);
   const result = await follow(cluster, created, untilMs);
   return { text: resultText(result), data: result.job, failed: result.state !== 'done' };
 }

@@ -2,6 +2,7 @@ import { desiredInstances } from '../../../common/model/desiredInstances.ts';
 import { jobWarnings } from '../../../common/model/jobWarnings.ts';
 import { positionText } from '../../../common/model/queuePosition.ts';
 import type { Condition, CronObject, JobObject, PodObject } from '../objects.ts';
+import { LABELS_COLUMN } from '../scope.ts';
 import { type Column, formatTable, since } from '../table.ts';
 
 /** The condition that summarizes the state of a job. */
@@ -39,15 +40,33 @@ export function explainJob(job: JobObject): string {
 const runningOf = (job: JobObject): string =>
   `${job.status?.counts?.running ?? 0}/${desiredInstances(job)}`;
 
-export const jobColumns = (now: Date): readonly Column<JobObject>[] => [
+const hasEnded = ({ status }: JobObject): boolean =>
+  !status?.counts?.running &&
+  status?.conditions?.some(
+    (condition) => condition.type === 'Succeeded' && condition.status !== 'Unknown',
+  ) === true;
+
+type AnyJob = JobObject | CronObject;
+const isCron = (job: AnyJob): job is CronObject => job.kind === 'CronJob';
+const specOf = (job: AnyJob) => (isCron(job) ? job.spec.jobTemplate.spec : job.spec);
+
+function imagesOf(job: AnyJob): string | undefined {
+  const { template, podTemplate } = specOf(job);
+  return template?.image ?? podTemplate?.spec?.containers?.map(({ image }) => image).join(',');
+}
+
+/** The instances of a CronJob are counted in the rows of its runs. */
+export const jobColumns = (now: Date): readonly Column<AnyJob>[] => [
   ['NAME', ({ metadata }) => metadata.name],
   ['KIND', ({ kind }) => kind],
-  ['ROLE', ({ spec }) => spec.role],
-  ['TIER', ({ spec }) => spec.tier],
-  ['RUNNING', runningOf],
-  ['PENDING', ({ status }) => status?.counts?.pending ?? 0],
+  ['ROLE', (job) => specOf(job).role, 'minor'],
+  ['TIER', (job) => specOf(job).tier, 'minor'],
+  ['RUNNING', (job) => (isCron(job) || hasEnded(job) ? undefined : runningOf(job))],
+  ['PENDING', (job) => (isCron(job) ? undefined : (job.status?.counts?.pending ?? 0))],
   ['REASON', (job) => conditionOf(job)?.reason],
   ['AGE', ({ metadata }) => since(metadata.creationTimestamp, now)],
+  ['IMAGES', imagesOf, 'wide'],
+  LABELS_COLUMN,
 ];
 
 const taskColumns = (now: Date): readonly Column<PodObject>[] => [
@@ -62,7 +81,7 @@ export function describeJob(job: JobObject, pods: readonly PodObject[], now: Dat
   const { kind, metadata, spec, status } = job;
   const { update, recentFailures = [] } = status ?? {};
   const lines = [
-    `${kind} ${metadata.name}: ${runningOf(job)} running, role ${spec.role}, tier ${spec.tier ?? '-'}`,
+    `${kind} ${metadata.name}: ${hasEnded(job) ? 'ended' : `${runningOf(job)} running`}, role ${spec.role}, tier ${spec.tier ?? '-'}`,
     explainJob(job),
     ...jobWarnings(status?.conditions).map(({ message }) => `warning: ${message}`),
   ];

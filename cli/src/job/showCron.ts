@@ -1,6 +1,7 @@
 import { triggerText } from '../../../common/model/cronTrigger.ts';
 import { jobWarnings } from '../../../common/model/jobWarnings.ts';
 import { type DeclaredParameter, declaredParameters } from '../../../common/model/runParameters.ts';
+import type { Call } from '../command.ts';
 import type { CronObject, JobObject } from '../objects.ts';
 import { type Column, formatTable } from '../table.ts';
 import { jobColumns, whyOf } from './show.ts';
@@ -28,16 +29,18 @@ export function parameterLines({ spec }: CronObject): readonly string[] {
 }
 
 /** A summary of a CronJob: its trigger, state and parameters, and its runs, newest first. */
-export function describeCron(cron: CronObject, runs: readonly JobObject[], now: Date): string {
-  const created = ({ metadata }: JobObject): string => metadata.creationTimestamp ?? '';
-  const newest = runs.toSorted((left, right) => created(right).localeCompare(created(left)));
+export function describeCron(
+  cron: CronObject,
+  runs: readonly JobObject[],
+  { now, style }: Call,
+): string {
   return [
     `CronJob ${cron.metadata.name}: ${triggerText(cron.spec)}`,
     whyOf(cron),
     ...jobWarnings(cron.status?.conditions).map(({ message }) => `warning: ${message}`),
     ...parameterLines(cron),
     '',
-    runs.length === 0 ? 'no runs' : formatTable(jobColumns(now), newest.slice(0, MAX_RUNS)),
+    runs.length === 0 ? 'no runs' : formatTable(jobColumns(now), runs.slice(0, MAX_RUNS), style),
     ...(runs.length > MAX_RUNS
       ? [`and ${runs.length - MAX_RUNS} more; mezzo job list shows all`]
       : []),

@@ -2,6 +2,7 @@ import { MESSAGE_OPTION, manifestWithCause } from '../cause.ts';
 import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, listOf } from '../command.ts';
 import type { JobObject, KubeObject } from '../objects.ts';
+import { printNote } from '../terminal.ts';
 import { decideManifestRequest } from './askedTemplate.ts';
 import { isJob, resourceOf } from './findJob.ts';
 import { FILE_OPTION, manifestOf } from './manifest.ts';
@@ -25,7 +26,7 @@ async function askForTemplate(
   const { name, namespace } = after.metadata;
   const patch = { spec: { update: request.fields } };
   const job = await cluster.in(namespace).patch(resourceOf(after), name, patch);
-  if (request.text !== undefined) process.stderr.write(`${name}: ${request.text}\n`);
+  if (request.text !== undefined) printNote(`${name}: ${request.text}`);
   return job as JobObject;
 }
 

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, type OptionEntry, UsageError } from '../command.ts';
 import type { JobObject } from '../objects.ts';
+import { printNote } from '../terminal.ts';
 import { findJob, resourceOf } from './findJob.ts';
 import { type UpdateStep, updateStepOf } from './updateStep.ts';
 
@@ -51,7 +52,7 @@ export async function follow(
     job = found;
     const step = updateStepOf(job, job.metadata.generation ?? 0);
     if (step.state !== 'under way' || Date.now() >= untilMs) return { ...step, job };
-    if (step.text !== reported) process.stderr.write(`${name}: ${step.text}\n`);
+    if (step.text !== reported) printNote(`${name}: ${step.text}`);
     reported = step.text;
     await sleep(POLL_MS);
   }

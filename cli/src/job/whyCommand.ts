@@ -1,10 +1,10 @@
 import type { Answer, Call, CommandEntry } from '../command.ts';
 import { whyPods } from '../guest/whyPods.ts';
-import { FoundCronJob, findJob, JobNotFound, jobKindsIn } from './findJob.ts';
+import { FoundCronJob, findJob, isCronReference, JobNotFound, jobKindsIn } from './findJob.ts';
 import { explainJob, whyOf } from './show.ts';
 
 async function why({ cluster, args: [name = ''] }: Call): Promise<Answer> {
-  if (jobKindsIn(name).length === 0) {
+  if (jobKindsIn(name).length === 0 && !isCronReference(name)) {
     const answer = await whyPods(cluster, name);
     if (answer !== undefined) return answer;
     throw new Error(

@@ -67,6 +67,9 @@ export async function copyThere(
   // Wait for both. If the program fails, the transfer fails too, and the program's message gives
   // the real reason.
   const [said, carried] = await Promise.allSettled([stderrOf(program), carry(program)]);
+  // A failed write on this machine closes the pipe, which kills kubectl.
+  if (carried.status === 'rejected' && program.signalCode === 'SIGPIPE')
+    throw carried.reason as Error;
   if (said.status === 'rejected') throw said.reason as Error;
   if (carried.status === 'rejected') throw carried.reason as Error;
   return said.value;
@@ -83,6 +86,6 @@ async function stderrOf(program: ChildProcessWithoutNullStreams): Promise<string
   if (program.exitCode === 0) return said.trim();
   // A killed program prints no message of its own.
   const own = said.replace(/^command terminated with exit code .*/m, '').trim();
-  const code = `kubectl exec ended with exit code ${program.exitCode}`;
+  const code = `kubectl exec ended with ${program.signalCode ?? `exit code ${program.exitCode}`}`;
   throw new Error(explain({ stderr: own || said || code }));
 }

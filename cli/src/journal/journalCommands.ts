@@ -1,11 +1,15 @@
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
-import { rename, rm } from 'node:fs/promises';
+import { rename, rm, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type Answer, type Call, type CommandEntry, UsageError } from '../command.ts';
 import { continueAs, tooOldFor } from '../continueAs.ts';
 import { OPERATOR_NAMESPACE } from '../operator/askOperator.ts';
+import { printNote } from '../terminal.ts';
 import { copyThere, LINES, OWN } from './copyThere.ts';
+import { LIST_COMMAND } from './listCommand.ts';
 
 const ENDING = '.jsonl.gz';
 
@@ -17,7 +21,12 @@ async function backup(call: Call): Promise<Answer> {
       `${file}: the name must end with ${ENDING}, because a backup is a compressed JSON Lines file`,
     );
   if (existsSync(file)) throw new UsageError(`${file} already exists; name a new file`);
+  if (!existsSync(dirname(file)))
+    throw new Error(`there is no folder ${dirname(file)}; create it first`);
   const partial = `${file}.partial`;
+  await writeFile(partial, '', { mode: 0o600 }).catch((error: unknown) => {
+    throw new Error(`cannot write ${file}: ${errorMessage(error)}`, { cause: error });
+  });
   try {
     await copyThere(call, [OWN, LINES], ({ stdout }) =>
       pipeline(stdout, createWriteStream(partial, { mode: 0o600 })),
@@ -56,10 +65,12 @@ async function restore(call: Call): Promise<Answer> {
   const said = await copyThere(call, [LINES, OWN], ({ stdin }) =>
     pipeline(createReadStream(file), stdin),
   );
+  printNote('the count includes entries that the journal already had; none is stored twice');
   return { text: said, data: undefined };
 }
 
 export const JOURNAL_COMMANDS: readonly CommandEntry[] = [
+  LIST_COMMAND,
   {
     usage: 'journal backup <file>',
     does: `saves the journal of the cluster in one new file, whose name must end with ${ENDING}`,

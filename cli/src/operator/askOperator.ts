@@ -3,6 +3,7 @@ import { type IncomingMessage, request as requestPlain } from 'node:http';
 import { request as requestTls } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Call, OptionEntry } from '../command.ts';
 import { explain, kubectl } from '../kubectl.ts';
@@ -102,7 +103,7 @@ export function asking({ url, token, absent }: Target): Ask {
   let isReported = false;
   return async <T>(path: string, body?: object): Promise<T> => {
     for (let tries = 1; ; tries += 1) {
-      const { status, text } = await send(new URL(path, url), token, body);
+      const { status, text } = await send(new URL(path, url), token, body).catch(unreachable);
       if (status === 200) {
         const answer = JSON.parse(text) as T & { readonly partial?: boolean };
         if (answer.partial === true && !isReported) process.stderr.write(PARTIAL);
@@ -113,6 +114,13 @@ export function asking({ url, token, absent }: Target): Ask {
       await sleep(BUSY_MS);
     }
   };
+}
+
+function unreachable(error: unknown): never {
+  throw new Error(
+    `the operator does not answer (${errorMessage(error)}); try again, or check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo, or mezzo status for a local cluster`,
+    { cause: error },
+  );
 }
 
 /** Maximum number of attempts while an overloaded operator responds with 429. */

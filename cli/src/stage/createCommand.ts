@@ -19,6 +19,7 @@ import {
 } from '../command.ts';
 import { deadlineOf } from '../job/waitCommand.ts';
 import { kubectl } from '../kubectl.ts';
+import { printNote } from '../terminal.ts';
 import { kubectlStageApi } from './kubectlStageApi.ts';
 
 const DEFAULT_TIMEOUT = '5m';
@@ -88,15 +89,13 @@ function preview({ stage, inputs, withheld, others, jobs, notes }: StagePlan): A
   return { text: lines.join('\n  '), data: listOf([stage, ...copies]) };
 }
 
-const report = (line: string): void => void process.stderr.write(`${line}\n`);
-
 /** Reports the Secrets that the copies lack. Returns true if a task cannot start without one. */
 async function reportSecrets(api: StageApi, { stage, withheld }: StagePlan): Promise<boolean> {
   const namespace = stage.metadata.name;
   let isBlocked = false;
   for (const secret of withheld) {
     if ((await api.find({ ...secret, namespace })) !== undefined) continue;
-    report(
+    printNote(
       `Secret ${secret.name} is not copied: repeat the command with --secret ${secret.name}, or create your own in namespace ${namespace}`,
     );
     isBlocked ||= !secret.isOptional;
@@ -113,14 +112,14 @@ async function run(call: Call): Promise<Answer> {
   const api = kubectlStageApi(cluster, untilMs);
   const plan = await gatherPlan(api, call);
   if (options['dryRun'] === true) return preview(plan);
-  for (const line of [...(await createStage(api, plan)), ...plan.notes]) report(line);
+  for (const line of [...(await createStage(api, plan)), ...plan.notes]) printNote(line);
   const isBlocked = await reportSecrets(api, plan);
   const waits = options['wait'] !== false;
   const { name } = plan.stage.metadata;
   let reported = '';
   const stage = await awaitStage(api, name, (current) => {
     if (!waits || isBlocked || readyOf(current)?.status === 'True') return true;
-    if (stageMessage(current) !== reported) report(stageMessage(current));
+    if (stageMessage(current) !== reported) printNote(stageMessage(current));
     reported = stageMessage(current);
     return false;
   });

@@ -12,8 +12,11 @@ import {
 } from '../../../common/model/stages/lifetime.ts';
 import { withStagePrefix } from '../../../common/model/stages/names.ts';
 import type { StageManifest } from '../../../common/model/stages/types.ts';
-import { type CommandEntry, listOf } from '../command.ts';
-import { type Column, formatTable, since } from '../table.ts';
+import type { CommandEntry } from '../command.ts';
+import { listing } from '../listing.ts';
+import { withoutKind } from '../reference.ts';
+import { inScope } from '../scope.ts';
+import { type Column, since } from '../table.ts';
 import { CREATE_COMMAND, expiryText } from './createCommand.ts';
 import { kubectlStageApi, RESOURCES } from './kubectlStageApi.ts';
 
@@ -41,13 +44,13 @@ export const STAGE_COMMANDS: readonly CommandEntry[] = [
     usage: 'stage list',
     does: 'shows all stages, and why one is not ready',
     isDefault: true,
-    run: async ({ cluster, now }) => {
-      const stages = await cluster.list<StageManifest>(RESOURCES.Stage);
-      const lines = [formatTable(columns(now), stages), '', ...stages.flatMap(stageWarnings)];
-      const none =
-        'there are no stages; `mezzo stage create NAMESPACE --existing` shares a namespace';
-      return { text: stages.length === 0 ? none : lines.join('\n'), data: listOf(stages) };
-    },
+    ...listing([], async ({ cluster, options }) => {
+      const objects = await cluster.list<StageManifest>(RESOURCES.Stage, ...inScope(options));
+      const none = options['selector']
+        ? 'no stages match'
+        : 'there are no stages; `mezzo stage create NAMESPACE --existing` shares a namespace';
+      return { objects, columns, none, details: () => [objects.flatMap(stageWarnings).join('\n')] };
+    }),
   },
   {
     usage: 'stage extend <name>',
@@ -56,7 +59,7 @@ export const STAGE_COMMANDS: readonly CommandEntry[] = [
       ['--ttl <duration>', `lifetime from now, such as 8h, or never; default ${DEFAULT_TTL}`],
     ],
     run: async ({ cluster, args: [name = ''], options, now }) => {
-      const stage = await findStage(kubectlStageApi(cluster), name);
+      const stage = await findStage(kubectlStageApi(cluster), withoutKind('Stage', name));
       const expiry = extendedExpiry(stage, String(options['ttl'] ?? DEFAULT_TTL), now.getTime());
       if (!expiry.ok) throw new Error(expiry.refusal);
       const patch = { spec: { expiresAt: expiry.value ?? null } };
@@ -71,7 +74,8 @@ export const STAGE_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'stage delete <name>',
     does: 'deletes a stage and what was created for it, unless it is the base of another',
-    run: async ({ cluster, args: [name = ''] }) => {
+    run: async ({ cluster, args }) => {
+      const name = withoutKind('Stage', args[0] ?? '');
       const api = kubectlStageApi(cluster);
       const stage = await findStage(api, name);
       const prefixed = withStagePrefix(name);

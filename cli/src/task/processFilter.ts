@@ -2,6 +2,7 @@ import { processNamesOf } from '../../../common/model/processes/runnerLayout.ts'
 import { outputOf } from '../../../common/model/processes/runnerLog.ts';
 import { UsageError } from '../command.ts';
 import type { PodObject } from '../objects.ts';
+import type { LogLine } from './logLines.ts';
 
 /** Throws unless the value of `--process` names a process of these tasks, or one of its runs. */
 export function checkProcess(source: string, pods: readonly PodObject[]): void {
@@ -14,30 +15,26 @@ export function checkProcess(source: string, pods: readonly PodObject[]): void {
   );
 }
 
-/** The prefix that `kubectl logs --prefix` writes. */
-const POD_PREFIX = /^\[pod\/\S+\] /;
-
 /**
  * Keeps the lines of one process or run, and kubectl's own messages. With `tail`, keeps only that
  * many per task, and yields them at the end. Calls `onEmpty` if the process has no line.
  */
 export async function* linesOfProcess(
-  lines: AsyncIterable<string>,
+  lines: AsyncIterable<LogLine>,
   source: string,
   { tail, onEmpty }: { readonly tail?: number | undefined; readonly onEmpty?: () => void } = {},
-): AsyncIterable<string> {
-  const tails = new Map<string, string[]>();
+): AsyncIterable<LogLine> {
+  const tails = new Map<string, LogLine[]>();
   let isEmpty = true;
   for await (const line of lines) {
-    const [prefix = ''] = POD_PREFIX.exec(line) ?? [];
-    if (line.startsWith('error: ')) yield line;
-    if (outputOf(line.slice(prefix.length), source) === undefined) continue;
-    isEmpty = false;
-    if (tail === undefined) yield line;
+    const { pod, text } = line;
+    if (pod !== undefined && outputOf(text, source) === undefined) continue;
+    if (pod !== undefined) isEmpty = false;
+    if (pod === undefined || tail === undefined) yield line;
     else {
-      const kept = tails.get(prefix) ?? [];
+      const kept = tails.get(pod) ?? [];
       if (kept.push(line) > tail) kept.shift();
-      tails.set(prefix, kept);
+      tails.set(pod, kept);
     }
   }
   if (isEmpty) onEmpty?.();

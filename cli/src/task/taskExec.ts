@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isatty } from 'node:tty';
 import type { Answer, Call, CommandEntry } from '../command.ts';
-import { findJob } from '../job/findJob.ts';
+import { findTasks, isTargeted } from '../job/findTarget.ts';
 import { podsOf } from '../job/podsOf.ts';
 import type { PodObject } from '../objects.ts';
 import { instanceIn } from './instanceIn.ts';
@@ -34,8 +34,8 @@ async function exec({ cluster, args, options }: Call): Promise<Answer> {
   const [name = '', ...command] = args;
   const instance = instanceIn(options);
   const container = typeof options['container'] === 'string' ? options['container'] : undefined;
-  const job = await findJob(cluster, name);
-  const pods = await podsOf(cluster, job, instance);
+  const target = await findTasks(cluster, name);
+  const pods = (await podsOf(cluster, target.job, instance)).filter(isTargeted(target));
   const pod = pods.find((candidate) => takesCommands(candidate, container));
   if (pod === undefined) {
     const what = container === undefined ? 'task' : `container ${container}`;

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { startedNote } from '../../../common/schema/cronRun.ts';
+import type { JournalEntry } from '../journal/readJournal.ts';
 import type { Ask } from '../operator/askOperator.ts';
-import { endsIn, formatEnds, type JournalEntry, runsIn } from './taskHistory.ts';
+import { endsIn, formatEnds, runsIn } from './taskHistory.ts';
 
 const entry = (status: string, details: JournalEntry['details'] = {}): JournalEntry => ({
   timestamp: '2026-01-01T00:10:01.000Z',
@@ -36,7 +37,7 @@ test('reads ended tasks page by page until it has enough', async () => {
     asked.push(path);
     return Promise.resolve(pages[asked.length - 1] as T);
   };
-  const found = await endsIn(ask, 'ServiceJob/shop/web', { count: 2, instance: 2 });
+  const found = await endsIn(ask, { job: 'ServiceJob/shop/web' }, { count: 2, instance: 2 });
   expect(found.map(({ status }) => status)).toEqual(['FAILED', 'FINISHED']);
   expect(asked).toEqual([
     '/api/journal?kind=task&job=ServiceJob%2Fshop%2Fweb&limit=1000',

@@ -1,43 +1,40 @@
 import { LABEL } from '../../../common/model/labels.ts';
 import { runIn } from '../../../common/schema/cronRun.ts';
 import type { Cluster } from '../cluster.ts';
-import { type Call, type CommandEntry, type Options, UsageError } from '../command.ts';
-import { parseOwnerName } from '../guest/ownerName.ts';
-import { jobKindsIn, parseJobName } from '../job/findJob.ts';
+import { type Call, type CommandEntry, NO_HEADERS } from '../command.ts';
+import { FoundCronJob, JobNotFound } from '../job/findJob.ts';
+import { findTarget } from '../job/findTarget.ts';
+import { parseJournalName } from '../journal/journalName.ts';
+import {
+  type JournalEntry,
+  type JournalFilter,
+  NO_JOURNAL,
+  newestFirst,
+  numberOf,
+  readJournal,
+  timeOf,
+} from '../journal/readJournal.ts';
 import type { KubeObject } from '../objects.ts';
 import { type Ask, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
-import { type Column, formatTable } from '../table.ts';
-
-/** An entry of the journal, as the operator sends it. */
-export interface JournalEntry {
-  readonly timestamp: string;
-  readonly job: string;
-  readonly status: string;
-  readonly message: string;
-  readonly details: { readonly [name: string]: string | number };
-}
-
-interface JournalPage {
-  readonly entries: readonly JournalEntry[];
-  readonly next?: string;
-}
+import { type Column, layOut, remark, type TableStyle } from '../table.ts';
 
 const ENDS: ReadonlySet<string> = new Set(['FINISHED', 'FAILED', 'KILLED', 'LOST']);
 const DEFAULT_COUNT = 20;
-const MAX_OPTION_VALUE = 100_000;
-const PAGE = 1_000;
+/** Maximum number of a cron job's entries that are searched for its runs. */
+const MAX_CRON_ENTRIES = 1_000;
 /** Maximum number of log lines shown per task. `--output` includes all recorded lines. */
 const MAX_LINES = 10;
 /** Maximum number of cron job runs whose tasks are listed. */
 const MAX_RUNS = 100;
 
 const COLUMNS: readonly Column<JournalEntry>[] = [
-  ['ENDED', ({ timestamp }) => timestamp.replace(/\.\d+Z$/, 'Z')],
+  ['ENDED', timeOf],
   ['INSTANCE', ({ details }) => details['instance'] ?? details['pod']],
   ['STATE', ({ status }) => status],
   ['REASON', ({ details }) => details['reason']],
   ['AGENT', ({ details }) => details['agent']],
-  ['MESSAGE', ({ message }) => message],
+  ['POD', ({ details }) => details['pod'], 'wide'],
+  ['MESSAGE', ({ message }) => message, 'text'],
 ];
 
 const RUN: Column<JournalEntry> = ['RUN', ({ job }) => job.slice(job.lastIndexOf('/') + 1)];
@@ -46,13 +43,20 @@ const RUN: Column<JournalEntry> = ['RUN', ({ job }) => job.slice(job.lastIndexOf
  * Formats ended tasks as a table. Each row is followed by the task's last log lines, unless the
  * row's message already contains those lines.
  */
-export function formatEnds(ends: readonly JournalEntry[], columns = COLUMNS): string {
-  const [titles = '', ...rows] = formatTable(columns, ends).split('\n');
-  return [titles, ...rows.flatMap((row, index) => [row, ...lastLinesOf(ends[index])])].join('\n');
+export function formatEnds(
+  ends: readonly JournalEntry[],
+  columns = COLUMNS,
+  style?: TableStyle,
+): string {
+  const { header, row, footer } = layOut(columns, ends, style);
+  if (style?.hasHeaders === false) return ends.map(row).join('\n');
+  return [...header, ...ends.flatMap((end) => [row(end), ...lastLinesOf(end)]), ...footer].join(
+    '\n',
+  );
 }
 
-function lastLinesOf(end: JournalEntry | undefined): readonly string[] {
-  const lines = String(end?.details['lastLines'] ?? '')
+function lastLinesOf(end: JournalEntry): readonly string[] {
+  const lines = String(end.details['lastLines'] ?? '')
     .trimEnd()
     .split('\n');
   return lines.length === 1 ? [] : lines.slice(-MAX_LINES).map((line) => `    ${line}`);
@@ -66,21 +70,14 @@ interface HistoryFilter {
 const isOf = ({ details }: JournalEntry, instance: number | undefined): boolean =>
   instance === undefined || details['instance'] === instance;
 
-/** Returns the most recently ended tasks of a job, newest first. */
+/** Returns the most recently ended tasks that match the filter, newest first. */
 export async function endsIn(
   ask: Ask,
-  job: string,
+  filter: JournalFilter,
   { count, instance }: HistoryFilter,
 ): Promise<readonly JournalEntry[]> {
-  const ends: JournalEntry[] = [];
-  const query = new URLSearchParams({ kind: 'task', job, limit: String(PAGE) });
-  for (;;) {
-    const { entries, next } = await ask<JournalPage>(`/api/journal?${query.toString()}`);
-    for (const entry of entries)
-      if (ENDS.has(entry.status) && isOf(entry, instance)) ends.push(entry);
-    if (ends.length >= count || next === undefined) return ends.slice(0, count);
-    query.set('after', next);
-  }
+  const keep = (entry: JournalEntry): boolean => ENDS.has(entry.status) && isOf(entry, instance);
+  return await readJournal(ask, { kind: 'task', ...filter }, { count, keep });
 }
 
 /**
@@ -92,8 +89,7 @@ export async function runsIn(
   cron: string,
   kept: readonly KubeObject[],
 ): Promise<readonly string[]> {
-  const query = new URLSearchParams({ kind: 'cron', job: cron, limit: String(PAGE) });
-  const { entries } = await ask<JournalPage>(`/api/journal?${query.toString()}`);
+  const entries = await readJournal(ask, { kind: 'cron', job: cron }, { count: MAX_CRON_ENTRIES });
   const runs = [
     ...kept.map(({ metadata }) => ({ name: metadata.name, at: metadata.creationTimestamp ?? '' })),
     ...entries.map(({ message, timestamp }) => ({ name: runIn(message), at: timestamp })),
@@ -101,7 +97,7 @@ export async function runsIn(
   return [...new Set(runs.flatMap(({ name }) => name ?? []))].slice(0, MAX_RUNS);
 }
 
-interface CronJobRef {
+interface JobRef {
   readonly cluster: Cluster;
   readonly namespace: string;
   readonly name: string;
@@ -110,7 +106,7 @@ interface CronJobRef {
 /** Returns the ended tasks of a cron job's runs. Each run is a separate job. */
 async function endsOfRuns(
   ask: Ask,
-  { cluster, namespace, name }: CronJobRef,
+  { cluster, namespace, name }: JobRef,
   wanted: HistoryFilter,
 ): Promise<readonly JournalEntry[]> {
   const selector = `--selector=${LABEL.cronJob}=${name}`;
@@ -118,21 +114,41 @@ async function endsOfRuns(
   const kept = await cluster.list('adhocjobs.mezzo.dev', selector).catch(() => []);
   const ends: JournalEntry[] = [];
   for (const run of await runsIn(ask, `CronJob/${namespace}/${name}`, kept)) {
-    ends.push(...(await endsIn(ask, `AdhocJob/${namespace}/${run}`, wanted)));
+    ends.push(...(await endsIn(ask, { job: `AdhocJob/${namespace}/${run}` }, wanted)));
     if (ends.length >= wanted.count) break;
   }
   return ends;
 }
 
-const NO_JOURNAL =
-  'the operator has no journal, so ended tasks are not recorded; start it with --journal, or set the chart value ' +
-  'journal.store.enabled';
+/** Returns false also if the user may not look the name up. */
+const isAbsent = (cluster: Cluster, name: string): Promise<boolean> =>
+  findTarget(cluster, name).then(
+    () => false,
+    (error: unknown) => error instanceof JobNotFound && !(error instanceof FoundCronJob),
+  );
 
-function numberOf(option: string, text: Options[string], least: number): number | undefined {
-  if (typeof text !== 'string') return undefined;
-  const value = Number(text);
-  if (/^\d+$/.test(text) && value >= least && value <= MAX_OPTION_VALUE) return value;
-  throw new UsageError(`--${option} must be a whole number from ${least} to ${MAX_OPTION_VALUE}`);
+/** Returns the ended tasks of a job, or else of a cron job's runs, or else of a Pod. */
+async function endsOfName(
+  ask: Ask,
+  { cluster, namespace, name }: JobRef,
+  wanted: HistoryFilter,
+): Promise<readonly JournalEntry[]> {
+  const { kinds, plain, isOwner } = parseJournalName(name);
+  const jobs = kinds.map((kind) => ({ job: `${kind}/${namespace}/${plain}` }));
+  const subject = { namespace, subject: plain };
+  const ends = (await Promise.all(jobs.map((job) => endsIn(ask, job, wanted)))).flat();
+  if (ends.length === 0 && kinds.includes('CronJob'))
+    ends.push(...(await endsOfRuns(ask, { cluster, namespace, name: plain }, wanted)));
+  if (ends.length === 0 && (name === plain || kinds.includes('Pod')))
+    ends.push(...(await endsIn(ask, subject, wanted)));
+  if (ends.length > 0 || isOwner || !(await isAbsent(cluster, name))) return ends;
+  const traces = await Promise.all(
+    [...jobs, subject].map((filter) => readJournal(ask, filter, { count: 1 })),
+  );
+  if (traces.flat().length > 0) return [];
+  throw new Error(
+    `there is no job ${plain} in namespace ${namespace}, and the journal shows none; mezzo job list -A shows all`,
+  );
 }
 
 /**
@@ -141,32 +157,22 @@ function numberOf(option: string, text: Options[string], least: number): number 
  */
 async function history(call: Call) {
   const [name = ''] = call.args;
-  const owner = parseOwnerName(name);
-  const isOwner = jobKindsIn(name).length === 0 && /^[A-Z]/.test(owner.kind);
-  const { kinds, plain } = isOwner
-    ? { kinds: [owner.kind], plain: owner.name }
-    : parseJobName(name);
+  const { cluster, style } = call;
+  const { plain, isOwner } = parseJournalName(name);
   const wanted = {
     count: numberOf('last', call.options['last'], 1) ?? DEFAULT_COUNT,
     instance: numberOf('instance', call.options['instance'], 0),
   };
-  const namespace = await call.cluster.namespace();
-  const keyOf = (kind: string): string => `${kind}/${namespace}/${plain}`;
+  const namespace = await cluster.namespace();
   const found = await withOperator(call, {
-    work: async (ask) => {
-      const own = await Promise.all(kinds.map((kind) => endsIn(ask, keyOf(kind), wanted)));
-      if (kinds.length === 1 || own.flat().length > 0) return own.flat();
-      return await endsOfRuns(ask, { cluster: call.cluster, namespace, name: plain }, wanted);
-    },
+    work: (ask) => endsOfName(ask, { cluster, namespace, name }, wanted),
     absent: NO_JOURNAL,
   });
-  const ends = found
-    .toSorted((left, right) => (left.timestamp < right.timestamp ? 1 : -1))
-    .slice(0, wanted.count);
+  const ends = newestFirst(found).slice(0, wanted.count);
   const none = `no ${isOwner ? 'admitted Pod' : 'task'} of ${plain} in namespace ${namespace} has ended since the journal was enabled`;
-  const isOfRuns = ends.some(({ job }) => !job.endsWith(`/${plain}`));
-  const text = formatEnds(ends, isOfRuns ? [RUN, ...COLUMNS] : COLUMNS);
-  return { text: ends.length === 0 ? none : text, data: ends };
+  const isOfRuns = ends.some(({ job, subject }) => subject !== plain && !job.endsWith(`/${plain}`));
+  const text = formatEnds(ends, isOfRuns ? [RUN, ...COLUMNS] : COLUMNS, style);
+  return { text: ends.length === 0 ? remark(none, style) : text, data: ends };
 }
 
 export const HISTORY_COMMAND: CommandEntry = {
@@ -175,6 +181,7 @@ export const HISTORY_COMMAND: CommandEntry = {
   options: [
     ['--last <count>', `number of tasks; default ${DEFAULT_COUNT}`],
     ['--instance <number>', 'one instance only'],
+    NO_HEADERS,
     ...OPERATOR_OPTIONS,
   ],
   run: history,

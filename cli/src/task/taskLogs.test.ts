@@ -1,22 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { ExecResult } from '../../../local-cluster/support/exec.ts';
 import { mezzoWith } from '../../../test/support/fakeKubectl.ts';
-import { labelledLine, livesOf } from './taskLogs.ts';
-
-test.each([
-  ['[pod/web-1a2b3c-12-3/task] hello', 'web/12 hello'],
-  ['[pod/web-1a2b3c-0-0/proxy] GET /', 'web/0 proxy GET /'],
-  ['[pod/web-1a2b3c-0-0/task] ', 'web/0 '],
-  ['no prefix', 'no prefix'],
-])('labels a log line with its instance: %s', (line, expected) => {
-  expect(labelledLine(line, 'web', false)).toBe(expected);
-});
-
-test('gives each instance a different colour', () => {
-  const of = (instance: number) =>
-    labelledLine(`[pod/web-x-${instance}-0/task] a`, 'web', true).replace(/web\/\d/, '');
-  expect(of(0)).not.toBe(of(1));
-});
+import { livesOf } from './taskLogs.ts';
 
 /**
  * Runs `mezzo task logs load` with a fake kubectl script. In that script, `$n` counts how often

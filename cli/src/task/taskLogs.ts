@@ -1,13 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../cluster.ts';
-import type { Call, CommandEntry } from '../command.ts';
-import { findJob } from '../job/findJob.ts';
+import { type Call, type CommandEntry, type Options, UsageError } from '../command.ts';
+import { findTasks, isTargeted, type Target } from '../job/findTarget.ts';
 import { selectorOf } from '../job/podsOf.ts';
-import type { JobObject, PodObject } from '../objects.ts';
+import type { PodObject } from '../objects.ts';
+import { printNote } from '../terminal.ts';
 import { instanceIn } from './instanceIn.ts';
+import { formatLine, type LogLine, type LogStyle, logLines } from './logLines.ts';
 import { checkProcess, linesOfProcess } from './processFilter.ts';
 import { containersOf } from './taskStatus.ts';
 
@@ -19,35 +20,20 @@ const POLL_MS = 2_000;
  */
 const MAX_FOLLOWED = 100;
 
-const COLOURS = [36, 33, 32, 35, 34, 96, 93, 92, 95, 94] as const;
-
-/**
- * Replaces the Pod and container prefix written by `kubectl logs --prefix` with the instance
- * number. Sidecar lines keep the container name. Other lines are returned unchanged.
- */
-export function labelledLine(line: string, job: string, coloured: boolean): string {
-  const match = /^\[pod\/\S+-(\d+)-\d+\/(\S+)\] ?(.*)$/.exec(line);
-  if (match === null) return line;
-  const [, instance = '', container = '', text = ''] = match;
-  const label = `${job}/${instance}${container === MAIN_CONTAINER ? '' : ` ${container}`}`;
-  const colour = COLOURS[Number(instance) % COLOURS.length];
-  return coloured ? `\x1b[${colour}m${label}\x1b[0m ${text}` : `${label} ${text}`;
-}
-
-/** Name of the main container in a job that uses `template`. */
-const MAIN_CONTAINER = 'task';
-
 /**
  * Matches the error that kubectl prints inline when it cannot read a log. Excludes the error for a
  * container that has not started, because that is not a failure.
  */
 const READ_ERROR = /^error: (?!.* is waiting to start)/;
 
-interface LogReader {
+interface LogReader extends Target {
   readonly cluster: Cluster;
-  readonly job: JobObject;
+  readonly style: LogStyle;
+  readonly hasTimestamps: boolean;
+  /** The only container to read. */
+  readonly container: string | undefined;
   /** Chooses the lines to print. */
-  readonly filter: (lines: AsyncIterable<string>) => AsyncIterable<string>;
+  readonly filter: (lines: AsyncIterable<LogLine>) => AsyncIterable<LogLine>;
 }
 
 /**
@@ -55,20 +41,20 @@ interface LogReader {
  * printed the reason.
  */
 async function stream(
-  { cluster, job, filter }: LogReader,
+  { cluster, style, hasTimestamps, filter }: LogReader,
   args: readonly string[],
 ): Promise<boolean> {
-  const child = spawn('kubectl', cluster.argsOf('logs', '--prefix', '--ignore-errors', ...args), {
+  const flags = ['--prefix', '--ignore-errors', ...(hasTimestamps ? ['--timestamps'] : [])];
+  const child = spawn('kubectl', cluster.argsOf('logs', ...flags, ...args), {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const closed = once(child, 'close');
-  const coloured = process.stdout.isTTY && process.env['NO_COLOR'] === undefined;
   let isRead = true;
-  for await (const line of filter(createInterface({ input: child.stdout }))) {
-    const isUnread = READ_ERROR.test(line);
-    if (isUnread) isRead = false;
-    const output = isUnread ? process.stderr : process.stdout;
-    output.write(`${labelledLine(line, job.metadata.name, coloured)}\n`);
+  for await (const line of filter(logLines(child.stdout.setEncoding('utf8'), hasTimestamps))) {
+    if (line.pod === undefined && line.text.startsWith('error: ')) {
+      if (READ_ERROR.test(line.text)) isRead = false;
+      printNote(line.text);
+    } else process.stdout.write(`${formatLine(line, style)}\n`);
   }
   await closed;
   return isRead && child.exitCode === 0;
@@ -114,8 +100,12 @@ async function follow(
     open.delete(life);
   };
   for (;;) {
-    const pods = await cluster.list<PodObject>('pods', selector);
-    const fresh = pods.flatMap(livesOf).filter(({ id }) => !seen.has(id));
+    const pods = (await cluster.list<PodObject>('pods', selector)).filter(isTargeted(reader));
+    const fresh = pods
+      .flatMap(livesOf)
+      .filter(
+        ({ id, container }) => !seen.has(id) && container === (reader.container ?? container),
+      );
     const tasks = new Set([...open, ...fresh].map(({ pod }) => pod)).size;
     if (tasks > MAX_FOLLOWED)
       throw new Error(
@@ -129,6 +119,7 @@ async function follow(
     // --tail and --since apply only to containers that had started before the first poll.
     chosen = [];
     if (open.size === 0 && pods.every(({ status }) => isOver(status?.phase))) {
+      if (reader.pod !== undefined) return isRead;
       if ((await cluster.find(`${job.kind}.mezzo.dev/${name}`)).length === 0) return true;
       if (job.kind === 'AdhocJob' && pods.length > 0) return isRead;
     }
@@ -138,23 +129,53 @@ async function follow(
 
 const isOver = (phase: string | undefined): boolean => phase === 'Succeeded' || phase === 'Failed';
 
+function checkRange({ tail, since }: Options): void {
+  if (typeof tail === 'string' && !/^(-1|\d{1,18})$/.test(tail))
+    throw new UsageError(`--tail ${tail} is not a number of lines`);
+  if (typeof since === 'string' && !/^(0|(\d*\.?\d+([num]?s|m|h))+)$/.test(since))
+    throw new UsageError(`--since ${since} is not a duration such as 5s, 2m or 3h`);
+}
+
+function checkContainer(container: string, pods: readonly PodObject[]): void {
+  const names = new Set(pods.flatMap(containersOf).map(({ name }) => name));
+  if (names.size > 0 && !names.has(container))
+    throw new UsageError(
+      `the tasks have no container ${container}; choose one of ${[...names].join(', ')}`,
+    );
+}
+
+function logStyle(job: string, { output }: Options): LogStyle {
+  const isTerminal = process.stdout.isTTY;
+  return {
+    job,
+    output,
+    isTerminal,
+    isColoured: isTerminal && process.env['NO_COLOR'] === undefined,
+  };
+}
+
 async function logs({ cluster, args: [name = ''], options }: Call): Promise<undefined> {
   const { tail, since, follow: follows, process: source } = options;
   const instance = instanceIn(options);
-  const job = await findJob(cluster, name);
-  const selector = selectorOf(job, instance);
+  checkRange(options);
+  const target = await findTasks(cluster, name);
+  const { job, pod } = target;
+  const selector = `--selector=${selectorOf(job, instance)}`;
+  const container = options['container']?.toString();
+  if (container !== undefined) checkContainer(container, await cluster.list('pods', selector));
   const isFiltered = typeof source === 'string';
   if (isFiltered) checkProcess(source, await cluster.list<PodObject>('pods', selector));
   const ownTail = isFiltered && follows !== true && Number(tail) >= 0 ? Number(tail) : undefined;
   const onEmpty = (): void => {
     if (isFiltered && follows !== true)
-      process.stderr.write(
-        `no output of ${source} was found; mezzo task status ${name} shows whether it ran\n`,
-      );
+      printNote(`no output of ${source} was found; mezzo task status ${name} shows whether it ran`);
   };
   const reader: LogReader = {
+    ...target,
     cluster,
-    job,
+    container,
+    style: logStyle(job.metadata.name, options),
+    hasTimestamps: options['timestamps'] === true,
     filter: (lines) =>
       isFiltered ? linesOfProcess(lines, source, { tail: ownTail, onEmpty }) : lines,
   };
@@ -162,17 +183,18 @@ async function logs({ cluster, args: [name = ''], options }: Call): Promise<unde
     `--tail=${typeof tail === 'string' && ownTail === undefined ? tail : -1}`,
     ...(typeof since === 'string' ? [`--since=${since}`] : []),
   ];
+  const containers = container === undefined ? '--all-containers' : `--container=${container}`;
   const isRead =
     follows === true
       ? await follow(reader, selector, flags)
-      : await stream(reader, [selector, '--all-containers', ...flags]);
+      : await stream(reader, [pod ?? selector, containers, ...flags]);
   if (!isRead) throw new Error(`not all logs of ${job.metadata.name} could be read`);
   return undefined;
 }
 
 export const LOGS_COMMAND: CommandEntry = {
   usage: 'task logs <job>',
-  does: 'logs of all instances of a job, in one stream',
+  does: 'logs of all instances of a job, in one stream; with -o json, one object per line',
   options: [
     ['-f, --follow', 'streams new lines, including those from instances that start later'],
     ['--instance <number>', 'one instance only'],
@@ -182,6 +204,8 @@ export const LOGS_COMMAND: CommandEntry = {
       'number of recent lines to show per task; with --follow, the lines of all processes count',
     ],
     ['--since <duration>', 'lines newer than 5s, 2m or 3h'],
+    ['--timestamps', 'prints the time of each line'],
+    ['-c, --container <name>', 'one container only'],
   ],
   run: logs,
 };

@@ -1,10 +1,12 @@
 import { LABEL } from '../../../common/model/labels.ts';
 import { RUNNER_NAME } from '../../../common/model/processes/runnerLayout.ts';
-import { type CommandEntry, listOf } from '../command.ts';
-import { findJob } from '../job/findJob.ts';
-import { podsOf } from '../job/podsOf.ts';
+import { type Call, type CommandEntry, UsageError } from '../command.ts';
+import { findTasks, isTargeted } from '../job/findTarget.ts';
+import { inOrder, selectorOf } from '../job/podsOf.ts';
+import { type Listing, listing } from '../listing.ts';
 import type { ContainerObject, PodObject } from '../objects.ts';
-import { type Column, formatTable, since } from '../table.ts';
+import { ALL_NAMESPACES, inScope } from '../scope.ts';
+import { type Column, since } from '../table.ts';
 import { instanceIn } from './instanceIn.ts';
 import { processTables } from './processTables.ts';
 
@@ -56,22 +58,48 @@ const columns = (now: Date): readonly Column<PodObject>[] => [
   ['RESTARTS', (pod) => containersOf(pod).reduce((sum, { restartCount }) => sum + restartCount, 0)],
   ['EXIT CODE', exitCodeOf],
   ['POD', ({ metadata }) => metadata.name],
+  ['IP', ({ status }) => status?.podIP, 'wide'],
+  ['IMAGES', ({ spec }) => spec.containers?.map(({ image }) => image).join(','), 'wide'],
 ];
 
-export const STATUS_COMMAND: CommandEntry = {
-  usage: 'task status <job>',
-  does: 'tasks of a job by instance, and the runs of their processes; ended tasks are shown for two minutes',
-  options: [['--instance <number>', 'one instance only']],
-  run: async ({ cluster, args: [name = ''], options, now }) => {
-    const instance = instanceIn(options);
-    const job = await findJob(cluster, name);
-    const pods = (await podsOf(cluster, job)).filter(
+const JOB_COLUMN: Column<PodObject> = ['JOB', ({ metadata }) => metadata.labels?.[LABEL.job]];
+
+async function allTasks({ cluster, options }: Call): Promise<Listing<PodObject>> {
+  if (options['instance'] !== undefined) throw new UsageError('--instance needs the name of a job');
+  return {
+    objects: inOrder(await cluster.list('pods', ...inScope(options, LABEL.job))),
+    columns: (now) => [JOB_COLUMN, ...columns(now)],
+    none: 'no tasks of jobs here',
+  };
+}
+
+async function tasksOfJob({
+  cluster,
+  args: [name = ''],
+  options,
+}: Call): Promise<Listing<PodObject>> {
+  if (options['allNamespaces'] === true)
+    throw new UsageError('a name and --all-namespaces exclude each other; use -n');
+  const instance = instanceIn(options);
+  const target = await findTasks(cluster, name);
+  const scope = inScope(options, selectorOf(target.job));
+  const objects = inOrder(await cluster.list('pods', ...scope))
+    .filter(isTargeted(target))
+    .filter(
       ({ metadata }) => instance === undefined || metadata.labels?.[LABEL.instance] === instance,
     );
-    const subject =
-      instance === undefined ? job.metadata.name : `instance ${instance} of ${job.metadata.name}`;
-    const none = `${subject} has no tasks; mezzo job why ${name} shows the reason`;
-    const tables = [formatTable(columns(now), pods), ...(await processTables(cluster, pods))];
-    return { text: pods.length === 0 ? none : tables.join('\n\n'), data: listOf(pods) };
-  },
+  const job = target.job.metadata.name;
+  const subject = instance === undefined ? job : `instance ${instance} of ${job}`;
+  const none = options['selector']
+    ? `${subject} has no tasks with these labels`
+    : `${subject} has no tasks; mezzo job why ${name} shows the reason`;
+  return { objects, columns, none, details: () => processTables(cluster, objects) };
+}
+
+export const STATUS_COMMAND: CommandEntry = {
+  usage: 'task status [job]',
+  does: 'tasks of all jobs, or of one job with the runs of their processes; ended tasks are shown for two minutes',
+  ...listing([['--instance <number>', 'one instance only'], ALL_NAMESPACES], (call) =>
+    call.args.length === 0 ? allTasks(call) : tasksOfJob(call),
+  ),
 };

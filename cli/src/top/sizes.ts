@@ -1,4 +1,4 @@
-import { type Column, formatTable } from '../table.ts';
+import { type Column, formatTable, remark, type TableStyle } from '../table.ts';
 
 type Figure = 'requested' | 'peak' | 'suggested';
 
@@ -18,5 +18,6 @@ const NOTE = 'the amounts are for one task; by default, a suggestion takes a wee
 export const formatSizes = <T extends SizedJob>(
   columns: readonly Column<T>[],
   jobs: readonly T[],
+  style?: TableStyle,
 ): string =>
-  `${formatTable([...columns, ...columnsFor('CPU', 'cpus'), ...columnsFor('MEM', 'mem')], jobs)}\n\n${NOTE}`;
+  `${formatTable([...columns, ...columnsFor('CPU', 'cpus'), ...columnsFor('MEM', 'mem')], jobs, style)}\n\n${remark(NOTE, style)}`;

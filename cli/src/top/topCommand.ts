@@ -1,11 +1,20 @@
 import { parseJobKey } from '../../../common/model/keys.ts';
-import { type Answer, type Call, type CommandEntry, listOf, UsageError } from '../command.ts';
+import {
+  type Answer,
+  type Call,
+  type CommandEntry,
+  listOf,
+  NO_HEADERS,
+  UsageError,
+} from '../command.ts';
 import { podsWait } from '../guest/explainPods.ts';
 import { isNamedBy } from '../guest/ownerName.ts';
 import { jobKindsIn } from '../job/findJob.ts';
 import type { RoleObject } from '../objects.ts';
 import { OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
-import type { Column } from '../table.ts';
+import { withoutKind } from '../reference.ts';
+import { ALL_NAMESPACES } from '../scope.ts';
+import { type Column, remark } from '../table.ts';
 import { formatSizes, type SizedJob } from './sizes.ts';
 import { formatUses, isOrder, type Order, type ResourceUsage, usesOf } from './use.ts';
 
@@ -37,21 +46,21 @@ interface AgentUse extends ResourceUsage {
 const JOB_COLUMNS: readonly Column<JobUse>[] = [
   ['NAMESPACE', ({ namespace }) => namespace],
   ['JOB', ({ job }) => job],
-  ['KIND', ({ kind }) => kind],
-  ['TASKS', ({ tasks }) => tasks],
+  ['KIND', ({ kind }) => kind, 'minor'],
+  ['TASKS', ({ tasks }) => tasks, 'minor'],
 ];
 
 const TASK_COLUMNS: readonly Column<TaskUse>[] = [
   ['NAMESPACE', ({ namespace }) => namespace],
   ['TASK', ({ name }) => name],
-  ['AGENT', ({ agent }) => agent],
+  ['AGENT', ({ agent }) => agent, 'minor'],
 ];
 
 const AGENT_COLUMNS: readonly Column<AgentUse>[] = [
   ['AGENT', ({ agent }) => agent],
-  ['TASKS', ({ tasks }) => tasks],
-  ['CPU CAPACITY', ({ capacity }) => capacity['cpus']],
-  ['MEM CAPACITY', ({ capacity }) => capacity['mem']],
+  ['TASKS', ({ tasks }) => tasks, 'minor'],
+  ['CPU CAPACITY', ({ capacity }) => capacity['cpus'], 'minor'],
+  ['MEM CAPACITY', ({ capacity }) => capacity['mem'], 'minor'],
 ];
 
 const ROLE_COLUMNS: readonly Column<RoleObject>[] = [
@@ -98,8 +107,11 @@ async function topJobs({ call, order }: TopRequest): Promise<Answer> {
   const uses = usesOf(rows.filter(inNamespace(call)), itself, order);
   const jobs = uses.map(({ of }) => of);
   const text =
-    uses.length === 0 ? `no job has tasks here${proviso}` : formatUses(columnsOf(jobs), uses);
-  return { text: [text, ...gatedLines(jobs)].join('\n'), data: jobs };
+    uses.length === 0
+      ? remark(`no job has tasks here${proviso}`, call.style)
+      : formatUses(columnsOf(jobs), uses, call.style);
+  const notes = call.style?.hasHeaders === false ? [] : gatedLines(jobs);
+  return { text: [text, ...notes].join('\n'), data: jobs };
 }
 
 /** An owner of guests has a row for each role. Only then is the role needed to distinguish rows. */
@@ -122,7 +134,11 @@ async function topSizes({ call, order }: TopRequest): Promise<Answer> {
   const sized = rows.filter(inNamespace(call)).filter(({ sizing }) => sizing !== undefined);
   const jobs = usesOf(sized, itself, order).map(({ of }) => of);
   const none = `no running job has been measured here${proviso}`;
-  return { text: jobs.length === 0 ? none : formatSizes(columnsOf(jobs), jobs), data: jobs };
+  return {
+    text:
+      jobs.length === 0 ? remark(none, call.style) : formatSizes(columnsOf(jobs), jobs, call.style),
+    data: jobs,
+  };
 }
 
 async function topTasks({ call, order, name }: TopRequest): Promise<Answer> {
@@ -130,20 +146,27 @@ async function topTasks({ call, order, name }: TopRequest): Promise<Answer> {
   const { rows, proviso } = await viewOf<TaskUse>(call, 'tasks');
   const uses = usesOf(rows.filter(inNamespace(call)).filter(isWanted), itself, order);
   const none = name === undefined ? 'no tasks here' : `no job ${name} has tasks here`;
-  const text = uses.length === 0 ? `${none}${proviso}` : formatUses(TASK_COLUMNS, uses);
+  const text =
+    uses.length === 0
+      ? remark(`${none}${proviso}`, call.style)
+      : formatUses(TASK_COLUMNS, uses, call.style);
   return { text, data: uses.map(({ of }) => of) };
 }
 
-function isOfJob(name: string): (task: Pick<TaskUse, 'job'>) => boolean {
+function isOfJob(name: string): (task: TaskUse) => boolean {
   const plain = name.slice(name.indexOf('/') + 1);
   const names = [name, ...jobKindsIn(name).map((kind) => `${kind}/${plain}`)];
-  return ({ job = '' }) => names.some((text) => isNamedBy(text, parseJobKey(job)));
+  return ({ job = '', name: pod }) =>
+    pod === withoutKind('Pod', name) || names.some((text) => isNamedBy(text, parseJobKey(job)));
 }
 
 async function topAgents({ call, order }: TopRequest): Promise<Answer> {
   const { rows, proviso } = await viewOf<AgentUse>(call, 'agents');
   const uses = usesOf(rows, itself, order);
-  const text = uses.length === 0 ? `no agents${proviso}` : formatUses(AGENT_COLUMNS, uses);
+  const text =
+    uses.length === 0
+      ? remark(`no agents${proviso}`, call.style)
+      : formatUses(AGENT_COLUMNS, uses, call.style);
   return { text, data: uses.map(({ of }) => of) };
 }
 
@@ -154,7 +177,9 @@ async function topRoles({ call, order }: TopRequest): Promise<Answer> {
   const roles = await call.cluster.list<RoleObject>('roles.mezzo.dev');
   const uses = usesOf(roles, ({ status }) => status ?? {}, order);
   const text =
-    uses.length === 0 ? 'no roles but *' : `${formatUses(ROLE_COLUMNS, uses)}\n\n${ROUNDING_NOTE}`;
+    uses.length === 0
+      ? remark('no roles but *', call.style)
+      : `${formatUses(ROLE_COLUMNS, uses, call.style)}\n\n${remark(ROUNDING_NOTE, call.style)}`;
   return { text, data: listOf(uses.map(({ of }) => of)) };
 }
 
@@ -178,7 +203,12 @@ async function top(call: Call): Promise<Answer> {
     );
   if (name !== undefined && view !== 'tasks')
     throw new UsageError(`mezzo top ${view} takes no name; only mezzo top tasks takes a job name`);
-  return await VIEWS[view]({ call, order, name });
+  // As in kubectl, -A overrides -n.
+  const options = {
+    ...call.options,
+    ...(call.options['allNamespaces'] === true && { namespace: undefined }),
+  };
+  return await VIEWS[view]({ call: { ...call, options }, order, name });
 }
 
 export const TOP_COMMAND: CommandEntry = {
@@ -186,6 +216,8 @@ export const TOP_COMMAND: CommandEntry = {
   does: 'current usage compared with requests (default: jobs, which includes Deployments and other owners of counted Pods), or the suggested sizes; without -n, covers all namespaces that the service account may list',
   options: [
     ['--sort <by>', 'cpu (default), mem, or unused (CPU that is requested but not used)'],
+    ALL_NAMESPACES,
+    NO_HEADERS,
     ...OPERATOR_OPTIONS,
   ],
   run: top,

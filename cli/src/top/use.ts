@@ -6,7 +6,7 @@ import {
   subtract,
 } from '../../../common/model/resources.ts';
 import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
-import { type Column, formatTable } from '../table.ts';
+import { type Column, formatTable, type TableStyle } from '../table.ts';
 
 type Amounts = { readonly [resource: string]: string };
 
@@ -105,12 +105,20 @@ function textOf(name: string, amounts: Resources): string {
 }
 
 /** Formats the usage table. `columns` are the leading columns that identify each row. */
-export function formatUses<T>(columns: readonly Column<T>[], uses: readonly Use<T>[]): string {
-  const whose = columns.map(([title, cell]): Column<Use<T>> => [title, ({ of }) => cell(of)]);
+export function formatUses<T>(
+  columns: readonly Column<T>[],
+  uses: readonly Use<T>[],
+  style?: TableStyle,
+): string {
+  const whose = columns.map(
+    ([title, cell, trait]): Column<Use<T>> => [title, ({ of }) => cell(of), trait],
+  );
   const table = formatTable(
     [...whose, ...columnsFor<T>('CPU', 'cpus'), ...columnsFor<T>('MEM', 'mem')],
     uses,
+    style,
   );
+  if (style?.hasHeaders === false) return table;
   return [
     table,
     ...(uses.some(({ used }) => used === undefined) ? [NOT_MEASURED_NOTE] : []),

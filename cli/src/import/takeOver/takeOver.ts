@@ -4,6 +4,7 @@ import type { Cluster } from '../../cluster.ts';
 import { isJob, resourceOf } from '../../job/findJob.ts';
 import { follow } from '../../job/waitCommand.ts';
 import type { JobObject } from '../../objects.ts';
+import { printNote } from '../../terminal.ts';
 import type { Converted, JobManifest } from '../types.ts';
 import {
   type DeploymentObject,
@@ -58,7 +59,7 @@ async function attempt(cluster: Cluster, conversion: Converted): Promise<Convert
  * with the required instance count.
  */
 async function move(cluster: Cluster, old: string, written: JobManifest): Promise<JobManifest> {
-  const say = (line: string): void => void process.stderr.write(`${old}: ${line}\n`);
+  const say = (line: string): void => printNote(`${old}: ${line}`);
   const before = await readState(cluster, old, written);
   if (before === undefined) return movedBefore(cluster, written);
   const { name } = written.metadata;

@@ -1,0 +1,18 @@
+import { parseOwnerName } from '../guest/ownerName.ts';
+import { isCronReference, jobKindsIn, parseJobName } from '../job/findJob.ts';
+
+/**
+ * Returns the kinds under which the journal may know a job or an owner of Pods. It does not ask the
+ * cluster, because the object may have been deleted.
+ */
+export function parseJournalName(name: string): {
+  readonly kinds: readonly string[];
+  readonly plain: string;
+  readonly isOwner?: boolean;
+} {
+  if (!name.includes('/')) return { kinds: [...jobKindsIn(name), 'CronJob'], plain: name };
+  const owner = parseOwnerName(name);
+  if (isCronReference(name)) return { kinds: ['CronJob'], plain: owner.name };
+  const isOwner = jobKindsIn(name).length === 0 && /^[A-Z]/.test(owner.kind);
+  return isOwner ? { kinds: [owner.kind], plain: owner.name, isOwner } : parseJobName(name);
+}
