@@ -86,14 +86,15 @@ const WINDOW_MS = 600_000;
  * plus half a CPU.
  */
 function windowRule({ capacityMillis }: LenderOptions): Lender {
-  let window: readonly { readonly atMs: number; readonly use: number }[] = [];
+  // Samples from `first` on are in the window, and each is higher than all later ones.
+  const peaks: { readonly atMs: number; readonly use: number }[] = [];
+  let first = 0;
   return (interval) => {
-    const { atMs } = interval;
-    window = [
-      ...window.filter((sample) => atMs - sample.atMs < WINDOW_MS),
-      { atMs, use: useOf(interval) },
-    ];
-    const highest = Math.max(...window.map(({ use }) => use));
+    const [{ atMs }, use] = [interval, useOf(interval)];
+    while (peaks.length > first && (peaks.at(-1)?.use ?? 0) <= use) peaks.pop();
+    peaks.push({ atMs, use });
+    while (atMs - (peaks[first]?.atMs ?? atMs) >= WINDOW_MS) first += 1;
+    const highest = peaks[first]?.use ?? use;
     return Math.max(0, capacityMillis - highest * 1.2 - 500);
   };
 }

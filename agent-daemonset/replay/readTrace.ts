@@ -1,6 +1,21 @@
 import { type Result, refuse } from '../../common/model/result.ts';
-import { type Amount, isAmount, numberIn, scaleOf } from './traceAmount.ts';
-import { traceTime } from './traceTime.ts';
+import { LIMITS, readCsv, tooMany } from './readCsv.ts';
+import {
+  type Amount,
+  guessUnit,
+  isAmount,
+  millisIn,
+  numberIn,
+  type Unit,
+  unitInHeader,
+} from './traceAmount.ts';
+import { type DateOrder, guessDateOrder, traceTime } from './traceTime.ts';
+
+/** Settings that the user gave, and that are otherwise guessed. */
+export interface TraceFormat {
+  readonly unit?: Unit | undefined;
+  readonly dates?: DateOrder | undefined;
+}
 
 export interface PodUse {
   readonly pod: string;
@@ -19,6 +34,8 @@ export interface Trace {
   readonly intervals: readonly Interval[];
   /** Number of rows skipped because their time or value is unusable. */
   readonly leftOut: number;
+  /** The settings that had to be guessed. */
+  readonly guessed?: TraceFormat;
 }
 
 /**
@@ -41,61 +58,90 @@ const isCounter = (metric: string): boolean =>
   /seconds_total/i.test(metric) &&
   !/(^|[^a-z])(i?rate|increase|i?delta|deriv)(?![a-z])/i.test(metric);
 
+type MetricKind = 'rate' | 'counter' | 'percent';
+
+function kindOf(metric: string): MetricKind {
+  if (/%|percent(age)?\s*$/i.test(metric)) return 'percent';
+  return isCounter(metric) ? 'counter' : 'rate';
+}
+
 /**
  * Reads an export: one row per Pod and time, or one column per Pod (Grafana's "series joined by
  * time").
  */
-export function readTrace(text: string, cpus: number): Result<Trace, string> {
-  const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/);
-  while (lines[0]?.trim() === '' || /^(#|sep=)/.test(lines[0] ?? 'end')) lines.shift();
-  const separator = separatorOf(lines[0] ?? '');
-  const [header = [], ...rows] = lines
-    .filter((line) => line.trim() !== '')
-    .map((line) => cellsOf(line, separator));
-  const columns = header.map((name) => name.trim());
+export function readTrace(
+  text: string,
+  cpus: number,
+  given: TraceFormat = {},
+): Result<Trace, string> {
+  const table = readCsv(text);
+  if (!table.ok) return table;
+  const { separator, columns, rows } = table.value;
   const time = columnOf(columns, COLUMNS.time, []);
   if (time < 0) {
     return refuse('the header has no time column; add one named time or timestamp');
   }
   const cells = longRows(columns, rows, time) ?? wideRows(columns, rows, time);
-  if (cells.some(({ metric }) => /%|percent(age)?\s*$/i.test(metric)))
+  if (cells.length > LIMITS.values) return refuse(tooMany(LIMITS.values, 'values'));
+  if (cells.some(({ metric }) => metric === 'percent'))
     return refuse(
       'usage is in percent of an unknown total; export cores or millicores, such as rate(container_cpu_usage_seconds_total[1m])',
     );
   const isComma = separator !== ',';
-  const { uses, leftOut } = usesIn(cells, cpus, isComma);
+  const order = guessDateOrder(given.dates ? [] : [...new Set(cells.map(({ at }) => at))]);
+  if (!order.ok) return order;
+  const guessed = {
+    dates: order.value,
+    unit: given.unit ? undefined : unitOf(cells, cpus, isComma),
+  };
+  const format = { dates: given.dates ?? guessed.dates, unit: given.unit ?? guessed.unit };
+  const { uses, leftOut } = usesIn(cells, format, isComma);
   const byTime = Map.groupBy(uses, ({ atMs }) => atMs);
   if (byTime.size < 2) return refuse('the trace needs values for at least two timestamps');
   const intervals = [...byTime]
     .sort(([left], [right]) => left - right)
     .map(([atMs, pods]) => ({ atMs, pods: pods.map(({ atMs: _atMs, ...use }) => use) }));
-  return { ok: true, value: { intervals, leftOut } };
+  return { ok: true, value: { intervals, leftOut, guessed } };
 }
 
 interface TimedUse extends PodUse {
   readonly atMs: number;
 }
 
+/** Guesses the unit from the usage. If that has a unit or is a counter, the requests decide. */
+function unitOf(cells: readonly Cell[], cpus: number, isComma: boolean): Unit | undefined {
+  const rates = cells.filter(({ metric }) => metric === 'rate');
+  return (
+    guessUnit(
+      rates.values().map(({ at, use }) => [at, use] as const),
+      cpus,
+      isComma,
+    ) ??
+    guessUnit(
+      cells.values().map(({ at, request }) => [at, request] as const),
+      cpus,
+      isComma,
+    )
+  );
+}
+
 function usesIn(
   cells: readonly Cell[],
-  cpus: number,
+  { unit = 'cores', dates }: TraceFormat,
   isComma: boolean,
 ): { readonly uses: readonly TimedUse[]; readonly leftOut: number } {
-  const rates = cells.filter(({ series }) => series === undefined);
-  const amounts =
-    rates.length > 0 ? rates.map(({ use }) => use) : cells.map(({ request }) => request);
-  const toMillis = scaleOf(amounts, cpus, isComma);
   const uses: TimedUse[] = [];
   const counters = new Map<string, CounterSample[]>();
   let leftOut = 0;
   for (const { at, pod, series, use, request } of cells) {
-    const atMs = traceTime(at);
-    const value = series === undefined ? toMillis(use) : numberIn(use.text.trim(), isComma);
+    const atMs = traceTime(at, dates);
+    const value =
+      series === undefined ? millisIn(use, unit, isComma) : numberIn(use.text.trim(), isComma);
     if (atMs === undefined || value === undefined || !(value >= 0)) {
       leftOut += 1;
       continue;
     }
-    const requestMillis = toMillis(request);
+    const requestMillis = millisIn(request, unit, isComma);
     if (series === undefined) uses.push({ atMs, pod, cpuMillis: value, requestMillis });
     else {
       const counter = counters.get(series) ?? [];
@@ -125,15 +171,14 @@ function ratesOf(counter: readonly CounterSample[]): readonly TimedUse[] {
 interface Cell {
   readonly at: string;
   readonly pod: string;
-  /** Name of the metric. */
-  readonly metric: string;
+  readonly metric: MetricKind;
   /** Identifies the time series if the metric is a counter; otherwise undefined. */
   readonly series: string | undefined;
   readonly use: Amount;
   readonly request: Amount;
 }
 
-const NONE: Amount = { text: '', column: '' };
+const NONE: Amount = { text: '' };
 
 function columnOf(
   columns: readonly string[],
@@ -162,19 +207,22 @@ function longRows(
   // In an export with one column per Pod, the column that was taken for the Pod name holds only
   // numbers.
   if (rows.every((row) => row[pod] === undefined || isAmount(row[pod]))) return undefined;
+  const units = columns.map(unitInHeader);
+  const kinds = new Map<string | undefined, MetricKind>();
   const amount = (row: readonly string[], column: number): Amount =>
-    column < 0 ? NONE : { text: row[column] ?? '', column: columns[column] ?? '' };
+    column < 0 ? NONE : { text: row[column] ?? '', unit: units[column] };
   const name = columnOf(columns, COLUMNS.metric, [pod, use]);
   // A series is identified by its labels, which are the non-numeric cells.
   const seriesOf = (row: readonly string[]): string =>
     row.filter((cell, column) => column !== time && !isAmount(cell)).join('\n');
   return withoutSums(rows, pod, columnOf(columns, COLUMNS.container, [pod])).map((row) => {
-    const metric = `${columns[use]} ${row[name] ?? ''}`;
+    const metric = kinds.get(row[name]) ?? kindOf(`${columns[use]} ${row[name] ?? ''}`);
+    kinds.set(row[name], metric);
     return {
       at: row[time] ?? '',
       pod: row[pod] ?? '',
       metric,
-      series: isCounter(metric) ? seriesOf(row) : undefined,
+      series: metric === 'counter' ? seriesOf(row) : undefined,
       use: amount(row, use),
       request: amount(row, request),
     };
@@ -202,48 +250,17 @@ function wideRows(
   rows: readonly (readonly string[])[],
   time: number,
 ): readonly Cell[] {
-  const metrics = columns.map((name) => name.replace(/\{.*\}/, ''));
-  return rows.flatMap((row) =>
-    columns.flatMap((pod, column) =>
+  const metrics = columns.map((name) => kindOf(name.replace(/^([^{]*)\{.*\}/, '$1')));
+  const cells: Cell[] = [];
+  for (const row of rows) {
+    for (const [column, text] of row.entries()) {
+      const [pod = '', metric] = [columns[column], metrics[column]];
       // An empty cell means that the Pod did not exist at that time.
-      column === time || (row[column] ?? '').trim() === ''
-        ? []
-        : [
-            {
-              at: row[time] ?? '',
-              pod,
-              metric: metrics[column] ?? '',
-              series: isCounter(metrics[column] ?? '') ? pod : undefined,
-              use: { text: row[column] ?? '', column: '' },
-              request: NONE,
-            },
-          ],
-    ),
-  );
-}
-
-function separatorOf(header: string): string {
-  const count = (separator: string): number => header.split(separator).length;
-  return [',', ';', '\t'].reduce((best, candidate) =>
-    count(candidate) > count(best) ? candidate : best,
-  );
-}
-
-/**
- * Splits a line into cells. A quoted cell may contain the separator. Inside it, `""` means a quote.
- */
-function cellsOf(line: string, separator: string): readonly string[] {
-  if (!line.includes('"')) return line.split(separator);
-  const cells = [''];
-  let quoted = false;
-  for (let at = 0; at < line.length; at += 1) {
-    const char = line.charAt(at);
-    if (char === '"' && quoted && line[at + 1] === '"') {
-      cells[cells.length - 1] += '"';
-      at += 1;
-    } else if (char === '"') quoted = !quoted;
-    else if (char === separator && !quoted) cells.push('');
-    else cells[cells.length - 1] += char;
+      if (column === time || metric === undefined || text.trim() === '') continue;
+      const series = metric === 'counter' ? pod : undefined;
+      cells.push({ at: row[time] ?? '', pod, metric, series, use: { text }, request: NONE });
+    }
+    if (cells.length > LIMITS.values) break;
   }
   return cells;
 }

@@ -1,23 +1,30 @@
+/** The units that a figure without a suffix may have, the largest first. */
+export const UNITS = ['cores', 'millicores', 'microcores', 'nanocores'] as const;
+export type Unit = (typeof UNITS)[number];
+
 export interface Amount {
   readonly text: string;
-  /** The column header, which may name the unit. */
-  readonly column: string;
+  /** The unit that the column header names. */
+  readonly unit?: Unit | undefined;
 }
 
-/** Converts an amount to millicores. Returns undefined if the text is not a valid amount. */
-export type ToMillis = (amount: Amount) => number | undefined;
-
-const MILLIS: { readonly [unit: string]: number } = {
-  n: 1e-6,
-  u: 1e-3,
-  m: 1,
-  mcpu: 1,
-  mcores: 1,
-  millicores: 1,
-  cores: 1000,
-  cpu: 1000,
-  cpus: 1000,
-};
+const MILLIS: ReadonlyMap<string, number> = new Map(
+  Object.entries({
+    nanocores: 1e-6,
+    microcores: 1e-3,
+    n: 1e-6,
+    u: 1e-3,
+    m: 1,
+    mcpu: 1,
+    mcores: 1,
+    millicores: 1,
+    cores: 1000,
+    cpu: 1000,
+    cpus: 1000,
+  }),
+);
+/** A larger figure is no measurement, and sums of such figures could overflow. */
+const MAX_FIGURE = 1e18;
 const AMOUNT = /^(-?[0-9.,]*[0-9](?:e[+-]?[0-9]+)?)\s*([a-z]*)$/i;
 
 export const isAmount = (text: string): boolean => text.trim() === '' || AMOUNT.test(text.trim());
@@ -29,37 +36,56 @@ export const isAmount = (text: string): boolean => text.trim() === '' || AMOUNT.
 export function numberIn(text: string, isComma: boolean): number {
   const [comma, point] = [text.lastIndexOf(','), text.lastIndexOf('.')];
   const isDecimalComma = comma > point && (isComma || point >= 0);
-  return Number(
+  const value = Number(
     isDecimalComma ? text.replaceAll('.', '').replace(',', '.') : text.replaceAll(',', ''),
   );
+  return text !== '' && value <= MAX_FIGURE ? value : Number.NaN;
 }
 
+export function unitInHeader(column: string): Unit | undefined {
+  if (/milli|mcpu|mcores|\(m\)|_m$/i.test(column)) return 'millicores';
+  if (/microcores/i.test(column)) return 'microcores';
+  if (/nano/i.test(column)) return 'nanocores';
+  return /cores/i.test(column) ? 'cores' : undefined;
+}
+
+function parse({ text, unit }: Amount, isComma: boolean) {
+  const [, digits = '', suffix] = AMOUNT.exec(text.trim()) ?? [];
+  return { value: numberIn(digits, isComma), unit: suffix?.toLowerCase() || unit };
+}
+
+/** Converts an amount to millicores. Returns undefined if the text is not a valid amount. */
+export function millisIn(amount: Amount, defaultUnit: Unit, isComma: boolean): number | undefined {
+  const { value, unit = defaultUnit } = parse(amount, isComma);
+  const scale = MILLIS.get(unit);
+  return scale !== undefined && value >= 0 ? value * scale : undefined;
+}
+
+/** The share of the timestamps, those with the highest figures, that do not decide the unit. */
+const OUTLIERS = 0.05;
+/** Measured rates may exceed the node's CPUs, but not by the factor of 1000 between two units. */
+const TOLERANCE = 2;
+
 /**
- * Returns a converter to millicores. An amount without a unit uses the unit in the column header.
- * If the header has no unit either, the converter tries cores, then millicores, and so on. It picks
- * the first unit with which no Pod uses more CPU than the node has.
+ * Returns the largest unit with which the figures that have none fit the node, outliers aside.
+ * Returns undefined if all figures have a unit.
  */
-export function scaleOf(amounts: readonly Amount[], cpus: number, isComma: boolean): ToMillis {
-  const parse = ({
-    text,
-  }: Amount): { readonly value: number; readonly unit: string } | undefined => {
-    const [, digits, unit = ''] = AMOUNT.exec(text.trim()) ?? [];
-    const value = digits === undefined ? Number.NaN : numberIn(digits, isComma);
-    return value >= 0 ? { value, unit: unit.toLowerCase() } : undefined;
-  };
-  const highest = amounts.reduce((most, entry) => Math.max(most, parse(entry)?.value ?? 0), 0);
-  // Measured rates may slightly exceed the node's CPU count.
-  const fitting = [1000, 1, 1e-3].find((millis) => highest * millis <= cpus * 1100) ?? 1e-6;
-  const ofColumn = (column: string): number => {
-    if (/milli|mcpu|mcores|\(m\)|_m$/i.test(column)) return 1;
-    if (/nano/i.test(column)) return 1e-6;
-    if (/cores/i.test(column)) return 1000;
-    return fitting;
-  };
-  return (amount) => {
-    const parsed = parse(amount);
-    if (parsed === undefined) return undefined;
-    const scale = parsed.unit === '' ? ofColumn(amount.column) : MILLIS[parsed.unit];
-    return scale === undefined ? undefined : parsed.value * scale;
-  };
+export function guessUnit(
+  amounts: Iterable<readonly [at: string, Amount]>,
+  cpus: number,
+  isComma: boolean,
+): Unit | undefined {
+  const peaks = new Map<string, number>();
+  for (const [at, amount] of amounts) {
+    const { value, unit } = parse(amount, isComma);
+    if (unit === undefined && value > (peaks.get(at) ?? 0)) peaks.set(at, value);
+  }
+  const outliers = peaks.size > 2 ? Math.ceil(peaks.size * OUTLIERS) : 0;
+  const high = Float64Array.from(peaks.values())
+    .sort()
+    .at(-1 - outliers);
+  if (high === undefined) return undefined;
+  return (
+    UNITS.find((unit) => high * (MILLIS.get(unit) ?? 0) <= cpus * 1000 * TOLERANCE) ?? 'nanocores'
+  );
 }
