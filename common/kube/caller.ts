@@ -6,6 +6,7 @@ import type { RequestKind } from './answers.ts';
 import type { Connections, Purpose } from './connections.ts';
 import type { Credentials } from './credentials.ts';
 import { ExchangeError, exchange, type ReplyReader } from './exchange.ts';
+import { mergeHeaders } from './impersonation.ts';
 import { MAX_WAITING, TokenBucket } from './limits.ts';
 import { parseObject } from './objects.ts';
 import { errorOfReply } from './statusError.ts';
@@ -152,24 +153,23 @@ export class Caller {
     onAccepted?: () => void,
   ): Promise<void> {
     const { credentials, connections, userAgent, maxReplyBytes } = this.#options;
-    const credential = await credentials.current();
+    const credential = await credentials.current(signal);
     const pool = connections.pool(purpose, credential.tls, credential.tlsFingerprint);
     const reader = new StatusReader(maxReplyBytes, onData, onAccepted);
     try {
       await exchange(
         pool,
         {
-          origin: credentials.server,
+          origin: credentials.origin,
           method: call.method,
-          path: call.path,
+          path: credentials.pathPrefix + call.path,
           headers: {
             'user-agent': userAgent,
             accept: 'application/json',
             ...(call.body !== undefined && {
               'content-type': call.contentType ?? 'application/json',
             }),
-            ...credential.headers,
-            ...call.headers,
+            ...mergeHeaders(credential.headers, call.headers),
           },
           ...(call.body !== undefined && { body: JSON.stringify(call.body) }),
           signal,

@@ -1,5 +1,6 @@
-import { Agent, type Dispatcher } from 'undici';
+import { Agent, type buildConnector, type Dispatcher } from 'undici';
 import type { TlsMaterial } from './kubeConfig.ts';
+import { openTunnel, type ProxyRoute } from './tunnel.ts';
 
 /** Each purpose has its own connections, so that no call waits behind a burst of another kind. */
 export type Purpose = 'watch' | 'read' | 'write';
@@ -17,9 +18,11 @@ const KEEP_ALIVE_MS = 30_000;
  */
 export class Connections {
   readonly #writeConnections: number;
+  readonly #route: ProxyRoute | undefined;
   #pools: { readonly fingerprint: string; readonly byPurpose: Record<Purpose, Agent> } | undefined;
 
-  constructor(writeConnections: number) {
+  constructor(writeConnections: number, route?: ProxyRoute) {
+    this.#route = route;
     this.#writeConnections = writeConnections;
   }
 
@@ -29,9 +32,9 @@ export class Connections {
       this.#pools = {
         fingerprint,
         byPurpose: {
-          watch: createAgent(tls, undefined),
-          read: createAgent(tls, READ_CONNECTIONS),
-          write: createAgent(tls, this.#writeConnections),
+          watch: createAgent(tls, this.#route, undefined),
+          read: createAgent(tls, this.#route, READ_CONNECTIONS),
+          write: createAgent(tls, this.#route, this.#writeConnections),
         },
       };
       if (former !== undefined) void closeInOrder(former.byPurpose);
@@ -48,7 +51,19 @@ export class Connections {
   }
 }
 
-function createAgent(tls: TlsMaterial, connections: number | undefined): Agent {
+const throughProxy =
+  (route: ProxyRoute, tls: TlsMaterial): buildConnector.connector =>
+  (_target, done) =>
+    void openTunnel(route, tls).then(
+      (socket) => done(null, socket),
+      (error: unknown) => done(error as Error, null),
+    );
+
+function createAgent(
+  tls: TlsMaterial,
+  route: ProxyRoute | undefined,
+  connections: number | undefined,
+): Agent {
   return new Agent({
     allowH2: false,
     pipelining: 1,
@@ -56,12 +71,9 @@ function createAgent(tls: TlsMaterial, connections: number | undefined): Agent {
     bodyTimeout: 0,
     keepAliveTimeout: KEEP_ALIVE_MS,
     connections: connections ?? null,
-    connect: {
-      ...tls,
-      timeout: CONNECT_TIMEOUT_MS,
-      keepAlive: true,
-      keepAliveInitialDelay: 30_000,
-    },
+    connect: route
+      ? throughProxy(route, tls)
+      : { ...tls, timeout: CONNECT_TIMEOUT_MS, keepAlive: true, keepAliveInitialDelay: 30_000 },
   });
 }
 

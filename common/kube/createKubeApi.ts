@@ -81,7 +81,7 @@ export function createKubeApi(options: KubeApiOptions): KubeApiClient {
   const { clock, log } = options;
   const credentials = new Credentials(loadKubeConfig(options.source), clock);
   const concurrentWrites = options.concurrentWrites ?? CONCURRENT_WRITES;
-  const connections = new Connections(concurrentWrites + LEASE_CONNECTIONS);
+  const connections = new Connections(concurrentWrites + LEASE_CONNECTIONS, credentials.route);
   const caller = new Caller({
     clock,
     credentials,

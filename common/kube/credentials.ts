@@ -2,6 +2,7 @@ import type { Authenticator } from '@kubernetes/client-node/dist/auth.js';
 import type { Clock } from '../ports/clock.ts';
 import { KubeApiError } from '../ports/kubeApi.ts';
 import { type AuthProviders, type Credential, KubeConfig } from './kubeConfig.ts';
+import type { ProxyRoute } from './tunnel.ts';
 
 /** Where the API server's address and the credentials come from. */
 export type KubeConfigSource =
@@ -61,6 +62,11 @@ export function loadKubeConfig(source: KubeConfigSource): KubeConfig {
  */
 export class Credentials {
   readonly server: string;
+  readonly origin: string;
+  /** The path in the server's address, such as Rancher's `/k8s/clusters/ID`. It may be empty. */
+  readonly pathPrefix: string;
+  /** Undefined if the server is reached directly. */
+  readonly route: ProxyRoute | undefined;
   #kubeConfig: KubeConfig;
   readonly #clock: Clock;
   #held: { readonly credential: Credential; readonly readAtMs: number } | undefined;
@@ -68,22 +74,28 @@ export class Credentials {
 
   constructor(kubeConfig: KubeConfig, clock: Clock) {
     this.server = kubeConfig.server();
+    const server = new URL(this.server);
+    const proxy = kubeConfig.proxy();
+    this.origin = server.origin;
+    this.pathPrefix = server.pathname.replace(/\/$/, '');
+    this.route = proxy && { server, proxy };
     this.#kubeConfig = kubeConfig;
     this.#clock = clock;
   }
 
   /**
    * Returns the current credential. Rejects with `unauthorized` if a file cannot be read or a
-   * plug-in fails, unless an earlier credential is available.
+   * plug-in fails, unless an earlier credential is available. `signal` ends the wait, but not the
+   * plug-in, in which the user may be logging in.
    */
-  async current(): Promise<Credential> {
+  async current(signal?: AbortSignal): Promise<Credential> {
     const held = this.#held;
     if (held !== undefined && this.#clock.monotonicMs() - held.readAtMs < FRESH_MS)
       return held.credential;
     this.#reading ??= this.#read().finally(() => {
       this.#reading = undefined;
     });
-    return this.#reading;
+    return signal === undefined ? this.#reading : untilAborted(this.#reading, signal);
   }
 
   invalidate(): void {
@@ -106,4 +118,16 @@ export class Credentials {
       );
     }
   }
+}
+
+function untilAborted(reading: Promise<Credential>, signal: AbortSignal): Promise<Credential> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => {
+      const message = `the call was not sent, because its credentials were not ready: ${String(signal.reason)}`;
+      reject(new KubeApiError('unavailable', message, { cause: signal.reason }));
+    };
+    if (signal.aborted) onAbort();
+    else signal.addEventListener('abort', onAbort, { once: true });
+    reading.finally(() => signal.removeEventListener('abort', onAbort)).then(resolve, reject);
+  });
 }

@@ -124,3 +124,18 @@ describe('a kubeconfig', () => {
     expect(headers).toEqual({ authorization: `Bearer ${token}` });
   });
 });
+
+test.each(['', '# no clusters yet\n', 'clusters: [{name: unused, cluster: {}}]'])(
+  'accepts the kubeconfig %j, as kubectl does',
+  (text) => {
+    expect(() => new KubeConfig().loadFromString(text)).not.toThrow();
+  },
+);
+
+test("HTTPS_PROXY applies to a kubeconfig, but not to a Pod's own API server", () => {
+  const [config, env] = [new KubeConfig(), { HTTPS_PROXY: 'http://proxy.test' }];
+  config.loadFromString(configOf('outside', {}, {}));
+  expect(config.proxy(env)?.host).toBe('proxy.test');
+  config.loadFromCluster();
+  expect(config.proxy(env)).toBeUndefined();
+});

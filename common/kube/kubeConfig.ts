@@ -12,8 +12,10 @@ import {
   newUsers,
   type User,
 } from '@kubernetes/client-node/dist/config_types.js';
-import { load } from 'js-yaml';
+import { loadAll } from 'js-yaml';
 import { type ExecPlugin, ExecPlugins } from './execPlugins.ts';
+import { type Impersonation, impersonationHeaders, type RequestHeaders } from './impersonation.ts';
+import { proxyFor } from './proxyFor.ts';
 
 export interface TlsMaterial {
   readonly ca?: string | Buffer;
@@ -24,7 +26,7 @@ export interface TlsMaterial {
 }
 
 export interface Credential {
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: RequestHeaders;
   readonly tls: TlsMaterial;
   /**
    * Changes whenever the certificates change. New calls must then not reuse existing connections.
@@ -43,8 +45,10 @@ interface Contents {
 }
 
 interface WrittenUser {
-  readonly user?: { readonly tokenFile?: string } | null;
+  readonly user?: (Impersonation & { readonly tokenFile?: string }) | null;
 }
+
+type FullUser = User & { readonly impersonation?: Impersonation };
 
 interface WrittenConfig {
   readonly clusters?: unknown;
@@ -117,12 +121,13 @@ export class KubeConfig {
 
   /** A relative `tokenFile` is resolved against `folder`. */
   loadFromString(text: string, folder = '.'): void {
-    const written = (load(text) ?? {}) as WrittenConfig;
+    const written = (loadAll(text)[0] ?? {}) as WrittenConfig;
     this.#contents = {
       clusters: newClusters(written.clusters, LENIENT),
-      users: newUsers(written.users).map((user, index) => {
+      users: newUsers(written.users).map((parsed, index) => {
         // client-node ignores `tokenFile`.
-        const file = written.users?.[index]?.user?.tokenFile;
+        const { tokenFile: file, ...impersonation } = written.users?.[index]?.user ?? {};
+        const user: FullUser = parsed.impersonateUser ? { ...parsed, impersonation } : parsed;
         return file ? withTokenFile(user, resolve(folder, file)) : user;
       }),
       contexts: newContexts(written.contexts, LENIENT),
@@ -176,18 +181,21 @@ export class KubeConfig {
   async requestOptions(providers?: AuthProviders): Promise<RequestOptions> {
     const cluster = this.getCurrentCluster();
     // Without a user in the context, the certificate of the cluster still applies.
-    const user: User = this.getCurrentUser() ?? { name: '' };
+    const user: FullUser = this.getCurrentUser() ?? { name: '' };
     if (cluster?.server.startsWith('http:') === true && !cluster.skipTLSVerify)
       throw new Error(
         `cluster "${cluster.name}" has the address ${cluster.server}, and without TLS no credentials are sent; use https, or set insecure-skip-tls-verify: true for the cluster`,
       );
     const provider = await providers?.get(user.authProvider?.name)?.();
-    const plugin = provider === undefined ? await this.#plugins.statusFor(user) : {};
-    const headers: Record<string, string> = {};
-    if (user.impersonateUser) headers['Impersonate-User'] = user.impersonateUser;
+    const ca = contentOf(cluster?.caFile, cluster?.caData);
+    const plugin =
+      provider === undefined ? await this.#plugins.statusFor(user, clusterInfo(cluster, ca)) : {};
+    const headers = {
+      ...(user.impersonateUser && impersonationHeaders(user.impersonateUser, user.impersonation)),
+    };
     const options: RequestOptions = {
       headers,
-      ca: contentOf(cluster?.caFile, cluster?.caData),
+      ca,
       cert: plugin.clientCertificateData || contentOf(user.certFile, user.certData),
       key: plugin.clientKeyData || contentOf(user.keyFile, user.keyData),
       ...(cluster?.skipTLSVerify === true && { rejectUnauthorized: false }),
@@ -213,9 +221,10 @@ export class KubeConfig {
       ...(applied.rejectUnauthorized === false && { rejectUnauthorized: false }),
       ...(applied.servername !== undefined && { servername: applied.servername }),
     };
-    const headers: Record<string, string> = {};
+    const headers: Record<string, string | string[]> = {};
     for (const [name, value] of Object.entries(applied.headers ?? {}))
-      if (value !== undefined) headers[name.toLowerCase()] = String(value);
+      if (value !== undefined)
+        headers[name.toLowerCase()] = Array.isArray(value) ? value : String(value);
     const token = tokenOfFile(this.getCurrentUser());
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`;
     if (typeof applied.auth === 'string')
@@ -233,11 +242,21 @@ export class KubeConfig {
       throw new Error(
         `kubeconfig: the current context "${this.getCurrentContext()}" names no cluster; set one with kubectl config use-context`,
       );
-    if (cluster.proxyUrl)
+    if (!URL.canParse(cluster.server))
       throw new Error(
-        `kubeconfig: cluster "${cluster.name}" sets proxy-url, which is not supported; reach the API server directly`,
+        `kubeconfig: the server of cluster "${cluster.name}" is not a URL; write it as https://HOST:PORT`,
       );
     return cluster.server.replace(/\/+$/, '');
+  }
+
+  /**
+   * Returns the proxy for the current cluster. A Pod reaches its own API server directly, even if
+   * it was given `HTTPS_PROXY` for other traffic.
+   */
+  proxy(env = process.env): URL | undefined {
+    const cluster = this.getCurrentCluster();
+    if (cluster?.caFile === `${ACCOUNT}/ca.crt` && !cluster.proxyUrl) return undefined;
+    return proxyFor(new URL(this.server()), cluster?.proxyUrl, env);
   }
 
   /** Returns a copy, without the cached credentials of plug-ins. */
@@ -262,6 +281,15 @@ export class KubeConfig {
     };
   }
 }
+
+/** Describes a cluster to an exec plug-in that sets `provideClusterInfo`. */
+const clusterInfo = (cluster: Cluster | null, ca: Buffer | undefined): object => ({
+  server: cluster?.server,
+  'tls-server-name': cluster?.tlsServerName,
+  'insecure-skip-tls-verify': cluster?.skipTLSVerify,
+  'certificate-authority-data': ca?.toString('base64'),
+  'proxy-url': cluster?.proxyUrl,
+});
 
 interface Named {
   readonly name: string;

@@ -7,6 +7,7 @@ import {
 } from '../../../common/kube/credentials.ts';
 import { exchange, type ReplyReader } from '../../../common/kube/exchange.ts';
 import type { Credential } from '../../../common/kube/kubeConfig.ts';
+import { openTunnel } from '../../../common/kube/tunnel.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
@@ -44,10 +45,7 @@ export function createClusterClient({
   };
 }
 
-const headersOf = (
-  identity: Identity,
-  { headers }: Credential,
-): Readonly<Record<string, string>> => ({
+const headersOf = (identity: Identity, { headers }: Credential): Credential['headers'] => ({
   'user-agent': 'mezzo-console',
   ...headers,
   ...(identity.kind === 'token' ? { authorization: `Bearer ${identity.token}` } : {}),
@@ -60,10 +58,11 @@ function unavailable(cause: unknown): never {
 
 class Access {
   readonly #credentials: Credentials;
-  readonly #connections = new Connections(WRITE_CONNECTIONS);
+  readonly #connections: Connections;
 
   constructor(credentials: Credentials) {
     this.#credentials = credentials;
+    this.#connections = new Connections(WRITE_CONNECTIONS, credentials.route);
   }
 
   get server(): string {
@@ -84,14 +83,14 @@ class Access {
   }
 
   async #exchange(identity: Identity, call: ClusterCall, reader: ReplyReader): Promise<void> {
-    const credential = await this.#credentials.current();
+    const credential = await this.#credentials.current(call.signal);
     const { method, path, body, contentType, signal } = call;
     await exchange(
       this.#pool(call, credential),
       {
-        origin: this.server,
+        origin: this.#credentials.origin,
         method,
-        path,
+        path: this.#credentials.pathPrefix + path,
         headers: {
           accept: 'application/json',
           ...(body === undefined ? {} : { 'content-type': contentType ?? 'application/json' }),
@@ -109,14 +108,16 @@ class Access {
     identity: Identity,
     { path, signal, protocols }: Parameters<Upgrades['upgrade']>[1],
   ): ReturnType<Upgrades['upgrade']> {
-    const credential = await this.#credentials.current();
+    const credential = await this.#credentials.current(signal);
+    const { route } = this.#credentials;
     const request = {
+      tunnel: route && (await openTunnel(route, credential.tls).catch(unavailable)),
       protocols,
       headers: headersOf(identity, credential),
       tls: credential.tls,
       signal,
     };
-    return await upgrade(new URL(this.server).origin + path, request).catch(unavailable);
+    return await upgrade(this.server + path, request).catch(unavailable);
   }
 
   #pool({ method, isStream }: ClusterCall, { tls, tlsFingerprint }: Credential): Dispatcher {

@@ -1,10 +1,13 @@
+import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
-import type { TlsMaterial } from '../../../common/kube/kubeConfig.ts';
+import type { Credential, TlsMaterial } from '../../../common/kube/kubeConfig.ts';
 import type { UpgradeResult } from './cluster.ts';
 
 interface UpgradeRequest {
   readonly protocols: readonly string[];
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: Credential['headers'];
+  /** An open connection through a proxy, to use instead of a direct one. */
+  readonly tunnel?: Socket | undefined;
   readonly tls: TlsMaterial;
   readonly signal: AbortSignal;
 }
@@ -20,10 +23,16 @@ const MAX_REFUSAL_CHARS = 64 * 1024;
  */
 export function upgrade(
   url: string,
-  { protocols, headers, tls, signal }: UpgradeRequest,
+  { protocols, headers, tls, tunnel, signal }: UpgradeRequest,
 ): Promise<UpgradeResult> {
   return new Promise((resolve, reject) => {
-    const options = { ...tls, headers, signal, maxPayload: MAX_MESSAGE_BYTES };
+    const options = {
+      ...tls,
+      headers,
+      signal,
+      maxPayload: MAX_MESSAGE_BYTES,
+      ...(tunnel && { createConnection: () => tunnel }),
+    };
     const socket = new WebSocket(url, [...protocols], { ...options, perMessageDeflate: false });
     socket.on('error', reject);
     socket.once('open', () => {
