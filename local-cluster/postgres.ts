@@ -1,6 +1,7 @@
 import { chown, cp, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ensureAssets } from './assets/ensure.ts';
+import type { KeyAndCertificate } from './pki/certificate.ts';
 import { exec } from './support/exec.ts';
 import { freePorts } from './support/freePorts.ts';
 import { type ManagedProcess, startProcess } from './support/managedProcess.ts';
@@ -16,7 +17,7 @@ export interface Postgres {
 /** ID of the user `nobody`. PostgreSQL refuses to run as root. */
 const NOBODY = 65_534;
 /** Changing the user clears the parent-death signal, so it is set again. */
-const AS_NOBODY: readonly string[] = [
+export const AS_NOBODY: readonly string[] = [
   'setpriv',
   `--reuid=${NOBODY}`,
   `--regid=${NOBODY}`,
@@ -27,9 +28,9 @@ const AS_NOBODY: readonly string[] = [
 
 /**
  * Starts PostgreSQL on loopback, with its data in `dir`. The server exits when this process does,
- * and does not sync to disk.
+ * and does not sync to disk. With `tls` it accepts only encrypted connections.
  */
-export async function startPostgres(dir: string): Promise<Postgres> {
+export async function startPostgres(dir: string, tls?: KeyAndCertificate): Promise<Postgres> {
   const isRoot = process.getuid?.() === 0;
   const { initdb } = await ensureAssets(['initdb', 'postgres']);
   // Other users cannot read root's cache, so the programs are copied.
@@ -57,6 +58,7 @@ export async function startPostgres(dir: string): Promise<Postgres> {
     '--no-sync',
   ];
   await exec(command, args, { cwd: dir });
+  if (tls !== undefined) await requireTls(data, tls);
   const [port = 0] = await freePorts(1);
   const settings = {
     port,
@@ -81,4 +83,17 @@ export async function startPostgres(dir: string): Promise<Postgres> {
     (await child.logTail()).includes('ready to accept connections') ? true : undefined;
   await waitForStart('PostgreSQL', isReady, { processes: [child], pollMs: 50 });
   return { port, password, process: child };
+}
+
+async function requireTls(data: string, { key, certificate }: KeyAndCertificate): Promise<void> {
+  const files = {
+    'server.key': key,
+    'server.crt': certificate,
+    'postgresql.auto.conf': 'ssl = on\n',
+    'pg_hba.conf': 'hostssl all all 127.0.0.1/32 scram-sha-256\n',
+  };
+  for (const [name, text] of Object.entries(files)) {
+    await writeFile(join(data, name), text, { mode: 0o600 });
+    if (process.getuid?.() === 0) await chown(join(data, name), NOBODY, NOBODY);
+  }
 }

@@ -11,6 +11,7 @@ import { move } from './move.ts';
 import { installed } from './package.ts';
 import { poolDrill } from './pools/poolDrill.ts';
 import { WORK_QUEUE, YARN } from './pools/queues.ts';
+import { postgres } from './postgres.ts';
 import { processes } from './processes.ts';
 import { readers } from './readers.ts';
 import { restore } from './restore.ts';
@@ -34,6 +35,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   kill,
   move,
   package: installed,
+  postgres,
   processes,
   readers,
   restore,

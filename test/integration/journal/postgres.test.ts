@@ -135,6 +135,35 @@ describe('a journal in PostgreSQL', () => {
     await journal.close();
   }, 120_000);
 
+  test('drops a connection that was made while the server was read-only', async () => {
+    const database = await newDatabase();
+    const open = () => createSqlJournal({ kind: 'postgres', url: urlOf(database) });
+    const setReadOnly = (value: string) =>
+      execute(
+        'postgres',
+        `ALTER DATABASE ${database} SET default_transaction_read_only = ${value}`,
+      );
+    const [former, journal] = [open(), open()];
+    await former.append([entry('a', 1)]);
+    await setReadOnly('on');
+    await expect(journal.append([entry('b', 2)])).rejects.toThrow('read-only');
+    await setReadOnly('off');
+    expect(await journal.append([entry('b', 2)])).toEqual([]);
+    await Promise.all([former.close(), journal.close()]);
+  });
+
+  test('keeps the journals of two schemas in one database apart', async () => {
+    const database = await newDatabase();
+    for (const schema of ['east', 'west']) {
+      await execute(database, `CREATE SCHEMA ${schema}`);
+      const url = `${urlOf(database)}?options=-csearch_path%3D${schema}`;
+      const journal = createSqlJournal({ kind: 'postgres', url });
+      await journal.append([entry(schema, 1)]);
+      expect((await journal.read({ limit: 10 })).entries).toMatchObject([{ id: schema }]);
+      await journal.close();
+    }
+  });
+
   const terminateConnections = (): Promise<void> =>
     execute(
       'postgres',

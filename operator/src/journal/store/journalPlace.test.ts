@@ -11,6 +11,7 @@ describe('journal location', () => {
     ['postgres://:hidden@db/mezzo', 'postgres://db/mezzo'],
     ['postgres:///mezzo?host=/run/postgresql', 'postgres:///mezzo'],
     ['postgres://mezzo:hidden@[::1]:5432/mezzo', 'postgres://mezzo@[::1]:5432/mezzo'],
+    ['postgres://mezzo:hid,den@a:5432,b:5433/mezzo', 'postgres://mezzo@a:5432,b:5433/mezzo'],
     ['https://mezzo-journal.mezzo-system:8080', 'https://mezzo-journal.mezzo-system:8080'],
   ])('%s is shown as %s', (text, shown) => {
     const place = placeOf(text);

@@ -56,9 +56,20 @@ export function placeOf(text: string): JournalPlace | undefined {
     return undefined;
   // The host may be empty and given as a parameter instead:
   // `postgres:///mezzo?host=/run/postgresql`.
-  const host = authority.slice(authority.lastIndexOf('@') + 1);
-  if (!URL.canParse(`${scheme}${host || 'localhost'}`)) return undefined;
+  if (!hostsIn(authority).every((host) => URL.canParse(`${scheme}${host || 'localhost'}`)))
+    return undefined;
   return { kind: 'postgres', url: text };
+}
+
+const hostsIn = (authority: string): readonly string[] =>
+  authority.slice(authority.lastIndexOf('@') + 1).split(',');
+
+/** Splits a PostgreSQL URL that lists several hosts into one URL per host. */
+export function urlPerHost(url: string): readonly string[] {
+  const [, scheme = '', authority = ''] = POSTGRES.exec(url) ?? [];
+  const user = authority.slice(0, authority.lastIndexOf('@') + 1);
+  const rest = url.slice(scheme.length + authority.length);
+  return hostsIn(authority).map((host) => `${scheme}${user}${host}${rest}`);
 }
 
 /**

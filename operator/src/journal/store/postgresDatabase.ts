@@ -1,56 +1,59 @@
-import { readFileSync } from 'node:fs';
 import { Socket } from 'node:net';
-import { PostgresDialect } from 'kysely';
-import { type ClientConfig, Pool } from 'pg';
-import { parseIntoClientConfig } from 'pg-connection-string';
-import type { JournalPlace } from './journalPlace.ts';
+import { PostgresAdapter, PostgresDialect, type PostgresPoolClient } from 'kysely';
+import type { PoolClient } from 'pg';
+import { type PostgresPlace, PostgresPool } from './postgresPool.ts';
 
 /** Maximum number of connections per thread. One thread writes and the other reads. */
 const CONNECTIONS = 3;
-const CONNECT_MS = 5_000;
 /**
  * A connection that transfers no data for this long is closed, even during a query, because the
  * server may be gone.
  */
 const SILENT_MS = 30_000;
 
-type PostgresPlace = Extract<JournalPlace, { kind: 'postgres' }>;
-
-/**
- * Builds the connection settings. If neither the file nor the URL provides a password, `PGPASSWORD`
- * is used.
- */
-export function connectionTo({ url, passwordFile }: PostgresPlace): ClientConfig {
-  const { password, ...config } = parseIntoClientConfig(url);
-  const secret = passwordFile === undefined ? password : () => readPassword(passwordFile);
-  return {
-    ...config,
-    // Omit an empty password, which would otherwise be treated as provided.
-    ...(secret ? { password: secret } : {}),
-    application_name: 'mezzo-journal',
-    connectionTimeoutMillis: CONNECT_MS,
-  };
-}
+const READ_ONLY_TRANSACTION = '25006';
 
 /** Creates a PostgreSQL dialect that connects lazily. */
 export function postgresDialect(place: PostgresPlace): PostgresDialect {
-  const pool = new Pool({
-    ...connectionTo(place),
+  const pool = new PostgresPool(place, {
     max: CONNECTIONS,
     stream: () => {
       const socket = new Socket();
       return socket.setTimeout(SILENT_MS, () => socket.destroy(new Error('PostgreSQL is silent')));
     },
   });
-  // Ignore errors on idle connections. The next call opens a new connection.
-  pool.on('error', () => undefined);
-  // The pool does not listen to a connection in use. Its query fails, and the event must not also
-  // end the thread.
-  pool.on('connect', (client) => client.on('error', () => undefined));
-  return new PostgresDialect({ pool });
+  const connect = async () => closedIfReadOnly(await pool.connect());
+  return new LocklessDialect({ pool: { connect, end: () => pool.end(), options: {} } });
 }
 
-const readPassword = (path: string): string => readFileSync(path, 'utf8').replace(/\r?\n$/, '');
+/** A connection made during a failover stays with the read-only server, so it is not reused. */
+function closedIfReadOnly(client: PoolClient): PostgresPoolClient {
+  let isReadOnly = false;
+  const query = (text: string, parameters: unknown[]) =>
+    client.query(text, parameters).catch((error: unknown) => {
+      isReadOnly ||= (error as { readonly code?: unknown }).code === READ_ONLY_TRANSACTION;
+      throw error;
+    });
+  return {
+    // The journal uses no cursors, which are the other form of `query`.
+    query: query as unknown as PostgresPoolClient['query'],
+    release: (isBroken?: boolean) => client.release(isBroken === true || isReadOnly),
+  };
+}
+
+/**
+ * Leaves the lock for migrations to `migratePostgres`. Kysely's own lock belongs to the session, so
+ * behind a pooler it stays on a server connection that other clients get.
+ */
+class LocklessDialect extends PostgresDialect {
+  override createAdapter(): PostgresAdapter {
+    const skip = (): Promise<void> => Promise.resolve();
+    return Object.assign(new PostgresAdapter(), {
+      acquireMigrationLock: skip,
+      releaseMigrationLock: skip,
+    });
+  }
+}
 
 /**
  * Error classes for data exceptions, violated constraints and exceeded limits.

@@ -1,6 +1,5 @@
-import { Client } from 'pg';
-import type { JournalPlace } from './journalPlace.ts';
-import { connectionTo } from './postgresDatabase.ts';
+import type { PoolClient } from 'pg';
+import { type PostgresPlace, PostgresPool } from './postgresPool.ts';
 import { INDEXES } from './tables.ts';
 
 /**
@@ -15,24 +14,55 @@ const LOCK = 4_811_739_205;
  * Returns a function that cancels the work; the next process that opens the journal resumes the
  * work.
  */
-export function addIndexes(place: Extract<JournalPlace, { kind: 'postgres' }>): () => void {
-  // Use a dedicated client, because the pool closes silent connections.
-  const client = new Client({ ...connectionTo(place), keepAlive: true });
-  client.on('error', () => undefined);
-  const end = (): void => void client.end().catch(() => undefined);
+export function addIndexes(place: PostgresPlace): () => void {
+  // Use a dedicated pool, because the journal's pool closes silent connections.
+  const pool = new PostgresPool(place, { keepAlive: true });
+  const clients: PoolClient[] = [];
+  let isEnded = false;
+  const end = (): void => {
+    isEnded = true;
+    for (const client of clients.splice(0)) client.release(true);
+  };
+  const connect = async (): Promise<PoolClient> => {
+    const client = await pool.connect();
+    clients.push(client);
+    if (isEnded) throw new Error('the journal is closed');
+    return client;
+  };
   // Errors are ignored: without an index the journal is slower but still complete.
-  addMissing(client).then(end, end);
+  addMissing(connect).then(end, end);
   return end;
 }
 
-async function addMissing(client: Client): Promise<void> {
-  await client.connect();
-  // Do not wait for the lock, because waiting would delay the index that another process is
-  // building.
-  const lock = 'SELECT pg_try_advisory_lock($1) AS "isFree"';
-  const { rows } = await client.query<{ readonly isFree: boolean }>(lock, [LOCK]);
-  if (rows[0]?.isFree !== true) return;
-  await client.query('SET statement_timeout = 0');
+/**
+ * Takes the lock in a transaction that lasts until the connection closes, because a pooler does not
+ * keep the locks of a session. Does not wait, which would delay the other process's index.
+ */
+async function tryLock(client: PoolClient): Promise<boolean> {
+  // At this level an idle transaction has no snapshot, for which the build would wait.
+  await client.query('BEGIN ISOLATION LEVEL READ COMMITTED');
+  await client.query('SET LOCAL idle_in_transaction_session_timeout = 0');
+  return (await client.query(`SELECT WHERE pg_try_advisory_xact_lock(${LOCK})`)).rowCount === 1;
+}
+
+/** Does nothing behind a pooler, which reports a process id of its own and shares the session. */
+async function liftTimeout(client: PoolClient): Promise<void> {
+  const { processID } = client as PoolClient & { readonly processID?: number };
+  const lift = "SELECT set_config('statement_timeout', '0', false) WHERE pg_backend_pid() = $1";
+  await client.query(lift, [processID]);
+}
+
+async function hasAllIndexes(client: PoolClient): Promise<boolean> {
+  for (const { name } of INDEXES) if ((await isValidIndex(client, name)) !== true) return false;
+  return true;
+}
+
+async function addMissing(connect: () => Promise<PoolClient>): Promise<void> {
+  const client = await connect();
+  if (await hasAllIndexes(client)) return;
+  // An index cannot be built concurrently inside a transaction, so the lock has its own connection.
+  if (!(await tryLock(await connect()))) return;
+  await liftTimeout(client);
   for (const { name, on } of INDEXES) {
     const isValid = await isValidIndex(client, name);
     if (isValid === true) continue;
@@ -43,7 +73,7 @@ async function addMissing(client: Client): Promise<void> {
 }
 
 /** Returns undefined if the index does not exist. */
-async function isValidIndex(client: Client, name: string): Promise<boolean | undefined> {
+async function isValidIndex(client: PoolClient, name: string): Promise<boolean | undefined> {
   const { rows } = await client.query<{ readonly indisvalid: boolean }>(
     'SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass($1)',
     [name],

@@ -1,5 +1,4 @@
 import { type Dialect, Kysely, SqliteDialect, sql } from 'kysely';
-import { Migrator } from 'kysely/migration';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type {
   Journal,
@@ -10,10 +9,11 @@ import type {
   RefusedEntry,
 } from '../../../../common/ports/journal.ts';
 import type { SqlPlace } from './journalPlace.ts';
+import { migrate, migratePostgres } from './migrate.ts';
 import { isRefusedByPostgres, postgresDialect } from './postgresDatabase.ts';
 import { addIndexes } from './postgresIndexes.ts';
 import { isRefusedBySqlite, openSqliteFile, type SqliteFile } from './sqliteFile.ts';
-import { INDEXES, indexing, type JournalRow, type JournalTables, MIGRATIONS } from './tables.ts';
+import { INDEXES, indexing, type JournalRow, type JournalTables } from './tables.ts';
 
 /**
  * Maximum number of prune rounds after a write. Each round removes twice as many entries as were
@@ -28,6 +28,7 @@ export const createSqlJournal = (place: SqlPlace): Journal =>
 /** The behaviour that differs between SQLite and PostgreSQL. */
 interface Database {
   readonly dialect: Dialect;
+  readonly migrate: (database: Kysely<JournalTables>) => Promise<void>;
   /** True if an error was caused by the data being written, so a retry would fail again. */
   readonly isRefused: (error: unknown) => boolean;
   /**
@@ -46,6 +47,7 @@ interface Database {
 
 const postgresAt = (place: Extract<SqlPlace, { readonly kind: 'postgres' }>): Database => ({
   dialect: postgresDialect(place),
+  migrate: migratePostgres,
   isRefused: isRefusedByPostgres,
   addIndexes: () => addIndexes(place),
 });
@@ -58,6 +60,7 @@ function sqliteAt({ path, maxBytes }: Extract<SqlPlace, { readonly kind: 'file' 
   };
   return {
     dialect: new SqliteDialect({ database: () => Promise.resolve().then(open) }),
+    migrate,
     isRefused: isRefusedBySqlite,
     runForEach: (statement, lists) => open().runForEach(statement, lists),
     ...(maxBytes === undefined ? {} : { isFull: () => open().usedBytes() > maxBytes }),
@@ -70,6 +73,7 @@ function sqliteAt({ path, maxBytes }: Extract<SqlPlace, { readonly kind: 'file' 
  */
 class SqlJournal implements Journal {
   readonly #database: Kysely<JournalTables>;
+  readonly #applyMigrations: Database['migrate'];
   readonly #isRefused: Database['isRefused'];
   readonly #runForEach: Database['runForEach'];
   readonly #isFull: Database['isFull'];
@@ -77,8 +81,16 @@ class SqlJournal implements Journal {
   #endIndexing: () => void = () => undefined;
   #ready: Promise<void> | undefined;
 
-  constructor({ dialect, isRefused, runForEach, isFull, addIndexes: add }: Database) {
+  constructor({
+    dialect,
+    migrate: apply,
+    isRefused,
+    runForEach,
+    isFull,
+    addIndexes: add,
+  }: Database) {
     this.#database = new Kysely<JournalTables>({ dialect });
+    this.#applyMigrations = apply;
     this.#isRefused = isRefused;
     this.#runForEach = runForEach;
     this.#isFull = isFull;
@@ -193,9 +205,7 @@ class SqlJournal implements Journal {
   }
 
   async #migrate(): Promise<void> {
-    const provider = { getMigrations: () => Promise.resolve(MIGRATIONS) };
-    const { error } = await new Migrator({ db: this.#database, provider }).migrateToLatest();
-    if (error !== undefined) throw error;
+    await this.#applyMigrations(this.#database);
     if (this.#addIndexes !== undefined) {
       this.#endIndexing = this.#addIndexes();
       return;
