@@ -250,12 +250,23 @@ describe('requests', () => {
       by('kubectl-edit', '2026-01-01T09:00:00Z', 'f:spec'),
       by('mezzo', '2026-01-01T10:00:00Z', 'f:metadata'),
       by('mezzo', '2026-01-01T11:00:00Z', 'f:status'),
+      { manager: 'autoscaler', subresource: 'scale', fieldsV1: { 'f:spec': {} } },
+      {
+        manager: 'ana',
+        time: '2026-01-01T12:00:00Z',
+        fieldsV1: { 'f:metadata': { 'f:annotations': { 'f:mezzo.dev/deletion-notice': {} } } },
+      },
     ];
     const { api } = await setUp((_request, response) =>
       json(response, 200, { metadata: { name: 'a', managedFields }, spec: {} }),
     );
     const { metadata } = await api.get(ROLES, { name: 'a' });
-    expect(metadata[WRITTEN_BY]).toEqual({ manager: 'kubectl-edit', time: '2026-01-01T09:00:00Z' });
+    expect(metadata[WRITTEN_BY]).toEqual({
+      manager: 'kubectl-edit',
+      time: '2026-01-01T09:00:00Z',
+      scaledBy: 'autoscaler',
+      deletion: { manager: 'ana', time: '2026-01-01T12:00:00Z' },
+    });
     expect(JSON.stringify({ ...metadata })).toBe('{"name":"a"}');
   });
 

@@ -1,3 +1,4 @@
+import { DELETION_NOTICE } from '../model/deletionNotice.ts';
 import {
   type DeleteOptions,
   KubeApiError,
@@ -36,7 +37,9 @@ export function prepare<T extends KubeObject>(ref: ResourceRef, parsed: unknown)
 interface ManagedFields {
   readonly manager?: string;
   readonly time?: string;
+  readonly subresource?: string;
   readonly fieldsV1?: {
+    readonly 'f:metadata'?: { readonly 'f:annotations'?: { readonly [key: string]: unknown } };
     readonly 'f:spec'?: {
       readonly 'f:role'?: unknown;
       readonly 'f:update'?: { readonly 'f:revision'?: unknown };
@@ -50,17 +53,28 @@ function declaresRevision({ fieldsV1 }: ManagedFields): boolean {
   return spec?.['f:role'] !== undefined && spec['f:update']?.['f:revision'] !== undefined;
 }
 
+const announcesDeletion = ({ fieldsV1 }: ManagedFields): boolean =>
+  fieldsV1?.['f:metadata']?.['f:annotations']?.[`f:${DELETION_NOTICE}`] !== undefined;
+
 /** Source: Kubernetes documentation, Server-Side Apply, "Field management". */
 function specWriterOf(managedFields: unknown): SpecWriter | undefined {
   if (!Array.isArray(managedFields)) return undefined;
+  const entries = managedFields as readonly ManagedFields[];
   let last: SpecWriter | undefined;
-  for (const { manager, time, fieldsV1 } of managedFields as ManagedFields[]) {
+  for (const { manager, time, fieldsV1 } of entries) {
     if (manager === undefined || fieldsV1?.['f:spec'] === undefined) continue;
     if ((time ?? '') >= (last?.time ?? ''))
       last = { manager, ...(time === undefined ? {} : { time }) };
   }
-  const isDeclared = (managedFields as ManagedFields[]).some(declaresRevision);
-  return last !== undefined && isDeclared ? { ...last, isRevisionDeclared: true } : last;
+  if (last === undefined) return undefined;
+  const scaledBy = entries.find(({ subresource }) => subresource === 'scale')?.manager;
+  const { manager, time } = entries.find(announcesDeletion) ?? {};
+  return {
+    ...last,
+    ...(scaledBy !== undefined && { scaledBy }),
+    ...(manager !== undefined && time !== undefined && { deletion: { manager, time } }),
+    ...(entries.some(declaresRevision) && { isRevisionDeclared: true }),
+  };
 }
 
 /**

@@ -30,6 +30,10 @@ export interface SpecWriter {
   /** Name of the client program, such as `kubectl-edit`. It is not the user. */
   readonly manager: string;
   readonly time?: string;
+  /** The client that set `spec.instances` through `scale`. Kubernetes records no time for that. */
+  readonly scaledBy?: string;
+  /** The client that announced a deletion with the annotation `DELETION_NOTICE`, and when. */
+  readonly deletion?: { readonly manager: string; readonly time: string };
   /** True if an applied manifest, of any writer, sets `spec.update.revision`. */
   readonly isRevisionDeclared?: true;
 }

@@ -30,6 +30,7 @@ import { uninstallCommand } from './commands/uninstall/command.ts';
 import { type Flags, OPERATOR_COMMAND, parseFlags, shownFlags } from './flags.ts';
 import { JournalBuffer } from './journal/journalBuffer.ts';
 import { startJournalRetention } from './journal/journalRetention.ts';
+import { tlsWarningOf } from './journal/store/postgresTls.ts';
 import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { appOptions } from './manager/appOptions.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
@@ -103,7 +104,7 @@ async function run(flags: Flags, log: Logger): Promise<number> {
     metrics,
     authorizer,
     webhook: createHttpWebhook(),
-    ...(kept === undefined ? {} : { journal: kept.buffer }),
+    ...(kept === undefined ? {} : { journal: kept.buffer, history: kept.journal }),
     config,
   });
   const { journal } = kept ?? {};
@@ -143,6 +144,8 @@ function startJournal(
   },
 ): RunningJournal | undefined {
   if (flags.journal === undefined) return undefined;
+  const warning = tlsWarningOf(flags.journal, process.env);
+  if (warning !== undefined) of.log.warn(warning);
   const journal = createThreadJournal(flags.journal);
   const buffer = new JournalBuffer({
     ...of,

@@ -7,6 +7,7 @@ import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, type AdhocJobObject, API_VERSION } from '../../common/schema/mezzoKinds.ts';
 import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import { createSqlJournal } from '../../operator/src/journal/store/sqlJournal.ts';
+import { directClient } from '../support/fakeApi/directTransport.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
@@ -45,7 +46,11 @@ async function start(identity: string) {
     scheduler: identity,
     onLost: () => undefined,
   });
-  const operator = await startOperatorIn(api, clock, { config: { identity }, journal: buffer });
+  const operator = await startOperatorIn(api, clock, {
+    config: { identity },
+    journal: buffer,
+    history: journal,
+  });
   const stop = async () => {
     await Promise.all([operator.stop(), clock.advance(1_000)]);
     await buffer.stop();
@@ -54,11 +59,11 @@ async function start(identity: string) {
   return { journal, stop };
 }
 
-const createReport = () =>
+const createReport = (name = 'report') =>
   api.create(ADHOC_JOBS, {
     apiVersion: API_VERSION,
     kind: 'AdhocJob',
-    metadata: { namespace: 'web', name: 'report' },
+    metadata: { namespace: 'web', name },
     spec: {
       role: '*',
       podTemplate: {
@@ -112,4 +117,33 @@ test('the journal records a gap when an operator stops while the journal is unav
   expect(entries).toMatchObject([{ subject: 'operator-1', scheduler: 'operator-2' }]);
   expect(entries[0]?.details['lost']).toBeGreaterThan(3);
   await second.stop();
+});
+
+test('a job and a Pod that were removed while no operator ran each get one last entry', async () => {
+  const first = await start('operator-1');
+  for (const name of ['removed', 'kept']) createReport(name);
+  await clock.runUntil(() => [...api.all(PODS)].length === 2, 60_000);
+  await clock.advance(1_500);
+  await first.stop();
+  const user = directClient(api, 'user');
+  for (const ref of [PODS, ADHOC_JOBS])
+    for (const { metadata } of [...api.all(ref)].filter((object) =>
+      object.metadata.name.startsWith('removed'),
+    )) {
+      await user.patch(ref, metadata, 'merge', { metadata: { finalizers: null } });
+      await user.delete(ref, metadata, { gracePeriodSeconds: 0 });
+    }
+
+  for (const identity of ['operator-2', 'operator-3']) {
+    const next = await start(identity);
+    await clock.advance(15_000);
+    const { entries } = await next.journal.read({ limit: 100 });
+    expect(entries.filter(({ message }) => message.includes('no operator recorded'))).toMatchObject(
+      [
+        { job: 'AdhocJob/web/removed', status: 'LOST' },
+        { job: 'AdhocJob/web/removed', status: 'DELETED' },
+      ],
+    );
+    await next.stop();
+  }
 });

@@ -23,6 +23,16 @@ test.each([
   expect([query.toString(), enough]).toEqual([`limit=${limit}`, 7]);
 });
 
+test.each([{ by: 'mezzo' }, { deletedOwner: 'CronJob/nightly' }])(
+  'a deletion with %j is no change by a person',
+  (details) => {
+    const deletion = { ...entry('job', 'DELETED'), details: { object: 'AdhocJob', ...details } };
+    expect(splitQuery(new URLSearchParams('only=people')).isWanted(deletion as ActivityEntry)).toBe(
+      false,
+    );
+  },
+);
+
 test('rejects an unknown `only` value and lists the valid ones', () => {
   expect(() => splitQuery(new URLSearchParams('only=constructor'))).toThrow(/trouble, people/);
 });

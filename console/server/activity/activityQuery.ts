@@ -10,7 +10,11 @@ const WRITTEN: ReadonlySet<string> = new Set(['CREATED', 'CHANGED', 'DELETED']);
 /** Filters that the console applies itself; the journal filters by kind, name and time. */
 const ONLY: { readonly [only: string]: Test } = {
   trouble: (entry) => TROUBLE.has(activityShown(entry).mark),
-  people: ({ status, details }) => WRITTEN.has(status) && details['object'] !== undefined,
+  people: ({ status, details }) =>
+    WRITTEN.has(status) &&
+    details['object'] !== undefined &&
+    details['by'] !== 'mezzo' &&
+    !details['deletedOwner'],
 };
 const ALL: Test = () => true;
 /**

@@ -1,3 +1,4 @@
+import { DELETION_NOTICE } from '../../../common/model/deletionNotice.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { CHANGE_CAUSE } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
@@ -29,12 +30,19 @@ export function showDone(done: string, back: () => Promise<unknown>): void {
 
 const send = ({ method, path, body }: Write): Promise<KubeObject> =>
   method === 'DELETE'
-    ? callKube(path, { method, body })
+    ? announceDeletion(path).then(() => callKube(path, { method, body }))
     : callKube(signed(path), {
         method,
         body: dated(body, Date.now()),
         ...(method === 'PATCH' ? { contentType: MERGE } : {}),
       });
+
+/** Lets the journal name the user who deletes. A user who may not patch can still delete. */
+async function announceDeletion(path: string): Promise<void> {
+  if (!path.includes('apis/mezzo.dev/')) return;
+  const body = { metadata: { annotations: { [DELETION_NOTICE]: new Date().toISOString() } } };
+  await send({ method: 'PATCH', path, body }).catch(() => undefined);
+}
 
 function revertPatch(path: string, patch: object, found: KubeObject): Promise<KubeObject> {
   const { resourceVersion } = found.metadata;

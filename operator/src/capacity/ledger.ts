@@ -55,6 +55,10 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
   return { tasks, lost, foreign, podCount };
 }
 
+/** Returns a Pod's task if `ledgerOf` would list it among the live tasks. */
+export const liveTaskOf = (pod: Pod): TaskView | undefined =>
+  !agentOfPod(pod) || hasEnded(pod) || isLostWithNode(pod) ? undefined : chargedTaskOf(pod);
+
 /**
  * Returns a key that identifies one launch. The Pod name is not enough: a framework may reuse a
  * task id, and thus a Pod name, while the old Pod still exists. The launch of a guest is its release.

@@ -95,7 +95,7 @@ export class JournalSource {
     this.#world = world;
     const stops = [
       this.#follow(world.pods, (event, here) => this.#recordPod(world, event, here)),
-      ...mezzoCaches(world).map((cache) => this.#followSpecs(cache)),
+      ...mezzoCaches(world).map((cache) => this.#followSpecs(world, cache)),
     ];
     return () => {
       for (const stop of stops) stop();
@@ -121,13 +121,15 @@ export class JournalSource {
     };
   }
 
-  #followSpecs(cache: CacheReader<SpecObject>): () => void {
+  #followSpecs(world: World, cache: CacheReader<SpecObject>): () => void {
     const { causes, ownDeletions, record } = this.#options;
     return this.#follow(cache, (event, here) => {
       const { object } = event;
       const cause = causes.of(object.metadata);
       const isOwn = event.kind === 'deleted' && ownDeletions?.take(object) === true;
-      const entry = decideObjectEntry({ ...changeIn(event), object, cause, isOwn, ...here });
+      const deletedOwner = event.kind === 'deleted' ? deletedCronJobOf(world, object) : undefined;
+      const change = { ...changeIn(event), object, cause, isOwn, deletedOwner };
+      const entry = decideObjectEntry({ ...change, ...here });
       if (entry !== undefined) record(entry);
     });
   }
@@ -184,6 +186,15 @@ function* inBatches<T>(objects: readonly T[], take: (object: T) => void): Genera
     if (begin > 0) yield;
     for (const object of objects.slice(begin, begin + BATCH_SIZE)) take(object);
   }
+}
+
+/** Returns the CronJob of a run if it was deleted, in which case Kubernetes deletes the run. */
+function deletedCronJobOf({ cronJobs }: World, { metadata }: SpecObject): string | undefined {
+  const owner = metadata.ownerReferences?.find(({ kind }) => kind === 'CronJob');
+  if (owner === undefined) return undefined;
+  const stored = cronJobs.get({ namespace: metadata.namespace ?? '', name: owner.name })?.metadata;
+  const exists = stored?.uid === owner.uid && stored.deletionTimestamp === undefined;
+  return exists ? undefined : `CronJob/${owner.name}`;
 }
 
 /** Whether the task's job was deleted or is being deleted. */

@@ -1,12 +1,13 @@
 import type { Clock } from '../../../common/ports/clock.ts';
-import type { JournalEntry } from '../../../common/ports/journal.ts';
+import type { Journal, JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { OwnDeletions } from '../runtime/ownDeletions.ts';
-import type { World } from '../runtime/world.ts';
+import { mezzoCaches, type World } from '../runtime/world.ts';
 import type { JournalBuffer } from './journalBuffer.ts';
 import { JournalSource } from './journalSource.ts';
+import { recordMissedEnds } from './missedEnds.ts';
 import { RoleUseMeter, type RoleUseOptions } from './roleUseMeter.ts';
 import { UnwrittenNote, type UnwrittenNoteOptions } from './unwrittenNote.ts';
 
@@ -15,6 +16,7 @@ export type JournalSink = Pick<JournalBuffer, 'record' | 'flush' | 'unwritten'>;
 
 interface JournalSetup {
   readonly journal?: JournalSink;
+  readonly history?: Pick<Journal, 'read'> | undefined;
   readonly clock: Clock;
   readonly log: Logger;
   readonly config: { readonly identity: string };
@@ -29,10 +31,10 @@ interface JournalInputs {
 
 /** Creates the operator's journal recorder; undefined if no journal is configured. */
 export const createOperatorJournal = (
-  { journal, clock, log, config }: JournalSetup,
+  { journal, history, clock, log, config }: JournalSetup,
   recorded: JournalInputs,
 ): OperatorJournal | undefined =>
-  journal && new OperatorJournal({ ...recorded, journal, clock, log, config });
+  journal && new OperatorJournal({ ...recorded, journal, history, clock, log, config });
 
 /** Everything that one operator records while it leads. */
 export class OperatorJournal {
@@ -42,16 +44,21 @@ export class OperatorJournal {
   readonly #roleUse: RoleUseMeter;
   readonly #unwritten: UnwrittenNote;
   readonly #ownDeletions = new OwnDeletions();
+  readonly #recordMissedEnds: (signal: AbortSignal) => void;
   #unfollow: () => void = () => undefined;
 
   constructor(options: Required<JournalSetup> & JournalInputs) {
-    const { journal: sink, clock, log, config, world, causes, roles, lease } = options;
+    const { journal: sink, history, clock, log, config, world, causes, roles, lease } = options;
     this.#sink = sink;
     this.#world = world;
     const record = (entry: JournalEntry): void => sink.record(entry);
     const here = { clock, scheduler: config.identity, record };
     this.source = new JournalSource({ ...here, log, causes, ownDeletions: this.#ownDeletions });
-    this.#roleUse = new RoleUseMeter({ ...here, roles });
+    this.#roleUse = new RoleUseMeter({ ...here, roles, pods: world.pods });
+    this.#recordMissedEnds = (signal) => {
+      const caches = [world.pods, ...mezzoCaches(world)];
+      if (history !== undefined) void recordMissedEnds({ ...here, history, caches, log, signal });
+    };
     this.#unwritten = new UnwrittenNote({ ...here, lease, unwritten: () => sink.unwritten() });
   }
 
@@ -66,7 +73,13 @@ export class OperatorJournal {
   /** Starts recording. Assumes that the caches are complete. */
   start(): void {
     this.#unwritten.start();
-    this.#unfollow = this.source.follow(this.#world);
+    const unfollow = this.source.follow(this.#world);
+    const search = new AbortController();
+    this.#recordMissedEnds(search.signal);
+    this.#unfollow = () => {
+      unfollow();
+      search.abort();
+    };
     this.#roleUse.start();
   }
 

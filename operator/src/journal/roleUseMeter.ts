@@ -1,12 +1,16 @@
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { liveTaskOf } from '../capacity/ledger.ts';
 import type { RoleView } from '../capacity/roleView.ts';
+import type { CacheEvent, CacheReader } from '../runtime/cache.ts';
 
 export interface RoleUseOptions {
   readonly clock: Clock;
   readonly scheduler: string;
   readonly roles: () => readonly Pick<RoleView, 'role' | 'allocated' | 'used' | 'unmeasured'>[];
+  readonly pods: Pick<CacheReader<Pod>, 'subscribe'>;
   readonly record: (entry: JournalEntry) => void;
 }
 
@@ -17,10 +21,19 @@ interface Hours {
 }
 
 interface RoleHours {
-  readonly held: Hours;
-  readonly used: Hours;
-  /** Held by tasks whose usage is unknown. */
-  readonly unmeasured: Hours;
+  held: Hours;
+  /** Held according to the samples, which miss short tasks. */
+  sampled: Hours;
+  used: Hours;
+  /** Held by sampled tasks whose usage is unknown. */
+  unmeasured: Hours;
+}
+
+/** The resources of a live task, and the metered time up to which they are charged. */
+interface Holding {
+  readonly role: string;
+  readonly resources: Resources;
+  chargedMs: number;
 }
 
 const HOUR_MS = 3_600_000;
@@ -33,12 +46,17 @@ const MAX_SAMPLE_GAP_MS = 2 * SAMPLE_MS;
 const NO_HOURS: Hours = { cpu: 0, memoryGib: 0, gpu: 0 };
 
 /**
- * Records the resources that each role's tasks held and used in every hour, sampled once a minute.
+ * Records the resources that each role's tasks held and used in every hour. Held time is summed
+ * from the starts and ends of tasks; usage is sampled once a minute.
  * Sub-roles are not included. GPU usage is not measured.
  */
 export class RoleUseMeter {
   readonly #options: RoleUseOptions;
   readonly #sums = new Map<string, RoleHours>();
+  /** One entry per live task, by the namespace and name of its Pod. */
+  readonly #holdings = new Map<string, Holding>();
+  /** Metered time at the last sample. It excludes long pauses of the process. */
+  #meteredMs = 0;
   #sinceMs = 0;
   #sampledMs = 0;
   #cancel: CancelTimer | undefined;
@@ -48,10 +66,15 @@ export class RoleUseMeter {
   }
 
   start(): void {
-    const { clock } = this.#options;
+    const { clock, pods } = this.#options;
     this.#sinceMs = clock.nowMs();
     this.#sampledMs = clock.monotonicMs();
-    this.#cancel = repeat(clock, SAMPLE_MS, () => this.#update());
+    const unsubscribe = pods.subscribe((event) => this.#observe(event));
+    const cancel = repeat(clock, SAMPLE_MS, () => this.#update());
+    this.#cancel = () => {
+      unsubscribe();
+      cancel();
+    };
   }
 
   /** Records the elapsed part of the current hour; the next leader records the rest. */
@@ -61,6 +84,38 @@ export class RoleUseMeter {
     this.#cancel = undefined;
     this.#sample();
     this.#recordHour();
+    this.#holdings.clear();
+  }
+
+  #observe({ kind, object: pod }: CacheEvent<Pod>): void {
+    const key = `${pod.metadata.namespace}/${pod.metadata.name}`;
+    const nowMs = this.#meteredMs + this.#sinceSampleMs();
+    const holding = this.#holdings.get(key);
+    if (holding !== undefined) this.#charge(holding, nowMs);
+    const task = kind === 'deleted' ? undefined : liveTaskOf(pod);
+    if (task === undefined) this.#holdings.delete(key);
+    else this.#holdings.set(key, { role: task.role, resources: task.resources, chargedMs: nowMs });
+  }
+
+  #charge(holding: Holding, untilMs: number): void {
+    const sum = this.#sumOf(holding.role);
+    sum.held = plus(sum.held, holding.resources, (untilMs - holding.chargedMs) / HOUR_MS);
+    holding.chargedMs = untilMs;
+  }
+
+  #sumOf(role: string): RoleHours {
+    const sum = this.#sums.get(role) ?? {
+      held: NO_HOURS,
+      sampled: NO_HOURS,
+      used: NO_HOURS,
+      unmeasured: NO_HOURS,
+    };
+    this.#sums.set(role, sum);
+    return sum;
+  }
+
+  #sinceSampleMs(): number {
+    return Math.min(MAX_SAMPLE_GAP_MS, this.#options.clock.monotonicMs() - this.#sampledMs);
   }
 
   #update(): void {
@@ -70,23 +125,25 @@ export class RoleUseMeter {
   }
 
   #sample(): void {
-    const nowMs = this.#options.clock.monotonicMs();
-    const hours = Math.min(MAX_SAMPLE_GAP_MS, nowMs - this.#sampledMs) / HOUR_MS;
-    this.#sampledMs = nowMs;
+    const elapsedMs = this.#sinceSampleMs();
+    const hours = elapsedMs / HOUR_MS;
+    this.#meteredMs += elapsedMs;
+    this.#sampledMs = this.#options.clock.monotonicMs();
     for (const { role, allocated, used, unmeasured } of this.#options.roles()) {
-      const sum = this.#sums.get(role) ?? { held: NO_HOURS, used: NO_HOURS, unmeasured: NO_HOURS };
-      this.#sums.set(role, {
-        held: plus(sum.held, allocated, hours),
-        used: plus(sum.used, used ?? {}, hours),
-        unmeasured: plus(sum.unmeasured, unmeasured ?? {}, hours),
-      });
+      const sum = this.#sumOf(role);
+      sum.sampled = plus(sum.sampled, allocated, hours);
+      sum.used = plus(sum.used, used ?? {}, hours);
+      sum.unmeasured = plus(sum.unmeasured, unmeasured ?? {}, hours);
     }
   }
 
   #recordHour(): void {
     const { clock, record, scheduler } = this.#options;
     const untilMs = clock.nowMs();
-    for (const [role, { held, used, unmeasured }] of this.#sums) {
+    for (const holding of this.#holdings.values()) this.#charge(holding, this.#meteredMs);
+    for (const [role, sum] of this.#sums) {
+      const { held, used } = sum;
+      const unmeasured = unmeasuredIn(sum);
       if (held.cpu === 0 && held.memoryGib === 0 && held.gpu === 0) continue;
       const isWhole = unmeasured.cpu === 0 && unmeasured.memoryGib === 0;
       const gap = isWhole ? '' : `; the use of ${shown(unmeasured)} was not measured`;
@@ -123,6 +180,16 @@ export class RoleUseMeter {
   }
 }
 
+/**
+ * Corrects the sampled figure with the exact held time. Time that the samples missed was not
+ * measured, and a sample must not count a short task for a whole minute.
+ */
+function unmeasuredIn({ held, sampled, unmeasured }: RoleHours): Hours {
+  const corrected = (name: keyof Hours): number =>
+    round(Math.max(0, unmeasured[name] + held[name] - sampled[name]));
+  return { cpu: corrected('cpu'), memoryGib: corrected('memoryGib'), gpu: 0 };
+}
+
 const plus = (sum: Hours, amounts: Resources, hours: number): Hours => ({
   cpu: sum.cpu + (amountOf(amounts, 'cpus') / 1000) * hours,
   memoryGib: sum.memoryGib + (amountOf(amounts, 'mem') / 2 ** 30) * hours,
@@ -134,4 +201,5 @@ const shown = ({ cpu, memoryGib, gpu }: Hours): string => {
   return `${round(cpu)} CPU hours${gpus} and ${round(memoryGib)} GiB hours of memory`;
 };
 
-const round = (hours: number): number => Math.round(hours * 1000) / 1000;
+/** Five decimals keep a task that holds a tenth of a CPU for one second. */
+const round = (hours: number): number => Math.round(hours * 1e5) / 1e5;

@@ -1,6 +1,7 @@
 import type { FrameworkAuthorizer } from '../../../common/ports/access.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
+import type { Journal } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
@@ -48,6 +49,8 @@ export interface OperatorOptions {
   readonly webhook?: Webhook;
   /** If omitted, nothing is recorded. */
   readonly journal?: JournalSink;
+  /** The stored journal, in which a new leader looks for deletions that no operator recorded. */
+  readonly history?: Pick<Journal, 'read'>;
   readonly config: OperatorConfig;
 }
 

@@ -73,6 +73,34 @@ describe('the journal entry for a spec change', () => {
     });
   });
 
+  const edited = job({ instances: 3, priority: 1 }, { [WRITTEN_BY]: EDIT });
+  const scaled = { ...EDIT, scaledBy: 'autoscaler' };
+  test.each([
+    {
+      name: 'a scaling',
+      spec: { instances: 9 },
+      writer: scaled,
+      previous: edited,
+      by: 'autoscaler',
+    },
+    { name: 'a scaling that no operator saw', spec: { instances: 9 }, writer: scaled },
+    { name: 'the removal of a field', spec: { instances: 3 }, writer: scaled, previous: edited },
+  ])(
+    'does not give $name the name or the time of an earlier write',
+    ({ spec, writer, previous, by }) => {
+      const entry = entryOf(job(spec, { generation: 2, [WRITTEN_BY]: writer }), previous);
+      expect([entry?.details['by'], entry?.timestampMs]).toEqual([by, NOW_MS]);
+    },
+  );
+
+  test.each([
+    ['names the client that announced a deletion', '2026-01-01T23:59:59Z', 'ana'],
+    ['ignores the notice of an earlier attempt to delete', '2026-01-01T23:58:00Z', undefined],
+  ])('%s', (_name, time, by) => {
+    const object = job({}, { [WRITTEN_BY]: { ...EDIT, deletion: { manager: 'ana', time } } });
+    expect(entryOf(object, undefined, { isGone: true })?.details['by']).toBe(by);
+  });
+
   const leaving = { generation: 2, deletionTimestamp: '2026-01-01T10:00:00Z' };
   test.each([
     ['only the status changed', job(), job()],

@@ -1,6 +1,6 @@
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { type KubeObject, WRITTEN_BY } from '../../../../common/ports/kubeApi.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
+import { decideAuthor, decideDeleter, OPERATOR } from './decideAuthor.ts';
 import { describeChanges } from './describeChanges.ts';
 import { objectSubject } from './objectSubject.ts';
 
@@ -16,17 +16,14 @@ export interface ObjectChange {
   readonly cause?: string | undefined;
   /** True if the operator itself requested the deletion. */
   readonly isOwn?: boolean;
+  /** `kind/name` of the object's owner, if that was deleted first. */
+  readonly deletedOwner?: string | undefined;
   readonly nowMs: number;
   readonly scheduler: string;
 }
 
 /** Maximum length of a change cause, which could otherwise be as long as an annotation. */
 const MAX_CAUSE_LENGTH = 1_024;
-/**
- * The operator's name as a field manager. The operator's writes are covered by other journal
- * entries.
- */
-const OPERATOR = 'mezzo';
 
 /**
  * Returns the journal entry for a spec that a user wrote, or for a deleted object. Undefined for
@@ -34,44 +31,62 @@ const OPERATOR = 'mezzo';
  * Guarantees: the entry has the same id in every process that sees the same version.
  */
 export function decideObjectEntry(change: ObjectChange): JournalEntry | undefined {
-  const { previous, object, isGone, isOwn = false, nowMs, scheduler } = change;
-  const { name, namespace, uid = '', generation = 1 } = object.metadata;
-  const by = object.metadata[WRITTEN_BY]?.manager;
-  if (by === OPERATOR && (!isGone || isOwn)) return undefined;
-  const kind = object.kind ?? '';
-  const common = { ...objectSubject(kind, name, namespace), role: roleOf(object), scheduler };
-  // The API server does not record who deletes an object.
-  if (isGone)
-    return {
-      ...common,
-      id: `object/${uid}/DELETED`,
-      timestampMs: nowMs,
-      status: 'DELETED',
-      message: 'was deleted',
-      details: { object: kind, generation, ...(isOwn ? { by: OPERATOR } : {}) },
-    };
-  const changes = previous && changesOf(previous, object);
-  // Deleting an object that has a finalizer also increases the object's generation.
-  const isLeaving = previous === undefined && object.metadata.deletionTimestamp !== undefined;
-  if (changes === '' || isLeaving) return undefined;
-  const isNew = generation === 1;
-  const unseen = isNew ? 'was created' : 'was changed';
-  const what = changes === undefined ? unseen : `changed ${changes}`;
-  const cause = change.cause?.slice(0, MAX_CAUSE_LENGTH);
+  return change.isGone ? deletionEntry(change) : writeEntry(change);
+}
+
+function commonFields({ object, scheduler }: ObjectChange) {
+  const { kind = '', metadata } = object;
   return {
-    ...common,
-    id: `object/${uid}/${generation}`,
-    timestampMs: writtenMs(object) ?? nowMs,
-    status: isNew ? 'CREATED' : 'CHANGED',
-    message: cause === undefined ? what : `${what}: ${cause}`,
-    details: { object: kind, generation, ...(by === undefined ? {} : { by }) },
+    ...objectSubject(kind, metadata.name, metadata.namespace),
+    role: roleOf(object),
+    scheduler,
+    details: { object: kind, generation: metadata.generation ?? 1 },
   };
 }
 
-/** Returns when the object was written; undefined if the client set no time. */
-function writtenMs({ metadata }: SpecObject): number | undefined {
-  const { creationTimestamp, generation = 1 } = metadata;
-  return timeOf(metadata[WRITTEN_BY]?.time ?? (generation === 1 ? creationTimestamp : undefined));
+function deletionEntry(change: ObjectChange): JournalEntry | undefined {
+  const { object, isOwn = false, deletedOwner, nowMs } = change;
+  if (isOwn && object.metadata[WRITTEN_BY]?.manager === OPERATOR) return undefined;
+  const by = isOwn ? OPERATOR : decideDeleter(object, nowMs);
+  const common = commonFields(change);
+  return {
+    ...common,
+    id: `object/${object.metadata.uid ?? ''}/DELETED`,
+    timestampMs: nowMs,
+    status: 'DELETED',
+    message: deletedOwner === undefined ? 'was deleted' : `was deleted with ${deletedOwner}`,
+    details: { ...common.details, ...(by && { by }), ...(deletedOwner && { deletedOwner }) },
+  };
+}
+
+function writeEntry(change: ObjectChange): JournalEntry | undefined {
+  const { previous, object, nowMs } = change;
+  const { uid = '', generation = 1, deletionTimestamp } = object.metadata;
+  const changes = previous && changesOf(previous, object);
+  // Deleting an object that has a finalizer also increases the object's generation.
+  const isLeaving = previous === undefined && deletionTimestamp !== undefined;
+  if (changes === '' || isLeaving) return undefined;
+  const { by, atMs } = decideAuthor(change);
+  // Other entries cover the operator's writes.
+  if (by === OPERATOR) return undefined;
+  const what = changes === undefined ? describeUnseen(object) : `changed ${changes}`;
+  const cause = change.cause?.slice(0, MAX_CAUSE_LENGTH);
+  const common = commonFields(change);
+  return {
+    ...common,
+    id: `object/${uid}/${generation}`,
+    timestampMs: atMs ?? nowMs,
+    status: generation === 1 ? 'CREATED' : 'CHANGED',
+    message: cause === undefined ? what : `${what}: ${cause}`,
+    details: { ...common.details, ...(by && { by }) },
+  };
+}
+
+/** Describes a write whose previous version this process has not seen. */
+function describeUnseen({ metadata }: SpecObject): string {
+  if ((metadata.generation ?? 1) === 1) return 'was created';
+  const isTimed = metadata[WRITTEN_BY]?.scaledBy === undefined;
+  return isTimed ? 'was changed' : 'was changed earlier, at an unknown time';
 }
 
 const fieldsOf = ({ spec = {} }: SpecObject) => spec as { readonly [name: string]: unknown };

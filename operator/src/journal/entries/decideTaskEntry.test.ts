@@ -16,6 +16,13 @@ const entryOf = (pod: Pod, previous?: Pod, nowMs = NOW_MS) =>
 describe('the journal entry for a task', () => {
   const running = taskPod({ status: RUNNING });
 
+  test('is not recorded between the end of the container and the end of the Pod', () => {
+    const pod = taskPod({ status: { ...ended(0), phase: 'Running' } });
+    expect(entryOf({ ...pod, spec: { ...pod.spec, restartPolicy: 'Never' } }, running)).toBe(
+      undefined,
+    );
+  });
+
   test('records how the task ended: time, reason, exit code and last output lines', () => {
     const status = ended(3);
     const containerStatuses = (status.containerStatuses ?? []).map((container) => ({

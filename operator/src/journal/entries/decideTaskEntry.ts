@@ -2,7 +2,7 @@ import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { shownJobOf } from '../../guests/shownJob.ts';
 import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
-import { exitOf } from '../../tasks/program.ts';
+import { exitOf, isWindingDown } from '../../tasks/program.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../tasks/rules/podState.ts';
 import { isReachable } from '../../tasks/rules/taskLifecycle.ts';
 import { DELETED_BY_OTHERS, type TaskView } from '../../tasks/taskView.ts';
@@ -32,6 +32,8 @@ export function decideTaskEntry(change: TaskChange): JournalEntry | undefined {
   const { previous, task } = change;
   const from = previous?.state.state;
   const to = task.state.state;
+  // The kubelet reports the end of the container a moment before the end of the Pod.
+  if (to === 'STARTING' && isWindingDown(task.pod)) return undefined;
   // When an ended task's Pod is deleted, the timestamps may wrongly suggest that the task was
   // killed.
   const hasChanged = from === undefined || (from !== to && isReachable(from, to));

@@ -102,7 +102,7 @@ function unreadyStateOf(pod: Pod): PodTaskState {
     return {
       state: 'STARTING',
       reason: 'NotReady',
-      message: `no longer ready: ${whyUnready(pod) ?? 'its health check fails, or its node does not report'}`,
+      message: `no longer ready: ${whyUnready(pod) ?? 'its Pod shows no cause, so its node may have stopped reporting'}`,
     };
   if (allStatusesOf(pod).some(({ state }) => state?.running || state?.terminated))
     return {
