@@ -1,0 +1,50 @@
+import { expect, test } from '@jest/globals';
+import type { Ask } from '../operator/askOperator.ts';
+import { formatCsv } from './formatCsv.ts';
+import { periodOf, usageReport } from './usageCommand.ts';
+
+const now = new Date('2026-03-10T12:00:00Z');
+const FEBRUARY = periodOf({ options: { to: '2026-03-01' }, now });
+
+function hour(role: string, since: string) {
+  const sinceMs = Date.parse(since);
+  return {
+    role,
+    details: { sinceMs, untilMs: sinceMs + 3_600_000, heldCpuHours: 4, usedCpuHours: 1 },
+  };
+}
+const answering =
+  (first: object, second?: object): Ask =>
+  <T>(path: string) =>
+    Promise.resolve((path.includes('after=') ? second : first) as T);
+
+test('sums all pages by role, splits an hour at the end of the period, and states the recorded times', async () => {
+  const ask = answering(
+    { entries: [hour('late', '2026-03-01T00:30Z'), hour('web', '2026-02-28T23:30Z')], next: '1/a' },
+    { entries: [hour('web', '2026-02-10T00:00Z'), hour('batch', '2026-02-10T00:00Z')] },
+  );
+  expect((await usageReport(ask, FEBRUARY, true)).text.split('\n')).toEqual([
+    expect.stringMatching(/^role,from,to,allocatedCpuHours,usedCpuHours,/),
+    'batch,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,4,1,0,0,0,0,0',
+    'web,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,6,1.5,0,0,0,0,0',
+  ]);
+});
+
+test('fails if the caller may not see all roles', async () => {
+  await expect(
+    usageReport(answering({ entries: [], partial: true }), FEBRUARY, true),
+  ).rejects.toThrow('incomplete');
+});
+
+test.each(['2026-02-30', '2026-13-01', '01/02/2026', '2026-02-01T08:00', '2026-04-01'])(
+  'rejects --from %s',
+  (from) => {
+    expect(() => periodOf({ options: { from }, now })).toThrow(/^--from/);
+  },
+);
+
+test('no CSV cell is a formula', () => {
+  expect(formatCsv([['=1+1', '\t@a', 'a;-1', 'a,"b"', 'a-b', 2]])).toBe(
+    `'=1+1,' @a,"a;'-1","a,""b""",a-b,2`,
+  );
+});

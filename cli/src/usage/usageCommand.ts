@@ -1,0 +1,108 @@
+import { type Answer, type Call, type CommandEntry, type Options, UsageError } from '../command.ts';
+import { type Ask, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
+import { type Column, formatTable } from '../table.ts';
+import { formatCsv } from './formatCsv.ts';
+import { FIGURES, type Period, type RoleUsage, sumUsage, type UseEntry } from './sumUsage.ts';
+
+interface UsePage {
+  readonly entries: readonly UseEntry[];
+  readonly next?: string;
+  readonly partial?: boolean;
+}
+
+/** An entry is dated at the end of its hour, so entries after the period may cover a part of it. */
+const LOOK_AHEAD_MS = 2 * 3_600_000;
+const TIME = /^([12]\d{3}-\d\d-\d\d)(T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d))?$/;
+const NO_JOURNAL =
+  'the operator has no journal, so usage is not recorded; start it with --journal, or set the chart value journal.store.enabled';
+
+const COLUMNS: readonly Column<RoleUsage>[] = [
+  ['ROLE', ({ role }) => role],
+  ...FIGURES.map(
+    ({ name, title }): Column<RoleUsage> => [title, (usage) => usage[name].toFixed(3)],
+  ),
+];
+
+const iso = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
+
+function parseTime(option: string, text: Options[string]): number | undefined {
+  if (typeof text !== 'string') return undefined;
+  const day = TIME.exec(text)?.[1];
+  const ms = Date.parse(text);
+  // `Date.parse` reads February 30 as a day in March.
+  if (day !== undefined && !Number.isNaN(ms) && iso(Date.parse(day)).startsWith(day)) return ms;
+  throw new UsageError(
+    `--${option} is "${text}"; use a day such as 2026-01-31, or a time such as 2026-01-31T08:00+01:00`,
+  );
+}
+
+/** Reads `--from` and `--to`. The default is the current month in UTC, until now. */
+export function periodOf({ options, now }: Pick<Call, 'options' | 'now'>): Period {
+  const toMs = parseTime('to', options['to']) ?? now.getTime();
+  const last = new Date(toMs - 1);
+  const fromMs =
+    parseTime('from', options['from']) ?? Date.UTC(last.getUTCFullYear(), last.getUTCMonth());
+  if (fromMs < toMs) return { fromMs, toMs };
+  throw new UsageError(
+    `--from (${iso(fromMs)}) must be before --to (${iso(toMs)}), which is exclusive`,
+  );
+}
+
+async function* entriesIn(ask: Ask, { fromMs, toMs }: Period): AsyncGenerator<UseEntry> {
+  const query = new URLSearchParams({
+    kind: 'use',
+    since: iso(fromMs),
+    until: iso(toMs + LOOK_AHEAD_MS),
+    limit: '1000',
+  });
+  for (;;) {
+    const { entries, next, partial } = await ask<UsePage>(`/api/journal?${query.toString()}`);
+    if (partial === true)
+      throw new Error(
+        'the report would be incomplete; use --service-account with an account that may list roles.mezzo.dev',
+      );
+    yield* entries;
+    if (next === undefined) return;
+    query.set('after', next);
+  }
+}
+
+/** `from` and `to` of the report are the times that the journal covers within the period. */
+export async function usageReport(ask: Ask, period: Period, isCsv: boolean): Promise<Answer> {
+  const { roles, recorded = period } = await sumUsage(entriesIn(ask, period), period);
+  const [from, to] = [iso(recorded.fromMs), iso(recorded.toMs)];
+  const data = { from, to, roles };
+  if (isCsv) {
+    const names = FIGURES.map(({ name }) => name);
+    const rows = roles.map((usage) => [usage.role, from, to, ...names.map((name) => usage[name])]);
+    return { data, text: formatCsv([['role', 'from', 'to', ...names], ...rows]) };
+  }
+  if (roles.length === 0)
+    return {
+      data,
+      text: `the journal has no usage from ${from} to ${to}; an hour is recorded when it ends`,
+    };
+  return {
+    data,
+    text: `${formatTable(COLUMNS, roles)}\n\nCPU, GiB and GPU hours, recorded from ${from} to ${to}`,
+  };
+}
+
+export const USAGE_COMMAND: CommandEntry = {
+  usage: 'usage',
+  does: 'resource hours that each role was allocated and used in a period, for charging; -o csv writes them for a spreadsheet',
+  options: [
+    ['--from <time>', 'a day (UTC) or a time with its zone; default the start of the month'],
+    ['--to <time>', 'end of the period, exclusive; default now'],
+    ...OPERATOR_OPTIONS,
+  ],
+  formats: ['csv'],
+  run: async (call) => {
+    const period = periodOf(call);
+    const isCsv = call.options['output'] === 'csv';
+    return await withOperator(call, {
+      work: (ask) => usageReport(ask, period, isCsv),
+      absent: NO_JOURNAL,
+    });
+  },
+};
