@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { POLICIES } from './policies.ts';
 import { LIMITS } from './readCsv.ts';
 import { readTrace, type Trace, type TraceFormat } from './readTrace.ts';

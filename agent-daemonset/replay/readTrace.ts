@@ -254,7 +254,7 @@ function wideRows(
   const cells: Cell[] = [];
   for (const row of rows) {
     for (const [column, text] of row.entries()) {
-      const [pod = '', metric] = [columns[column], metrics[column]];
+      const [pod, metric] = [columns[column] ?? '', metrics[column]];
       // An empty cell means that the Pod did not exist at that time.
       if (column === time || metric === undefined || text.trim() === '') continue;
       const series = metric === 'counter' ? pod : undefined;

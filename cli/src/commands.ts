@@ -11,6 +11,7 @@ import { ROLE_COMMANDS } from './roleCommands.ts';
 import { STAGE_COMMANDS } from './stage/stageCommands.ts';
 import { TASK_COMMANDS } from './task/taskCommands.ts';
 import { TOP_COMMAND } from './top/topCommand.ts';
+import { USAGE_COMMAND } from './usage/usageCommand.ts';
 import { WHAT_IF_COMMANDS } from './whatIf.ts';
 
 /** Command groups and their descriptions. */
@@ -37,6 +38,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   ...CRON_COMMANDS,
   ...STAGE_COMMANDS,
   ...ROLE_COMMANDS,
+  USAGE_COMMAND,
   ...AGENT_COMMANDS,
   ...FRAMEWORK_COMMANDS,
   ...JOURNAL_COMMANDS,

@@ -53,10 +53,10 @@ export class Connections {
 
 const throughProxy =
   (route: ProxyRoute, tls: TlsMaterial): buildConnector.connector =>
-  (_target, done) =>
+  (_target, onConnected) =>
     void openTunnel(route, tls).then(
-      (socket) => done(null, socket),
-      (error: unknown) => done(error as Error, null),
+      (socket) => onConnected(null, socket),
+      (error: unknown) => onConnected(error as Error, null),
     );
 
 function createAgent(

@@ -36,14 +36,17 @@ function write(journal: Journal): Promise<string> {
 
 async function writeOnce(url: string): Promise<string> {
   const journal = open(url);
-  return await write(journal).finally(() => journal.close());
+  const result = await write(journal);
+  await journal.close();
+  return result;
 }
 
 /** Runs a statement, and returns its rows as JSON. */
 async function query(url: string, statement: string): Promise<readonly string[]> {
   const client = new Client(url);
   await client.connect();
-  const { rows } = await client.query(statement).finally(() => client.end());
+  const { rows } = await client.query(statement);
+  await client.end();
   return rows.map((row) => JSON.stringify(row));
 }
 

@@ -66,7 +66,7 @@ test.each(['modified', 'deleted'] as const)(
     await clock.advance(18_000);
     notify(
       kind === 'deleted'
-        ? { kind, object: previous }
+        ? { kind, object: previous, learntFrom: 'watch' }
         : { kind, previous, object: { ...previous, status: ended(0) } },
     );
     await clock.advance(600_000);
