@@ -1,5 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { type DeploymentObject, decideHandover, instancesFor, type Neighbour } from './decide.ts';
+import {
+  autoscalersOf,
+  type DeploymentObject,
+  decideHandover,
+  instancesFor,
+  type Neighbour,
+} from './decide.ts';
+import { autoscalerObstacle } from './obstacle.ts';
 
 const labels = { app: 'web', tier: 'front' };
 const deployment: DeploymentObject = {
@@ -74,4 +81,34 @@ test.each([
   const job = { kind: 'ServiceJob', metadata: { name: 'web' }, spec: { role: '*', instances: 9 } };
   const scaled = { ...deployment, spec: { ...deployment.spec, replicas: 3 } };
   expect(instancesFor({ deployment: scaled, job, neighbours: [neighbour] })).toBe(expected);
+});
+
+const scaledObject = (metadata = {}): Neighbour => ({
+  kind: 'ScaledObject',
+  metadata: { name: 'queue' },
+  spec: { scaleTargetRef: { name: 'web' }, triggers: [{ metadata }] },
+});
+const kedaScaler: Neighbour = {
+  ...scaler('web'),
+  metadata: {
+    name: 'keda-hpa-queue',
+    ownerReferences: [{ kind: 'ScaledObject', name: 'queue', controller: true }],
+  },
+};
+
+test.each([
+  ['that owns an autoscaler', [kedaScaler, scaledObject()]],
+  ['that is paused, and so has no autoscaler', [scaledObject()]],
+])('retargets a ScaledObject %s', (_, neighbours) => {
+  expect(autoscalerObstacle(autoscalersOf('web', neighbours))).toBeUndefined();
+  expect(handover(...neighbours).changes).toMatchObject([
+    { kind: 'ScaledObject', name: 'queue', spec: { scaleTargetRef: { kind: 'ServiceJob' } } },
+  ]);
+});
+
+test.each([
+  ['belongs to ScaledObject queue', kedaScaler],
+  ['uses hostFromEnv', scaledObject({ hostFromEnv: 'BROKER' })],
+])('keeps a Deployment whose only visible autoscaler %s', (reason, autoscaler) => {
+  expect(autoscalerObstacle(autoscalersOf('web', [autoscaler]))).toContain(reason);
 });

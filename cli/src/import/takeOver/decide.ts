@@ -26,15 +26,21 @@ export interface DeploymentObject extends KubeObject {
 }
 
 /**
- * The relevant fields of a Service, Pod or HorizontalPodAutoscaler in the Deployment's namespace.
+ * The relevant fields of a Service, Pod, HorizontalPodAutoscaler or ScaledObject of KEDA in the
+ * Deployment's namespace.
  */
 export interface Neighbour extends KubeObject {
   readonly metadata: KubeObject['metadata'] & {
-    readonly ownerReferences?: readonly { readonly kind: string; readonly name: string }[];
+    readonly ownerReferences?: readonly {
+      readonly kind: string;
+      readonly name: string;
+      readonly controller?: boolean;
+    }[];
   };
   readonly spec: {
     readonly selector?: Labels;
-    readonly scaleTargetRef?: { readonly kind: string; readonly name: string };
+    readonly scaleTargetRef?: { readonly kind?: string; readonly name: string };
+    readonly triggers?: readonly { readonly metadata?: Labels }[];
   };
   readonly status?: { readonly phase?: string };
 }
@@ -99,9 +105,7 @@ export function decideHandover(
   const services = neighbours.filter(
     (neighbour) => neighbour.kind === 'Service' && selects(neighbour, labels),
   );
-  const autoscalers = neighbours.filter(
-    ({ spec: { scaleTargetRef: target } }) => target?.kind === 'Deployment' && target.name === name,
-  );
+  const autoscalers = autoscalersOf(name, neighbours);
   const scaleTargetRef = { apiVersion: API_VERSION, kind: 'ServiceJob', name: job };
   return {
     changes: [
@@ -112,6 +116,26 @@ export function decideHandover(
     ],
     shared: services.filter(isShared).map(({ metadata }) => metadata.name),
   };
+}
+
+/**
+ * Returns the objects that scale a Deployment. KEDA rewrites its HorizontalPodAutoscaler from the
+ * ScaledObject, so only the ScaledObject counts. Its target is a Deployment unless it names a kind.
+ * Source: KEDA `controllers/keda/hpa.go`, `updateHPAIfNeeded`.
+ */
+export function autoscalersOf(
+  deployment: string,
+  neighbours: readonly Neighbour[],
+): readonly Neighbour[] {
+  const isListed = (owner: { readonly kind: string; readonly name: string }): boolean =>
+    owner.kind === 'ScaledObject' &&
+    neighbours.some(({ kind, metadata }) => kind === owner.kind && metadata.name === owner.name);
+  return neighbours.filter(
+    ({ metadata: { ownerReferences = [] }, spec: { scaleTargetRef: target } }) =>
+      target?.name === deployment &&
+      (target.kind || 'Deployment') === 'Deployment' &&
+      !ownerReferences.some(isListed),
+  );
 }
 
 const changeOf = ({ kind, metadata: { name } }: Neighbour, spec: object) => ({ kind, name, spec });

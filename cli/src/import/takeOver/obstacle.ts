@@ -1,7 +1,7 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { JobObject } from '../../objects.ts';
 import type { JobManifest } from '../types.ts';
-import type { DeploymentObject, Template } from './decide.ts';
+import type { DeploymentObject, Neighbour, Template } from './decide.ts';
 
 /**
  * Returns why a Deployment cannot be moved without downtime, and what to do. Returns undefined if
@@ -22,6 +22,22 @@ export function obstacleOf(
   return missing.length === 0
     ? undefined
     : `the file differs from the running Deployment, as it lacks ${missing.join(', ')}: import what \`kubectl get deployment ${metadata.name} -o yaml\` prints`;
+}
+
+/** Returns why one of a Deployment's autoscalers would not scale the job, and what to do. */
+export function autoscalerObstacle(autoscalers: readonly Neighbour[]): string | undefined {
+  for (const { kind, metadata, spec } of autoscalers) {
+    const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
+    if (owner !== undefined)
+      return `${kind} ${metadata.name} belongs to ${owner.kind} ${owner.name}, which would undo a change of its target: import without --take-over, and point that ${owner.kind} to the job`;
+    // KEDA looks for variables only in `spec.template.spec.containers` of its target.
+    const setting = (spec.triggers ?? [])
+      .flatMap((trigger) => Object.keys(trigger.metadata ?? {}))
+      .find((key) => key.endsWith('FromEnv'));
+    if (setting !== undefined)
+      return `${kind} ${metadata.name} uses ${setting}, and KEDA cannot read the variables of a job: move the value to a TriggerAuthentication with secretTargetRef`;
+  }
+  return undefined;
 }
 
 /**

@@ -7,6 +7,7 @@ import type { JobObject } from '../../objects.ts';
 import { printNote } from '../../terminal.ts';
 import type { Converted, JobManifest } from '../types.ts';
 import {
+  autoscalersOf,
   type DeploymentObject,
   decideHandover,
   type Handover,
@@ -15,7 +16,7 @@ import {
   type Neighbour,
   type TakeOverState,
 } from './decide.ts';
-import { isOfSameOrigin, obstacleOf, withOrigin } from './obstacle.ts';
+import { autoscalerObstacle, isOfSameOrigin, obstacleOf, withOrigin } from './obstacle.ts';
 
 const NEIGHBOURS = 'services,pods,horizontalpodautoscalers.autoscaling';
 /** Default progress deadline of a Deployment. */
@@ -67,6 +68,7 @@ async function move(cluster: Cluster, old: string, written: JobManifest): Promis
   const obstacle =
     nameConflictOf(before.job, written) ??
     obstacleOf(before.deployment, written) ??
+    autoscalerObstacle(autoscalersOf(before.deployment.metadata.name, before.neighbours)) ??
     (await missingPermission(cluster, old, planned));
   if (obstacle !== undefined) throw new Error(`the Deployment is kept: ${obstacle}`);
   const instances = instancesFor(before);
@@ -144,8 +146,19 @@ async function readState(
   const [deployment] = await cluster.find<DeploymentObject>(old);
   if (deployment === undefined) return undefined;
   const job = await jobOf(cluster, written);
-  return { deployment, job, neighbours: await cluster.list<Neighbour>(NEIGHBOURS) };
+  const lists = await Promise.all([cluster.list<Neighbour>(NEIGHBOURS), scaledObjects(cluster)]);
+  return { deployment, job, neighbours: lists.flat() };
 }
+
+/**
+ * Lists KEDA's ScaledObjects; none if KEDA is not installed. If the user may not read them, the
+ * autoscaler that one of them owns stops the move.
+ */
+const scaledObjects = (cluster: Cluster): Promise<readonly Neighbour[]> =>
+  cluster.list<Neighbour>('scaledobjects.keda.sh').catch((error: unknown) => {
+    if (/have a resource type|forbidden/i.test(errorMessage(error))) return [];
+    throw error;
+  });
 
 async function jobOf(cluster: Cluster, written: JobManifest): Promise<JobObject | undefined> {
   const [job] = await cluster.find<JobObject>(`${resourceOf(written)}/${written.metadata.name}`);
