@@ -1,4 +1,5 @@
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
@@ -22,6 +23,7 @@ type JobCheck = (job: JobObject, group: TaskGroup, policy: JobPolicy) => JobFaul
 
 /** The reasons why a job starts nothing, in the order in which they are reported. */
 const JOB_CHECKS: readonly JobCheck[] = [
+  restoredWithoutResult,
   roleNotFound,
   namespaceNotAllowed,
   tierNotAllowed,
@@ -42,6 +44,25 @@ export function decideJobFault(
     if (fault !== undefined) return fault;
   }
   return undefined;
+}
+
+/** Source: Velero `pkg/restore/restore.go`, `addRestoreLabels`. */
+const RESTORE_LABEL = 'velero.io/restore-name';
+
+/**
+ * Velero creates an object without its status, and adds that later only on request. A restored
+ * AdhocJob may therefore have run already, and a migration must not run twice.
+ */
+function restoredWithoutResult({ metadata, status = {} }: JobObject, { jobKey }: TaskGroup) {
+  const { name, namespace, labels } = metadata;
+  if (labels?.[RESTORE_LABEL] === undefined || parseJobKey(jobKey).kind !== 'AdhocJob')
+    return undefined;
+  if (['placedAt', 'startedAt', 'result', 'retry'].some((field) => field in status))
+    return undefined;
+  return {
+    reason: 'RestoredFromBackup',
+    message: `Velero restored this job, and its status does not show whether it has run; delete it, or start it with \`kubectl label aj ${name} -n ${namespace} ${RESTORE_LABEL}-\``,
+  };
 }
 
 function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable) {

@@ -60,6 +60,7 @@ export const OUTLOOKS = {
     PodQuotaExceeded: NEEDS_TIME,
   },
   AdhocJob: {
+    RestoredFromBackup: FAILED,
     ...JOB_FAULTS,
     InstancesFailed: FAILED,
     RanTooLong: FAILED,
