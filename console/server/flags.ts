@@ -37,6 +37,12 @@ const FLAGS = {
     type: url(/^https?:\/\/[^?#@]+$/, 'http://prometheus.monitoring:9090'),
     help: "Prometheus server with Mezzo's metrics. If set, charts cover a month. Otherwise they cover only the time since the console started.",
   },
+  'prometheus-token-file': { type: PATH, help: 'File with a bearer token for Prometheus.' },
+  'prometheus-ca-file': {
+    type: PATH,
+    fallback: 'the public CAs',
+    help: 'CA certificate (PEM) that verifies Prometheus.',
+  },
   kubeconfig: {
     type: PATH,
     fallback: "$KUBECONFIG, ~/.kube/config, then the Pod's cluster",

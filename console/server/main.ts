@@ -30,7 +30,9 @@ async function run(flags: Flags): Promise<number> {
   const log = createLogger(flags.logLevel);
   const clock = createSystemClock();
   const { kubeconfig, loginCodeFile, prometheusUrl } = flags;
-  const prometheus = prometheusUrl === undefined ? undefined : createPrometheus(prometheusUrl);
+  const access = { tokenFile: flags.prometheusTokenFile, caFile: flags.prometheusCaFile };
+  const prometheus =
+    prometheusUrl === undefined ? undefined : createPrometheus(prometheusUrl, access);
   const cluster = createClusterClient({
     source: kubeconfig === undefined ? { kind: 'default' } : { kind: 'file', path: kubeconfig },
     clock,

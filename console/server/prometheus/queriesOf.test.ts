@@ -11,7 +11,7 @@ test.each([
   ['role:eng/web', 'mezzo_role_used_cpu_cores{role=~"eng/web(/.+)?"}'],
   [
     'job:ServiceJob/shop/checkout',
-    'mezzo_job_used_cpu_cores{namespace="shop",job="checkout",kind="ServiceJob"}',
+    'mezzo_job_used_cpu_cores{namespace="shop",job="checkout",kind="ServiceJob"} or mezzo_job_used_cpu_cores{exported_namespace="shop",exported_job="checkout",kind="ServiceJob"}',
   ],
 ])('selects the matching series for the history of %s', (of, selector) => {
   expect(sumOf(of)).toBe(selector);
@@ -30,7 +30,7 @@ test('queries only metrics and labels that the operator exports', () => {
     for (const { promql } of queriesOf(name)) {
       const [, metric = '', labels = ''] = /\((mezzo_\w+)\{(.*)\}\)/.exec(promql) ?? [];
       const known = OPERATOR_METRICS[metric as keyof typeof OPERATOR_METRICS];
-      const asked = [...labels.matchAll(/(\w+)=~?"/g)].map(([, label]) => label);
+      const asked = [...labels.matchAll(/(?:exported_)?(\w+)=~?"/g)].map(([, label]) => label);
       expect(asked.length).toBeGreaterThan(0);
       expect(known?.labels).toEqual(expect.arrayContaining(asked));
     }

@@ -20,10 +20,10 @@ const quoted = (text: string): string => JSON.stringify(text);
 const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 /**
- * Returns the metric name prefix and label selector for an object such as
+ * Returns the metric name prefix and alternative label selectors for an object such as
  * `job:ServiceJob/shop/checkout`. Returns undefined for an unknown kind.
  */
-function selectorOf(of: string): readonly [prefix: string, labels: string] | undefined {
+function selectorOf(of: string): readonly [prefix: string, ...selectors: string[]] | undefined {
   const kind = of.split(':', 1)[0] ?? '';
   const name = of.slice(kind.length + 1);
   switch (kind) {
@@ -37,13 +37,10 @@ function selectorOf(of: string): readonly [prefix: string, labels: string] | und
       return ['mezzo_role', `role=~${quoted(`${literal(name)}(/.+)?`)}`];
     case 'job': {
       const [type = '', namespace = '', job = ''] = name.split('/');
-      const labels = { namespace, job, kind: type };
-      return [
-        'mezzo_job',
-        Object.entries(labels)
-          .map(([label, value]) => `${label}=${quoted(value)}`)
-          .join(','),
-      ];
+      const labels = (prefix: string): string =>
+        `${prefix}namespace=${quoted(namespace)},${prefix}job=${quoted(job)},kind=${quoted(type)}`;
+      // A Prometheus that does not honour labels, such as OpenShift's, renames these two.
+      return ['mezzo_job', labels(''), labels('exported_')];
     }
     default:
       return undefined;
@@ -58,9 +55,11 @@ function selectorOf(of: string): readonly [prefix: string, labels: string] | und
 export function queriesOf(of: string): readonly Query[] {
   const found = selectorOf(of);
   if (found === undefined) return [];
-  const [prefix, labels] = found;
+  const [prefix, ...selectors] = found;
+  const select = (metric: string): string =>
+    selectors.map((labels) => `${prefix}_${metric}{${labels}}`).join(' or ');
   const sum = (metric: string): string =>
-    `max(sum by (instance) (${prefix}_${metric}{${labels}}) and on (instance) (mezzo_leader == 1))`;
+    `max(sum by (instance) (${select(metric)}) and on (instance) (mezzo_leader == 1))`;
   const gaps = (used: string): string =>
     ` unless ${sum(used.replace('used', 'unmeasured'))} > ${MAX_UNMEASURED_IN_HISTORY} * ${sum(used.replace('used', 'allocated'))}`;
   return Object.entries(FIGURES).map(([series, { metric, unit }]) => ({
