@@ -1,6 +1,7 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { joinHostPort, listenHost } from '../model/addresses.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import { readCertificate, watchCertificate } from './certificate.ts';
@@ -9,6 +10,8 @@ import { IDLE_OPTIONS, keepIdle } from './idleConnections.ts';
 export interface ServerOptions {
   readonly app: RequestListener;
   readonly host: string;
+  /** Keeps `0.0.0.0` from including the IPv6 addresses. */
+  readonly isHostLiteral?: boolean;
   /** 0: the system chooses a free port. */
   readonly port: number;
   readonly clock: Clock;
@@ -75,12 +78,15 @@ async function createListener({
   return { server, stop };
 }
 
-function listening(server: Server | TlsServer, { host, port }: ServerOptions): Promise<void> {
+function listening(server: Server | TlsServer, options: ServerOptions): Promise<void> {
+  const { host, port, isHostLiteral = false } = options;
   return new Promise((resolve, reject) => {
     const onError = (cause: Error): void =>
-      reject(new Error(`cannot listen on ${host}:${port}: ${cause.message}`, { cause }));
+      reject(
+        new Error(`cannot listen on ${joinHostPort(host, port)}: ${cause.message}`, { cause }),
+      );
     server.once('error', onError);
-    server.listen(port, host, () => {
+    server.listen(port, isHostLiteral ? host : listenHost(host), () => {
       server.off('error', onError);
       resolve();
     });

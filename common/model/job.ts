@@ -55,6 +55,8 @@ export interface TaskGroup {
   readonly spread?: boolean;
   /** The Pods' placement requirements other than resources, if any. */
   readonly placement?: PodPlacement;
+  /** True if Mezzo writes the Pods, which it does for Linux only. */
+  readonly needsLinux?: boolean;
   /** True if the group stands for an offer to a framework. It stops no task by tier or priority. */
   readonly onlyReclaims?: boolean;
   /** Set if `minCount` tasks must be live together. Finished instances are already subtracted. */

@@ -185,6 +185,10 @@ const FLAGS = {
     fallback: "the service account's",
     help: 'Pull Secrets for the fetcher image, in the namespaces of the tasks.',
   },
+  'cluster-picks-user': {
+    type: SWITCH,
+    help: 'Set no user for tasks that name none, because admission assigns one, as on OpenShift. Otherwise they run as 65534.',
+  },
   'runner-volume': {
     type: oneOf('KIND', ['copy', 'image'] as const),
     default: 'copy',

@@ -37,6 +37,7 @@ import { createOperator, type Operator } from './manager/operator.ts';
 import { DEFAULT_CONFIG, leaseOf, type OperatorConfig } from './manager/operatorConfig.ts';
 import { stageConfigOf } from './manager/stageFlags.ts';
 import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
+import { DEFAULT_USER } from './tasks/shortTemplate.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
 
 /**
@@ -205,6 +206,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
     stages: stageConfigOf(flags),
     priorityClasses: flags.priorityClasses,
     runner: runnerOf(flags),
+    clusterPicksUser: flags.clusterPicksUser,
     volumes: { root: flags.volumeRoot, image: flags.volumeImage ?? flags.defaultTaskImage },
     frameworks: {
       defaultNamespace: flags.frameworkNamespace,
@@ -215,7 +217,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
         : { fetcher: fetcherOf(flags.fetcherImage, flags) }),
       agentPorts: flags.agentPorts,
       agentPort: flags.agentMesosPort,
-      runAsUser: 65534,
+      runAsUser: flags.clusterPicksUser ? undefined : DEFAULT_USER,
       impersonate: flags.impersonate,
       advertised: { hostname: flags.advertiseIp, ip: flags.advertiseIp, port: flags.httpPort },
       heartbeatMs: 5_000,
@@ -279,10 +281,11 @@ async function listen(
   const { httpHost: host, httpPort: port, tlsDir, anonymousListen, anonymousPrincipal } = flags;
   const app = appFor(anonymousListen === undefined ? anonymousPrincipal : undefined);
   const servers = [await startServer({ app, host, port, tlsDir, clock, log })];
-  if (anonymousListen !== undefined)
-    servers.push(
-      await startServer({ app: appFor(anonymousPrincipal), ...anonymousListen, clock, log }),
-    );
+  if (anonymousListen !== undefined) {
+    // A firewall may guard this port for one address family only.
+    const address = { ...anonymousListen, isHostLiteral: true };
+    servers.push(await startServer({ app: appFor(anonymousPrincipal), ...address, clock, log }));
+  }
   if (flags.webhookTlsDir !== undefined) {
     const address = { host, port: flags.webhookPort, tlsDir: flags.webhookTlsDir };
     servers.push(await startServer({ app: createGateWebhook(log), ...address, clock, log }));

@@ -17,7 +17,7 @@ import { FakeClock } from '../support/fakeClock.ts';
 import { ALICE, callOf, launchOf, RecordingSink, taskInfo } from '../support/frameworkHarness.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
-import { startOperatorIn } from '../support/testOperator.ts';
+import { type ConfigChanges, startOperatorIn } from '../support/testOperator.ts';
 
 /** Short templates and frameworks' tasks, in a cluster whose admission changes or refuses their Pods. */
 
@@ -28,6 +28,7 @@ let admit: (pod: Pod) => Pod;
 /** Called before each dry run. */
 let onDryRun: () => Promise<void>;
 let dryRuns: number;
+let config: ConfigChanges;
 
 beforeEach(() => {
   clock = new FakeClock();
@@ -35,6 +36,7 @@ beforeEach(() => {
   admit = (pod) => pod;
   onDryRun = () => Promise.resolve();
   dryRuns = 0;
+  config = {};
   const ofPods = BUILT_IN_KINDS.find(({ ref }) => ref === PODS);
   if (ofPods === undefined) throw new Error('the API server in memory has no Pods');
   api.register({ ...ofPods, onCreate: (object) => admit(ofPods.onCreate?.(object) as Pod) });
@@ -60,7 +62,8 @@ function start() {
   const kube = new Proxy(plain, {
     get: (target, name: keyof KubeApi) => (name === 'create' ? create : target[name].bind(target)),
   });
-  return startOperatorIn(api, clock, { kube, config: { frameworks: { recoveryGraceMs: 0 } } });
+  const frameworks = { ...config.frameworks, recoveryGraceMs: 0 };
+  return startOperatorIn(api, clock, { kube, config: { ...config, frameworks } });
 }
 
 const SIDECAR = { name: 'mesh', image: 'mesh:1', resources: { requests: { cpu: '300m' } } };
@@ -79,6 +82,24 @@ const inBluePool = (node: Node): Node => ({
 const taintedWith =
   (key: string) =>
   (node: Node): Node => ({ ...node, spec: { taints: [{ key, effect: 'NoSchedule' }] } });
+
+const onWindows = (node: Node): Node => ({
+  ...node,
+  metadata: { ...node.metadata, labels: { 'kubernetes.io/os': 'windows' } },
+});
+
+const FIRST_USER = 1_000_710_000;
+
+/** Like OpenShift's `MustRunAsRange`: assigns the first user of a range, and refuses any outside. */
+function playOpenShift(): void {
+  config = { clusterPicksUser: true, frameworks: { runAsUser: undefined } };
+  admit = (pod) => {
+    const securityContext = { runAsUser: FIRST_USER, ...pod.spec.securityContext };
+    if (securityContext.runAsUser < FIRST_USER)
+      throw new KubeApiError('forbidden', 'runAsUser: must be in the ranges');
+    return { ...pod, spec: { ...pod.spec, securityContext } };
+  };
+}
 
 function limitCpus(cpus: string): void {
   const quota = { apiVersion: API_VERSION, kind: 'Quota', metadata: { name: 'web' } };
@@ -149,6 +170,41 @@ describe('preemption', () => {
 });
 
 describe('a short template', () => {
+  test.each([
+    [{}, FIRST_USER],
+    [{ runAsUser: FIRST_USER + 1 }, FIRST_USER + 1],
+  ])('with %j runs as %d on OpenShift, in what-if too', async (user, runAsUser) => {
+    playOpenShift();
+    addNode('node-1', {});
+    const operator = await start();
+    const template = { image: 'shop:1', resources: { cpus: '1' }, ...user };
+    const job = { metadata: { name: 'web', namespace: 'web' }, spec: { role: 'web', template } };
+    const { starts } = await operator.whatIf({
+      kind: 'ServiceJob',
+      job: job as ServiceJobObject,
+      mayReadClaims: true,
+    });
+    expect(starts).toHaveLength(1);
+    addJob('web', { template });
+    await clock.advance(3_000);
+    expect(livePods()).toMatchObject([
+      { spec: { securityContext: { runAsUser, runAsNonRoot: true } } },
+    ]);
+  });
+
+  test('avoids a Windows node, which a podTemplate can use', async () => {
+    addNode('node-1', {});
+    addNode('windows', {}, onWindows);
+    await start();
+    addJob('web', { instances: 3 });
+    await clock.advance(3_000);
+    expect(nodesOfPods()).toEqual(['node-1', 'node-1']);
+    expect(JSON.stringify(statusOf('web'))).toContain('does not run linux');
+    addJob('batch', { template: undefined, podTemplate: { spec: { containers: [SIDECAR] } } });
+    await clock.advance(3_000);
+    expect(nodesOfPods()).toContain('windows');
+  });
+
   test.each([
     { what: 'node', cpu: '2', limit: '8' },
     { what: 'limit', cpu: '8', limit: '2' },
@@ -287,6 +343,17 @@ describe("a framework's task", () => {
       expect.stringMatching(/^TASK_DROPPED: node-1 has the taint nvidia.com.gpu:NoSchedule/),
     ]);
     expect(nodesOfPods()).toEqual(['node-1']);
+  });
+
+  test('runs as the user that OpenShift picks', async () => {
+    playOpenShift();
+    addNode('node-1', {});
+    expect([await launch([{ cpus: 1 }]), nodesOfPods()]).toEqual([[], ['node-1']]);
+  });
+
+  test('is offered no Windows node', async () => {
+    addNode('node-1', {}, onWindows);
+    expect(await launch([])).toBeUndefined();
   });
 
   test('is offered no node whose taint names no device of that node', async () => {

@@ -1,4 +1,5 @@
 import { systemFigures } from '../../../common/http/systemFigures.ts';
+import { withDefaultPort } from '../../../common/model/addresses.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentConfig } from '../config.ts';
@@ -93,7 +94,7 @@ async function startExecutors(
   let listening = port;
   const relay = new ExecutorRelay({
     node,
-    endpoint: () => (/:\d+$/.test(advertised) ? advertised : `${advertised}:${listening}`),
+    endpoint: () => withDefaultPort(advertised, listening),
     link,
     clock,
     log,

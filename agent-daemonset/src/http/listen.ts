@@ -1,5 +1,6 @@
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { joinHostPort, listenHost } from '../../../common/model/addresses.ts';
 
 export interface Listener {
   readonly port: number;
@@ -17,11 +18,11 @@ export async function listen(
   flag: string,
 ): Promise<Listener> {
   await new Promise<void>((resolve, reject) => {
-    const address = host === undefined ? `port ${port}` : `${host}:${port}`;
+    const address = host === undefined ? `port ${port}` : joinHostPort(host, port);
     server.once('error', (error) =>
       reject(new Error(`cannot listen on ${address} (${flag}): ${error.message}`)),
     );
-    server.listen(port, host, resolve);
+    server.listen(port, listenHost(host), resolve);
   });
   return {
     port: (server.address() as AddressInfo).port,

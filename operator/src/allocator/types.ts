@@ -57,6 +57,8 @@ export interface AllocatorAgent {
   readonly backing?: Backing;
   /** Agents with GPUs are hidden from frameworks without the `gpu` capability. */
   readonly hasGpus: boolean;
+  /** Hides the agent from external frameworks, whose Pods are written for Linux. */
+  readonly isWindows?: boolean;
   /** Resources that external frameworks are not offered, because their tasks cannot have claims. */
   readonly onlyForJobs?: readonly string[];
 }

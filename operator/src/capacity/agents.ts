@@ -81,6 +81,7 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
     ...(isTolerable(reason) ? { taints: closingTaints(input.node) } : {}),
     backing: nodeBacking(input.node, input.agent, input.inMaintenance),
     hasGpus: amountOf(advertisedCapacity(input.node), 'gpus') > 0,
+    ...(input.node.metadata.labels?.['kubernetes.io/os'] === 'windows' && { isWindows: true }),
     ...(byClaim && { onlyForJobs: Object.keys(byClaim.total) }),
   };
 }

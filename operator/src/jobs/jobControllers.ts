@@ -18,6 +18,7 @@ interface Options
   readonly allocation: Pick<AllocationState, 'snapshot'>;
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
+  readonly clusterPicksUser?: boolean | undefined;
 }
 
 /** Maximum age of the snapshot that jobs use to explain why their instances are pending. */
@@ -28,7 +29,7 @@ export function createJobControllers(options: Options): readonly Controller[] {
   const { allocation, log, causes, sizing, webhook, updateWebhooks, priorityClasses, ...shared } =
     options;
   const { world, kube, clock, recorder, jobChanges } = shared;
-  const trials = new PodTrials({ kube, clock, priorityClasses, runner: options.runner });
+  const trials = new PodTrials({ ...shared, priorityClasses });
   const context: JobContext = {
     ...shared,
     snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),

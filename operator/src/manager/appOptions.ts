@@ -1,3 +1,4 @@
+import { joinHostPort } from '../../../common/model/addresses.ts';
 import type { AppOptions, Leadership, ProbeResult, StreamedTo } from '../api/context.ts';
 import { MASTER_CAPABILITIES, type MasterFacts } from '../api/mesos/operatorApi/masterFacts.ts';
 import type { OperatorApiOptions } from '../api/mesos/operatorApi/options.ts';
@@ -40,7 +41,7 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     feed,
     whatIf,
     whatIfReclaim: operator.whatIfReclaim,
-    advertisedAddress: `${advertised.ip}:${advertised.port}`,
+    advertisedAddress: joinHostPort(advertised.ip, advertised.port),
     leadership: () => leadershipOf(operator),
     probes: { live: () => probe(operator.liveness()), ready: () => probe(operator.readiness()) },
     metrics: async () => ({ contentType: metrics.contentType, body: await metrics.render(views) }),
@@ -74,7 +75,7 @@ function masterFacts(
     const term = operator.term();
     return {
       id: `mezzo-${term?.epoch ?? 0}`,
-      pid: `master@${ip}:${port}`,
+      pid: `master@${joinHostPort(ip, port)}`,
       hostname: ip,
       ip,
       port,

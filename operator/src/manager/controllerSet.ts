@@ -113,7 +113,7 @@ const ALLOCATE = { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo' } as const;
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
   const { world, kube, clock, log, metrics, recorder, causes, usage, webhook, config, epoch } =
     options;
-  const { priorityClasses, runner } = config;
+  const { priorityClasses, runner, clusterPicksUser } = config;
   const jobChanges = new Channel();
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
   const workloads = new PodSetWorkloads(jobs, options);
@@ -146,6 +146,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
       ...createJobControllers({
         priorityClasses,
         runner,
+        clusterPicksUser,
         world,
         kube,
         clock,
@@ -185,7 +186,10 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, allocation, usage, sizing, clock, log, config, epoch }),
     whatIf: (imagined) =>
-      whatIf({ world, kube, clock, allocation, preemption, priorityClasses, runner }, imagined),
+      whatIf(
+        { world, kube, clock, allocation, preemption, priorityClasses, runner, clusterPicksUser },
+        imagined,
+      ),
   };
 }
 

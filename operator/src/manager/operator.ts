@@ -1,3 +1,4 @@
+import { joinHostPort } from '../../../common/model/addresses.ts';
 import type { FrameworkAuthorizer } from '../../../common/ports/access.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
@@ -168,7 +169,7 @@ class OperatorProcess implements Operator {
       leaseName: config.leaseName,
       namespace: config.namespace,
       identity: config.identity,
-      address: `${config.frameworks.advertised.ip}:${config.frameworks.advertised.port}`,
+      address: joinHostPort(config.frameworks.advertised.ip, config.frameworks.advertised.port),
       leaseDurationMs: config.leaseDurationMs,
       renewDeadlineMs: config.renewDeadlineMs,
       retryPeriodMs: config.retryPeriodMs,

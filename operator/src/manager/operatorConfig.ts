@@ -64,6 +64,8 @@ export interface OperatorConfig {
   readonly deviceResources: Readonly<Record<string, string>>;
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
+  /** Whether short templates get no default user. */
+  readonly clusterPicksUser?: boolean | undefined;
   readonly frameworks: Omit<FrameworkHubConfig, 'epoch'>;
 }
 

@@ -47,7 +47,8 @@ const CHECK_MESSAGES = {
   FrameworkInactive:
     'it gets no offers for another #, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
   RoleSuppressed: 'it suppressed the role: call REVIVE to resume offers',
-  AgentUnschedulable: 'its tasks cannot start on %: not ready, frozen, in maintenance, or tainted',
+  AgentUnschedulable:
+    'its tasks cannot start on %: not ready, frozen, in maintenance, tainted, or running Windows',
   GpuAgentHidden: 'it needs the GPU_RESOURCES capability to get offers from % with GPUs',
   ConstraintNotMet: 'its offer constraints exclude %',
   NothingFree: 'nothing is free on %',

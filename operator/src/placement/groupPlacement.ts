@@ -16,5 +16,6 @@ export function groupPlacement(group: TaskGroup): PodPlacement {
 function read(group: TaskGroup): PodPlacement {
   const { namespace } = parseJobKey(group.jobKey);
   const placement = group.placement ?? readPlacement({ spec: {} }, namespace);
-  return { ...placement, labels: { ...placement.labels, ...groupLabels(group) } };
+  const system = group.needsLinux === true ? ({ os: 'linux' } as const) : {};
+  return { ...placement, ...system, labels: { ...placement.labels, ...groupLabels(group) } };
 }

@@ -53,6 +53,23 @@ export function hashedTemplateOf(fields: JobTemplateFields, hash: string): PodTe
   return { ...pod, metadata: { ...pod.metadata, labels } };
 }
 
+/**
+ * Returns the template from which a job's Pods are built. If the cluster picks users, a short
+ * template that names none does not get the default user. The hash does not depend on that.
+ */
+export function launchTemplateOf(
+  fields: JobTemplateFields,
+  hash: string,
+  clusterPicksUser = false,
+): PodTemplateSpec {
+  const pod = hashedTemplateOf(fields, hash);
+  const hasDefaultUser =
+    fields.podTemplate === undefined && fields.template?.runAsUser === undefined;
+  if (!clusterPicksUser || !hasDefaultUser) return pod;
+  const { runAsUser: _default, ...securityContext } = pod.spec.securityContext ?? {};
+  return { ...pod, spec: { ...pod.spec, securityContext } };
+}
+
 /** Objects are immutable, so each template is converted once. */
 const read = new WeakMap<object, ReadTemplate>();
 

@@ -14,7 +14,7 @@ import { envSource, envVar, fileGroupOf, podVolume, volumeMount } from './taskIn
 type Template = z.infer<typeof TaskTemplate>;
 
 /** The user id for task containers if the template sets no user. It is the id of `nobody`. */
-const DEFAULT_USER = 65534;
+export const DEFAULT_USER = 65534;
 /** As in Aurora: 30 s between SIGTERM and SIGKILL. */
 const DEFAULT_GRACE_SECONDS = 30;
 

@@ -16,7 +16,7 @@ export const PoolKind = { unreserved: 0, revocable: 1, reserved: 2, volume: 3 } 
  * Bit flags for the capabilities that a client needs to be offered a pool or an agent. Tests may
  * use the remaining bits.
  */
-export const Need = { revocable: 1, shared: 2, gpu: 4 } as const;
+export const Need = { revocable: 1, shared: 2, gpu: 4, windows: 256 } as const;
 
 /** Which clients may be offered an agent. */
 export const Openness = { closed: 0, open: 1, toTolerant: 2 } as const;

@@ -1,3 +1,4 @@
+import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { Need, PoolKind, type PoolSpec } from './agentTable.ts';
@@ -108,12 +109,13 @@ export class Core {
 
   refreshHandles(client: number): void {
     const { clients } = this.ledger;
-    const { capabilities, tiers } = clients.framework[client] as FrameworkRecord;
+    const { id, capabilities, tiers } = clients.framework[client] as FrameworkRecord;
     const before = clients.handles[client] as number;
     const lacks =
       (capabilities.revocable ? 0 : Need.revocable) |
       (capabilities.shared === true ? 0 : Need.shared) |
-      (capabilities.gpu ? 0 : Need.gpu);
+      (capabilities.gpu ? 0 : Need.gpu) |
+      (id === JOBS_FRAMEWORK ? 0 : Need.windows);
     clients.handles[client] = ~lacks;
     const lends = capabilities.revocable ? REVOCABLE_TIER : 0;
     clients.tiers[client] = maskOf(tiers) & (~REVOCABLE_TIER | lends);

@@ -157,7 +157,8 @@ function enterFields(
   if (lent !== NONE) setTotal(core, lent, vectorOf(core, agent.revocable));
   const otherwise = agent.taints === undefined ? Openness.closed : Openness.toTolerant;
   agents.open[row] = agent.schedulable ? Openness.open : otherwise;
-  agents.needs[row] = agent.hasGpus ? Need.gpu : 0;
+  agents.needs[row] =
+    (agent.hasGpus ? Need.gpu : 0) | (agent.isWindows === true ? Need.windows : 0);
 }
 
 /**

@@ -67,6 +67,7 @@ function agentFault(core: Core, client: number, agent: number): HoldBackCheck | 
   const { agents, clients } = core.ledger;
   if (!core.cycle.isOpenTo(client, agent)) return 'AgentUnschedulable';
   const lacks = (agents.needs[agent] as number) & ~(clients.handles[client] as number);
+  if ((lacks & Need.windows) !== 0) return 'AgentUnschedulable';
   if ((lacks & Need.gpu) !== 0) return 'GpuAgentHidden';
   return core.cycle.isVisible(client, agent) ? undefined : 'ConstraintNotMet';
 }

@@ -54,6 +54,7 @@ export function groupOf(
     priority: spec.priority ?? 0,
     ...amountsOf(spec, admitted),
     constraints: constraintsOf(spec),
+    ...(spec.podTemplate === undefined ? { needsLinux: true } : {}),
     ...(gang === undefined ? {} : { gang }),
     ...(kind === 'ServiceJob' && !('spread' in spec && spec.spread === false)
       ? { spread: true }

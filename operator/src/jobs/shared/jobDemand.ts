@@ -2,8 +2,8 @@ import { type JobKind } from '../../../../common/model/job.ts';
 import { claimedVolumesOf } from '../../../../common/schema/instanceClaims.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import {
-  hashedTemplateOf,
   type JobTemplateFields,
+  launchTemplateOf,
   podTemplateOf,
 } from '../../tasks/podTemplateOf.ts';
 import type { FactsOf, JobControllerOptions } from './jobContext.ts';
@@ -55,7 +55,7 @@ export function demandOf<T extends JobObject>(
       jobName: facts.name,
       jobKind: options.kind,
       owner: jobOwner(options.kind, facts),
-      template: hashedTemplateOf(fields, templateHash),
+      template: launchTemplateOf(fields, templateHash, options.trials.clusterPicksUser),
       templateHash,
       flaps: slot.flaps,
       failures: slot.failures,

@@ -85,10 +85,13 @@ interface PodTrialsOptions {
   readonly clock: Clock;
   readonly priorityClasses?: PriorityClasses | undefined;
   readonly runner?: RunnerSource | undefined;
+  readonly clusterPicksUser?: boolean | undefined;
 }
 
 /** Creates Pods as dry runs, one for each template in a namespace. */
 export class PodTrials {
+  /** Whether admission assigns users. Dry runs and launches must agree on it. */
+  readonly clusterPicksUser: boolean;
   readonly #kube: KubeApi;
   readonly #clock: Clock;
   readonly #known: ExpiringCache<Trial>;
@@ -99,7 +102,14 @@ export class PodTrials {
   readonly #priorityClasses: PriorityClasses | undefined;
   readonly #runner: RunnerSource | undefined;
 
-  constructor({ kube, clock, priorityClasses, runner }: PodTrialsOptions) {
+  constructor({
+    kube,
+    clock,
+    priorityClasses,
+    runner,
+    clusterPicksUser = false,
+  }: PodTrialsOptions) {
+    this.clusterPicksUser = clusterPicksUser;
     this.#runner = runner;
     this.#priorityClasses = priorityClasses;
     this.#lastAdmitted = new ExpiringCache(clock, MAX_TRIALS);

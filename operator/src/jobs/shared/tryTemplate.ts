@@ -3,7 +3,7 @@ import { claimedVolumesOf } from '../../../../common/schema/instanceClaims.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../../runtime/world.ts';
 import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
-import { hashedTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { launchTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { mayDropFields } from './decideDropped.ts';
 import { withTemplate } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';
@@ -52,7 +52,7 @@ export function trialOf(
       jobName: name,
       jobKind: kind,
       owner: jobOwner(kind, job.metadata),
-      template: hashedTemplateOf(spec, hash),
+      template: launchTemplateOf(spec, hash, trials.clusterPicksUser),
       templateHash: hash,
       flaps: 0,
       failures: 0,

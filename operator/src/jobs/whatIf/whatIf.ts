@@ -45,6 +45,7 @@ export interface WhatIfOptions {
   readonly preemption: Pick<PreemptionController, 'propose'>;
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
+  readonly clusterPicksUser?: boolean | undefined;
 }
 
 /**

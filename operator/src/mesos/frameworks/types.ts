@@ -80,7 +80,7 @@ export interface FrameworkHubConfig {
   /** Port of the agents' HTTP endpoints, used by old clients. Default: 5051. */
   readonly agentPort?: number;
   /** User id of task containers. */
-  readonly runAsUser: number;
+  readonly runAsUser: number | undefined;
   /** Create Pods as the framework's principal instead of as the operator. */
   readonly impersonate: boolean;
   /** Address at which frameworks reach this master. */

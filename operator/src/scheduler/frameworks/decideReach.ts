@@ -45,6 +45,7 @@ export function decideReach(all: readonly AllocatorAgent[], rules: ReachRules): 
 
 function isOffered(agent: AllocatorAgent, { seesGpus, tolerations, constraints }: ReachRules) {
   const { schedulable, unschedulableReason, taints, hasGpus } = agent;
+  if (agent.isWindows === true) return false;
   const isOpen = taints
     ? tolerates(tolerations, taints)
     : schedulable || unschedulableReason === POD_LIMIT;

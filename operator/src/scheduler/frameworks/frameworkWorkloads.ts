@@ -56,6 +56,7 @@ export function standInOf(
     resources,
     revocable: NO_RESOURCES,
     constraints: [],
+    needsLinux: true,
     placement: { ...readPlacement({ spec: { containers: [] } }, namespace), tolerations },
     onlyReclaims: true,
   };

@@ -1,3 +1,4 @@
+import { ipFamily, joinHostPort } from '../../../../../common/model/addresses.ts';
 import { subtract, sumOf } from '../../../../../common/model/resources.ts';
 import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
@@ -40,7 +41,9 @@ export function legacyTask(task: ViewedTask): object {
         ...(task.podIp === undefined
           ? {}
           : {
-              network_infos: [{ ip_addresses: [{ protocol: 'IPv4', ip_address: task.podIp }] }],
+              network_infos: [
+                { ip_addresses: [{ protocol: ipFamily(task.podIp), ip_address: task.podIp }] },
+              ],
             }),
       },
     })),
@@ -107,7 +110,7 @@ export function legacyAgent(agent: ViewedAgent): object {
     hostname: agent.hostname,
     port: agent.port,
     attributes: agent.attributes,
-    pid: `slave(1)@${agent.ip}:${agent.port}`,
+    pid: `slave(1)@${joinHostPort(agent.ip, agent.port)}`,
     registered_time: seconds(agent.registeredMs),
     resources: written(agent.total),
     used_resources: written(agent.allocated),

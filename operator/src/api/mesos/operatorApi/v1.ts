@@ -1,3 +1,4 @@
+import { ipFamily, joinHostPort } from '../../../../../common/model/addresses.ts';
 import { sumOf } from '../../../../../common/model/resources.ts';
 import { ipToMesosInt } from '../../../../../common/schema/mesos/event.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
@@ -66,7 +67,9 @@ function v1Status(task: ViewedTask, { state, atMs, healthy }: ViewedStatus): Wir
       ...(task.podIp === undefined
         ? {}
         : {
-            network_infos: [{ ip_addresses: [{ protocol: 'IPv4', ip_address: task.podIp }] }],
+            network_infos: [
+              { ip_addresses: [{ protocol: ipFamily(task.podIp), ip_address: task.podIp }] },
+            ],
           }),
     },
   };
@@ -150,7 +153,7 @@ export function v1Agent(agent: ViewedAgent, view: ClusterView): WireObject {
     active: agent.active,
     deactivated: agent.deactivated,
     version: MESOS_VERSION,
-    pid: `slave(1)@${agent.ip}:${agent.port}`,
+    pid: `slave(1)@${joinHostPort(agent.ip, agent.port)}`,
     ...timed('registered_time', agent.registeredMs),
     ...listed('total_resources', total.map(inBothForms)),
     ...listed('allocated_resources', held.flatMap(heldResources).map(inBothForms)),

@@ -62,7 +62,7 @@ export interface LaunchingFramework {
 export interface LaunchesOptions {
   readonly scheduling: Pick<Scheduling, 'perform' | 'offered' | 'reservations'>;
   readonly defaultImage: string;
-  readonly runAsUser: number;
+  readonly runAsUser: number | undefined;
   readonly impersonate: boolean;
   /** Fetcher settings. Without them, tasks with URIs are rejected. */
   readonly fetcher?: FetcherConfig;

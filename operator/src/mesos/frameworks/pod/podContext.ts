@@ -16,7 +16,7 @@ export interface PodContext {
   /** The tier of tasks without revocable resources. Default: production. */
   readonly tier?: FrameworkObject['spec']['tier'];
   readonly defaultImage: string;
-  readonly runAsUser: number;
+  readonly runAsUser: number | undefined;
   /** Fetcher settings. Without them, tasks with URIs are rejected. */
   readonly fetcher?: FetcherConfig;
   /** Ports in the accepted offers. Defaults to none. */

@@ -68,7 +68,10 @@ export function podBase(
 ): Omit<Pod['spec'], 'containers'> {
   return {
     ...RESTRICTED_POD,
-    securityContext: { ...RESTRICTED_POD.securityContext, runAsUser },
+    securityContext: {
+      ...RESTRICTED_POD.securityContext,
+      ...(runAsUser === undefined ? {} : { runAsUser }),
+    },
     ...wished,
     ...(podTemplate?.serviceAccountName === undefined
       ? {}

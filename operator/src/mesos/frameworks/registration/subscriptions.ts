@@ -1,3 +1,4 @@
+import { joinHostPort } from '../../../../../common/model/addresses.ts';
 import { errorMessage } from '../../../../../common/model/errorMessage.ts';
 import {
   type FrameworkId,
@@ -276,7 +277,7 @@ export class Subscriptions {
       ip: ipToMesosInt(advertised.ip),
       port: advertised.port,
       hostname: advertised.hostname,
-      pid: `master@${advertised.ip}:${advertised.port}`,
+      pid: `master@${joinHostPort(advertised.ip, advertised.port)}`,
       version: MESOS_VERSION,
       address: advertised,
     };
