@@ -39,7 +39,7 @@ export class Prometheus {
   }
 
   /** `rules` is the text of a rule file. */
-  static async start(dir: string, rules: string): Promise<Prometheus> {
+  static async start(dir: string, rules: string, { honorLabels = true } = {}): Promise<Prometheus> {
     const { prometheus: binary } = await ensureAssets(['prometheus']);
     const [port = 0] = await freePorts(1);
     const [config, ruleFile] = [join(dir, 'prometheus.yml'), join(dir, 'rules.yml')];
@@ -53,7 +53,7 @@ export class Prometheus {
         scrape_configs: [
           {
             job_name: 'mezzo',
-            honor_labels: true,
+            honor_labels: honorLabels,
             file_sd_configs: [{ files: [targetsIn(dir)], refresh_interval: '1s' }],
           },
         ],

@@ -7,8 +7,12 @@ fullnameOverride: ""
 # Labels put on every object of the release.
 commonLabels: {}
 
-# Security context of all Pods of the release. `null` omits a field: on OpenShift, which picks the user itself,
-# {runAsUser: null, runAsGroup: null, fsGroup: null}.
+openshift:
+  # Let OpenShift pick the user of the release's Pods, and of tasks that name none. Also lets the node agent use the constraint
+  # `privileged`, opens the DNS port 5353 in networkPolicy, and adapts alerts and dashboards to the monitoring of user workloads.
+  enabled: false
+
+# Security context of all Pods of the release. `null` omits a field.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532
@@ -230,6 +234,7 @@ agent:
   # Run the agent on every node whose tasks are to be measured.
   tolerations:
     - operator: Exists
+  # Empty: avoid the nodes of Fargate and Virtual Kubelet.
   affinity: {}
   priorityClassName: ""
   runtimeClassName: ""
@@ -379,6 +384,9 @@ admissionPolicy:
   # its author may create Pods in the namespace, and a NodePort, a LoadBalancer or annotations only if they may create Services.
   # Others let Mezzo change nothing in a guest but its release, and keep users from removing the gate or changing who pays.
   enabled: true
+  # Images, without a tag, whose init containers may add NET_ADMIN and NET_RAW in any task without hostNetwork, as a service mesh
+  # does that has no CNI plugin: [docker.io/istio/proxyv2]. The author of a podTemplate can use such an image in this way too.
+  meshImages: []
 
 stages:
   # Let the operator create a namespace stage-NAME for a Stage, and bind its owner there. Needs admissionPolicy.enabled, and no

@@ -9,6 +9,7 @@ import { imports } from './imports.ts';
 import { kill } from './kill.ts';
 import { move } from './move.ts';
 import { installed } from './package.ts';
+import { platforms } from './platforms.ts';
 import { poolDrill } from './pools/poolDrill.ts';
 import { WORK_QUEUE, YARN } from './pools/queues.ts';
 import { postgres } from './postgres.ts';
@@ -35,6 +36,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   kill,
   move,
   package: installed,
+  platforms,
   postgres,
   processes,
   readers,

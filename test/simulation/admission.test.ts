@@ -181,7 +181,7 @@ describe('a short template', () => {
     const job = { metadata: { name: 'web', namespace: 'web' }, spec: { role: 'web', template } };
     const { starts } = await operator.whatIf({
       kind: 'ServiceJob',
-      job: job as ServiceJobObject,
+      job,
       mayReadClaims: true,
     });
     expect(starts).toHaveLength(1);

@@ -111,7 +111,8 @@ app.kubernetes.io/component: {{ .component }}
 
 {{- define "mezzo.journal.url" -}}
 {{- $name := printf "%s.%s" (include "mezzo.journal.name" .) .Release.Namespace -}}
-{{- printf "%s://%s:8080" (include "mezzo.scheme" .) (default $name ((.Values.journal).store).clusterIP) -}}
+{{- $host := default $name ((.Values.journal).store).clusterIP -}}
+{{- printf "%s://%s:8080" (include "mezzo.scheme" .) (ternary (printf "[%s]" $host) $host (contains ":" $host)) -}}
 {{- end -}}
 
 {{/*
@@ -194,7 +195,36 @@ true
 {{/* An upgrade with --reuse-values lacks newer values, so the defaults of values.yaml are repeated here. */}}
 {{- define "mezzo.podSecurityContext" -}}
 {{- $default := dict "runAsNonRoot" true "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532 "seccompProfile" (dict "type" "RuntimeDefault") -}}
-{{- toYaml (ternary .Values.podSecurityContext $default (hasKey .Values "podSecurityContext")) -}}
+{{- $context := ternary .Values.podSecurityContext $default (hasKey .Values "podSecurityContext") -}}
+{{- if (.Values.openshift).enabled }}{{ $context = omit (default dict $context) "runAsUser" "runAsGroup" "fsGroup" }}{{ end -}}
+{{- toYaml $context -}}
+{{- end -}}
+
+{{/* Takes the user's node selector. The image runs only on Linux. */}}
+{{- define "mezzo.nodeSelector" -}}
+{{- toYaml (merge (dict) (default dict .) (dict "kubernetes.io/os" "linux")) -}}
+{{- end -}}
+
+{{/* A NetworkPolicy sees the port of the DNS server's Pod, which is 5353 on OpenShift. */}}
+{{- define "mezzo.dnsPorts" -}}
+[{port: 53, protocol: UDP}, {port: 53, protocol: TCP}
+{{- if (.Values.openshift).enabled }}, {port: 5353, protocol: UDP}, {port: 5353, protocol: TCP}{{ end }}]
+{{- end -}}
+
+{{/*
+A file of rules or a dashboard; takes `root` and `path`. OpenShift's Prometheus ignores honorLabels, and so renames the labels
+`namespace` and `job` of Mezzo's series to `exported_…`. The patterns find them in alert texts, groupings, matchers, variables and legends.
+*/}}
+{{- define "mezzo.monitoringFile" -}}
+{{- $text := .root.Files.Get .path -}}
+{{- if (.root.Values.openshift).enabled -}}
+{{- range $label := list "namespace" "job" -}}
+{{- range list `(\$labels\.)%s(\b)` `(\b(?:by|on) \((?:\w+, )*)%s([,)])` `([{ ])%s(=~)` `(label_values\(.*, )%s(\))` `(\{\{)%s(\}\})` -}}
+{{- $text = regexReplaceAll (printf . $label) $text (printf "${1}exported_%s${2}" $label) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $text -}}
 {{- end -}}
 
 {{- define "mezzo.containerSecurityContext" -}}

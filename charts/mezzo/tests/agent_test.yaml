@@ -95,7 +95,7 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].args', content: --executor-port}
       - contains:
           path: 'spec.template.spec.containers[0].args'
-          content: '$(MEZZO_EXECUTORS_SERVICE_HOST):15061'
+          content: '$(MEZZO_EXECUTORS_SERVICE_HOST)'
       - equal: {path: spec.template.spec.enableServiceLinks, value: true}
       - contains:
           path: 'spec.template.spec.containers[0].ports'

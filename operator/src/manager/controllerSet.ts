@@ -114,6 +114,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const { world, kube, clock, log, metrics, recorder, causes, usage, webhook, config, epoch } =
     options;
   const { priorityClasses, runner, clusterPicksUser } = config;
+  const podSettings = { priorityClasses, runner, clusterPicksUser };
   const jobChanges = new Channel();
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
   const workloads = new PodSetWorkloads(jobs, options);
@@ -144,9 +145,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     scheduling,
     controllers: [
       ...createJobControllers({
-        priorityClasses,
-        runner,
-        clusterPicksUser,
+        ...podSettings,
         world,
         kube,
         clock,
@@ -186,10 +185,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, allocation, usage, sizing, clock, log, config, epoch }),
     whatIf: (imagined) =>
-      whatIf(
-        { world, kube, clock, allocation, preemption, priorityClasses, runner, clusterPicksUser },
-        imagined,
-      ),
+      whatIf({ world, kube, clock, allocation, preemption, ...podSettings }, imagined),
   };
 }
 

@@ -23,6 +23,7 @@ import { folderPod } from '../../../operator/src/reservations/volumes/folderPod.
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { loadExamples } from '../crds/examples.ts';
 import { type OpenApi, SCHEMA_LOCATION, writeJsonSchemas } from './jsonSchemas.ts';
+import { testMeshPolicy } from './meshPolicy.ts';
 import { describeStagePolicies } from './stagePolicies.ts';
 
 const CHART = join(REPOSITORY, 'charts', 'mezzo');
@@ -90,6 +91,7 @@ beforeAll(async () => {
   manifests = await render(
     '--set=networkPolicy.enabled=true,dashboard.enabled=true',
     ...PRIVILEGES.map((privilege) => `--set=rbac.taskPrivileges.open-${privilege}={${privilege}}`),
+    '--set=admissionPolicy.meshImages={docker.io/istio/proxyv2}',
     '--set=rbac.followConfig.open-config.secrets={db}',
   );
   const open = [...PRIVILEGES, 'config'].map((suffix) => `open-${suffix}`);
@@ -506,6 +508,8 @@ describe("the admission policy for the operator's account", () => {
       });
       expect(await create(allowed, '--dry-run=server')).toMatchObject({ code: 0 });
     });
+
+    testMeshPolicy(async (pod) => (await create(JSON.stringify(pod), '--dry-run=server')).stderr);
 
     test("does not extend a namespace's privileges to framework tasks", async () => {
       const pod = task('spark', (made) => {

@@ -44,18 +44,24 @@ spec:
       {{- end }}
       securityContext:
         {{- include "mezzo.podSecurityContext" . | nindent 8 }}
-      {{- with .Values.agent.nodeSelector }}
       nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- include "mezzo.nodeSelector" .Values.agent.nodeSelector | nindent 8 }}
       {{- with .Values.agent.tolerations }}
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.agent.affinity }}
       affinity:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- if .Values.agent.affinity }}
+        {{- toYaml .Values.agent.affinity | nindent 8 }}
+        {{- else }}
+        # Virtual nodes never start the Pod of a DaemonSet, and `helm --wait` would wait for it.
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
+                  - {key: type, operator: NotIn, values: [virtual-kubelet]}
+        {{- end }}
       containers:
         - name: agent
           image: {{ include "mezzo.image" . }}
@@ -96,7 +102,7 @@ spec:
             - {{ .Values.agent.executorApi.port | quote }}
             # Not the address of this Pod: executors outlive it, and must reach the next one at the same address.
             - --executor-advertise
-            - {{ printf "$(%s_SERVICE_HOST):%v" (include "mezzo.agent.executorService" . | upper | replace "-" "_") .Values.agent.executorApi.port | quote }}
+            - {{ printf "$(%s_SERVICE_HOST)" (include "mezzo.agent.executorService" . | upper | replace "-" "_") | quote }}
             {{- end }}
             {{- if $actuator.enabled }}
             - --lending-file

@@ -40,10 +40,8 @@ spec:
       {{- end }}
       securityContext:
         {{- include "mezzo.podSecurityContext" . | nindent 8 }}
-      {{- with .Values.console.nodeSelector }}
       nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- include "mezzo.nodeSelector" .Values.console.nodeSelector | nindent 8 }}
       {{- with .Values.console.tolerations }}
       tolerations:
         {{- toYaml . | nindent 8 }}

@@ -119,10 +119,8 @@ spec:
       {{- end }}
       securityContext:
         {{- include "mezzo.podSecurityContext" . | nindent 8 }}
-      {{- with default .Values.operator.nodeSelector $store.nodeSelector }}
       nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- include "mezzo.nodeSelector" (default .Values.operator.nodeSelector $store.nodeSelector) | nindent 8 }}
       {{- with default .Values.operator.tolerations $store.tolerations }}
       tolerations:
         {{- toYaml . | nindent 8 }}

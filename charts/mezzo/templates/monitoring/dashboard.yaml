@@ -13,6 +13,6 @@ metadata:
 data:
   {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
   {{ base $path }}: |-
-    {{- $.Files.Get $path | nindent 4 }}
+    {{- include "mezzo.monitoringFile" (dict "root" $ "path" $path) | nindent 4 }}
   {{- end }}
 {{- end }}

@@ -2,7 +2,7 @@
 {{- $settings := .Values.prometheusRule -}}
 {{- $groups := list -}}
 {{- $known := dict -}}
-{{- range (.Files.Get "files/rules.yaml" | fromYaml).groups }}
+{{- range (include "mezzo.monitoringFile" (dict "root" . "path" "files/rules.yaml") | fromYaml).groups }}
   {{- $rules := list -}}
   {{- range .rules }}
     {{- if .alert }}

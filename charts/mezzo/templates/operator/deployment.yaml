@@ -46,10 +46,8 @@ spec:
       {{- end }}
       securityContext:
         {{- include "mezzo.podSecurityContext" . | nindent 8 }}
-      {{- with .Values.operator.nodeSelector }}
       nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- include "mezzo.nodeSelector" .Values.operator.nodeSelector | nindent 8 }}
       {{- with .Values.operator.tolerations }}
       tolerations:
         {{- toYaml . | nindent 8 }}
@@ -91,6 +89,9 @@ spec:
             - --namespace
             - $(POD_NAMESPACE)
             - --leader-elect
+            {{- if (.Values.openshift).enabled }}
+            - --cluster-picks-user
+            {{- end }}
             - --default-task-image
             - {{ .Values.operator.defaultTaskImage | quote }}
             - --volume-root

@@ -43,7 +43,7 @@ spec:
     - ports: [{port: webhook}]
     {{- end }}
   egress:
-    - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+    - ports: {{ include "mezzo.dnsPorts" $ }}
     - ports:
         {{- range .Values.networkPolicy.apiServerPorts }}
         - port: {{ . }}
@@ -100,7 +100,7 @@ spec:
         {{- end }}
     {{- end }}
   egress:
-    - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+    - ports: {{ include "mezzo.dnsPorts" $ }}
     - ports:
         {{- range .Values.networkPolicy.apiServerPorts }}
         - port: {{ . }}
@@ -131,7 +131,7 @@ spec:
             matchLabels:
               {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 14 }}
   egress:
-    - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+    - ports: {{ include "mezzo.dnsPorts" $ }}
     - ports:
         {{- range .Values.networkPolicy.apiServerPorts }}
         - port: {{ . }}
@@ -157,7 +157,7 @@ spec:
     # Browsers, from any address.
     - ports: [{port: http}]
   egress:
-    - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+    - ports: {{ include "mezzo.dnsPorts" $ }}
     - ports:
         {{- range .Values.networkPolicy.apiServerPorts }}
         - port: {{ . }}
@@ -187,7 +187,7 @@ spec:
       {{- include "mezzo.selectorLabels" (dict "root" . "component" "watchdog") | nindent 6 }}
   policyTypes: [Ingress, Egress]
   egress:
-    - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+    - ports: {{ include "mezzo.dnsPorts" $ }}
     - ports:
         {{- range .Values.networkPolicy.apiServerPorts }}
         - port: {{ . }}

@@ -42,6 +42,15 @@ spec:
     - name: containers
       expression: >-
         object.spec.containers + object.spec.?initContainers.orValue([])
+    # Init containers that configure the Pod's own network, as those of a service mesh do.
+    - name: networkInits
+      expression: >-
+        object.spec.?initContainers.orValue([]).filter(c, !object.spec.?hostNetwork.orValue(false) &&
+        c.?securityContext.?capabilities.?add.orValue([]).exists(added, added in ['NET_ADMIN', 'NET_RAW']))
+    - name: unlistedNetworkInits
+      expression: >-
+        variables.networkInits
+        {{- range .Values.admissionPolicy.meshImages }}.filter(c, !c.image.matches('^{{ replace "." "[.]" . }}([:@]|$)')){{ end }}
     # A Pod is checked when it is created. Of the fields checked here only its images can change later.
     - name: isJudged
       expression: >-
@@ -102,10 +111,18 @@ spec:
         variables.containers.all(c, !c.?securityContext.?allowPrivilegeEscalation.orValue(false))
       reason: Forbidden
       message: containers of frameworks' tasks may not ask for privilege escalation
+    - expression: >-
+        !variables.isJudged || size(variables.unlistedNetworkInits) == 0 ||
+        {{ printf $isGiven "['privileged', 'capabilities']" }}
+      reason: Forbidden
+      messageExpression: >-
+        'init container ' + string(variables.unlistedNetworkInits[0].name) + ' may not add NET_ADMIN or NET_RAW; if admission added it for a service mesh,
+        list its image in the chart value admissionPolicy.meshImages, without the tag: ' + string(variables.unlistedNetworkInits[0].image)
     # Jobs may add the capabilities that container runtimes grant by default: the list of the Pod Security level baseline.
     - expression: >-
         !variables.isJudged || variables.containers.all(c,
         c.?securityContext.?capabilities.?add.orValue([]).all(added, added == 'NET_BIND_SERVICE' ||
+        (added in ['NET_ADMIN', 'NET_RAW'] && variables.networkInits.exists(i, i.name == c.name)) ||
         (variables.folderPod && added in ['DAC_OVERRIDE', 'FOWNER']) ||
         (variables.ofJob && added in ['AUDIT_WRITE', 'CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'KILL', 'MKNOD', 'SETFCAP',
         'SETGID', 'SETPCAP', 'SETUID', 'SYS_CHROOT']))) ||

@@ -32,6 +32,13 @@ rules:
   - apiGroups: [mezzo.dev]
     resources: [agents/status]
     verbs: [patch]
+  {{- if (.Values.openshift).enabled }}
+  # The agent needs host paths together with a seccomp profile, and root for some features.
+  - apiGroups: [security.openshift.io]
+    resources: [securitycontextconstraints]
+    resourceNames: [privileged]
+    verbs: [use]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

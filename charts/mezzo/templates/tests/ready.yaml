@@ -71,10 +71,8 @@ spec:
   {{- end }}
   securityContext:
     {{- include "mezzo.podSecurityContext" . | nindent 4 }}
-  {{- with .Values.operator.nodeSelector }}
   nodeSelector:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+    {{- include "mezzo.nodeSelector" .Values.operator.nodeSelector | nindent 4 }}
   {{- with .Values.operator.tolerations }}
   tolerations:
     {{- toYaml . | nindent 4 }}

@@ -151,10 +151,8 @@ spec:
       {{- end }}
       securityContext:
         {{- include "mezzo.podSecurityContext" . | nindent 8 }}
-      {{- with .Values.operator.nodeSelector }}
       nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- include "mezzo.nodeSelector" .Values.operator.nodeSelector | nindent 8 }}
       {{- with .Values.operator.tolerations }}
       tolerations:
         {{- toYaml . | nindent 8 }}
