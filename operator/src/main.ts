@@ -30,12 +30,14 @@ import { uninstallCommand } from './commands/uninstall/command.ts';
 import { type Flags, OPERATOR_COMMAND, parseFlags, shownFlags } from './flags.ts';
 import { JournalBuffer } from './journal/journalBuffer.ts';
 import { startJournalRetention } from './journal/journalRetention.ts';
+import { tlsWarningOf } from './journal/store/postgresTls.ts';
 import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { appOptions } from './manager/appOptions.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
 import { DEFAULT_CONFIG, leaseOf, type OperatorConfig } from './manager/operatorConfig.ts';
 import { stageConfigOf } from './manager/stageFlags.ts';
 import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
+import { DEFAULT_USER } from './tasks/shortTemplate.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
 
 /**
@@ -103,7 +105,7 @@ async function run(flags: Flags, log: Logger): Promise<number> {
     metrics,
     authorizer,
     webhook: createHttpWebhook(),
-    ...(kept === undefined ? {} : { journal: kept.buffer }),
+    ...(kept === undefined ? {} : { journal: kept.buffer, history: kept.journal }),
     config,
   });
   const { journal } = kept ?? {};
@@ -143,6 +145,8 @@ function startJournal(
   },
 ): RunningJournal | undefined {
   if (flags.journal === undefined) return undefined;
+  const warning = tlsWarningOf(flags.journal, process.env);
+  if (warning !== undefined) of.log.warn(warning);
   const journal = createThreadJournal(flags.journal);
   const buffer = new JournalBuffer({
     ...of,
@@ -202,6 +206,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
     stages: stageConfigOf(flags),
     priorityClasses: flags.priorityClasses,
     runner: runnerOf(flags),
+    clusterPicksUser: flags.clusterPicksUser,
     volumes: { root: flags.volumeRoot, image: flags.volumeImage ?? flags.defaultTaskImage },
     frameworks: {
       defaultNamespace: flags.frameworkNamespace,
@@ -212,7 +217,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
         : { fetcher: fetcherOf(flags.fetcherImage, flags) }),
       agentPorts: flags.agentPorts,
       agentPort: flags.agentMesosPort,
-      runAsUser: 65534,
+      runAsUser: flags.clusterPicksUser ? undefined : DEFAULT_USER,
       impersonate: flags.impersonate,
       advertised: { hostname: flags.advertiseIp, ip: flags.advertiseIp, port: flags.httpPort },
       heartbeatMs: 5_000,
@@ -276,10 +281,11 @@ async function listen(
   const { httpHost: host, httpPort: port, tlsDir, anonymousListen, anonymousPrincipal } = flags;
   const app = appFor(anonymousListen === undefined ? anonymousPrincipal : undefined);
   const servers = [await startServer({ app, host, port, tlsDir, clock, log })];
-  if (anonymousListen !== undefined)
-    servers.push(
-      await startServer({ app: appFor(anonymousPrincipal), ...anonymousListen, clock, log }),
-    );
+  if (anonymousListen !== undefined) {
+    // A firewall may guard this port for one address family only.
+    const address = { ...anonymousListen, isHostLiteral: true };
+    servers.push(await startServer({ app: appFor(anonymousPrincipal), ...address, clock, log }));
+  }
   if (flags.webhookTlsDir !== undefined) {
     const address = { host, port: flags.webhookPort, tlsDir: flags.webhookTlsDir };
     servers.push(await startServer({ app: createGateWebhook(log), ...address, clock, log }));

@@ -9,8 +9,10 @@ import { imports } from './imports.ts';
 import { kill } from './kill.ts';
 import { move } from './move.ts';
 import { installed } from './package.ts';
+import { platforms } from './platforms.ts';
 import { poolDrill } from './pools/poolDrill.ts';
 import { WORK_QUEUE, YARN } from './pools/queues.ts';
+import { postgres } from './postgres.ts';
 import { processes } from './processes.ts';
 import { readers } from './readers.ts';
 import { restore } from './restore.ts';
@@ -34,6 +36,8 @@ const DRILLS: { readonly [name: string]: Drill } = {
   kill,
   move,
   package: installed,
+  platforms,
+  postgres,
   processes,
   readers,
   restore,

@@ -113,7 +113,8 @@ const ALLOCATE = { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo' } as const;
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
   const { world, kube, clock, log, metrics, recorder, causes, usage, webhook, config, epoch } =
     options;
-  const { priorityClasses, runner } = config;
+  const { priorityClasses, runner, clusterPicksUser } = config;
+  const podSettings = { priorityClasses, runner, clusterPicksUser };
   const jobChanges = new Channel();
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
   const workloads = new PodSetWorkloads(jobs, options);
@@ -144,8 +145,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     scheduling,
     controllers: [
       ...createJobControllers({
-        priorityClasses,
-        runner,
+        ...podSettings,
         world,
         kube,
         clock,
@@ -185,7 +185,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, allocation, usage, sizing, clock, log, config, epoch }),
     whatIf: (imagined) =>
-      whatIf({ world, kube, clock, allocation, preemption, priorityClasses, runner }, imagined),
+      whatIf({ world, kube, clock, allocation, preemption, ...podSettings }, imagined),
   };
 }
 
