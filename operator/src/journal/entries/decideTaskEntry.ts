@@ -2,12 +2,8 @@ import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { shownJobOf } from '../../guests/shownJob.ts';
 import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
-<<<<<<< HEAD
-import { exitOf } from '../../tasks/program.ts';
-import { recordedMessage } from '../../tasks/recordedMessage.ts';
-=======
 import { exitOf, isWindingDown } from '../../tasks/program.ts';
->>>>>>> origin/main
+import { recordedMessage } from '../../tasks/recordedMessage.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../tasks/rules/podState.ts';
 import { isReachable } from '../../tasks/rules/taskLifecycle.ts';
 import { DELETED_BY_OTHERS, type TaskView } from '../../tasks/taskView.ts';
