@@ -388,6 +388,14 @@ admissionPolicy:
   # does that has no CNI plugin: [docker.io/istio/proxyv2]. The author of a podTemplate can use such an image in this way too.
   meshImages: []
 
+# Pods that ask Karpenter or Cluster Autoscaler for nodes while tasks wait for room: docs/guide/node-autoscaling.md.
+placeholders:
+  enabled: false
+  # Maximum number of these Pods. A gang needs one for each member.
+  maxPods: 1000
+  # From -10 to -1.
+  priority: -10
+
 stages:
   # Let the operator create a namespace stage-NAME for a Stage, and bind its owner there. Needs admissionPolicy.enabled, and no
   # operator.watchNamespaces. Stages in existing namespaces work without it.

@@ -1,5 +1,5 @@
 import type { RolePath } from './ids.ts';
-import type { PodPlacement } from './podPlacement.ts';
+import type { NodeSelectorTerm, PodPlacement } from './podPlacement.ts';
 import type { Resources } from './resources.ts';
 
 /** Kinds of jobs Mezzo's own scheduler runs. */
@@ -21,6 +21,8 @@ export interface PlacementConstraint {
   readonly limit?: number | undefined;
   /** The PersistentVolumeClaim from which this rule is derived. */
   readonly claim?: string;
+  /** The node affinity of that claim's volume, which nodes that join later may match too. */
+  readonly volumeTerms?: readonly NodeSelectorTerm[];
   /** The device claims from which this rule is derived. */
   readonly devices?: string;
   /** True for the rule that `spec.perAgent` implies. */

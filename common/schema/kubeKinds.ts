@@ -26,6 +26,12 @@ export const PERSISTENT_VOLUME_CLAIMS = core(
   true,
 );
 export const STORAGE_CLASSES = grouped('storage.k8s.io', 'storageclasses', 'StorageClass', false);
+export const PRIORITY_CLASSES = grouped(
+  'scheduling.k8s.io',
+  'priorityclasses',
+  'PriorityClass',
+  false,
+);
 export const CSI_NODES = grouped('storage.k8s.io', 'csinodes', 'CSINode', false);
 export const VOLUME_ATTACHMENTS = grouped(
   'storage.k8s.io',

@@ -11,6 +11,7 @@ const COREDNS = '1.15.0';
 const METRICS_SERVER = '0.9.0';
 const KWOK = '0.8.0';
 const KUEUE = '0.17.8';
+const KARPENTER = '1.14.1';
 const HELM = { version: '4.3.1', packaged: '4.2.0' };
 const HELM3 = { version: '3.22.0', packaged: '3.19.0' };
 const KUBECONFORM = '0.8.0';
@@ -215,6 +216,14 @@ const kueue: Unit = {
   build: go('kueue', { kueue: 'sigs.k8s.io/kueue/cmd/kueue' }),
 };
 
+/** Karpenter with its kwok provider, which has no release. Only the drill `karpenter` uses it. */
+const karpenter: Unit = {
+  name: 'karpenter',
+  version: KARPENTER,
+  files: ['karpenter'],
+  build: go('karpenter', { karpenter: 'sigs.k8s.io/karpenter/kwok' }),
+};
+
 const kubeconform: Unit = {
   name: 'kubeconform',
   version: KUBECONFORM,
@@ -371,6 +380,7 @@ const UNITS = [
   metricsServer,
   kwok,
   kueue,
+  karpenter,
   helm('helm', HELM),
   helm('helm3', HELM3),
   kubeconform,
@@ -403,6 +413,7 @@ export const ASSETS = {
   'metrics-server': ['metrics-server', 'metrics-server'],
   kwok: ['kwok', 'kwok'],
   kueue: ['kueue', 'kueue'],
+  karpenter: ['karpenter', 'karpenter'],
   helm: ['helm', 'helm'],
   helm3: ['helm3', 'helm'],
   kubeconform: ['kubeconform', 'kubeconform'],

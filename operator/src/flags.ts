@@ -26,6 +26,7 @@ import {
   placeOf,
   shownPlace,
 } from './journal/store/journalPlace.ts';
+import { PLACEHOLDER_FLAGS } from './manager/placeholderFlags.ts';
 import { RESOURCE_NAMES, RESOURCES_BY_CLASS } from './manager/resourceFlags.ts';
 import { STAGE_FLAGS } from './manager/stageFlags.ts';
 
@@ -258,6 +259,7 @@ const FLAGS = {
     help: 'URLs that jobs and roles may name in spec.notify, including their subpaths.',
   },
   ...STAGE_FLAGS,
+  ...PLACEHOLDER_FLAGS,
   'label-nodes': {
     type: SWITCH,
     help: 'Label nodes with their hardware, using the label names of node-feature-discovery.',

@@ -35,6 +35,7 @@ import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { appOptions } from './manager/appOptions.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
 import { DEFAULT_CONFIG, leaseOf, type OperatorConfig } from './manager/operatorConfig.ts';
+import { placeholderConfigOf } from './manager/placeholderFlags.ts';
 import { stageConfigOf } from './manager/stageFlags.ts';
 import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
 import { DEFAULT_USER } from './tasks/shortTemplate.ts';
@@ -203,6 +204,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
     noticeWebhooks: flags.noticeWebhooks,
     fairnessExclude: flags.fairnessExclude,
     deviceResources: flags.deviceResources,
+    placeholders: placeholderConfigOf(flags, flags.defaultTaskImage),
     stages: stageConfigOf(flags),
     priorityClasses: flags.priorityClasses,
     runner: runnerOf(flags),

@@ -6,6 +6,7 @@ import { spark } from './guests/spark.ts';
 import { guides } from './guides.ts';
 import { history } from './history.ts';
 import { imports } from './imports.ts';
+import { karpenter } from './karpenter/karpenter.ts';
 import { kill } from './kill.ts';
 import { move } from './move.ts';
 import { installed } from './package.ts';
@@ -33,6 +34,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   history,
   imports,
   kafka: storeDrill(KAFKA),
+  karpenter,
   kill,
   move,
   package: installed,

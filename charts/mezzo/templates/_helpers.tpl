@@ -30,6 +30,20 @@
 {{- printf "%s-revocable" (include "mezzo.clusterName" .) -}}
 {{- end -}}
 
+{{/* The settings of placeholder Pods, or empty. The value of a PriorityClass cannot change, so it is part of the name. */}}
+{{- define "mezzo.placeholders" -}}
+{{- $given := .Values.placeholders | default dict -}}
+{{- if $given.enabled -}}
+{{- $priority := dig "priority" -10 $given | int -}}
+{{- if or (lt $priority -10) (gt $priority -1) -}}
+{{- fail "placeholders.priority must be from -10 to -1: Cluster Autoscaler adds no node for a Pod below -10, and real Pods must rank higher" -}}
+{{- end -}}
+class: {{ printf "%s-placeholder%d" (include "mezzo.clusterName" .) $priority }}
+priority: {{ $priority }}
+maxPods: {{ dig "maxPods" 1000 $given }}
+{{- end -}}
+{{- end -}}
+
 {{/* The PriorityClasses of tiers: production=high,revocable=low */}}
 {{- define "mezzo.priorityClasses" -}}
 {{- $named := default dict .Values.operator.priorityClasses -}}

@@ -5,6 +5,7 @@ import { Base64, Double, faultOf, IdValue, listOf } from './lenient.ts';
 import { OfferConstraints } from './offerConstraints.ts';
 import { OfferOperation } from './operation.ts';
 import type { WireObject } from './proto/types.ts';
+import { MesosResource } from './resource.ts';
 import { CALL_CODEC } from './schedulerCodec.ts';
 import { KillPolicy } from './task.ts';
 
@@ -71,7 +72,11 @@ const BODIES = {
   REQUEST: {
     field: 'request',
     required: true,
-    schema: z.object({ requests: listOf(z.object({ agent_id: IdValue.optional() })) }),
+    schema: z.object({
+      requests: listOf(
+        z.object({ agent_id: IdValue.optional(), resources: listOf(MesosResource) }),
+      ),
+    }),
   },
   ACCEPT_INVERSE_OFFERS: {
     field: 'accept_inverse_offers',

@@ -43,6 +43,7 @@ import type { FrameworkParts } from '../scheduler/frameworks/frameworkPasses.ts'
 import { FrameworkWants } from '../scheduler/frameworks/frameworkWants.ts';
 import { FrameworkWorkloads } from '../scheduler/frameworks/frameworkWorkloads.ts';
 import { Notices } from '../scheduler/frameworks/notices.ts';
+import { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
 import {
   createPreemptionController,
   type PreemptionController,
@@ -97,6 +98,7 @@ export interface ControllerSet {
   readonly suspects: SuspectAgents;
   readonly scheduler: WorkloadScheduler;
   readonly preemption: PreemptionController;
+  readonly placeholders: PlaceholderController | undefined;
   readonly sizing: SizingBook;
   readonly revoker: Revoker;
   whatIf(imagined: ImaginedJob): Promise<WhatIf>;
@@ -111,14 +113,16 @@ const ALLOCATE = { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo' } as const;
 
 /** Builds the controllers. They know each other only through the values passed here. */
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
-  const { world, kube, clock, log, metrics, recorder, causes, usage, webhook, config, epoch } =
-    options;
+  const { world, kube, clock, log, recorder, causes, usage, webhook, config, epoch } = options;
   const { priorityClasses, runner, clusterPicksUser } = config;
   const podSettings = { priorityClasses, runner, clusterPicksUser };
   const jobChanges = new Channel();
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
   const workloads = new PodSetWorkloads(jobs, options);
-  const { loop, launcher, suspects, scheduler, preemption } = createAllocation(options, workloads);
+  const { loop, launcher, suspects, scheduler, preemption, placeholders } = createAllocation(
+    options,
+    workloads,
+  );
   const { scheduling, state: allocation } = loop;
   const sizing = new SizingBook({
     world,
@@ -142,6 +146,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   return {
     ...parts,
     loop,
+    placeholders,
     scheduling,
     controllers: [
       ...createJobControllers({
@@ -167,26 +172,32 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
       ...platformControllers(options, parts, shares),
       noticeController(options),
       preemption,
+      ...(placeholders ? [placeholders] : []),
     ],
-    audit: createLedgerAudit({
-      kube,
-      clock,
-      log,
-      metrics,
-      pods: () => world.pods.list(),
-      ledgerOf: (pods) =>
-        ledgerOf(
-          pods.map((pod) => withGuest(world, pod)),
-          [],
-        ),
-      allocator: () => loop.audit(),
-      relist: options.relistPods,
-    }),
+    audit: wireAudit(options, loop),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, allocation, usage, sizing, clock, log, config, epoch }),
     whatIf: (imagined) =>
       whatIf({ world, kube, clock, allocation, preemption, ...podSettings }, imagined),
   };
+}
+
+function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerAudit {
+  const { world, kube, clock, log, metrics } = options;
+  return createLedgerAudit({
+    kube,
+    clock,
+    log,
+    metrics,
+    pods: () => world.pods.list(),
+    ledgerOf: (pods) =>
+      ledgerOf(
+        pods.map((pod) => withGuest(world, pod)),
+        [],
+      ),
+    allocator: () => loop.audit(),
+    relist: options.relistPods,
+  });
 }
 
 /** Entitlements take about 40 ms at 1,000 roles, so the views of a large tree reuse them longer. */
@@ -207,17 +218,7 @@ function shownShares(
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
 function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
   const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
-  const launcher = createLauncher({
-    kube,
-    clock,
-    log,
-    epoch,
-    signal,
-    retentionMs: config.retentionMs,
-    observe: options.observePod,
-    onReleased: (tookMs) => metrics.podReleased(tookMs),
-    cached: (pod) => world.pods.get(pod.metadata),
-  });
+  const launcher = wireLauncher(options, () => placeholders);
   const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
   const allocation = (): AllocationState => loop.state;
   const takers = new FrameworkWorkloads(workloads, { world, kube, clock, allocation });
@@ -276,7 +277,39 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
     delayMs: config.preemptionDelayMs,
     fairnessExclude: config.fairnessExclude,
   });
-  return { loop, launcher, suspects, scheduler, preemption };
+  const placeholders: PlaceholderController | undefined =
+    config.placeholders &&
+    new PlaceholderController({
+      ...options,
+      scheduler,
+      claims,
+      workloads: takers,
+      allocation: loop.state,
+      priorityClasses: config.priorityClasses,
+      knowsWaiting: options.knowsWaiting ?? options.mayAct,
+      settings: { ...config.placeholders, namespace: config.namespace },
+    });
+  return { loop, launcher, suspects, scheduler, preemption, placeholders };
+}
+
+function wireLauncher(
+  options: ControllerSetOptions,
+  placeholders: () => PlaceholderController | undefined,
+): LaunchQueue {
+  const { world, kube, clock, log, metrics, config, epoch, signal } = options;
+  const prepare = async (pod: Pod): Promise<Pod> => (await placeholders()?.prepare(pod)) ?? pod;
+  return createLauncher({
+    kube,
+    clock,
+    log,
+    epoch,
+    signal,
+    retentionMs: config.retentionMs,
+    observe: options.observePod,
+    onReleased: (tookMs) => metrics.podReleased(tookMs),
+    cached: (pod) => world.pods.get(pod.metadata),
+    prepare: config.placeholders && prepare,
+  });
 }
 
 const frameworkParts = (

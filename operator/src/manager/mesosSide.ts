@@ -13,7 +13,7 @@ interface MesosSideOptions
   extends Pick<FrameworkHubOptions, 'kube' | 'authorizer' | 'clock' | 'ids' | 'rng' | 'log'> {
   readonly world: World;
   readonly usage: UsageBoard;
-  readonly controllers: Pick<ControllerSet, 'loop' | 'launcher' | 'viewInput'>;
+  readonly controllers: Pick<ControllerSet, 'loop' | 'launcher' | 'viewInput' | 'placeholders'>;
   readonly config: OperatorConfig['frameworks'];
   readonly onAction: NonNullable<FrameworkHubOptions['onAction']>;
 }
@@ -45,6 +45,7 @@ export class MesosSide {
       log,
       onAction,
       counts,
+      onRequest: (framework, tasks) => controllers.placeholders?.requests.replace(framework, tasks),
       scheduling: controllers.loop.scheduling,
       config: { ...config, epoch },
       isBusy: () => controllers.launcher.waiting() > 0,

@@ -157,6 +157,7 @@ class OperatorProcess implements Operator {
       log,
       metrics,
       silentLimitMs: config.watchSilentMs,
+      canGrow: config.placeholders !== undefined,
       deviceResources: config.deviceResources,
       onUnreadable: (unreadable) => this.#acting && this.#reportUnreadable(unreadable),
       onHistoryWentBackwards: (kind) => this.#quarantine.begin(kind),

@@ -3,6 +3,7 @@ import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts'
 import type { FrameworkHubConfig } from '../mesos/frameworks/types.ts';
 import { DEFAULT_STAGE_CONFIG, type StageConfig } from '../platform/stage/stageConfig.ts';
 import type { VolumeConfig } from '../reservations/volumes/folderPod.ts';
+import type { PlaceholderSettings } from '../scheduler/placeholders/rules/placeholderPod.ts';
 import type { RunnerSource } from '../tasks/runnerPod.ts';
 
 /** Every setting of the operator; times in milliseconds. */
@@ -59,6 +60,8 @@ export interface OperatorConfig {
   readonly noticeWebhooks: readonly string[];
   /** Resources that do not count towards a dominant share. */
   readonly fairnessExclude: readonly string[];
+  /** If unset, no node autoscaler is asked for room. */
+  readonly placeholders?: Omit<PlaceholderSettings, 'namespace'> | undefined;
   readonly stages: StageConfig;
   /** The resource that the devices of each DeviceClass count as. */
   readonly deviceResources: Readonly<Record<string, string>>;

@@ -41,7 +41,7 @@ import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { isUserBudget, USER_BUDGETS } from '../tasks/rules/jobBudget.ts';
 import { TERMINATING } from '../tasks/terminating.ts';
 
-export interface WatchesOptions {
+export interface WatchesOptions extends Pick<World, 'canGrow'> {
   /**
    * A watch without an event or bookmark for this long is closed, and everything is listed again.
    */
@@ -78,6 +78,7 @@ export class Watches {
     const nodesAndPods = this.#nodesAndPods();
     this.world = {
       ...nodesAndPods,
+      canGrow: options.canGrow,
       namespaces: this.#cache(NAMESPACES),
       budgets: this.#cache<DisruptionBudget>(DISRUPTION_BUDGETS, BUDGET_CACHE),
       services: this.#cache(SERVICES, { decode: cachedService }),

@@ -48,6 +48,8 @@ export interface World {
   readonly podSets: CacheReader<PodSetObject>;
   /** Empty if the CRD is missing. */
   readonly stages: CacheReader<StageObject>;
+  /** True if placeholders ask for nodes, so that the present nodes do not bound what can run. */
+  readonly canGrow?: boolean | undefined;
   /** Unset unless `--device-resources` maps a device class to a resource. */
   readonly devices?: CountedDevices;
 }

@@ -84,6 +84,8 @@ export interface LauncherOptions {
   readonly retentionMs: number;
   /** Called when a guest was released, with the time since its launch. */
   readonly onReleased?: (tookMs: number) => void;
+  /** Returns the Pod to create or release, once it may start. The ledger counts it meanwhile. */
+  readonly prepare?: ((pod: Pod) => Promise<Pod>) | undefined;
 }
 
 const RETRY: BackOff = { firstMs: 200, longestMs: 5_000 };
@@ -205,9 +207,10 @@ async function judged(
 
 async function started(
   options: AttemptOptions,
-  launch: Launch,
+  given: Launch,
   places: Semaphore,
 ): Promise<LaunchResult> {
+  const launch = options.prepare ? { ...given, pod: await options.prepare(given.pod) } : given;
   if (launch.pod.guest !== undefined) return await released(options, launch.pod, places);
   if (launch.instead === undefined) return await attempt(options, launch, places);
   const failure = await launch.instead(launch.pod);

@@ -1,5 +1,6 @@
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 import { equalJson } from '../../support/fakeApi/json.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isMezzo, isTerminal, podKey } from '../podFacts.ts';
@@ -91,6 +92,7 @@ export function watchGuestWrites(api: FakeApiServer, report: (finding: Finding) 
     const [after, before] = [change.object as Pod, change.previous as Pod | undefined];
     if (ref.plural !== PODS.plural || !by.startsWith('operator') || !before || isMezzo(after))
       return;
+    if (isPlaceholder(after)) return;
     const stops =
       change.type === 'deleted' ||
       after.metadata.deletionTimestamp !== before.metadata.deletionTimestamp;

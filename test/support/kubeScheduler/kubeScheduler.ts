@@ -1,5 +1,6 @@
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 import { conditionsWith } from '../fakeApi/podSubresources.ts';
 import type { Commit, FakeApiServer } from '../fakeApiServer.ts';
 import { provisionAndBind } from '../pretendScheduler.ts';
@@ -43,6 +44,7 @@ export class KubeScheduler {
 
   #podChanged({ type, object, previous }: Commit['change']): void {
     const pod = object as Pod;
+    if (isPlaceholder(pod)) return;
     const { uid = '', deletionTimestamp } = pod.metadata;
     const isLive = type !== 'deleted' && !/Succeeded|Failed/.test(pod.status?.phase ?? '');
     if (previous !== undefined) this.#occupants.get(placeOf(previous as Pod))?.delete(uid);

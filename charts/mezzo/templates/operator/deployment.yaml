@@ -173,6 +173,12 @@ spec:
             - --update-webhooks
             - {{ join "," . | quote }}
             {{- end }}
+            {{- with include "mezzo.placeholders" . | fromYaml }}
+            - --placeholder-class
+            - {{ .class | quote }}
+            - --max-placeholders
+            - {{ .maxPods | quote }}
+            {{- end }}
             {{- if $hasOwnClasses }}
             - --priority-classes
             - {{ include "mezzo.priorityClasses" . | quote }}

@@ -73,7 +73,7 @@ export function decideClaims(
     ...(uses.some(isBoundLater) || ephemeral.length > 0 ? { boundLater: true } : {}),
     oneByOne: uses.some((use) => use.users.length === 0 && (isBoundLater(use) || !isShared(use))),
     constraints: uses.flatMap((use) => [
-      ...onAgents(use.name, use.reachedFrom),
+      ...nearVolume(use),
       ...notOn(use),
       ...(isShared(use) || use.users.length === 0
         ? []
@@ -87,6 +87,11 @@ const onAgents = (
   values: readonly string[] | undefined,
 ): readonly PlacementConstraint[] =>
   values === undefined ? [] : [{ attribute: 'hostname', operator: 'In', values, claim }];
+
+function nearVolume({ name, reachedFrom, volume }: ClaimUse): readonly PlacementConstraint[] {
+  const volumeTerms = volume?.spec.nodeAffinity?.required?.nodeSelectorTerms;
+  return onAgents(name, reachedFrom).map((rule) => (volumeTerms ? { ...rule, volumeTerms } : rule));
+}
 
 const notOn = ({ name, fullAgents = [] }: ClaimUse): readonly PlacementConstraint[] =>
   fullAgents.length === 0

@@ -11,8 +11,10 @@ export const gatherJobPolicy = ({
   reservations,
   nodes,
   agents,
+  canGrow,
 }: World): JobPolicy => ({
   ...roleTableOf(roles.list(), quotas.list()),
-  gangRoom: (group) => gatherGangRoom({ nodes, agents }, group),
+  gangRoom: (group) =>
+    canGrow ? Number.POSITIVE_INFINITY : gatherGangRoom({ nodes, agents }, group),
   reserved: () => reservedIn(reservations.list()),
 });

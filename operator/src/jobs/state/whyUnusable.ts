@@ -1,3 +1,4 @@
+import type { PersistentVolume } from '../../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type ClaimUse, isBoundLater } from '../claims/claimUse.ts';
 import { type ClaimSlot, isLeaving, otherJobOf } from './decideClaimWrite.ts';
@@ -42,6 +43,7 @@ const CHECKS: readonly Check[] = [
     `is a raw block device, which spec.template cannot mount; use a podTemplate, or ${CORRECT}`,
   (use) =>
     use.volume !== undefined &&
+    !isZonal(use.volume) &&
     use.reachedFrom?.length === 0 &&
     `has its volume ${use.volume.metadata.name} on no node of the cluster; bring that node back, or ${startEmpty(use)}`,
   (use) =>
@@ -76,3 +78,11 @@ export const whyOutdated = ({ name, claim, refusal }: InstanceClaim): string | u
   claim === undefined || refusal === undefined
     ? undefined
     : `PersistentVolumeClaim ${name} cannot be changed to match the job's spec: ${refusal}; remove the cause, or undo the change`;
+
+/** Any new node in the zone can mount such a volume, so its instance only waits for room. */
+function isZonal({ spec }: PersistentVolume): boolean {
+  return (spec.nodeAffinity?.required?.nodeSelectorTerms ?? []).some(
+    ({ matchExpressions = [], matchFields = [] }) =>
+      matchFields.length === 0 && matchExpressions.every(({ key }) => /\/(zone|region)$/.test(key)),
+  );
+}

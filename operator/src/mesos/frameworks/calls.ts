@@ -1,6 +1,9 @@
 import type { FrameworkId } from '../../../../common/model/ids.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
+import { isEmpty } from '../../../../common/model/resources.ts';
 import type { Call } from '../../../../common/schema/mesos/call.ts';
+import { amountsFromMesos } from '../../../../common/schema/mesos/resource.ts';
+import type { RequestedTask } from '../../scheduler/placeholders/frameworkRequests.ts';
 import type { OfferCalls } from './accept/offerCalls.ts';
 import type { OperationCalls } from './accept/operationCalls.ts';
 import type { Executors } from './executor/executors.ts';
@@ -24,7 +27,8 @@ export type CallOutcome =
 /** A call that is answered immediately: all except SUBSCRIBE and UPDATE_FRAMEWORK. */
 export type PlainCall = Exclude<Call, { readonly kind: 'SUBSCRIBE' | 'UPDATE_FRAMEWORK' }>;
 
-export interface CallsOptions extends Pick<FrameworkHubOptions, 'counts' | 'log' | 'onAction'> {
+export interface CallsOptions
+  extends Pick<FrameworkHubOptions, 'counts' | 'log' | 'onAction' | 'onRequest'> {
   readonly registry: Pick<Registry, 'live'>;
   readonly lifecycle: Pick<Lifecycle, 'complete'>;
   readonly executors: Pick<Executors, 'message'>;
@@ -37,6 +41,17 @@ const ACCEPTED: CallOutcome = { kind: 'accepted' };
 
 const isAction = (call: Call): call is ActingCall =>
   call.kind === 'KILL' || call.kind === 'SHUTDOWN' || call.kind === 'TEARDOWN';
+
+/** Returns the entries of a REQUEST that a new node could serve. As in Mesos, none is refused. */
+const requestedTasks = ({
+  requests,
+}: Extract<PlainCall, { readonly kind: 'REQUEST' }>['body']): readonly RequestedTask[] =>
+  requests.flatMap(({ agent_id, resources }) => {
+    const amounts = amountsFromMesos(resources.filter(({ type }) => type === 'SCALAR'));
+    if (agent_id !== undefined || !amounts.ok) return [];
+    if (isEmpty(amounts.value.resources) || !isEmpty(amounts.value.revocable)) return [];
+    return [{ role: resources[0]?.allocation_info?.role, resources: amounts.value.resources }];
+  });
 
 /** Checks the caller and dispatches the call. */
 export class Calls {
@@ -121,7 +136,7 @@ export class Calls {
       case 'RECONCILE_OPERATIONS':
         return operations.reconcile(id, call.body.operations);
       case 'REQUEST':
-      // No effect, as in Mesos's own allocator.
+        return this.#options.onRequest?.(id, requestedTasks(call.body));
     }
   }
 

@@ -151,6 +151,7 @@ function callsOf(options: FrameworkHubOptions, parts: HubParts): Calls {
   const onCounted = (id: FrameworkId): void => registration.saves.soon(id);
   const frameworkOf = (id: FrameworkId) => registry.live(id);
   return new Calls({
+    onRequest: options.onRequest,
     counts,
     log,
     onAction,

@@ -16,6 +16,7 @@ import type { Scheduling } from '../../offers/types.ts';
 import type { ReservationOperation } from '../../reservations/planOperation.ts';
 import type { VolumeOperation } from '../../reservations/planVolume.ts';
 import type { World } from '../../runtime/world.ts';
+import type { RequestedTask } from '../../scheduler/placeholders/frameworkRequests.ts';
 import type { FetcherConfig, PortRange } from './pod/podConfig.ts';
 import type { OfferRules } from './registration/offerRules.ts';
 
@@ -148,6 +149,10 @@ export interface FrameworkHubOptions {
   readonly config: FrameworkHubConfig;
   /** Receiver of call metrics. If unset, nothing is counted. */
   readonly counts?: CallCounts | undefined;
+  /** Called with the tasks that a REQUEST announces. */
+  readonly onRequest?:
+    | ((framework: FrameworkId, tasks: readonly RequestedTask[]) => void)
+    | undefined;
   /** Called after each action of a framework. Must not throw or block. */
   readonly onAction?: ((framework: ActingFramework, action: FrameworkAction) => void) | undefined;
   /**

@@ -1,0 +1,116 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { NodeRequirement } from '../../../../common/model/podPlacement.ts';
+import { fits, type Resources, subtract } from '../../../../common/model/resources.ts';
+import { type AgentHost, checksReading, failedCheck } from '../../placement/fitChecks.ts';
+import { GUARANTEE_CHECKS, quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
+import type { Simulation } from '../../placement/simulation.ts';
+import type { NodeDemand } from './decideNodeDemand.ts';
+import { HOSTNAME_LABEL, labelFor } from './rules/nodeTerms.ts';
+
+/** Maximum number of demands that are simulated in one pass. */
+const MAX_SIMULATIONS = 32;
+/** The reasons for a closed agent that Kubernetes does not see. */
+const CLOSED_BY_MEZZO: ReadonlySet<string | undefined> = new Set(['AgentFrozen', 'InMaintenance']);
+const OPEN_CHECKS = checksReading('agent', 'podCount', 'otherPods');
+const CLOSED_CHECKS = OPEN_CHECKS.filter(({ name }) => name !== 'AgentSchedulable');
+
+export interface HeldRoomInput {
+  /** The free resources of each agent, as an autoscaler sees them. */
+  readonly free: ReadonlyMap<AgentId, Resources>;
+  readonly simulate: (group: TaskGroup) => Simulation;
+  readonly maxPods: number;
+}
+
+/**
+ * An autoscaler adds no node while the placeholders fit on free room, even if Mezzo holds that room
+ * for a guarantee, a reservation or maintenance. This adds the placeholders that fill such room.
+ */
+export function decideHeldRoom(
+  demands: readonly NodeDemand[],
+  input: HeldRoomInput,
+): readonly NodeDemand[] {
+  const free = new Map(input.free);
+  let spare = demands.reduce((left, { count }) => left - count, input.maxPods);
+  let simulations = 0;
+  return demands.map((demand) => {
+    const hasRoom = (room: Resources) => fits(demand.group.resources, room);
+    if (simulations >= MAX_SIMULATIONS || ![...free.values()].some(hasRoom)) return demand;
+    simulations += 1;
+    const simulation = input.simulate(demand.group);
+    const held = fillFreeRoom(simulation, demand, { free, spare });
+    if (held === undefined) return demand;
+    spare -= held;
+    return {
+      ...demand,
+      count: demand.count + held,
+      excluded: crowdedDomains(simulation, demand.group),
+    };
+  });
+}
+
+/**
+ * Takes the room for tasks of the group out of `free`. Returns how many of them are on held room, or
+ * undefined if the other room is enough for the demand.
+ */
+function fillFreeRoom(
+  simulation: Simulation,
+  { group, count }: NodeDemand,
+  { free, spare }: { readonly free: Map<AgentId, Resources>; readonly spare: number },
+): number | undefined {
+  const context = simulation.contextOf(group);
+  const fill = (limit: number, accepts: (host: AgentHost) => boolean): number => {
+    let placed = 0;
+    for (const host of simulation.hosts) {
+      const room = () => free.get(host.agent.id) ?? {};
+      for (; placed < limit && fits(group.resources, room()) && accepts(host); placed += 1) {
+        simulation.place(group, host);
+        free.set(host.agent.id, subtract(room(), group.resources));
+      }
+    }
+    return placed;
+  };
+  const isUsable = (host: AgentHost): boolean =>
+    !failedCheck(host, context) &&
+    !quotaVeto(simulation.quota, requestOn(host, group), GUARANTEE_CHECKS);
+  const isHeld = (host: AgentHost): boolean =>
+    !isUsable(host) &&
+    !failedCheck(
+      host,
+      context,
+      CLOSED_BY_MEZZO.has(host.agent.unschedulableReason) ? CLOSED_CHECKS : OPEN_CHECKS,
+    );
+  const usable = fill(count, isUsable);
+  if (usable === count) return undefined;
+  const held = fill(spare, isHeld);
+  for (let step = 0; step < usable + held; step += 1) simulation.undo();
+  return held;
+}
+
+/** The spreading of placeholders cannot count the running tasks, which are in another namespace. */
+function crowdedDomains(simulation: Simulation, group: TaskGroup): readonly NodeRequirement[] {
+  const context = simulation.contextOf(group);
+  const rules = [
+    ...(group.placement?.spread ?? []).map(({ topologyKey: key }) => ({
+      key,
+      veto: `TopologySpread:${key}`,
+    })),
+    ...group.constraints
+      .filter(({ operator }) => operator === 'MaxPerValue')
+      .map(({ attribute: key }) => ({ key, veto: `Constraint:${key}` })),
+  ];
+  return rules
+    .filter(({ key }) => labelFor(key) !== HOSTNAME_LABEL)
+    .flatMap(({ key, veto }) => {
+      const values = simulation.hosts
+        .filter(
+          (host) =>
+            fits(group.resources, host.resources) &&
+            failedCheck(host, context)?.veto(host, context) === veto,
+        )
+        .flatMap(({ agent }) => agent.attributes[key] ?? []);
+      return values.length === 0
+        ? []
+        : [{ key, operator: 'NotIn', values: [...new Set(values)].toSorted() }];
+    });
+}

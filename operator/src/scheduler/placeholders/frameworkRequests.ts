@@ -1,0 +1,61 @@
+import type { FrameworkId } from '../../../../common/model/ids.ts';
+import { amountOf, equal, type Resources } from '../../../../common/model/resources.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import type { AllocatorFramework } from '../../allocator/types.ts';
+import { standInOf } from '../frameworks/frameworkWorkloads.ts';
+import type { NodeDemand } from './decideNodeDemand.ts';
+
+/** One task that a framework has announced with REQUEST. */
+export interface RequestedTask {
+  /** Default: the framework's first role. */
+  readonly role: string | undefined;
+  readonly resources: Resources;
+}
+
+const MAX_FRAMEWORKS = 1_000;
+const MAX_TASKS = 1_000;
+/** A framework that forgets its request must not keep nodes for ever. */
+const REQUEST_TTL_MS = 600_000;
+
+/** The last REQUEST of each framework, without the tasks that it has launched since. */
+export class FrameworkRequests {
+  readonly #tasks: ExpiringCache<RequestedTask[]>;
+
+  constructor(clock: Clock) {
+    this.#tasks = new ExpiringCache(clock, MAX_FRAMEWORKS);
+  }
+
+  replace(framework: FrameworkId, tasks: readonly RequestedTask[]): void {
+    this.#tasks.set(framework, tasks.slice(0, MAX_TASKS), REQUEST_TTL_MS);
+  }
+
+  /** Removes a task of the launched size, or else the first one. */
+  noteLaunch(framework: string, launched: Resources): void {
+    const tasks = this.#tasks.get(framework) ?? [];
+    tasks.splice(
+      Math.max(
+        0,
+        tasks.findIndex(({ resources }) => equal(resources, launched)),
+      ),
+      1,
+    );
+  }
+
+  /** Returns the requests of a connected framework in the roles in which it takes offers. */
+  demandsOf(
+    object: FrameworkObject,
+    member: AllocatorFramework | undefined,
+  ): readonly NodeDemand[] {
+    if (member?.active !== true) return [];
+    const alike = Map.groupBy(this.#tasks.get(member.id) ?? [], (task) => JSON.stringify(task));
+    return [...alike.values()].flatMap((tasks) => {
+      const { role: named = member.roles[0], resources } = tasks[0] as RequestedTask;
+      const role = member.roles.find((own) => own === named);
+      if (role === undefined || member.suppressedRoles.includes(role)) return [];
+      if (amountOf(resources, 'gpus') > 0 && !member.capabilities.gpu) return [];
+      return [{ group: standInOf(object, role, resources).group, count: tasks.length }];
+    });
+  }
+}

@@ -1,0 +1,110 @@
+import { frameworkId } from '../../../../common/model/ids.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { holdKey } from '../../capacity/capacityHold.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { clusterFigures, keptAt } from '../../placement/clusterFigures.ts';
+import { byUrgency } from '../../placement/decideMatch.ts';
+import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
+import { quotaUseOf, withTask } from '../../placement/quotaChecks.ts';
+import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import type { Claim } from '../claims.ts';
+import type { AdmittedCounts } from './admittedCounts.ts';
+import { decideHeldRoom } from './decideHeldRoom.ts';
+import { type Applicant, decideNodeDemand, type NodeDemand } from './decideNodeDemand.ts';
+import type { FrameworkRequests } from './frameworkRequests.ts';
+
+export interface DemandSources {
+  readonly world: World;
+  readonly clock: Clock;
+  readonly allocation: Pick<AllocationState, 'snapshot' | 'member' | 'cluster' | 'podPlaces'>;
+  readonly claims: () => readonly Claim[];
+  readonly requests: FrameworkRequests;
+  readonly admitted: AdmittedCounts;
+}
+
+/** Reads the waiting tasks and the requests of frameworks, and returns what needs new nodes. */
+export function gatherNodeDemand(
+  sources: DemandSources,
+  waiting: readonly PendingTask[],
+  maxPods: number,
+): readonly NodeDemand[] {
+  const { world, clock, allocation, claims } = sources;
+  const promised = new Set(
+    claims().flatMap(({ hold, isPartial }) => (isPartial ? [] : holdKey(hold))),
+  );
+  const hasRoom = ({ group, instance }: PendingTask) =>
+    promised.has(holdKey({ jobKey: group.jobKey, instance }));
+  const applicants = [
+    ...ofWorkloads(
+      sources,
+      waiting.filter((task) => !hasRoom(task)),
+    ),
+    ...ofFrameworks(sources),
+  ];
+  if (applicants.length === 0) return [];
+  const gathered = allocation.snapshot();
+  // Holds are for waiting tasks, which would otherwise count twice against their limits.
+  const snapshot = {
+    ...gathered.snapshot,
+    allocations: gathered.snapshot.allocations.filter(({ kind }) => kind === 'task'),
+  };
+  const kept = keptAt(gathered, world);
+  const quota = waiting
+    .filter(hasRoom)
+    .reduce((use, { group }) => withTask(use, group, 1), quotaUseOf(snapshot, kept));
+  const { roomOn } = clusterFigures(snapshot);
+  const state = {
+    world,
+    snapshot,
+    kept,
+    nowMs: clock.nowMs(),
+    cluster: allocation.cluster(),
+    places: allocation.podPlaces(),
+  };
+  return decideHeldRoom(decideNodeDemand(applicants, quota, maxPods), {
+    maxPods,
+    free: new Map(snapshot.agents.map((agent) => [agent.id, roomOn(agent).resources])),
+    simulate: ({ role, jobUid }) =>
+      gatherSimulation({ ...state, role, tasks: placedTasks(world, jobUid) }),
+  });
+}
+
+const placedTasks = (world: World, jobUid: string) =>
+  world.pods
+    .byIndex('jobUid', jobUid)
+    .filter((pod) => agentOfPod(pod) !== undefined && !hasEnded(pod))
+    .map(taskViewOf);
+
+function ofWorkloads(
+  { world, admitted }: DemandSources,
+  waiting: readonly PendingTask[],
+): readonly Applicant[] {
+  return Array.from(
+    Map.groupBy(waiting.toSorted(byUrgency), ({ group }) => group.jobKey),
+    ([key, tasks]) => {
+      const { jobUid, gang } = (tasks[0] as PendingTask).group;
+      const live = placedTasks(world, jobUid).length;
+      return {
+        demands: Array.from(
+          Map.groupBy(tasks, ({ group }) => group),
+          ([group, { length }]) => ({ group, count: length, hasLiveTasks: live > 0 }),
+        ),
+        admitted: admitted.of(key) ?? tasks.length,
+        minimum: Math.max(1, (gang?.minCount ?? 1) - live),
+      };
+    },
+  );
+}
+
+const ofFrameworks = ({ world, allocation, requests }: DemandSources): readonly Applicant[] =>
+  world.frameworks
+    .list()
+    .map((object) =>
+      requests.demandsOf(object, allocation.member(frameworkId(object.spec.frameworkId ?? ''))),
+    )
+    .filter((demands) => demands.length > 0)
+    .map((demands) => ({ demands, admitted: Number.POSITIVE_INFINITY, minimum: 1 }));

@@ -1,0 +1,117 @@
+import { keyOf } from '../../../../common/model/keys.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { PODS, PRIORITY_CLASSES } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { rememberFor } from '../../runtime/rememberFor.ts';
+import type { World } from '../../runtime/world.ts';
+import {
+  isPlaceholder,
+  PLACEHOLDER_FOR,
+  type PlaceholderSettings,
+} from './rules/placeholderPod.ts';
+
+interface Options {
+  readonly world: Pick<World, 'pods'>;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly settings: PlaceholderSettings;
+}
+
+/** The class may be deleted and created again, so its uid is read at this interval. */
+const OWNER_TTL_MS = 10_000;
+
+export const ownerKeyOf = ({ metadata }: Pod): string =>
+  metadata.annotations?.[PLACEHOLDER_FOR] ?? '';
+
+/** Creates and deletes placeholder Pods, and knows which of them exist. */
+export class PlaceholderWriter {
+  readonly #options: Options;
+  readonly #pods = new Map<string, Pod>();
+  /** Names of the cached Pods whose deletion was requested. */
+  readonly #leaving = new Set<string>();
+  readonly #priorityClass: () => Promise<KubeObject>;
+
+  constructor(options: Options) {
+    const { world, kube, clock, settings } = options;
+    this.#options = options;
+    this.#priorityClass = rememberFor(clock, OWNER_TTL_MS, () =>
+      kube.get(PRIORITY_CLASSES, { name: settings.priorityClass }),
+    );
+    world.pods.subscribe(({ kind, object }) => {
+      const { name, namespace } = object.metadata;
+      if (namespace !== settings.namespace || !isPlaceholder(object)) return;
+      if (kind === 'deleted') {
+        this.#pods.delete(name);
+        this.#leaving.delete(name);
+      } else this.#pods.set(name, object);
+    });
+  }
+
+  list(): readonly Pod[] {
+    return [...this.#pods.values()].filter(({ metadata }) => !this.#leaving.has(metadata.name));
+  }
+
+  /** True if the Pod exists with the condition that autoscalers look for. */
+  isPublished({ metadata }: Pod): boolean {
+    return (
+      this.#pods
+        .get(metadata.name)
+        ?.status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true
+    );
+  }
+
+  /** Creates the Pod if it is missing, and marks it as unschedulable if it is still wanted then. */
+  async publish(pod: Pod, isWanted: () => boolean): Promise<void> {
+    const { kube, clock } = this.#options;
+    const condition = {
+      type: 'PodScheduled',
+      status: 'False',
+      reason: 'Unschedulable',
+      message: `this Pod never runs; it asks a node autoscaler for room for ${ownerKeyOf(pod)}`,
+      lastTransitionTime: isoTime(clock.nowMs()),
+    };
+    if (!this.#pods.has(pod.metadata.name)) await this.#create(pod);
+    if (!isWanted()) return;
+    try {
+      await kube.patch(
+        PODS,
+        keyOf(pod),
+        'merge',
+        { status: { conditions: [condition] } },
+        { subresource: 'status' },
+      );
+    } catch (error) {
+      if (!isKubeError(error, 'notFound')) throw error;
+    }
+  }
+
+  async withdraw(pod: Pod): Promise<void> {
+    const { name, uid = '' } = pod.metadata;
+    if (!this.#pods.has(name)) return;
+    this.#leaving.add(name);
+    try {
+      await this.#options.kube.delete(PODS, keyOf(pod), { uid, gracePeriodSeconds: 0 });
+    } catch (error) {
+      this.#leaving.delete(name);
+      if (!isKubeError(error, 'notFound', 'conflict')) throw error;
+    }
+  }
+
+  /** The PriorityClass owns the Pods, so they go when the chart turns them off or is uninstalled. */
+  async #create(pod: Pod): Promise<void> {
+    const { name, uid = '' } = (await this.#priorityClass()).metadata;
+    const ownerReferences = [
+      { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', name, uid },
+    ];
+    try {
+      await this.#options.kube.create(PODS, {
+        ...pod,
+        metadata: { ...pod.metadata, ownerReferences },
+      });
+    } catch (error) {
+      if (!isKubeError(error, 'alreadyExists')) throw error;
+    }
+  }
+}

@@ -1,0 +1,192 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ADMITTED_LABEL } from '../../../common/model/guest.ts';
+import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
+import type { ManagedProcess } from '../../../local-cluster/support/managedProcess.ts';
+import { startTestCluster } from '../../../local-cluster/testCluster.ts';
+import { startOperator } from '../../../local-cluster/up/hostProcesses.ts';
+import { installRelease } from '../../../local-cluster/up/release.ts';
+import { renderChart } from '../../../local-cluster/up/renderChart.ts';
+import { atMost, type Drill, equal, type Finding } from '../drill.ts';
+import { ScaledCluster } from './scaledCluster.ts';
+import { NODE_CPUS, startKarpenter, ZONE } from './startKarpenter.ts';
+
+const PRIORITY_CLASS = 'mezzo-system-mezzo-placeholder-10';
+const CHART_FLAGS = [
+  '--set=placeholders.enabled=true',
+  '--show-only=templates/operator/placeholders.yaml',
+  '--show-only=templates/policy/taskpods.yaml',
+];
+/** Longer than Karpenter needs to order a node for a new Pod. */
+const QUIET_MS = 12_000;
+
+const jobOf = (role: string, instances: number, resources: object = {}) => ({
+  role,
+  instances,
+  template: { image: 'busybox', resources: { cpus: '1', mem: '64Mi', ...resources } },
+});
+
+/** Each scene starts without nodes. */
+const SCENES = { burst, shapes, guarantee, consolidation, off };
+
+export const karpenter: Drill = {
+  judges:
+    'the real Karpenter grows a cluster from 0 nodes for 200 tasks and shrinks it back, and adds no node for work that waits for quota',
+  async run(say, names = []) {
+    const scenes = Object.entries(SCENES).filter(
+      ([name]) => names.length === 0 || names.includes(name),
+    );
+    if (scenes.length < names.length)
+      throw new Error(`the scenes are: ${Object.keys(SCENES).join(', ')}`);
+    const { karpenter: command } = await ensureAssets(['karpenter'], { log: say });
+    const cluster = await startTestCluster({ fakeNodes: 0, scheduler: true });
+    const scaled = new ScaledCluster(cluster, say);
+    const processes: ManagedProcess[] = [];
+    try {
+      const { operator: kubeconfigPath } = await installRelease(cluster);
+      await cluster.apply(await renderChart(CHART_FLAGS));
+      await scaled.kubectl(
+        'label namespace mezzo-system pod-security.kubernetes.io/enforce=restricted --overwrite',
+      );
+      const operator = await startOperator({
+        dir: cluster.dir,
+        kubeconfigPath,
+        lifetime: 'parent',
+        operatorArgs: ['--placeholder-class', PRIORITY_CLASS],
+      });
+      processes.push(operator.process);
+      processes.push(await startKarpenter(cluster, command));
+      for (const path of ['web', 'batch', 'owner']) await scaled.put('Role', path, { path });
+      const findings: Finding[] = [];
+      for (const [name, scene] of scenes) {
+        say(name);
+        findings.push(...(await scene(scaled, await scaled.ordered())));
+        await scaled.kubectl(
+          'delete servicejobs,quotas.mezzo.dev,deployments --all -A --wait=false',
+        );
+        await scaled.kubectl('delete nodeclaims --all --wait=false');
+        await scaled.until('nodes', 0);
+      }
+      return findings;
+    } catch (error) {
+      say(await scaled.kubectl('get nodeclaims,servicejobs,events -A').catch(String));
+      throw error;
+    } finally {
+      for (const child of processes) await child.stop();
+      await cluster.stop();
+    }
+  },
+};
+
+async function burst(scaled: ScaledCluster, before: number): Promise<readonly Finding[]> {
+  await scaled.put('Quota', 'web', { role: 'web', limits: { cpus: '0' } });
+  await scaled.put('ServiceJob', 'shop', jobOf('web', 300));
+  await sleep(QUIET_MS);
+  const withoutQuota = (await scaled.ordered()) - before;
+  await scaled.put('Quota', 'web', { role: 'web', limits: { cpus: '200' } });
+  const seconds = await scaled.until('running', 200);
+  await sleep(QUIET_MS);
+  const [nodes, placeholders] = [await scaled.nodes(), await scaled.placeholders()];
+  await scaled.kubectl('delete servicejob shop --wait=false');
+  return [
+    equal('nodes made for 300 tasks without quota', withoutQuota, 0),
+    atMost('time from 0 nodes to 200 tasks', seconds, 120, 's'),
+    equal(
+      'nodes made against nodes needed, with quota for 200',
+      (await scaled.ordered()) - before,
+      200 / NODE_CPUS,
+    ),
+    equal('nodes that are still there', nodes.length, 200 / NODE_CPUS),
+    equal('placeholders for the other 100 tasks', placeholders.length, 0),
+    atMost('time back to 0 nodes', await scaled.until('nodes', 0), 180, 's'),
+  ];
+}
+
+async function shapes(scaled: ScaledCluster, before: number): Promise<readonly Finding[]> {
+  const constraints = [{ attribute: ZONE, operator: 'In', values: ['c'] }];
+  await scaled.put('ServiceJob', 'serve', {
+    ...jobOf('web', 2, { cpus: '5', gpus: '1' }),
+    constraints,
+  });
+  await scaled.until('running', 2);
+  const labels = (await scaled.nodes()).map(
+    ({ metadata }) =>
+      `${metadata.labels?.['node.kubernetes.io/instance-type']} in ${metadata.labels?.[ZONE]}`,
+  );
+  await scaled.put('ServiceJob', 'train', {
+    ...jobOf('batch', 6, { cpus: '5' }),
+    gang: { minCount: 6, topologyKey: ZONE },
+  });
+  await scaled.until('running', 8);
+  const withGang = await scaled.ordered();
+  await scaled.put('ServiceJob', 'pairs', {
+    ...jobOf('web', 4),
+    constraints: [{ attribute: 'hostname', operator: 'MaxPerValue', limit: 2 }],
+  });
+  await scaled.until('running', 12);
+  return [
+    equal('nodes for two tasks with a GPU in zone c', labels.join(), 'gpu in c'),
+    equal('nodes made for a gang of 30 CPUs in one zone', withGang - before - 1, 3),
+    equal(
+      'nodes made for four small tasks, at most two per node',
+      (await scaled.ordered()) - withGang,
+      2,
+    ),
+  ];
+}
+
+async function guarantee(scaled: ScaledCluster, before: number): Promise<readonly Finding[]> {
+  await scaled.put('Quota', 'owner', { role: 'owner', force: true, guarantees: { cpus: '10' } });
+  await scaled.put('ServiceJob', 'crunch', { ...jobOf('batch', 10), tier: 'production' });
+  const seconds = await scaled.until('running', 10);
+  await scaled.put('ServiceJob', 'owed', jobOf('owner', 10));
+  return [
+    atMost('time to 10 tasks beside an unused guarantee of 10', seconds, 60, 's'),
+    atMost('time until the guarantee is served', await scaled.until('running', 20), 10, 's'),
+    equal('nodes made for both', (await scaled.ordered()) - before, 2),
+  ];
+}
+
+/** Each of three small Pods gets a node of its own, because a large task takes the rest. */
+async function consolidation(scaled: ScaledCluster, before: number): Promise<readonly Finding[]> {
+  for (const line of [
+    'create namespace guests',
+    'annotate namespace guests mezzo.dev/role=web',
+    'label namespace guests mezzo.dev/admit=true',
+    '-n guests create deployment cart --image=busybox --replicas=0',
+    '-n guests set resources deployment cart --requests=cpu=1,memory=64Mi',
+    '-n guests scale deployment cart --replicas=2',
+  ])
+    await scaled.kubectl(line);
+  await scaled.until('running', 2);
+  await scaled.kubectl('-n guests scale deployment cart --replicas=1');
+  await scaled.put('ServiceJob', 'large', jobOf('batch', 3, { cpus: '9' }));
+  await scaled.until('running', 4);
+  await scaled.put('ServiceJob', 'small', { ...jobOf('web', 2), sla: { minAvailable: 1 } });
+  await scaled.until('running', 6);
+  await scaled.kubectl('delete servicejob large --wait=false');
+  const seconds = await scaled.until('nodes', 1);
+  await scaled.until('running', 3);
+  const admitted = (await scaled.running()).filter(
+    ({ metadata }) => metadata.labels?.[ADMITTED_LABEL],
+  );
+  return [
+    atMost('time from three nodes, each 10 % used, to one', seconds, 240, 's'),
+    equal('nodes made for gated Pods and these tasks', (await scaled.ordered()) - before, 3),
+    equal('admitted Pods on the last node', admitted.length, 1),
+  ];
+}
+
+async function off(scaled: ScaledCluster, before: number): Promise<readonly Finding[]> {
+  await scaled.put('ServiceJob', 'huge', jobOf('batch', 2, { cpus: '100' }));
+  await scaled.until('placeholders', 2);
+  await scaled.kubectl(`delete priorityclass ${PRIORITY_CLASS}`);
+  return [
+    atMost(
+      'time until placeholders go with their PriorityClass',
+      await scaled.until('placeholders', 0),
+      30,
+      's',
+    ),
+    equal('nodes made for tasks that fit no node type', (await scaled.ordered()) - before, 0),
+  ];
+}

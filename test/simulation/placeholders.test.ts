@@ -1,0 +1,229 @@
+import { expect, test } from '@jest/globals';
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  PRIORITY_CLASSES,
+  RESOURCE_QUOTAS,
+} from '../../common/schema/kubeKinds.ts';
+import { AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { ownerKeyOf } from '../../operator/src/scheduler/placeholders/placeholderWriter.ts';
+import { isPlaceholder } from '../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
+import { PretendFramework } from '../support/pretendFramework.ts';
+import { Deployment } from './guests/controllers.ts';
+import { GuestWorld } from './guests/guestWorld.ts';
+
+const ZONE = 'topology.kubernetes.io/zone';
+
+async function start(nodes: readonly number[], maxPods = 100): Promise<GuestWorld> {
+  const placeholders = { priorityClass: 'low', image: 'pause', maxPods };
+  const world = await GuestWorld.start({ nodes, config: { placeholders } });
+  world.api.create(PRIORITY_CLASSES, { metadata: { name: 'low' } });
+  return world;
+}
+
+/** Returns the placeholders that an autoscaler acts on. */
+const asking = (world: GuestWorld, job = '') =>
+  world.pods.filter(
+    (pod) =>
+      isPlaceholder(pod) &&
+      ownerKeyOf(pod).endsWith(job) &&
+      pod.status?.conditions?.[0]?.reason === 'Unschedulable',
+  );
+
+async function expectAsking(world: GuestWorld, count: number, afterSeconds = 4): Promise<void> {
+  await world.pass(afterSeconds);
+  expect(asking(world)).toHaveLength(count);
+}
+
+const affinityOf = (world: GuestWorld) => asking(world)[0]?.spec.affinity;
+const nodeTermsOf = (world: GuestWorld) =>
+  affinityOf(
+    world,
+  )?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms.map(
+    (term) => term.matchExpressions,
+  );
+
+test('asks only for gated Pods within the limit, and withdraws within 2 s of a lower limit', async () => {
+  const world = await start([]);
+  world.quota('web', { limits: { cpus: '6' } });
+  world.run(Deployment, 'web/shop', 10);
+  await expectAsking(world, 6);
+  world.quota('web', { limits: { cpus: '0' } });
+  await expectAsking(world, 0, 2);
+  await world.untilEvent(() => world.pods[0], /the limit of role/);
+  expect(world.pods.filter((pod) => pod.spec.schedulingGates?.length)).toHaveLength(10);
+});
+
+test('jobs share the limit of their role, and stay within a ResourceQuota', async () => {
+  const world = await start([]);
+  world.quota('web', { limits: { cpus: '3' } });
+  for (const name of ['shop', 'cart']) world.service(name, 'web', 2);
+  await expectAsking(world, 3);
+  const quota = { metadata: { name: 'few', namespace: 'apps' }, status: { hard: { pods: '4' } } };
+  world.api.create(RESOURCE_QUOTAS, quota);
+  world.service('crunch', 'batch', 9);
+  await expectAsking(world, 3 + 4);
+});
+
+test('asks for nothing that a new node cannot start', async () => {
+  const world = await start([]);
+  world.quota('batch', { limits: { cpus: '2' } });
+  const specs = {
+    gang: { role: 'batch', gang: { minCount: 3 } },
+    child: { after: [{ job: 'pinned' }] },
+    pinned: { constraints: [{ attribute: 'hostname', operator: 'In', values: ['gone'] }] },
+  };
+  for (const [name, spec] of Object.entries(specs))
+    world.service(name, 'web', 3, { isAdhoc: true, spec });
+  await expectAsking(world, 0);
+  world.quota('batch', { limits: { cpus: '3' } });
+  await expectAsking(world, 3);
+});
+
+test('fills the room that is held for a guarantee, and leaves it to its owner', async () => {
+  const world = await start([4]);
+  world.quota('web', { guarantees: { cpus: '4' } });
+  world.service('crunch', 'batch', 3, { tier: 'production' });
+  await expectAsking(world, 3 + 4);
+  world.service('shop', 'web', 4);
+  await world.until(() => world.runningTasks('shop').length === 4, 5);
+  await expectAsking(world, 3, 2);
+});
+
+test('fills the room of a frozen agent, but not of a cordoned node, which autoscalers see', async () => {
+  const world = await start([2, 3]);
+  world.api.patch(AGENTS, { name: 'node-1' }, 'merge', { spec: { freeze: true } });
+  world.apply({ kind: 'edit', of: 'node', name: 'node-2', spec: { unschedulable: true } });
+  await world.pass(1);
+  world.service('shop', 'web', 1);
+  await expectAsking(world, 1 + 2);
+});
+
+test('deletes a placeholder before its task or guest starts, and marks who may be evicted', async () => {
+  const world = await start([]);
+  world.service('shop', 'web', 2);
+  world.service('crunch', 'web', 2, { isAdhoc: true });
+  const guests = world.run(Deployment, 'web/cart', 2);
+  await expectAsking(world, 6);
+  const seen: number[] = [];
+  world.api.onCommit(
+    () => void seen.push(world.pods.filter(({ spec }) => !spec.schedulingGates?.length).length),
+  );
+  world.apply({ kind: 'node', name: 'new', cpus: 6 });
+  await expectAsking(world, 0, 5);
+  expect(Math.max(...seen)).toBe(6);
+  expect(guests.running).toHaveLength(2);
+  expect(
+    ['shop', 'crunch'].map((job) => world.runningTasks(job)[1]?.metadata.annotations),
+  ).toMatchObject([
+    { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' },
+    { 'karpenter.sh/do-not-disrupt': 'true' },
+  ]);
+});
+
+test('asks for a whole gang until all members have room, also under a new leader', async () => {
+  const world = await start([2]);
+  world.service('train', 'web', 4, { isAdhoc: true, spec: { gang: { minCount: 4 } } });
+  await expectAsking(world, 4);
+  const before = asking(world);
+  await Promise.all([world.leader.operator.stop(), world.pass(1)]);
+  await world.pass(8);
+  expect(asking(world)).toEqual(before);
+  world.apply({ kind: 'node', name: 'new', cpus: 2 });
+  await world.until(() => world.runningTasks('train').length === 4);
+  expect(asking(world)).toEqual([]);
+});
+
+test('a large job leaves placeholders for a small one', async () => {
+  const world = await start([], 5);
+  world.service('large', 'web', 20);
+  await expectAsking(world, 5);
+  world.service('small', 'web', 2);
+  await expectAsking(world, 5);
+  expect(asking(world, 'small')).toHaveLength(2);
+});
+
+test('copies GPUs and tolerations, and excludes a zone that has its instance', async () => {
+  const world = await start([]);
+  world.apply({ kind: 'node', name: 'gpu', cpus: 4, gpus: 4, zone: 'a' });
+  world.service('serve', 'web', 2, { gpus: 1, tolerates: ['ml'], onePer: 'zone' });
+  await expectAsking(world, 1);
+  expect(world.runningTasks('serve')[0]?.metadata.annotations).toHaveProperty([
+    'karpenter.sh/do-not-disrupt',
+  ]);
+  const spec = asking(world)[0]?.spec;
+  expect(spec?.containers[0]?.resources?.limits).toMatchObject({ 'nvidia.com/gpu': '1' });
+  expect(spec?.tolerations?.map(({ key }) => key)).toContain('ml');
+  expect(nodeTermsOf(world)?.[0]).toContainEqual({ key: ZONE, operator: 'NotIn', values: ['a'] });
+});
+
+test("asks for a node in the zone of an instance's volume, and starts there", async () => {
+  const world = await start([]);
+  const matchExpressions = [{ key: ZONE, operator: 'In', values: ['b'] }];
+  const accessModes = ['ReadWriteOnce'];
+  const volume = {
+    metadata: { name: 'disk' },
+    spec: {
+      accessModes,
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    },
+  };
+  world.api.create(PERSISTENT_VOLUMES, volume);
+  const spec = { accessModes, resources: { requests: { storage: '1Gi' } } };
+  const claim = {
+    metadata: { name: 'data-db-0', namespace: 'apps' },
+    spec: { ...spec, volumeName: 'disk' },
+    status: { phase: 'Bound' },
+  };
+  world.api.create(PERSISTENT_VOLUME_CLAIMS, claim);
+  world.service('db', 'web', 1, {
+    spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec }] },
+  });
+  await expectAsking(world, 1);
+  expect(nodeTermsOf(world)?.[0]).toMatchObject([{ values: ['linux'] }, ...matchExpressions]);
+  world.apply({ kind: 'node', name: 'new', cpus: 2, zone: 'b' });
+  await world.until(() => world.runningTasks('db').length === 1, 15);
+});
+
+test.each([
+  { delaySeconds: 0, survivors: 0 },
+  { delaySeconds: 120, survivors: 1 },
+])(
+  'with a preemption delay of $delaySeconds s, $survivors task survives until the node comes',
+  async ({ delaySeconds, survivors }) => {
+    const world = await start([1]);
+    world.role('web', { preemption: { delaySeconds } });
+    world.service('crunch', 'batch', 1, { tier: 'preemptible' });
+    await world.until(() => world.runningTasks('crunch').length === 1);
+    world.service('shop', 'web', 1, { tier: 'production' });
+    await world.pass(6);
+    expect(world.runningTasks('crunch')).toHaveLength(survivors);
+    expect(asking(world, 'shop')).toHaveLength(survivors);
+  },
+);
+
+test("a framework's REQUEST counts until it launches the tasks or sends another", async () => {
+  const world = await start([]);
+  const framework = new PretendFramework(world.clock, 'batch');
+  await Promise.all([framework.subscribe(world.leader.operator), world.pass(1)]);
+  const task = { resources: [{ name: 'cpus', type: 'SCALAR', scalar: { value: 1 } }] };
+  framework.wanted = 3;
+  framework.call({ type: 'REQUEST', request: { requests: [task, task, task] } });
+  await expectAsking(world, 3);
+  world.apply({ kind: 'node', name: 'new', cpus: 2 });
+  await expectAsking(world, 1);
+  framework.call({ type: 'REQUEST', request: { requests: [] } });
+  await expectAsking(world, 0, 2);
+});
+
+test('tells the job when its placeholders cannot be created, and tries again', async () => {
+  const world = await start([]);
+  world.api.delete(PRIORITY_CLASSES, { name: 'low' });
+  world.service('shop', 'web', 2);
+  await expectAsking(world, 0);
+  world.api.create(PRIORITY_CLASSES, { metadata: { name: 'low' } });
+  await expectAsking(world, 2, 12);
+  expect(world.events([...world.api.all(SERVICE_JOBS)][0])).toMatch(
+    /PlaceholderFailed.*"low" not found.*NodesRequested/s,
+  );
+});
