@@ -228,6 +228,35 @@ async function letMove(user: string): Promise<void> {
   await cluster.kubectl(['create', 'rolebinding', user, `--role=${user}`, `--user=${user}`]);
 }
 
+/** Installs a stand-in for KEDA's CRD, and returns the path of a ScaledObject for the Deployment. */
+async function scaleWithKeda(name: string): Promise<string> {
+  const openAPIV3Schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+  await cluster.api.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+    metadata: { name: 'scaledobjects.keda.sh' },
+    spec: {
+      group: 'keda.sh',
+      scope: 'Namespaced',
+      names: { kind: 'ScaledObject', plural: 'scaledobjects' },
+      versions: [{ name: 'v1alpha1', served: true, storage: true, schema: { openAPIV3Schema } }],
+    },
+  });
+  const path = '/apis/keda.sh/v1alpha1/namespaces/default/scaledobjects';
+  const object = {
+    apiVersion: 'keda.sh/v1alpha1',
+    kind: 'ScaledObject',
+    metadata: { name },
+    spec: { scaleTargetRef: { name } },
+  };
+  const isServed = () =>
+    cluster.kubectl(['get', 'scaledobjects']).then(
+      () => true,
+      () => false,
+    );
+  while (!(await isServed())) await sleep(100);
+  expect((await cluster.api.call('POST', path, object)).status).toBe(201);
+  return `${path}/${name}`;
+}
+
 test('a job takes over from a running Deployment once the job is ready', async () => {
   const { api } = cluster;
   const core = '/api/v1/namespaces/default/services';
@@ -265,6 +294,7 @@ test('a job takes over from a running Deployment once the job is ready', async (
   );
   expect(await specOf(job)).toMatchObject({ template });
   expect((await api.call('DELETE', job)).status).toBe(200);
+  const scaledObject = await scaleWithKeda('shop');
   await letMove('mover');
   const { stderr: refusal } = await takeOver('--as', 'mover');
   expect(refusal).toContain('the Deployment is kept: you may not delete deployment/shop');
@@ -298,6 +328,7 @@ test('a job takes over from a running Deployment once the job is ready', async (
     stderr: expect.stringContaining('deployment/shop: deleted'),
   });
   expect(stdout).toMatch(/^ {2}instances: 3$/m);
+  expect(await specOf(scaledObject)).toMatchObject({ scaleTargetRef: { kind: 'ServiceJob' } });
   expect((await api.call('GET', `${apps}/shop`)).status).toBe(404);
   expect(await takeOver()).toMatchObject({ code: 0, stdout });
 }, 120_000);
