@@ -148,6 +148,9 @@ export const CHANGE_CAUSE = 'kubernetes.io/change-cause';
  */
 export const CHANGE_CAUSE_AT = 'mezzo.dev/change-cause-at';
 
+/** On a ControllerRevision: the field manager that had last written the job's spec. */
+export const CHANGED_BY = 'mezzo.dev/changed-by';
+
 /**
  * Prefix of the annotations that hold the tasks of a custom executor's Pod, one task per
  * annotation, as JSON.

@@ -52,6 +52,8 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   readonly role: string;
   readonly tier: string;
   readonly priority: number;
+  /** The first 32 labels of the job, as `key=value`. */
+  readonly labels?: readonly string[] | undefined;
   /** Instance counts by state, as in the job's status. */
   readonly counts?: { readonly [state: string]: number | undefined } | undefined;
   /** State of the job's last update. */
@@ -216,6 +218,7 @@ export const FEED_COLUMNS = {
     'after',
     'parents',
     'parentStates',
+    'labels',
   ],
   agents: [
     'agent',

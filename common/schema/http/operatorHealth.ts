@@ -22,4 +22,6 @@ export interface OperatorHealth {
    * it.
    */
   readonly quarantineSeconds: number;
+  /** How long entries have waited for the journal. Absent if there is no journal. */
+  readonly journalBehindSeconds?: number | undefined;
 }

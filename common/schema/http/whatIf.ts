@@ -3,6 +3,12 @@ import { ADHOC_JOBS, API_VERSION, SERVICE_JOBS } from '../mezzoKinds.ts';
 
 export const WHAT_IF_PATH = '/api/what-if';
 
+/**
+ * Query parameter for a caller that asks for a user with fewer permissions. The reason why the job
+ * waits then names no other namespace and no volume claim.
+ */
+export const RESTRICTED = 'restricted';
+
 /** The job kinds that a what-if request supports. */
 export const IMAGINED_KINDS = { ServiceJob: SERVICE_JOBS, AdhocJob: ADHOC_JOBS } as const;
 

@@ -12,7 +12,7 @@ import { RoleUseMeter, type RoleUseOptions } from './roleUseMeter.ts';
 import { UnwrittenNote, type UnwrittenNoteOptions } from './unwrittenNote.ts';
 
 /** Receives entries while this process leads. */
-export type JournalSink = Pick<JournalBuffer, 'record' | 'flush' | 'unwritten'>;
+export type JournalSink = Pick<JournalBuffer, 'record' | 'flush' | 'unwritten' | 'behindMs'>;
 
 interface JournalSetup {
   readonly journal?: JournalSink;

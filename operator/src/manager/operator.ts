@@ -220,6 +220,7 @@ class OperatorProcess implements Operator {
       queues: this.#queues,
       hub: () => this.hub(),
       usage: this.usage,
+      journal: options.journal,
     });
   }
 

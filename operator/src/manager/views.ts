@@ -29,6 +29,7 @@ export interface ViewedParts {
   readonly queues: ControllerQueues;
   readonly hub: () => FrameworkHub | undefined;
   readonly usage: UsageBoard;
+  readonly journal: { behindMs(): number } | undefined;
 }
 
 /** Creates the views of one operator's state, for users and monitoring. */
@@ -68,6 +69,7 @@ function processHealth(parts: ViewedParts): ProcessHealth {
       hub()
         ?.frameworks()
         .filter((framework) => framework.connected).length ?? 0,
+    journalBehindSeconds: parts.journal && parts.journal.behindMs() / 1000,
     drifts: parts.controllers.audit.found(),
     unreadable: new Map([...byKind].map(([kind, { length }]) => [kind, length])),
     queues: queues.stats().map(({ controller, ready, failing, oldestReadyMs }) => ({

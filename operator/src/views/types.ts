@@ -54,6 +54,8 @@ export interface ProcessHealth {
   readonly connectedFrameworks: number;
   /** Differences between the ledger and the Pods. */
   readonly drifts: FoundDrifts;
+  /** How long entries have waited for the journal. Absent if there is no journal. */
+  readonly journalBehindSeconds?: number | undefined;
   /** Number of invalid objects by kind. */
   readonly unreadable: ReadonlyMap<string, number>;
   readonly queues: readonly {

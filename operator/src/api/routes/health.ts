@@ -21,7 +21,8 @@ export function healthRoutes(context: RouteContext): Router {
 
 function healthOf(context: RouteContext): OperatorHealth {
   const { views, version, advertisedAddress, operatorApi } = context;
-  const { leaderChanges, drifts, unreadable, quarantineSeconds } = views.processHealth();
+  const { leaderChanges, drifts, unreadable, quarantineSeconds, journalBehindSeconds } =
+    views.processHealth();
   return {
     version,
     leader: advertisedAddress,
@@ -31,5 +32,6 @@ function healthOf(context: RouteContext): OperatorHealth {
     drifts,
     unreadable: Object.fromEntries(unreadable),
     quarantineSeconds,
+    journalBehindSeconds,
   };
 }

@@ -54,6 +54,11 @@ describe('POST /api/what-if', () => {
     ]);
   });
 
+  test('reveals less if the caller asks for another user', async () => {
+    await api.post(job(), {}, '/api/what-if?restricted=true');
+    expect(asked).toMatchObject([{ mayReadClaims: false, hidesOtherNamespaces: true }]);
+  });
+
   test('rejects invalid credentials with 401', async () => {
     expect((await post(job(), { authorization: 'Bearer bad' })).status).toBe(401);
     expect(asked).toEqual([]);

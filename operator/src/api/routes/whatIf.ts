@@ -5,6 +5,7 @@ import type { AccessScope } from '../../../../common/ports/access.ts';
 import {
   IMAGINED_KINDS,
   ImaginedHead,
+  RESTRICTED,
   WHAT_IF_PATH,
   WHAT_IF_RECLAIM_PATH,
 } from '../../../../common/schema/http/whatIf.ts';
@@ -28,6 +29,7 @@ const JOB_BYTES = 1.5 * 1024 * 1024;
  */
 const ANSWERS_PER_SECOND = 2;
 const BURST = 5;
+const FEWEST_PERMISSIONS = { mayReadClaims: false, hidesOtherNamespaces: true };
 const READ_CLAIMS = { group: '', resource: PERSISTENT_VOLUME_CLAIMS.plural, verb: 'get' };
 
 /**
@@ -67,7 +69,8 @@ export function whatIfRoutes(context: RouteContext): Router {
       tooManyRequests(response);
       return;
     }
-    const answer = await whatIf(imagined).catch((error: unknown): undefined => {
+    const limits = request.query[RESTRICTED] === undefined ? {} : FEWEST_PERMISSIONS;
+    const answer = await whatIf({ ...imagined, ...limits }).catch((error: unknown): undefined => {
       log.warn('a what-if question could not be answered', { error });
       sendError(response, 503, 'The what-if request could not be evaluated; retry later');
     });

@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { CHANGED_BY } from '../../../../common/model/labels.ts';
+import { type KubeObject, WRITTEN_BY } from '../../../../common/ports/kubeApi.ts';
+import { CONTROLLER_REVISIONS } from '../../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
@@ -44,4 +46,21 @@ test('does not carry the change cause of one revision over to the next', async (
   const second = all.api.update(SERVICE_JOBS, { ...first, spec: jobOf('b').spec } as KubeObject);
   const { revisions = [] } = await book.of('apps/shop', second as ServiceJobObject);
   expect(revisions.map(({ cause }) => cause)).toEqual([undefined, 'fix for #4411']);
+});
+
+test('names the author of a revision, but not the writer of an earlier change', async () => {
+  const { kube } = new OperatorWorld(new FakeClock());
+  const book = new RevisionBook(kube, silentLog, new ChangeCauses([]));
+  const writer = { manager: 'ann', time: '2026-01-01T00:00:00Z' };
+  const see = (job: ServiceJobObject) =>
+    book.of('apps/shop', { ...job, metadata: { ...job.metadata, [WRITTEN_BY]: writer } });
+  const { hash } = await see(jobOf('a'));
+  const status = { revisions: [{ revision: 1, hash, image: 'a', good: true }] };
+  await see(jobOf('a', status));
+  await see(jobOf('b', status));
+  const { items } = await kube.list(CONTROLLER_REVISIONS, {});
+  expect(items).toHaveLength(2);
+  expect(items.flatMap(({ metadata }) => metadata.annotations?.[CHANGED_BY] ?? [])).toEqual([
+    'ann',
+  ]);
 });

@@ -1,11 +1,13 @@
 import { shortHash } from '../../../../common/model/hash.ts';
-import { CHANGE_CAUSE, LABEL } from '../../../../common/model/labels.ts';
+import { CHANGE_CAUSE, CHANGED_BY, LABEL } from '../../../../common/model/labels.ts';
 import { isSameButConfig, isSameRevision } from '../../../../common/model/templateHash.ts';
 import {
   isKubeError,
   type KubeApi,
   type KubeApiError,
   type KubeObject,
+  type SpecWriter,
+  WRITTEN_BY,
 } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { CONTROLLER_REVISIONS } from '../../../../common/schema/kubeKinds.ts';
@@ -58,7 +60,11 @@ export class RevisionBook {
   /** The last spec that needed no revisions, by job key. */
   readonly #upToDate = new Map<
     string,
-    { readonly uid: string | undefined; readonly spec: RevisionSpec }
+    {
+      readonly uid: string | undefined;
+      readonly spec: RevisionSpec;
+      readonly writer: SpecWriter | undefined;
+    }
   >();
 
   constructor(kube: KubeApi, log: Logger, causes: ChangeCauses, hashOf = templateHashOf) {
@@ -98,7 +104,8 @@ export class RevisionBook {
       if (hash !== plain)
         this.#log.warn('two templates of a job have the same hash', { job: key, hash });
       try {
-        list = [await this.#record(job, hash, list, cause), ...list];
+        const change = { cause, author: this.#authorOf(key, job) };
+        list = [await this.#record(job, hash, list, change), ...list];
       } catch (error) {
         if (list.length === 0 || !isKubeError(error, ...REFUSALS)) throw error;
         return { hash, revisions: list, refusal: error };
@@ -118,8 +125,15 @@ export class RevisionBook {
       revisions.some((revision) => revision.good === true && revision.hash === hash) &&
       !revisions.some((revision) => revision.hash !== hash && isHashOf(hash, revision.hash)) &&
       (before === undefined || before.uid !== metadata.uid || isSameTemplate(before.spec, spec));
-    if (isUpToDate) this.#upToDate.set(key, { uid: metadata.uid, spec });
+    if (isUpToDate)
+      this.#upToDate.set(key, { uid: metadata.uid, spec, writer: metadata[WRITTEN_BY] });
     return isUpToDate;
+  }
+
+  /** Kubernetes records no writer for a change that only removes fields; it then has no author. */
+  #authorOf(key: string, { metadata }: ServiceJobObject): string | undefined {
+    const [writer, former] = [metadata[WRITTEN_BY], this.#upToDate.get(key)?.writer];
+    return (writer?.time ?? '') > (former?.time ?? '') ? writer?.manager : undefined;
   }
 
   forget(key: string): void {
@@ -147,7 +161,7 @@ export class RevisionBook {
     job: ServiceJobObject,
     hash: string,
     before: readonly Revision[],
-    given: string | undefined,
+    given: { readonly cause: string | undefined; readonly author: string | undefined },
   ): Promise<Revision> {
     const { metadata } = job;
     const { name, uid = '', namespace } = metadata;
@@ -157,13 +171,19 @@ export class RevisionBook {
     );
     // A known template is recorded again when only its config changed.
     const isConfig = before.some((earlier) => isSameButConfig(earlier.hash, hash));
-    const cause = isConfig ? lastConfigChange(job.status?.config) : (given ?? restartCause(job));
+    const cause = isConfig
+      ? lastConfigChange(job.status?.config)
+      : (given.cause ?? restartCause(job));
+    const annotations = {
+      ...(cause === undefined ? {} : { [CHANGE_CAUSE]: cause.slice(0, 1024) }),
+      ...(isConfig || given.author === undefined ? {} : { [CHANGED_BY]: given.author }),
+    };
     const object: ControllerRevision = {
       metadata: {
         name: revisionName(name, uid, hash),
         ...(namespace === undefined ? {} : { namespace }),
         labels: { [LABEL.jobUid]: uid, [LABEL.templateHash]: hash },
-        ...(cause === undefined ? {} : { annotations: { [CHANGE_CAUSE]: cause.slice(0, 1024) } }),
+        annotations,
         ownerReferences: [
           { apiVersion: API_VERSION, kind: 'ServiceJob', name, uid, controller: true },
         ],

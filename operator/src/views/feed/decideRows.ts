@@ -237,9 +237,11 @@ export const cronJobRow = (
   stalled: stalledCell(status),
 });
 
+const MAX_LABELS = 32;
+
 function jobBase(
   kind: string,
-  { namespace = '', name, resourceVersion: version }: ServiceJobObject['metadata'],
+  { namespace = '', name, labels, resourceVersion: version }: ServiceJobObject['metadata'],
   spec: Pick<AdhocJobObject['spec'], 'role' | 'tier' | 'priority'>,
   { tasks, allocated, revocable, used, unmeasured }: FeedSums,
 ): FeedRows['jobs'] {
@@ -248,6 +250,11 @@ function jobBase(
     role: spec.role,
     tier: spec.tier ?? 'preemptible',
     priority: spec.priority ?? 0,
+    labels:
+      labels &&
+      Object.entries(labels)
+        .slice(0, MAX_LABELS)
+        .map((label) => label.join('=')),
     paused: false,
     version,
     tasks,
