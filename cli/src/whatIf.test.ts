@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { describeAnswer, type WhatIfAnswer } from '../../common/model/whatIfText.ts';
 import type { KubeObject } from './objects.ts';
-import { describeAnswer, questionsOf, type WhatIfAnswer } from './whatIf.ts';
+import { questionsOf } from './whatIf.ts';
 
 const answer = (more: Partial<WhatIfAnswer>): WhatIfAnswer => ({
   running: 0,

@@ -1,0 +1,72 @@
+/** The operator's response. See the `WhatIf` type in the operator's source. */
+export interface WhatIfAnswer {
+  readonly running: number;
+  readonly wanted: number;
+  readonly asked: number;
+  readonly unjudged?: string;
+  readonly starts: readonly { readonly agent: string; readonly instances: number }[];
+  readonly why?: string;
+  readonly preempts?: {
+    readonly agent: string;
+    readonly afterSeconds: number;
+    readonly victims: readonly { readonly pod: string; readonly job: string }[];
+    /** Number of further victims that the caller is not allowed to list. */
+    readonly hiddenVictims?: number;
+    readonly offers: number;
+    readonly inAll?: { readonly instances: number; readonly victims: number };
+  };
+}
+
+const MAX_AGENTS = 10;
+
+/** Describes the result for one job in sentences, most important first. */
+export function describeAnswer(
+  name: string,
+  answer: WhatIfAnswer,
+  caller = 'this service account',
+): string {
+  const { running, wanted, asked, starts, why, preempts } = answer;
+  const started = starts.reduce((sum, { instances }) => sum + instances, 0);
+  const beside = running === 0 ? '' : ` beside the ${running} it has`;
+  if (asked === 0 && why === undefined) return `${name}: already has all requested instances`;
+  const rest = wanted > asked ? `; ${wanted - asked} more were not evaluated` : '';
+  const lines = [
+    `${name}: ${started} of ${asked} ${asked === 1 ? 'instance' : 'instances'} would start now${beside}${rest}`,
+  ];
+  const places = starts.map(({ agent, instances }) => `${agent} (${instances})`);
+  if (places.length > 0)
+    lines.push(
+      `on ${places.slice(0, MAX_AGENTS).join(', ')}` +
+        (places.length > MAX_AGENTS ? ` and ${places.length - MAX_AGENTS} other agents` : ''),
+    );
+  if (why !== undefined) lines.push(`${started === 0 ? 'it waits' : 'the others wait'}: ${why}`);
+  if (preempts !== undefined) lines.push(preemptionText(preempts, caller));
+  const { instances = 0, victims = 0 } = preempts?.inAll ?? {};
+  if (instances > 1)
+    lines.push(
+      `in all, ${instances} instances would get room by stopping ${victims} ${victims === 1 ? 'task' : 'tasks'}`,
+    );
+  if (answer.unjudged !== undefined) lines.push(`not evaluated: ${answer.unjudged}`);
+  return lines.join('\n  ');
+}
+
+function preemptionText(
+  {
+    agent,
+    afterSeconds,
+    victims,
+    hiddenVictims = 0,
+    offers,
+  }: NonNullable<WhatIfAnswer['preempts']>,
+  caller: string,
+): string {
+  const when = afterSeconds === 0 ? '' : `, once it has waited ${afterSeconds} s`;
+  const hidden = `${hiddenVictims} ${hiddenVictims === 1 ? 'task' : 'tasks'} that ${caller} may not list`;
+  const stopped = [
+    ...victims.map(({ pod, job }) => `${pod} of ${job}`),
+    ...(hiddenVictims === 0 ? [] : [hidden]),
+  ].join(', ');
+  return stopped === ''
+    ? `to fit the next instance on ${agent}${when}: ${offers} offers to frameworks would be rescinded`
+    : `to fit the next instance on ${agent}${when}: these tasks would be stopped: ${stopped}`;
+}
