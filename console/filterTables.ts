@@ -18,6 +18,10 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
       kind: { kind: 'whole', of: (row) => parseJobKey(row.job).kind },
       tier: { kind: 'whole', of: (row) => row.tier },
       state: { kind: 'whole', of: jobStates },
+      label: {
+        kind: 'whole',
+        of: (row) => row.labels?.flatMap((label) => [label, label.split('=')[0]]),
+      },
       older: { kind: 'before', of: (row) => row.waitingSince },
     },
     text: (row) => row.job,

@@ -123,6 +123,8 @@ export interface Link {
  * user may see.
  */
 export interface Overview {
+  /** True if the operator reports that it has a journal, even one that does not answer. */
+  readonly hasJournal?: boolean;
   readonly state: OperatorState;
   /** Up to 8 problems, most severe first. */
   readonly problems: readonly Problem[];
@@ -223,6 +225,8 @@ export interface TasksPage {
 export interface TaskDetails {
   /** Null once the task's Pod has been deleted. */
   readonly row: FeedRows['tasks'] | null;
+  /** The key of the task's job, also after the Pod has been deleted. */
+  readonly job?: string | undefined;
   /** All attempts of the same instance, including this one, newest first. */
   readonly attempts: readonly Attempt[];
   /** The task's states from the journal, oldest first. */

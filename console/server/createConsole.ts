@@ -21,6 +21,7 @@ import { taskHandler } from './api/taskRoute.ts';
 import { taskUsageHandler } from './api/taskUsageRoute.ts';
 import { usageHandler } from './api/usageRoute.ts';
 import { wasteHandler } from './api/wasteRoute.ts';
+import { whatIfHandler } from './api/whatIfRoute.ts';
 import { writeGuard } from './api/writeGuard.ts';
 import { FeedFollower } from './feed/feedFollower.ts';
 import { HistoryBook } from './history/historyBook.ts';
@@ -127,6 +128,7 @@ function apiOf(context: ApiContext): Router {
   };
   for (const [path, handler] of Object.entries(handlers)) router.get(path, person(handler));
   router.post('/exec', person(execHandler(context)));
+  router.post('/what-if', person(whatIfHandler(context)));
   router.all('/kube/*path', person(kubeHandler(context)));
   router.use((request, response) => {
     sendRefusal(response, 404, `the console has no ${request.method} api${request.path}`);

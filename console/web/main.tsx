@@ -1,3 +1,4 @@
+import { applyTimeZone } from './data/timeZone.ts';
 import './styles/main.css';
 import { render } from 'preact';
 import { App } from './app/app.tsx';
@@ -9,6 +10,7 @@ import { listenToKeys } from './keys/keys.ts';
 import { followLinks } from './route/navigation.ts';
 
 applyTheme();
+applyTimeZone();
 followLinks();
 listenToKeys();
 tick();

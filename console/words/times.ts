@@ -32,22 +32,25 @@ const two = (value: number): string => String(value).padStart(2, '0');
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-const dayOf = (at: Date): string =>
-  `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`;
+/** Returns a date whose UTC fields are those of the local time, or of UTC. */
+export const wallClock = (ms: number, isUtc: boolean): Date =>
+  new Date(isUtc ? ms : ms - new Date(ms).getTimezoneOffset() * MINUTE);
+
+const dayOf = (at: Date): number => Math.floor(at.getTime() / DAY);
 
 /**
- * Formats a local time as `03:11:02`. Adds the date if it is not today, and the year if it is not
+ * Formats a time as `03:11:02`. Adds the date if it is not today, and the year if it is not
  * the current year.
  */
-export function clockText(ms: number, nowMs: number, withSeconds = true): string {
-  const at = new Date(ms);
-  const now = new Date(nowMs);
-  const clock = `${two(at.getHours())}:${two(at.getMinutes())}${withSeconds ? `:${two(at.getSeconds())}` : ''}`;
+export function clockText(ms: number, nowMs: number, withSeconds = true, isUtc = false): string {
+  const at = wallClock(ms, isUtc);
+  const now = wallClock(nowMs, isUtc);
+  const clock = `${two(at.getUTCHours())}:${two(at.getUTCMinutes())}${withSeconds ? `:${two(at.getUTCSeconds())}` : ''}`;
   if (dayOf(at) === dayOf(now)) return clock;
-  const day = `${at.getDate()} ${MONTHS[at.getMonth()]}`;
-  return at.getFullYear() === now.getFullYear()
+  const day = `${at.getUTCDate()} ${MONTHS[at.getUTCMonth()]}`;
+  return at.getUTCFullYear() === now.getUTCFullYear()
     ? `${day} ${clock}`
-    : `${day} ${at.getFullYear()} ${clock}`;
+    : `${day} ${at.getUTCFullYear()} ${clock}`;
 }
 
 /** Formats a UTC time for tooltips and links: `2026-12-24 03:11:02 UTC`. */

@@ -2,6 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { faultsOf, launchBrowser } from './browser.ts';
 import { type Demo, startDemo } from './demo/demo.ts';
 import { SHORT_STORY } from './demo/story.ts';
+import { JOBS_WALKS } from './jobsWalks.ts';
 import { judgeView, pageForViews } from './rules.ts';
 import { RUN_WALKS } from './runWalks.ts';
 import { STAGE_WALKS } from './stageWalks.ts';
@@ -70,7 +71,13 @@ await Promise.all(
     await page.close();
   }),
 );
-for (const scenario of [...WALKS, ...TASK_WALKS, ...RUN_WALKS, ...STAGE_WALKS].filter(isChosen))
+for (const scenario of [
+  ...WALKS,
+  ...TASK_WALKS,
+  ...RUN_WALKS,
+  ...STAGE_WALKS,
+  ...JOBS_WALKS,
+].filter(isChosen))
   await walk(browser, demo, scenario);
 await browser.close();
 await demo.stop();

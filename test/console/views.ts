@@ -60,6 +60,7 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
     { name: 'job-yaml', path: `${JOB}?tab=yaml` },
     { name: 'job-scale', path: JOB, press: 'button:text("Scale")' },
     { name: 'job-rollback', path: JOB, press: 'button:text("Roll back")' },
+    { name: 'job-new', path: 'jobs', press: 'button:text("New job")' },
     { name: 'job-edit', path: JOB, press: '[data-key="edit"]' },
     { name: 'job-waits', path: 'jobs/AdhocJob/ml/train-large' },
     { name: 'job-ends', path: 'jobs/AdhocJob/data/reindex' },

@@ -113,13 +113,13 @@ const CHANGES: readonly Walk[] = [
     name: 'scale, then undo',
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
-      await page.click('button:has-text("Scale 40")');
+      await page.click('button:text-is("Scale")');
       await page.fill('.panel input', '50');
       assert.match(await text(page, '.changes'), /40 → 50/);
       await page.press('.panel input', 'Enter');
-      await page.waitForSelector('button:has-text("Scale 50")');
+      await page.waitForSelector('dt:text-is("Running") + dd:text-matches(" of 50$")');
       await page.click('.toast button:has-text("Undo")');
-      await page.waitForSelector('button:has-text("Scale 40")');
+      await page.waitForSelector('dt:text-is("Running") + dd:text-matches(" of 40$")');
     },
   },
   {
@@ -144,7 +144,7 @@ const CHANGES: readonly Walk[] = [
     name: 'a large scale-down requires typing the new instance count',
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
-      await page.click('button:has-text("Scale 40")');
+      await page.click('button:text-is("Scale")');
       await page.fill('.panel input', '2');
       const button = page.locator('.panel button[type=submit]');
       assert.equal(await button.isDisabled(), true);
@@ -187,9 +187,10 @@ const CHANGES: readonly Walk[] = [
       await page.goto(`${url}jobs`);
       await page.click('button:has-text("New job")');
       await page.click('.panel button:has-text("Try")');
+      assert.match(await text(page, '.what-if'), /^my-job: \d of 1 instance would start now/);
       await page.click('.panel button:has-text("Create")');
-      await page.waitForSelector('h1:has-text("hello")');
-      assert.match(page.url(), /jobs\/ServiceJob\/default\/hello$/);
+      await page.waitForSelector('h1:has-text("my-job")');
+      assert.match(page.url(), /jobs\/ServiceJob\/default\/my-job$/);
     },
   },
   {
@@ -199,7 +200,7 @@ const CHANGES: readonly Walk[] = [
       await page.goto(`${url}${JOB}`);
       await page.waitForSelector('button[aria-disabled=true]:has-text("Scale")');
       // The button is marked aria-disabled but can still be clicked.
-      await page.click('button:has-text("Scale 40")', { force: true });
+      await page.click('button:text-is("Scale")', { force: true });
       assert.match(
         await text(page, '.toast'),
         /patch servicejobs\/scale.mezzo.dev "checkout" in namespace "shop"/,

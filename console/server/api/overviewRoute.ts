@@ -10,6 +10,7 @@ import { sendJson } from '../http/reply.ts';
 import { decideHealthProblems } from '../overview/decideHealthProblems.ts';
 import { decideProblems } from '../overview/decideProblems.ts';
 import { decideCapacity, decideShares } from '../overview/decideSums.ts';
+import { isRoutine } from '../overview/isRoutine.ts';
 import type { Session } from '../session/sessions.ts';
 import type { Visibility } from '../visibility/visibility.ts';
 import type { ApiContext, Handler } from './context.ts';
@@ -22,7 +23,6 @@ const MAX_ROLES = 12;
 const MAX_EVENTS = 10;
 /** Page size for journal reads. Pages are read until there are enough entries to show. */
 const ENTRIES = '200';
-const FREQUENT: ReadonlySet<string> = new Set(['task', 'use']);
 
 /** The data of the overview page. */
 export function overviewHandler(context: ApiContext): Handler {
@@ -53,8 +53,8 @@ export function overviewHandler(context: ApiContext): Handler {
 }
 
 /**
- * Returns the newest journal entries. Task state changes and hourly role usage are excluded,
- * because they are too frequent. `session` is undefined for users who may see everything.
+ * Returns the newest journal entries that are not routine. `session` is undefined for users who may
+ * see everything.
  */
 async function eventsOf(
   { operator, visibilities }: ApiContext,
@@ -63,8 +63,7 @@ async function eventsOf(
   const journal = await readJournalIfThere({
     operator,
     takes: (entry) =>
-      !FREQUENT.has(entry.kind) &&
-      (session === undefined || visibilities.seesEntry(session, entry)),
+      !isRoutine(entry) && (session === undefined || visibilities.seesEntry(session, entry)),
     query: new URLSearchParams({ limit: ENTRIES }),
     enough: MAX_EVENTS,
   });
@@ -103,6 +102,7 @@ function overviewOf(
     problems: problems.slice(0, MAX_PROBLEMS),
     moreProblems: Math.max(0, problems.length - MAX_PROBLEMS),
     isWhole: visibility.isWhole,
+    hasJournal: operator?.journalBehindSeconds !== undefined,
     capacity: decideCapacity(agents).map((entry) => ({
       ...entry,
       lastHour: lastHour === undefined ? null : ofResource(lastHour, entry.resource),

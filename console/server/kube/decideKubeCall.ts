@@ -70,6 +70,7 @@ const RULES: readonly Rule[] = [
     path: whole(`api/v1/namespaces/${STAGE_PREFIX}${NAME}/(?:services|configmaps|serviceaccounts)`),
     query: WRITE_QUERY,
   },
+  { methods: ['GET'], path: whole(`api/v1/namespaces/${NAME}/services/${NAME}`), query: [] },
   { methods: ['GET'], path: whole(POD), query: [] },
   { methods: ['GET'], path: whole(POD_SET), query: [] },
   {

@@ -29,3 +29,11 @@ test('reports a ledger correction for an hour after it happened', () => {
   ]);
   expect(drifted(NOW - 61 * MINUTE)).toEqual([]);
 });
+
+test.each([
+  [2, []],
+  [40, ['Journal is not written']],
+])('a journal that is %d s behind', (journalBehindSeconds, titles) => {
+  const health = { watches: {}, drifts: { count: 0 }, journalBehindSeconds };
+  expect(decideHealthProblems(health, 0).map(({ title }) => title)).toEqual(titles);
+});

@@ -7,13 +7,28 @@ import { durationText } from '../../words/times.ts';
 /** How long the overview reports that the ledger was corrected. */
 const DRIFT_SHOWN_MS = 3_600_000;
 const ABOUT = { text: 'About', path: 'about' };
+/** A shorter delay is normal while the journal restarts. */
+const JOURNAL_BEHIND_SECONDS = 15;
+
+const journalProblem = (behindMs: number, nowMs: number): Problem => ({
+  mark: 'lost',
+  title: 'Journal is not written',
+  about: 'mezzo',
+  text: `the journal has accepted no entries for ${durationText(behindMs)}; they wait in the operator's memory, and its log says why`,
+  since: nowMs - behindMs,
+  link: ABOUT,
+});
 
 /**
  * Returns problems of the operator itself. It recovers on its own, but users should know why its
  * decisions were wrong.
  */
 export function decideHealthProblems(
-  { watches, drifts }: Pick<OperatorHealth, 'watches' | 'drifts'>,
+  {
+    watches,
+    drifts,
+    journalBehindSeconds = 0,
+  }: Pick<OperatorHealth, 'watches' | 'drifts' | 'journalBehindSeconds'>,
   nowMs: number,
 ): readonly Problem[] {
   const stale = Object.entries(watches)
@@ -34,6 +49,9 @@ export function decideHealthProblems(
             link: ABOUT,
           },
         ]),
+    ...(journalBehindSeconds < JOURNAL_BEHIND_SECONDS
+      ? []
+      : [journalProblem(journalBehindSeconds * 1_000, nowMs)]),
     ...(lastAtMs === undefined || nowMs - lastAtMs > DRIFT_SHOWN_MS
       ? []
       : [

@@ -172,9 +172,9 @@ test('groups jobs blocked by the same role limit into one problem', () => {
 test('reports a job whose instances fail repeatedly', () => {
   expect(shown({ jobs: [job('web', { counts: { throttled: 2 } })] })).toEqual([
     [
-      'Fails repeatedly',
+      'Throttled',
       'shop/web',
-      '2 instances in back-off before the next start',
+      '2 instances failed repeatedly, so the next start is delayed',
       expect.anything(),
     ],
   ]);
@@ -200,5 +200,5 @@ test('sorts the most severe problems first', () => {
     ],
     agents: [agent('node-1', 'NodeNotReady')],
   }).map(({ title }) => title);
-  expect(titles).toEqual(['Update failed', 'Agent silent', 'Waits', 'Fails repeatedly']);
+  expect(titles).toEqual(['Update failed', 'Agent silent', 'Waits', 'Throttled']);
 });

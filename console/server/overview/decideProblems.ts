@@ -190,9 +190,9 @@ const throttledJobs: Rule = ({ jobs }) =>
     .filter((job) => (job.counts?.['throttled'] ?? 0) > 0)
     .map((job) => ({
       mark: 'throttled',
-      title: 'Fails repeatedly',
+      title: 'Throttled',
       about: nameOf(job),
-      text: `${countText(job.counts?.['throttled'] ?? 0, 'instance')} in back-off before the next start`,
+      text: `${countText(job.counts?.['throttled'] ?? 0, 'instance')} failed repeatedly, so the next start is delayed`,
       since: null,
       link: linkTo(job),
     }));

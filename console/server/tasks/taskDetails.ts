@@ -45,6 +45,7 @@ export function decideTaskDetails(facts: TaskFacts): TaskDetails | undefined {
   const lastLines = own?.details['lastLines'];
   return {
     row: row ?? null,
+    job: job || undefined,
     attempts: [...attempts.values()].toSorted((left, right) => right.time - left.time),
     steps: steps.toReversed(),
     lastWords: typeof lastLines === 'string' ? lastLines : row?.message || own?.message || null,

@@ -140,7 +140,7 @@ export function ActionForm(props: { readonly action: Action; readonly close: () 
           class={action.isRisky ? 'button risky' : 'button main'}
           disabled={!isReady || isBusy}
         >
-          {action.title.replace(/ [\d,.]+$/, '')}
+          {action.title}
         </button>
         <button type="button" class="button" onClick={close}>
           Cancel

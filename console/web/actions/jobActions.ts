@@ -18,7 +18,7 @@ function scale(job: ServiceJobObject): Action {
   const before = job.spec.instances ?? 1;
   return {
     name: 'scale',
-    title: `Scale ${numberText(before)}`,
+    title: 'Scale',
     right: rightTo('patch', target, 'scale'),
     takesMessage: true,
     fields: [{ name: 'count', label: 'Instances', value: String(before), kind: 'number' }],
@@ -37,6 +37,7 @@ function scale(job: ServiceJobObject): Action {
           ? scaled(target, after)
           : patched(target, { spec: { instances: after } }, message)),
         done: `${target.name} has ${countText(after, 'instance')} instead of ${numberText(before)}`,
+        undone: `${target.name} is scaled back to ${countText(before, 'instance')}`,
         undo: { kind: 'patch', patch: { spec: { instances: before } } },
       };
     },

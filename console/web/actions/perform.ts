@@ -17,18 +17,22 @@ export const CHANGED_SINCE = 'somebody else has changed this object; review it, 
  * Reports a change and offers to undo it for 30 seconds. `back` performs the undo, and throws if
  * that is no longer possible.
  */
-export function showDone(done: string, back: () => Promise<unknown>): void {
+export function showDone(
+  done: string,
+  back: () => Promise<unknown>,
+  undone = `the change “${done}” is reverted`,
+): void {
   showToast(done, async () => {
     try {
       await back();
-      showToast(`Undone: ${done}`);
+      showToast(`Undone: ${undone}`);
     } catch (error) {
       showToast(`Not undone: ${errorMessage(error)}`);
     }
   });
 }
 
-const send = ({ method, path, body }: Write): Promise<KubeObject> =>
+export const send = ({ method, path, body }: Write): Promise<KubeObject> =>
   method === 'DELETE'
     ? announceDeletion(path).then(() => callKube(path, { method, body }))
     : callKube(signed(path), {
@@ -77,5 +81,5 @@ export async function perform(plan: Plan): Promise<void> {
   const generation = await callKube(plan.object)
     .then(({ metadata }) => metadata.generation)
     .catch(() => undefined);
-  showDone(plan.done, () => undo(plan, generation));
+  showDone(plan.done, () => undo(plan, generation), plan.undone);
 }

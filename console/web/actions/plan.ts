@@ -55,6 +55,8 @@ export interface Plan {
   readonly kubectl: string;
   /** Message after success. */
   readonly done: string;
+  /** Message after the undo. */
+  readonly undone?: string;
   readonly undo: Undo;
 }
 

@@ -16,7 +16,7 @@ export function weightAction(role: RoleObject): Action {
   const before = role.spec.weight ?? 1;
   return {
     name: 'weight',
-    title: `Weight ${numberText(before)}`,
+    title: 'Set weight',
     right: rightTo('patch', target),
     takesMessage: true,
     fields: [{ name: 'weight', label: 'Weight among its siblings', value: String(before) }],

@@ -103,6 +103,6 @@ export function created(target: Target, content: object, message = ''): WritePar
   return {
     write,
     object: kubePath(target),
-    kubectl: `echo ${quoted(JSON.stringify(body))} | kubectl create -f -`,
+    kubectl: `printf '%s' ${quoted(JSON.stringify(body))} | kubectl create -f -`,
   };
 }

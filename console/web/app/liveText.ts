@@ -1,5 +1,6 @@
 import type { OperatorState } from '../../wire.ts';
-import { clockText, durationText } from '../../words/times.ts';
+import { durationText } from '../../words/times.ts';
+import { zonedText } from '../data/timeZone.ts';
 
 export interface LiveInput {
   readonly nowMs: number;
@@ -24,14 +25,14 @@ export function liveText({ nowMs, operator, lostSince, failure }: LiveInput): Li
   if (lostSince !== undefined && nowMs - lostSince > MIN_OUTAGE_MS)
     return {
       isLive: false,
-      short: `as of ${clockText(lostSince, nowMs)}`,
-      text: `The console has not answered for ${durationText(nowMs - lostSince)}. Data from ${clockText(lostSince, nowMs)}; the page reconnects by itself.`,
+      short: `as of ${zonedText(lostSince, nowMs)}`,
+      text: `The console has not answered for ${durationText(nowMs - lostSince)}. Data from ${zonedText(lostSince, nowMs)}; the page reconnects by itself.`,
     };
   if (operator?.operator === 'away' && nowMs - operator.since > MIN_OUTAGE_MS)
     return {
       isLive: false,
-      short: `as of ${clockText(operator.since, nowMs)}`,
-      text: `The operator has not answered since ${clockText(operator.since, nowMs)}${operator.cause === undefined ? '' : `: ${operator.cause}`}. Running tasks continue; nothing new is placed.`,
+      short: `as of ${zonedText(operator.since, nowMs)}`,
+      text: `The operator has not answered since ${zonedText(operator.since, nowMs)}${operator.cause === undefined ? '' : `: ${operator.cause}`}. Running tasks continue; nothing new is placed.`,
     };
   if (failure !== undefined) return { isLive: false, short: 'not live', text: failure };
   return operator === undefined

@@ -10,6 +10,18 @@ const stored = (): Theme =>
 
 export const theme = signal<Theme>('system');
 
+const systemDark = matchMedia('(prefers-color-scheme: dark)');
+const isSystemDark = signal(systemDark.matches);
+systemDark.addEventListener('change', ({ matches }) => {
+  isSystemDark.value = matches;
+});
+
+/** The theme in effect. A canvas must be redrawn when it changes. */
+export function shownTheme(): Theme {
+  if (theme.value !== 'system') return theme.value;
+  return isSystemDark.value ? 'dark' : 'light';
+}
+
 export function applyTheme(chosen: Theme = stored()): void {
   theme.value = chosen;
   if (chosen === 'system') {

@@ -5,6 +5,7 @@ import { logOut, session } from '../data/api.ts';
 import { liveFailure, lostSince, operatorState } from '../data/live.ts';
 import { now } from '../data/now.ts';
 import { useOverview } from '../data/overview.ts';
+import { applyTimeZone, isUtc } from '../data/timeZone.ts';
 import { areKeysOn, isHelpOpen, switchKeys } from '../keys/keys.ts';
 import { PanelButton } from '../parts/panelButton.tsx';
 import { hrefOf } from '../route/route.ts';
@@ -31,6 +32,17 @@ function Live() {
     </span>
   );
 }
+
+const TimeZoneChoice = () => (
+  <label class="check">
+    <input
+      type="checkbox"
+      checked={isUtc.value}
+      onChange={({ currentTarget }) => applyTimeZone(currentTarget.checked)}
+    />
+    Times in UTC instead of local time
+  </label>
+);
 
 /** Menu with the user and the settings of this browser. */
 function UserMenu() {
@@ -65,6 +77,7 @@ function UserMenu() {
               ))}
             </select>
           </label>
+          <TimeZoneChoice />
           <label class="check">
             <input
               type="checkbox"
@@ -108,6 +121,7 @@ export const Top = ({ toggleMenu }: { readonly toggleMenu: () => void }) => (
     <span class="muted at-900">{session.value?.cluster}</span>
     <Search />
     <span class="grow at-600" />
+    {isUtc.value ? <span class="muted">UTC</span> : null}
     <Live />
     <UserMenu />
   </header>

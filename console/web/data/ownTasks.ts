@@ -17,10 +17,10 @@ export const jobsOf = (tasks: OwnTasks['tasks']): readonly string[] =>
     .map(jobName);
 
 /**
- * Returns the tasks of one job or agent. The server's filter matches substrings, so inexact matches
- * are removed here.
+ * Returns the tasks of one job, agent or framework. The server's filter matches substrings, so
+ * inexact matches are removed here.
  */
-export function useOwnTasks(field: 'job' | 'agent', value: string): OwnTasks {
+export function useOwnTasks(field: 'job' | 'agent' | 'framework', value: string): OwnTasks {
   const { list, revision } = useTasks(`${field}:"${value}"`);
   const tasks = useMemo(() => {
     if (list === undefined) return undefined;

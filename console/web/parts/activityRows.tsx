@@ -11,17 +11,13 @@ export const ActivityRows = (props: {
   /** If false, only the label and the object of each entry are shown. */
   readonly withMessage?: boolean;
 }) => (
-  <table>
+  <table class={props.withMessage ? 'with-why' : undefined}>
     <thead>
       <tr>
         <th scope="col">Time</th>
         <th scope="col">Event</th>
         <th scope="col">Object</th>
-        {props.withMessage ? (
-          <th scope="col" class="at-600">
-            Why
-          </th>
-        ) : null}
+        {props.withMessage ? <th scope="col">Why</th> : null}
       </tr>
     </thead>
     <tbody>
@@ -35,7 +31,7 @@ export const ActivityRows = (props: {
             <td>
               <State {...activityShown(entry)} />
             </td>
-            <td class={props.withMessage ? 'whom' : 'fill'}>
+            <td class={props.withMessage ? undefined : 'fill'}>
               {path === undefined ? (
                 text
               ) : (
@@ -44,9 +40,7 @@ export const ActivityRows = (props: {
                 </a>
               )}
             </td>
-            {props.withMessage ? (
-              <td class="fill muted at-600">{drawnText(activityWhy(entry))}</td>
-            ) : null}
+            {props.withMessage ? <td class="fill muted">{drawnText(activityWhy(entry))}</td> : null}
           </tr>
         );
       })}

@@ -1,5 +1,6 @@
-import { ageText, clockText, durationText, utcText } from '../../words/times.ts';
+import { ageText, durationText, utcText } from '../../words/times.ts';
 import { now } from '../data/now.ts';
+import { zonedText } from '../data/timeZone.ts';
 
 interface At {
   readonly at: number;
@@ -8,7 +9,7 @@ interface At {
 /** Shows a time such as `03:11:02`, with the date if it is not today, and UTC on hover. */
 export const Clock = ({ at, short = false }: At & { readonly short?: boolean }) => (
   <time dateTime={new Date(at).toISOString()} title={utcText(at)}>
-    {clockText(at, now.value, !short)}
+    {zonedText(at, now.value, !short)}
   </time>
 );
 

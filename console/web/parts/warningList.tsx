@@ -1,5 +1,6 @@
 import { Block } from './layout.tsx';
 import { Mark } from './mark.tsx';
+import { messageText } from './text/messageText.tsx';
 
 /** Shows the messages of conditions. Hidden if there are none. */
 export function WarningList({
@@ -13,7 +14,7 @@ export function WarningList({
         {warnings.map(({ type, message }) => (
           <li key={type}>
             <Mark name="pending" />
-            <span>{message}</span>
+            <span>{messageText(message)}</span>
           </li>
         ))}
       </ul>

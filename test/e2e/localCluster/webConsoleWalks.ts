@@ -335,7 +335,9 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
           const says = (text: string) => page.waitForSelector(`[role=alert]:has-text("${text}")`);
           const follows = async (instances: number): Promise<void> => {
             await kubectl('scale', 'servicejob/search', '-n', 'shop', `--replicas=${instances}`);
-            await page.waitForSelector(`button:text-is("Scale ${instances}")`);
+            await page.waitForSelector(
+              `dt:text-is("Running") + dd:text-matches(" of ${instances}$")`,
+            );
             await page.waitForSelector('[role=alert]', { state: 'detached' });
           };
           await follows(4);
@@ -368,10 +370,10 @@ async function edit(page: Page, name: string, former: string, next: string): Pro
 }
 
 async function scale(page: Page, before: number, after: number): Promise<void> {
-  await page.click(`button:has-text("Scale ${before}")`);
+  await page.click('button:text-is("Scale")');
   await page.fill('.panel input', String(after));
   await page.waitForSelector(`.changes:has-text("${before} → ${after}")`);
   await page.click('.panel button[type=submit]');
-  await page.waitForSelector(`button:has-text("Scale ${after}")`);
+  await page.waitForSelector(`dt:text-is("Running") + dd:text-matches(" of ${after}$")`);
   await page.waitForSelector('.toast button:has-text("Undo")');
 }

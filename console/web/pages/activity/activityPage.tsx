@@ -1,14 +1,17 @@
 import { useMemo } from 'preact/hooks';
 import type { Activity, ActivityEntry } from '../../../wire.ts';
 import { activityShown } from '../../../words/activity.ts';
-import { clockText, timeOf } from '../../../words/times.ts';
+import { countText } from '../../../words/numbers.ts';
+import { timeOf } from '../../../words/times.ts';
 import { useLoaded } from '../../data/loaded.ts';
 import { useOverview } from '../../data/overview.ts';
+import { zonedText } from '../../data/timeZone.ts';
 import { ActivityRows } from '../../parts/activityRows.tsx';
 import { CopyButton } from '../../parts/copyButton.tsx';
 import { Chip } from '../../parts/filterBar.tsx';
 import { Head } from '../../parts/layout.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
+import { Clock } from '../../parts/time.tsx';
 import { inQuery, setQuery } from '../../route/navigation.ts';
 import { hrefOf, withQuery } from '../../route/route.ts';
 import {
@@ -61,31 +64,38 @@ function ActivityHistogram({
       after: '',
     });
   return (
-    <div class="over-time">
-      {buckets.map((bucket) => {
-        const at = clockText(bucket.fromMs, nowMs, false);
-        const { count, bad } = bucket;
-        const text = count === undefined ? `${at}: on another page` : `${at}: ${count}`;
-        return (
-          <button
-            type="button"
-            key={bucket.fromMs}
-            title={text}
-            aria-label={text}
-            disabled={count === 0}
-            onClick={() => choose(bucket)}
-          >
-            {count === undefined ? (
-              <i class="unknown" />
-            ) : (
-              <>
-                <i class="all" style={height(count - bad)} />
-                <i class="bad" style={height(bad)} />
-              </>
-            )}
-          </button>
-        );
-      })}
+    <div>
+      <div class="over-time">
+        {buckets.map((bucket) => {
+          const at = zonedText(bucket.fromMs, nowMs, false);
+          const { count, bad } = bucket;
+          const text = count === undefined ? `${at}: on another page` : `${at}: ${count}`;
+          return (
+            <button
+              type="button"
+              key={bucket.fromMs}
+              title={text}
+              aria-label={text}
+              disabled={count === 0}
+              onClick={() => choose(bucket)}
+            >
+              {count === undefined ? (
+                <i class="unknown" />
+              ) : (
+                <>
+                  <i class="all" style={height(count - bad)} />
+                  <i class="bad" style={height(bad)} />
+                </>
+              )}
+            </button>
+          );
+        })}
+      </div>
+      <div class="over-time-axis muted">
+        <Clock at={buckets[0]?.fromMs ?? nowMs} short />
+        <span>highest bar: {countText(maxCount, 'entry', 'entries')}</span>
+        <Clock at={buckets.at(-1)?.toMs ?? nowMs} short />
+      </div>
     </div>
   );
 }
@@ -130,7 +140,7 @@ const Filters = ({ isFixed, fromMs, toMs }: ReturnType<typeof useView>) => (
             aria-current="true"
             title="Back to the last hour"
           >
-            {clockText(fromMs, Date.now(), false)} to {clockText(toMs, Date.now(), false)} ✕
+            {zonedText(fromMs, Date.now(), false)} to {zonedText(toMs, Date.now(), false)} ✕
           </a>
         ) : (
           Object.entries(SPAN_WORDS).map(([span, text]) => (

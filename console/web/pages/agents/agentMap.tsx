@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { theme } from '../../app/theme.ts';
+import { shownTheme } from '../../app/theme.ts';
 import { colourReader } from '../../parts/chart/colours.ts';
 import { openPage } from '../../route/navigation.ts';
 import { type AgentRow, agentShown, type Colour, heatOf } from './agentState.ts';
@@ -88,7 +88,7 @@ export function AgentMap(props: {
   const width = useWidth(box);
   const places = agents.map(({ agent, zone, rack }) => `${zone} ${rack} ${agent}`).join();
   const layout = useMemo(() => layoutMap(areasOf(agents), width, ROOM), [places, width]);
-  const colours = theme.value;
+  const colours = shownTheme();
   useLayoutEffect(() => {
     if (canvas.current === null || width === 0) return;
     const fills = new Map(agents.map((agent) => [agent.agent, fillOf(agent, colour)]));

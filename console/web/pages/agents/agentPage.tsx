@@ -1,6 +1,10 @@
 import type { ComponentChildren } from 'preact';
 import { isProgressCondition } from '../../../../common/model/progress.ts';
-import type { AgentObject, ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import type {
+  AgentObject,
+  MaintenanceWindowObject,
+  ReservationObject,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import {
   amountText,
@@ -12,6 +16,7 @@ import { ownTasksOn } from '../../../words/guests.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
 import { ActionButtons } from '../../actions/actionButton.tsx';
+import { activateActions } from '../../actions/activateActions.ts';
 import { agentActions } from '../../actions/agentActions.ts';
 import { keptOnEach } from '../../data/keptOnEach.ts';
 import { useObject, useObjects } from '../../data/kube.ts';
@@ -201,6 +206,7 @@ export function AgentPage({ params }: PageProps) {
           </>
         }
       >
+        {row.closed === undefined ? null : <ActivateButtons name={name} />}
         <ActionButtons of={actions} />
       </Head>
       <Amounts row={row} />
@@ -208,6 +214,15 @@ export function AgentPage({ params }: PageProps) {
       <ReservedHere agent={name} />
       <Tabs of={partsOf(row, own)} />
     </>
+  );
+}
+
+function ActivateButtons({ name }: { readonly name: string }) {
+  const when = { everyMs: 5_000 };
+  const agent = useObject<AgentObject>({ kind: 'Agent', name }, when).data;
+  const windows = useObjects<MaintenanceWindowObject>({ kind: 'MaintenanceWindow' }, when).data;
+  return agent === undefined ? null : (
+    <ActionButtons of={activateActions(agent, windows?.items ?? [], Date.now())} />
   );
 }
 

@@ -151,18 +151,22 @@ function countsOf(rows: readonly AgentRow[], all: number): string {
   ].join(' · ');
 }
 
+/** Fewer agents are shown as a table at first, because it has room for their names. */
+const MIN_MAP_AGENTS = 20;
+
 export function AgentsPage() {
   const { rows, all, faults } = useFiltered('agents');
-  const isTable = inQuery('view', 'map') === 'table';
+  const usual = all < MIN_MAP_AGENTS ? 'table' : 'map';
+  const isTable = inQuery('view', usual) === 'table';
   return (
     <>
       <Head title="Agents" about={rows && countsOf(rows, all)} />
       <FilterBar example="zone:eu1-a gpus:8" faults={faults}>
         <nav class="chips" aria-label="View">
-          <Chip name="view" value="map" usual="map">
+          <Chip name="view" value="map" usual={usual}>
             Map
           </Chip>
-          <Chip name="view" value="table" usual="map">
+          <Chip name="view" value="table" usual={usual}>
             Table
           </Chip>
         </nav>

@@ -8,11 +8,14 @@ import { durationText, timeOf } from '../../../words/times.ts';
 import { useObject } from '../../data/kube.ts';
 import { useRows } from '../../data/live.ts';
 import { useLoaded } from '../../data/loaded.ts';
+import { useOwnTasks } from '../../data/ownTasks.ts';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
+import { TASK_COLUMNS } from '../tasks/taskColumns.tsx';
+import { TaskGrid } from '../tasks/taskGrid.tsx';
 import { type FrameworkRow, frameworkShown } from './frameworksPage.tsx';
 import { OutcomeTable } from './outcomes.tsx';
 
@@ -150,8 +153,15 @@ function View({ object, row }: ViewProps) {
           </table>
         </Block>
       )}
+      {row === undefined ? null : <Tasks framework={row.framework} />}
     </>
   );
+}
+
+function Tasks({ framework }: { readonly framework: string }) {
+  const { tasks, revision } = useOwnTasks('framework', framework);
+  if (tasks === undefined || tasks.size === 0) return null;
+  return <TaskGrid rows={tasks} revision={revision} columns={TASK_COLUMNS} />;
 }
 
 export function FrameworkPage({ params }: PageProps) {

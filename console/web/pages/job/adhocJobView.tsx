@@ -5,6 +5,8 @@ import { durationText, timeOf } from '../../../words/times.ts';
 import { adhocJobActions } from '../../actions/jobActions.ts';
 import { useOwnTasks } from '../../data/ownTasks.ts';
 import { Block, Fact } from '../../parts/layout.tsx';
+import { ProgramFacts } from '../../parts/programFacts.tsx';
+import { programOfJob } from '../../parts/programOf.ts';
 import { Age, Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { Blocks } from './blocks.tsx';
@@ -58,6 +60,7 @@ export function AdhocJobView({ job, object, row }: JobViewProps<AdhocJobObject>)
           <Fact name="Failed attempts">{numberText(status.failures ?? 0)}</Fact>
         )}
       </JobFacts>
+      <ProgramFacts {...programOfJob(spec)} />
       <WhyBlock pending={status.pending} job={job} needs={spec.template?.resources} />
       <Warnings of={status.conditions} />
       <Dependencies job={job} />

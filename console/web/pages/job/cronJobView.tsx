@@ -13,6 +13,8 @@ import { useRows } from '../../data/live.ts';
 import { now } from '../../data/now.ts';
 import { Block, Fact } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
+import { ProgramFacts } from '../../parts/programFacts.tsx';
+import { programOfJob } from '../../parts/programOf.ts';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty } from '../../parts/states.tsx';
 import { suggestReload } from '../../parts/suggestReload.ts';
@@ -83,7 +85,7 @@ function Runs({ job, timeZone }: { readonly job: string; readonly timeZone: stri
           <th scope="col">State</th>
           <th scope="col">Created</th>
           <th scope="col" class="at-600">
-            Due
+            Scheduled for
           </th>
         </tr>
       </thead>
@@ -132,6 +134,7 @@ export function CronJobView({ job, object, row }: JobViewProps<CronJobObject>) {
           </Fact>
         )}
       </JobFacts>
+      <ProgramFacts {...programOfJob(spec.jobTemplate.spec)} />
       <WarningList warnings={[...notReady, ...jobWarnings(status.conditions)]} />
       <Dependencies job={job} />
       {row?.stalled === undefined ? <NextStarts spec={spec} /> : null}

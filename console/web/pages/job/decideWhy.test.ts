@@ -77,3 +77,7 @@ test('shows the name of an unknown placement check unchanged', () => {
   expect(checkText('NodeTainted:gpu=yes:NoSchedule')).toBe('Taint gpu=yes:NoSchedule');
   expect(checkText('SomethingNew')).toBe('SomethingNew');
 });
+
+test('does not count agents that were not checked as having room', () => {
+  expect(decideWhy({ instances: 1, summary: 'it needs more than the limit' }, 2).rows).toEqual([]);
+});

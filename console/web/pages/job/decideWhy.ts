@@ -126,7 +126,10 @@ export function decideWhy(
           .join(', '),
         filter: filterFor(check, needs),
       })),
-      ...(agents > held ? [{ text: 'Has room', agents: agents - held, fits: true as const }] : []),
+      // If no agent is listed, the operator has not checked the agents.
+      ...(held > 0 && agents > held
+        ? [{ text: 'Has room', agents: agents - held, fits: true as const }]
+        : []),
     ],
   };
 }

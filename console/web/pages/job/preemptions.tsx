@@ -37,7 +37,7 @@ function Party({ who }: { readonly who: string }) {
 export function Preemptions({ status }: { readonly status: PreemptionLists }) {
   const notes = preemptionNotes(status, now.value);
   return notes.length === 0 ? null : (
-    <Block title="Preempted">
+    <Block title="Preemptions">
       <ul class="notes">
         {notes.map(({ atMs, before, who, after, ids }) => (
           <li key={`${atMs} ${who}`}>

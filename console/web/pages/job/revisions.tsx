@@ -1,6 +1,15 @@
+import { CHANGED_BY } from '../../../../common/model/labels.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { timeOf } from '../../../words/times.ts';
+import { useLoaded } from '../../data/loaded.ts';
 import { State } from '../../parts/mark.tsx';
 import { Empty } from '../../parts/states.tsx';
+import { Clock } from '../../parts/time.tsx';
+import {
+  type KeptRevision,
+  type KeptRevisions,
+  templatesPath,
+} from '../../parts/yaml/keptRevision.ts';
 import { inQuery } from '../../route/navigation.ts';
 import { withQuery } from '../../route/route.ts';
 
@@ -11,9 +20,23 @@ function hrefOfChange(revision: number): string {
   return `${location.pathname}${query}`;
 }
 
+function Origin({ of }: { readonly of: KeptRevision | undefined }) {
+  const created = timeOf(of?.metadata.creationTimestamp);
+  return (
+    <>
+      <td>{created === undefined ? '–' : <Clock at={created} short />}</td>
+      <td class="at-600">{of?.metadata.annotations?.[CHANGED_BY] ?? '–'}</td>
+    </>
+  );
+}
+
 /** The revisions of a job, newest first. */
-export function Revisions({ status }: Pick<ServiceJobObject, 'status'>) {
+export function Revisions({ metadata, status }: ServiceJobObject) {
   const revisions = status?.revisions ?? [];
+  const { uid = '', namespace = '' } = metadata;
+  const kept = useLoaded<KeptRevisions>(templatesPath(uid, namespace), {
+    version: revisions[0]?.revision,
+  }).data?.items;
   if (revisions.length === 0)
     return <Empty title="No revision yet">The operator creates one when it sees the job.</Empty>;
   return (
@@ -24,6 +47,10 @@ export function Revisions({ status }: Pick<ServiceJobObject, 'status'>) {
             Revision
           </th>
           <th scope="col">Image</th>
+          <th scope="col">Created</th>
+          <th scope="col" class="at-600">
+            Author
+          </th>
           <th scope="col" class="at-600">
             Why
           </th>
@@ -39,6 +66,7 @@ export function Revisions({ status }: Pick<ServiceJobObject, 'status'>) {
               </a>
             </td>
             <td class="mono cut">{image}</td>
+            <Origin of={kept?.find((stored) => stored.revision === revision)} />
             <td class="fill muted at-600">{cause}</td>
             <td>
               {hash === status?.templateHash ? (

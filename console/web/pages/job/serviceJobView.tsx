@@ -13,6 +13,7 @@ import { Preemptions } from './preemptions.tsx';
 import { RevisionChange } from './revisionChange.tsx';
 import { Revisions } from './revisions.tsx';
 import { RightSize } from './rightSize.tsx';
+import { ServiceProgram } from './serviceProgram.tsx';
 import { UpdateBlock } from './updateBlock.tsx';
 import { isNotable } from './updateText.ts';
 import { Warnings } from './warnings.tsx';
@@ -32,6 +33,7 @@ export function ServiceJobView({ job, object, row }: JobViewProps<ServiceJobObje
         />
       </JobHead>
       <JobFacts row={row} role={spec.role} wanted={desiredInstances(object)} />
+      <ServiceProgram job={object} />
       <WhyBlock pending={status.pending} job={job} needs={spec.template?.resources} />
       <Warnings of={status.conditions} />
       <Preemptions status={status} />
@@ -50,7 +52,7 @@ export function ServiceJobView({ job, object, row }: JobViewProps<ServiceJobObje
             title: 'Revisions',
             show: () => (
               <>
-                <Revisions status={status} />
+                <Revisions {...object} />
                 <RevisionChange job={object} />
               </>
             ),

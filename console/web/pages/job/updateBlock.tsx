@@ -5,6 +5,7 @@ import { useLoaded } from '../../data/loaded.ts';
 import type { TaskRow } from '../../data/taskList.ts';
 import { Block } from '../../parts/layout.tsx';
 import { drawnText } from '../../parts/text/drawnText.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { Blocks } from './blocks.tsx';
 import { decideBlocks } from './decideBlocks.ts';
@@ -33,7 +34,9 @@ export function UpdateBlock(props: {
   });
   return (
     <Block title={updateTitle(update, job)}>
-      {update.message === undefined ? null : <p class="note update-note">{update.message}</p>}
+      {update.message === undefined ? null : (
+        <p class="note update-note">{messageText(update.message)}</p>
+      )}
       <Blocks blocks={tasks === undefined ? [] : blocks}>
         <span>{failuresText(update, job.spec)}</span>
         <span>

@@ -10,6 +10,7 @@ import { useRows } from '../../data/live.ts';
 import { useOverview } from '../../data/overview.ts';
 import { Bar, PartBar } from '../../parts/bar.tsx';
 import { Block } from '../../parts/layout.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { decideWhy, type Pending, type Why } from './decideWhy.ts';
 import type { Needs } from './filterFor.ts';
@@ -19,7 +20,7 @@ const AgentRows = ({ rows, agents }: { readonly rows: Why['rows']; readonly agen
   <table class="why">
     <thead>
       <tr>
-        <th scope="col">{numberText(agents)} agents</th>
+        <th scope="col">Reason</th>
         <th scope="col" class="right">
           Agents
         </th>
@@ -132,8 +133,8 @@ export function WhyBlock(props: {
   const all = Math.max(agents, held);
   const why = decideWhy({ ...pending, noun: isOwnerKey(job) ? 'Pod' : 'instance' }, all, needs);
   return (
-    <Block title={why.title}>
-      {why.text === '' ? null : <p class="note">{why.text}.</p>}
+    <Block title={messageText(why.title)}>
+      {why.text === '' ? null : <p class="note">{messageText(why.text)}.</p>}
       {pending.position === undefined ? null : (
         <p class="note">{capital(positionText(pending.position))}.</p>
       )}

@@ -2,8 +2,9 @@ import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { jobName } from '../../../words/jobKey.ts';
 import { countText } from '../../../words/numbers.ts';
 import { jobShown } from '../../../words/states.ts';
-import { clockText, durationText } from '../../../words/times.ts';
+import { durationText } from '../../../words/times.ts';
 import { now } from '../../data/now.ts';
+import { zonedText } from '../../data/timeZone.ts';
 import { State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty } from '../../parts/states.tsx';
@@ -43,7 +44,7 @@ export function Calendar({ jobs }: { readonly jobs: readonly JobRow[] }) {
         <tbody key={startMs}>
           <tr>
             <th scope="rowgroup" colSpan={4}>
-              {clockText(startMs, now.value, false)} · {countText(due.length, 'start')}
+              {zonedText(startMs, now.value, false)} · {countText(due.length, 'start')}
             </th>
           </tr>
           {due.map((job) => (

@@ -17,10 +17,11 @@ import { State } from '../../parts/mark.tsx';
 import { Partly } from '../../parts/partly.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty } from '../../parts/states.tsx';
-import { NewButton } from '../../parts/yaml/newButton.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { inQuery } from '../../route/navigation.ts';
 import { hrefOf } from '../../route/route.ts';
 import { Calendar } from './calendar.tsx';
+import { JobsButtons } from './jobsButtons.tsx';
 
 type JobRow = FeedRows['jobs'];
 
@@ -36,7 +37,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
         <RowLink href={hrefOf(`jobs/${job.job}`)}>{jobName(job.job)}</RowLink>
         <span class="muted at-900" title={job.why}>
           {' '}
-          {job.why}
+          {messageText(job.why)}
         </span>
       </>
     ),
@@ -159,9 +160,9 @@ export function JobsPage() {
               : countText(all, 'job')
         }
       >
-        <NewButton />
+        <JobsButtons rows={rows ?? []} />
       </Head>
-      <FilterBar example="role:eng state:pending checkout" faults={faults}>
+      <FilterBar example="role:eng state:pending label:team=shop" faults={faults}>
         <nav class="chips" aria-label="View">
           <Chip name="view" value="list" usual="list">
             List

@@ -1,15 +1,16 @@
 import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import type { Shown } from '../../../words/states.ts';
-import { clockText } from '../../../words/times.ts';
 import { ActionButton } from '../../actions/actionButton.tsx';
 import type { Action } from '../../actions/plan.ts';
 import { deleted, rightTo } from '../../actions/writes.ts';
 import { useObjects } from '../../data/kube.ts';
 import { now } from '../../data/now.ts';
+import { zonedText } from '../../data/timeZone.ts';
 import { Block, Head } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { decideTimeLine, type Span } from './decideTimeLine.ts';
@@ -74,7 +75,7 @@ const Row = ({ span, now: at }: { readonly span: Span; readonly now: number }) =
       <td class="wide">
         <div
           class="span"
-          title={`${clockText(startMs, now.value)} to ${clockText(endMs, now.value)}`}
+          title={`${zonedText(startMs, now.value)} to ${zonedText(endMs, now.value)}`}
         >
           <i
             class={phase.toLowerCase()}
@@ -100,7 +101,7 @@ const Agents = ({ window }: { readonly window: MaintenanceWindowObject }) => {
     <Block
       title={`${window.metadata.name}: ${numberText(done)} of ${countText(agents.length, 'agent')} ready`}
     >
-      {blocked === undefined ? null : <p class="note">{blocked.message}</p>}
+      {blocked === undefined ? null : <p class="note">{messageText(blocked.message)}</p>}
       <table>
         <tbody>
           {agents.slice(0, MAX_AGENTS).map(({ name, state, tasksLeft }) => (
@@ -163,8 +164,8 @@ export function MaintenancePage() {
                       From
                     </th>
                     <th scope="col" class="ends">
-                      <span>{clockText(line.fromMs, now.value, false)}</span>
-                      <span>{clockText(line.toMs, now.value, false)}</span>
+                      <span>{zonedText(line.fromMs, now.value, false)}</span>
+                      <span>{zonedText(line.toMs, now.value, false)}</span>
                     </th>
                     <td />
                   </tr>

@@ -9,6 +9,7 @@ import { State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Spark } from '../../parts/spark.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { Waits } from '../../parts/waits.tsx';
 import { hrefOf } from '../../route/route.ts';
@@ -25,7 +26,7 @@ const ProblemRow = ({ problem }: { readonly problem: Problem }) => (
         <State mark={problem.mark} label={problem.title} />
       </span>
       <span class="about strong">{problem.about}</span>
-      <span class="text muted">{problem.text}</span>
+      <span class="text muted">{messageText(problem.text)}</span>
       <span class="since muted">
         {problem.since === null ? '' : <Clock at={problem.since} short />}
       </span>
@@ -205,11 +206,17 @@ const Roles = ({ roles }: Pick<Overview, 'roles'>) => (
   </Block>
 );
 
-const Events = ({ events, state }: Pick<Overview, 'events' | 'state'>) => (
+const Events = ({
+  events,
+  state,
+  hasJournal,
+}: Pick<Overview, 'events' | 'state' | 'hasJournal'>) => (
   <Block title="Recent activity">
     {events === null ? (
       state.operator === 'away' ? (
         <Empty title="The journal is not available without the operator" />
+      ) : hasJournal ? (
+        <Empty title="The journal does not answer" />
       ) : (
         <Empty title="There is no journal, or it does not answer">
           With the chart value <code>journal.store.enabled</code> the operator records events beyond
@@ -217,7 +224,7 @@ const Events = ({ events, state }: Pick<Overview, 'events' | 'state'>) => (
         </Empty>
       )
     ) : events.length === 0 ? (
-      <Empty title="No recent activity except task state changes" />
+      <Empty title="No recent activity except task state changes and routine runs" />
     ) : (
       <ActivityRows entries={events} />
     )}
@@ -255,7 +262,7 @@ export function OverviewPage() {
               {data.capacity.length === 0 ? null : <CapacityTable data={data} />}
               <div class="columns">
                 {data.roles.length === 0 ? null : <Roles roles={data.roles} />}
-                <Events events={data.events} state={data.state} />
+                <Events {...data} />
               </div>
               {data.isWhole ? null : (
                 <p class="muted">

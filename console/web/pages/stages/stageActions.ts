@@ -5,10 +5,10 @@ import {
   extendedExpiry,
 } from '../../../../common/model/stages/lifetime.ts';
 import type { StageManifest } from '../../../../common/model/stages/types.ts';
-import { clockText } from '../../../words/times.ts';
 import { remove } from '../../actions/jobActions.ts';
 import type { Action, Target } from '../../actions/plan.ts';
 import { patched, rightTo } from '../../actions/writes.ts';
+import { zonedText } from '../../data/timeZone.ts';
 
 const extend = (stage: StageManifest, target: Target, nowMs: number): Action => ({
   name: 'extend',
@@ -19,7 +19,7 @@ const extend = (stage: StageManifest, target: Target, nowMs: number): Action => 
     const expiry = extendedExpiry(stage, ttl.trim(), nowMs);
     if (!expiry.ok) return expiry.refusal;
     const shown = (at?: string) =>
-      at === undefined ? 'never' : clockText(Date.parse(at), nowMs, false);
+      at === undefined ? 'never' : zonedText(Date.parse(at), nowMs, false);
     return {
       changes: [
         {

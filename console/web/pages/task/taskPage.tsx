@@ -18,6 +18,8 @@ import { CopyButton } from '../../parts/copyButton.tsx';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { Mark } from '../../parts/mark.tsx';
 import { OwnerKind } from '../../parts/ownerKind.tsx';
+import { ProgramFacts } from '../../parts/programFacts.tsx';
+import { programOfPod } from '../../parts/programOf.ts';
 import { Answer, Empty } from '../../parts/states.tsx';
 import { drawnText } from '../../parts/text/drawnText.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
@@ -45,7 +47,10 @@ function Path({ row, steps: known }: Pick<TaskDetails, 'row' | 'steps'>) {
           <span class="muted">
             {tookMs !== undefined ? (
               durationText(tookMs)
-            ) : row !== null && row.ended === undefined && index === steps.length - 1 ? (
+            ) : row !== null &&
+              row.ended === undefined &&
+              index === steps.length - 1 &&
+              state === row.state ? (
               <Age at={atMs} exact />
             ) : (
               <Clock at={atMs} />
@@ -94,7 +99,7 @@ function TaskView({ task, details }: { readonly task: string; readonly details: 
   last.current = row ?? last.current;
   const path = last.current === null ? undefined : podPath(task);
   const pod = useKube<Pod>(path, { version: row?.state });
-  const job = row?.job ?? undefined;
+  const job = row?.job ?? details.job;
   const attempt = attempts.find((candidate) => candidate.task === task);
   const message = row?.message || attempt?.message;
   const isRunning = row !== null && row.started !== undefined && row.ended === undefined;
@@ -137,6 +142,7 @@ function TaskView({ task, details }: { readonly task: string; readonly details: 
         <AttemptLinks of={attempts} task={task} />
       </div>
       {row === null ? null : <TaskFacts row={row} uid={pod.data?.metadata.uid} />}
+      {row === null || pod.data === undefined ? null : <ProgramFacts {...programOfPod(pod.data)} />}
       {isRunning && isRunOpen() ? (
         <RunBlock
           task={task}
@@ -167,9 +173,9 @@ export function TaskPage({ params }: PageProps) {
       title={params['pod'] ?? ''}
       what="Loading the task"
       missing={
-        <Empty isPage title={`There is no task ${task}`}>
-          Its Pod does not exist, still waits or counts in no role, and the journal has no entry of
-          it.{' '}
+        <Empty isPage title={`There is no task ${task}, or you may not see it`}>
+          You need the permission to list Pods in {params['namespace']}. A Pod that still waits or
+          counts in no role has no page, and a deleted one only if the journal has it.{' '}
           <a class="link" href={hrefOf('tasks')}>
             All tasks
           </a>

@@ -34,7 +34,8 @@ const SINCE: Column<TaskRow> = {
   narrow: 60,
   sort: sinceOf,
   down: true,
-  cell: (task) => <Age at={sinceOf(task)} />,
+  // A row does not say when a stop began.
+  cell: (task) => (taskShown(task.state).mark === 'stopping' ? '–' : <Age at={sinceOf(task)} />),
 };
 const AGENT: Column<TaskRow> = {
   name: 'agent',

@@ -2,10 +2,11 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { HISTORY_RANGES, type History, type HistoryRange } from '../../../wire.ts';
 import { amountText, resourceName } from '../../../words/amounts.ts';
-import { theme } from '../../app/theme.ts';
+import { shownTheme } from '../../app/theme.ts';
 import { session } from '../../data/api.ts';
 import { useLoaded } from '../../data/loaded.ts';
 import { now } from '../../data/now.ts';
+import { isUtc } from '../../data/timeZone.ts';
 import { inQuery } from '../../route/navigation.ts';
 import { Chip } from '../filterBar.tsx';
 import { Block } from '../layout.tsx';
@@ -30,7 +31,7 @@ function Chart(props: {
   const place = useRef<HTMLDivElement>(null);
   /** Index of the value under the pointer. */
   const [point, setPoint] = useState<number>();
-  const colours = theme.value;
+  const colours = shownTheme();
   useEffect(() => {
     let end = (): void => undefined;
     let isHere = true;
@@ -44,7 +45,7 @@ function Chart(props: {
       isHere = false;
       end();
     };
-  }, [history, resource, limit, colours]);
+  }, [history, resource, limit, colours, isUtc.value]);
   const text = (series: string): string => {
     const values = history.series[`${series}.${resource}`];
     const value = point === undefined ? lastOf(values) : values?.[point];

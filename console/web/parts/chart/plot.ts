@@ -1,6 +1,8 @@
 import uPlot from 'uplot';
 import type { History } from '../../../wire.ts';
 import { amountText } from '../../../words/amounts.ts';
+import { wallClock } from '../../../words/times.ts';
+import { isUtc } from '../../data/timeZone.ts';
 import { colourReader } from './colours.ts';
 
 const HEIGHT = 150;
@@ -13,10 +15,10 @@ const twoDigits = (value: number): string => String(value).padStart(2, '0');
  * Formats a time axis label as a time of day, or as day and month if the steps are a day or longer.
  */
 function timeText(seconds: number, stepSeconds: number): string {
-  const at = new Date(seconds * 1_000);
+  const at = wallClock(seconds * 1_000, isUtc.value);
   return stepSeconds >= 86_400
-    ? `${at.getDate()}.${at.getMonth() + 1}.`
-    : `${twoDigits(at.getHours())}:${twoDigits(at.getMinutes())}`;
+    ? `${at.getUTCDate()}.${at.getUTCMonth() + 1}.`
+    : `${twoDigits(at.getUTCHours())}:${twoDigits(at.getUTCMinutes())}`;
 }
 
 /**
@@ -61,6 +63,7 @@ export function plot(
     {
       width: place.clientWidth,
       height: HEIGHT,
+      ...(isUtc.value ? { tzDate: (at) => uPlot.tzDate(new Date(at * 1_000), 'Etc/UTC') } : {}),
       legend: { show: false },
       cursor: { points: { show: false }, drag: { x: false, y: false } },
       padding: [8, 18, 0, 0],

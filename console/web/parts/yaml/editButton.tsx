@@ -8,6 +8,7 @@ import { writeObject } from '../../actions/writeObject.ts';
 import { rightTo } from '../../actions/writes.ts';
 import { session } from '../../data/api.ts';
 import type { Kind } from '../../data/kinds.ts';
+import { lazy } from '../lazy.tsx';
 import { PanelButton } from '../panelButton.tsx';
 import { Fault, Loading } from '../states.tsx';
 import { withCause, withoutCause } from './cause.ts';
@@ -15,6 +16,8 @@ import { Diff } from './diff.tsx';
 import { aroundChanges, type DiffLine, lineDiff } from './lineDiff.ts';
 import { YamlField } from './yamlField.tsx';
 import { useYaml } from './yamlView.tsx';
+
+const WhatIf = lazy(async () => (await import('../../app/rarePages.ts')).WhatIf);
 
 interface EditProps {
   readonly object: KubeObject;
@@ -25,6 +28,7 @@ interface EditProps {
 
 interface DryRunResult {
   readonly text: string;
+  readonly edited: KubeObject;
   readonly lines: readonly (DiffLine | undefined)[];
   readonly notes: readonly string[];
 }
@@ -72,7 +76,7 @@ function Editor({
       const edited = await send(true);
       const after = yaml.toYaml(yaml.editable(edited));
       const lines = aroundChanges(lineDiff(before.split('\n'), after.split('\n')));
-      setChecked({ text, lines, notes: notesOf?.(edited) ?? [] });
+      setChecked({ text, edited, lines, notes: notesOf?.(edited) ?? [] });
     });
   const write = () =>
     run(async () => {
@@ -99,6 +103,7 @@ function Editor({
       <Fault text={fault} />
       {isChecked ? <DryRunView {...checked} /> : null}
       <div class="actions in-view">
+        {isChecked && kind.endsWith('Job') ? <WhatIf job={checked.edited} /> : null}
         {isChecked && checked.lines.length > 0 ? (
           <button type="button" class="button main" onClick={() => void write()}>
             Apply

@@ -2,6 +2,7 @@ import { parseJobKey } from '../../../../../common/model/keys.ts';
 import { useRows } from '../../../data/live.ts';
 import { Block } from '../../../parts/layout.tsx';
 import { lazy } from '../../../parts/lazy.tsx';
+import { messageText } from '../../../parts/text/messageText.tsx';
 
 const GraphBlock = lazy(async () => (await import('./graphBlock.tsx')).GraphBlock);
 
@@ -20,7 +21,7 @@ export function Dependencies({ job }: { readonly job: string }) {
     <>
       {after === undefined ? null : (
         <Block title={after === 'Skipped' ? 'Why it was skipped' : 'Why it waits'}>
-          <p>{why}</p>
+          <p>{messageText(why)}</p>
         </Block>
       )}
       {isNeeded ? <GraphBlock job={job} /> : null}

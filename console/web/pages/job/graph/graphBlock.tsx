@@ -1,8 +1,8 @@
 import type { JobGraph } from '../../../../../common/model/dependencies/jobGraph.ts';
 import type { Round } from '../../../../../common/model/dependencies/round.ts';
 import { parseJobKey } from '../../../../../common/model/keys.ts';
-import { clockText } from '../../../../words/times.ts';
 import { useRows } from '../../../data/live.ts';
+import { zonedText } from '../../../data/timeZone.ts';
 import { Chip } from '../../../parts/filterBar.tsx';
 import { Block } from '../../../parts/layout.tsx';
 import { Partly } from '../../../parts/partly.tsx';
@@ -18,7 +18,7 @@ const MAX_DRAWN = 200;
 const MAX_ROUNDS = 300;
 
 const roundLabel = (round: Round): string =>
-  round.kind === 'scheduled' ? clockText(round.atMs, Date.now(), false) : `manual run ${round.run}`;
+  round.kind === 'scheduled' ? zonedText(round.atMs, Date.now(), false) : `manual run ${round.run}`;
 
 function RoundChoice({ graph, isRun }: { readonly graph: JobGraph; readonly isRun: boolean }) {
   if (graph.round === undefined) return null;

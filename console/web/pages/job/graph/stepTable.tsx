@@ -1,4 +1,5 @@
 import { State } from '../../../parts/mark.tsx';
+import { messageText } from '../../../parts/text/messageText.tsx';
 import type { StepsProps } from './drawing.tsx';
 import { parentsText, STEP_STATES } from './stepWords.ts';
 
@@ -40,7 +41,7 @@ export const StepTable = ({ nodes, selected, select }: StepsProps) => (
               <State {...STEP_STATES[node.state]} />
             </td>
             <td class="at-600">{parentsText(node)}</td>
-            <td>{node.message}</td>
+            <td>{messageText(node.message)}</td>
           </tr>
         ))}
       </tbody>

@@ -2,9 +2,10 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { LogLine } from '../../../../wire.ts';
 import { countText } from '../../../../words/numbers.ts';
-import { clockText, utcText } from '../../../../words/times.ts';
+import { utcText } from '../../../../words/times.ts';
 import { now } from '../../../data/now.ts';
 import { refusalText } from '../../../data/refusalText.ts';
+import { zonedText } from '../../../data/timeZone.ts';
 import { visibleRows } from '../../../parts/grid/visibleRows.ts';
 import { drawnText } from '../../../parts/text/drawnText.tsx';
 import { inQuery, setQuery } from '../../../route/navigation.ts';
@@ -26,7 +27,7 @@ const Line = ({ line, pods }: { readonly line: LogLine; readonly pods: readonly 
     title={pods.length > 1 ? line.pod : undefined}
   >
     {line.time === null ? null : (
-      <time title={utcText(line.time)}>{clockText(line.time, now.peek())}</time>
+      <time title={utcText(line.time)}>{zonedText(line.time, now.peek())}</time>
     )}
     {drawnText(line.line)}
     {line.cut === undefined ? null : <span class="control">… {line.cut} bytes cut</span>}
@@ -116,7 +117,7 @@ function Beginning() {
       }
     >
       {since === undefined ? null : (
-        <option value={given}>since {clockText(since, now.peek())}</option>
+        <option value={given}>since {zonedText(since, now.peek())}</option>
       )}
       {Object.entries(BEGINNINGS).map(([value, { text }]) => (
         <option key={value} value={value}>

@@ -1,0 +1,16 @@
+import { expect, test } from '@jest/globals';
+import { answerForUser } from './whatIfRoute.ts';
+
+test('counts the victims that the user may not see, without naming them', () => {
+  const victims = [
+    { pod: 'shop/web-0', job: 'web' },
+    { pod: 'payroll/pay-0', job: 'pay' },
+  ];
+  const preempts = { agent: 'node-1', afterSeconds: 0, offers: 0, victims };
+  const answer = { running: 0, wanted: 1, asked: 1, starts: [], preempts };
+  expect(answerForUser(answer, (pod) => pod.startsWith('shop/')).preempts).toEqual({
+    ...preempts,
+    victims: [victims[0]],
+    hiddenVictims: 1,
+  });
+});

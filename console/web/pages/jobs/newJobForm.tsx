@@ -1,0 +1,84 @@
+import { useState } from 'preact/hooks';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { FieldView } from '../../actions/actionForm.tsx';
+import type { Values } from '../../actions/plan.ts';
+import { showToast } from '../../actions/showToast.ts';
+import { createObject } from '../../actions/writeObject.ts';
+import { useRows } from '../../data/live.ts';
+import { Fault, Loading } from '../../parts/states.tsx';
+import { WhatIf } from '../../parts/yaml/whatIf.tsx';
+import { YamlField } from '../../parts/yaml/yamlField.tsx';
+import { useYaml } from '../../parts/yaml/yamlView.tsx';
+import { openPage } from '../../route/navigation.ts';
+import { newJob, newJobFields } from './newJob.ts';
+
+/** The keys of the visible jobs, and the visible roles, those in use first. */
+function useKnown() {
+  const jobs = [...(useRows('jobs')?.values() ?? [])];
+  const roles = [...jobs.filter(({ tasks }) => tasks > 0), ...(useRows('roles')?.values() ?? [])];
+  return { jobs: jobs.map(({ job }) => job), roles: roles.map(({ role }) => role) };
+}
+
+function showCreated({ kind, metadata }: KubeObject): void {
+  showToast(`${metadata.name} was created`);
+  if (kind?.endsWith('Job'))
+    openPage(`jobs/${kind}/${metadata.namespace ?? 'default'}/${metadata.name}`);
+}
+
+/** Creates an object from a form or from YAML, after a dry run and a what-if. */
+export function NewJobForm({ close }: { readonly close: () => void }) {
+  const yaml = useYaml();
+  const [typed, setTyped] = useState<Values>({});
+  const [ownText, setOwnText] = useState<string>();
+  const [tried, setTried] = useState<{ readonly text: string; readonly object: KubeObject }>();
+  const [fault, setFault] = useState('');
+  const fields = newJobFields(typed, useKnown());
+  if (yaml === undefined) return <Loading />;
+  const text = ownText ?? yaml.toYaml(newJob(fields));
+  const isTried = tried?.text === text;
+  const send = async (): Promise<void> => {
+    setFault('');
+    const object = await createObject(yaml.fromYaml(text), !isTried);
+    setTried({ text, object });
+    if (!isTried) return;
+    close();
+    showCreated(object);
+  };
+  return (
+    <>
+      <div class="new-job">
+        <fieldset disabled={ownText !== undefined} aria-label="The new job">
+          {fields.map((field) => (
+            <FieldView
+              key={field.name}
+              field={field}
+              value={field.value}
+              change={(value) => setTyped({ ...typed, [field.name]: value })}
+            />
+          ))}
+        </fieldset>
+        <YamlField label="YAML of the new job" text={text} change={setOwnText} />
+      </div>
+      <Fault text={fault} />
+      <div class="actions in-view">
+        {isTried && tried.object.kind?.endsWith('Job') ? <WhatIf job={tried.object} /> : null}
+        <button
+          type="button"
+          class="button main"
+          onClick={() => void send().catch((error: unknown) => setFault(errorMessage(error)))}
+        >
+          {isTried ? 'Create' : 'Try'}
+        </button>
+        {ownText === undefined ? null : (
+          <button type="button" class="button" onClick={() => setOwnText(undefined)}>
+            Discard YAML edits
+          </button>
+        )}
+        <button type="button" class="button" onClick={close}>
+          Cancel
+        </button>
+      </div>
+    </>
+  );
+}
