@@ -32,7 +32,7 @@ export function showDone(
   });
 }
 
-const send = ({ method, path, body }: Write): Promise<KubeObject> =>
+export const send = ({ method, path, body }: Write): Promise<KubeObject> =>
   method === 'DELETE'
     ? announceDeletion(path).then(() => callKube(path, { method, body }))
     : callKube(signed(path), {
@@ -68,17 +68,12 @@ async function undo(
   await send({ method: 'DELETE', path });
 }
 
-/** Writes a plan, without a message or an undo. */
-export async function writePlan(plan: Plan): Promise<void> {
-  await send(plan.write);
-}
-
 /**
  * Executes a plan and offers to undo it for 30 seconds. Errors: `ApiError`, in which case nothing
  * was changed.
  */
 export async function perform(plan: Plan): Promise<void> {
-  await writePlan(plan);
+  await send(plan.write);
   if (plan.undo.kind === 'none') {
     showToast(plan.done);
     return;

@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { jobName } from '../../../words/jobKey.ts';
 import { countText } from '../../../words/numbers.ts';
 import { FieldView } from '../../actions/actionForm.tsx';
-import { writePlan } from '../../actions/perform.ts';
+import { send } from '../../actions/perform.ts';
 import type { Plan } from '../../actions/plan.ts';
 import { callKube } from '../../data/api.ts';
 import { type Kind, kubePath } from '../../data/kinds.ts';
@@ -35,7 +35,7 @@ function useResults() {
     setResults(Object.fromEntries(rows.map(({ job }) => [job, 'Waiting …'])));
     for (const { job, plan } of rows) {
       if (typeof plan === 'string') continue;
-      const result = await writePlan(plan).then(
+      const result = await send(plan.write).then(
         () => 'Done',
         (error: unknown) => `Failed: ${errorMessage(error)}`,
       );
