@@ -13,7 +13,7 @@ test.each([
 });
 
 test('skips the malformed parts of a podTemplate', () => {
-  const podTemplate = { spec: { containers: [null, { image: 'web:1', ports: 80 }] } };
+  const podTemplate = { spec: { containers: [null, { image: 'web:1', ports: 80 }] as never } };
   expect(programOfJob({ podTemplate })).toMatchObject({ images: ['web:1'], ports: [] });
 });
 
