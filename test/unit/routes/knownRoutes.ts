@@ -163,6 +163,11 @@ export function consoleRoutes({ task, uid, framework }: HiddenNames): KnownRoute
     'GET /usage': [{ path: `/usage?pod=${uid}`, ...FILTERED }],
     'GET /waste': [{ path: '/waste?days=1', partial: true }],
     'GET /why-no-offers': [{ path: `/why-no-offers?framework=${framework}`, status: 404 }],
+    'POST /what-if': [
+      { body: whatIf({ role: 'sales', tier: 'production' }), reveals: true },
+      { body: whatIf({ role: 'finance' }) },
+      { body: whatIf({ role: 'finance' }, 'payroll'), status: 403 },
+    ],
     'POST /exec': [{ body: { pod: task, command: 'true' }, status: 403 }],
     'ALL /kube/*path': [
       {

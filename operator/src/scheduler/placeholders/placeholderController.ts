@@ -78,7 +78,7 @@ export class PlaceholderController implements Controller {
   async prepare(task: Pod): Promise<Pod> {
     const workload = this.#options.workloads.get(taskViewOf(task).jobKey ?? '');
     await this.#handOver(task);
-    return withScaleDownHints(task, workload?.pending[0]?.task.group);
+    return withScaleDownHints(task, workload);
   }
 
   /**
