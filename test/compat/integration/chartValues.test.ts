@@ -37,6 +37,8 @@ const lostRule = (expression: string): string =>
 
 /** What is had in another way now, each with that way. */
 const MOVED: { readonly [effect: string]: string } = {
+  'missing: DaemonSet spec.template.spec.containers[].args[] = "$(MEZZO_NAME_OVERRIDE_EXECUTORS_SERVICE_HOST):15061"':
+    'the agent appends --executor-port, and puts an IPv6 address in brackets',
   'missing: Job spec.activeDeadlineSeconds = 301':
     'the program of the uninstall hook sets it once it has started: MEZZO_UNINSTALL_JOB_SECONDS',
   [lostRule(
