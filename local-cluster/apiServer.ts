@@ -1,3 +1,4 @@
+import { joinHostPort } from '../common/model/addresses.ts';
 import { type ApiAccess, apiGet } from './apiProbe.ts';
 import { minorVersion } from './assets/kubernetesVersions.ts';
 import { type ClusterPki, FRONT_PROXY } from './clusterPki.ts';
@@ -56,7 +57,7 @@ async function featureFlags({ binary, etcdUrl }: ApiServerOptions): Promise<read
 
 async function waitReady(options: ApiServerOptions, process: ManagedProcess): Promise<void> {
   const access: ApiAccess = {
-    url: `https://${options.bindAddress}:${options.port}`,
+    url: `https://${joinHostPort(options.bindAddress, options.port)}`,
     authority: options.pki.authority.certificate,
     credentials: options.pki.admin,
   };

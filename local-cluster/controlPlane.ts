@@ -1,5 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { joinHostPort } from '../common/model/addresses.ts';
 import { startApiServer } from './apiServer.ts';
 import { ensureAssets } from './assets/ensure.ts';
 import type { AssetOptions } from './assets/types.ts';
@@ -8,6 +9,7 @@ import type { ServedCluster } from './controllerManager.ts';
 import { startControllerManager } from './controllerManager.ts';
 import { type Etcd, restoreBackup, startEtcd } from './etcd.ts';
 import { kubeconfig } from './kubeconfig.ts';
+import { addressIn, type IpFamily } from './nodes/addressPlan.ts';
 import { createNodeNetwork, type NodeNetwork } from './nodes/nodeNetwork.ts';
 import { freePorts } from './support/freePorts.ts';
 import type { Lifetime, ManagedProcess } from './support/managedProcess.ts';
@@ -36,6 +38,8 @@ export interface ControlPlaneOptions {
    * Requires Linux and root.
    */
   readonly network?: boolean;
+  /** The only family of that network: of nodes, Pods and Services (default: IPv4). */
+  readonly ipFamily?: IpFamily;
   readonly assets?: AssetOptions;
   /** Further flags of kube-apiserver, e.g. `--max-requests-inflight=5`. */
   readonly apiServerArgs?: readonly string[];
@@ -81,12 +85,14 @@ const DEFAULT_SERVICE_CIDR = '10.96.0.0/16';
 
 /** Starts etcd, kube-apiserver and kube-controller-manager on free ports of this machine. */
 export async function startControlPlane(options: ControlPlaneOptions): Promise<ControlPlane> {
-  const { dir, lifetime = 'parent', assets } = options;
+  const { dir, lifetime = 'parent', ipFamily = 'IPv4', assets } = options;
   const binaries = await ensureAssets(['etcd', 'kube-apiserver'], assets);
   await rm(join(dir, 'etcd'), { recursive: true, force: true });
   await mkdir(dir, { recursive: true });
   const network =
-    options.network === true ? await createNodeNetwork({ dir, lifetime, assets }) : undefined;
+    options.network === true
+      ? await createNodeNetwork({ dir, lifetime, ipFamily, assets })
+      : undefined;
   try {
     return await startOn(network, binaries, options);
   } catch (error) {
@@ -122,7 +128,7 @@ async function startOn(
     });
   const running: { api?: ManagedProcess } = {};
   const controllers: ManagedProcess[] = [];
-  const url = `https://${advertiseAddress}:${port}`;
+  const url = `https://${joinHostPort(advertiseAddress, port)}`;
   const access = { url, authority: pki.authority.certificate };
   const admin = kubeconfig({ ...access, user: 'admin', credentials: pki.admin });
   const kubeconfigPath = join(dir, 'kubeconfig');
@@ -185,7 +191,7 @@ function pidsOf(processes: readonly (ManagedProcess | undefined)[]): Record<stri
 function apiHosts(advertiseAddress: string, serviceCidr: string): readonly string[] {
   const names = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc'];
   const full = 'kubernetes.default.svc.cluster.local';
-  const serviceAddress = serviceCidr.replace(/\.\d+\/\d+$/, '.1');
+  const serviceAddress = addressIn(serviceCidr, 1);
   return ['localhost', ...names, full, LOOPBACK, serviceAddress, advertiseAddress];
 }
 

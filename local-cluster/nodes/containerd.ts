@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
+import { ipFamily } from '../../common/model/addresses.ts';
 import { PAUSE_IMAGE } from '../images/baseImages.ts';
 import { exec, tryExec } from '../support/exec.ts';
 import { type Lifetime, type ManagedProcess, startProcess } from '../support/managedProcess.ts';
@@ -144,7 +145,7 @@ function cniConflist({ podCidr, packetFilter }: ContainerdOptions): string {
           type: 'host-local',
           dataDir: '/run/cni',
           ranges: [[{ subnet: podCidr }]],
-          routes: [{ dst: '0.0.0.0/0' }],
+          routes: [{ dst: ipFamily(podCidr) === 'IPv6' ? '::/0' : '0.0.0.0/0' }],
         },
       },
       { type: 'portmap', capabilities: { portMappings: true }, backend: packetFilter },

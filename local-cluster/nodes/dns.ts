@@ -1,6 +1,7 @@
 import { Resolver } from 'node:dns/promises';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ipFamily } from '../../common/model/addresses.ts';
 import { ensureAssets } from '../assets/ensure.ts';
 import type { AssetOptions } from '../assets/types.ts';
 import type { ControlPlane } from '../controlPlane.ts';
@@ -30,7 +31,8 @@ export async function startDns(
 export async function awaitDns(child: ManagedProcess, { dnsAddress }: NodeNetwork): Promise<void> {
   const resolver = new Resolver({ timeout: 1_000, tries: 1 });
   resolver.setServers([dnsAddress]);
-  const answers = async () => (await resolver.resolve4(API_SERVER)).length > 0 || undefined;
+  const lookUp = ipFamily(dnsAddress) === 'IPv6' ? 'resolve6' : 'resolve4';
+  const answers = async () => (await resolver[lookUp](API_SERVER)).length > 0 || undefined;
   await waitForStart('the cluster DNS', answers, { processes: [child] });
 }
 

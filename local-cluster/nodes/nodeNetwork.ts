@@ -7,6 +7,7 @@
 //
 // S = 200 + k. Forwarding, bridging and packet filters are only inside the namespaces: the
 // machine's own settings do not change, and everything disappears with the namespaces.
+// A cluster on IPv6 has the same layout, with the addresses in addressPlan.ts.
 
 import { ensureAssets } from '../assets/ensure.ts';
 import type { AssetOptions } from '../assets/types.ts';
@@ -14,6 +15,7 @@ import { exec, tryExec } from '../support/exec.ts';
 import { type Lifetime, type ManagedProcess, startProcess } from '../support/managedProcess.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { waitForStart } from '../support/waitForStart.ts';
+import { ADDRESS_PLANS, type AddressPlan, type IpFamily } from './addressPlan.ts';
 
 export interface NodeNetwork {
   /** The address at which nodes and Pods reach this machine. */
@@ -41,11 +43,15 @@ export interface NodeNetwork {
 export interface NodeNetworkOptions {
   readonly dir: string;
   readonly lifetime: Lifetime;
+  readonly ipFamily: IpFamily;
   readonly assets?: AssetOptions | undefined;
 }
 
 const SLOTS = 50;
-const FIRST_OCTET = 200;
+const FIRST_SITE = 200;
+
+const planOf = (slot: number, family: IpFamily): AddressPlan =>
+  ADDRESS_PLANS[family](FIRST_SITE + slot);
 
 const ip = (...args: readonly string[]): Promise<string> => exec('ip', args);
 
@@ -70,8 +76,8 @@ export async function createNodeNetwork(options: NodeNetworkOptions): Promise<No
   });
   try {
     await awaitOwnNetwork(holder);
-    const slot = await claimSlot(holder.pid, options.dir);
-    return network(slot, holder);
+    const slot = await claimSlot(holder.pid, options);
+    return network(slot, planOf(slot, options.ipFamily), holder);
   } catch (error) {
     await holder.kill('SIGKILL');
     throw error;
@@ -110,37 +116,37 @@ async function awaitOwnNetwork(holder: ManagedProcess): Promise<void> {
  * Claims the first free address range. The link's name acts as the lock, because the kernel rejects
  * duplicate names.
  */
-async function claimSlot(fabric: number, dir: string): Promise<number> {
+async function claimSlot(fabric: number, { dir, ipFamily }: NodeNetworkOptions): Promise<number> {
   await ipIn(fabric, 'link', 'add', 'br0', 'type', 'bridge');
   await ipIn(fabric, 'link', 'set', 'br0', 'up');
   for (let slot = 0; slot < SLOTS; slot++) {
-    const range = `10.${FIRST_OCTET + slot}.0.0/16`;
-    if ((await ip('-4', 'route', 'show', 'root', range)).trim() !== '') continue;
+    const { range, familyFlag, onBridge, assignment } = planOf(slot, ipFamily);
+    if ((await ip(familyFlag, 'route', 'show', 'root', range)).trim() !== '') continue;
     const link = `mezzo${slot}`;
     const peer = ['peer', 'name', 'up0', 'netns', String(fabric)];
     const made = await tryExec('ip', ['link', 'add', link, 'type', 'veth', ...peer]);
     if (made.code === 0) {
       await ip('link', 'set', link, 'alias', dir);
-      await ip('addr', 'add', `10.${FIRST_OCTET + slot}.255.1/24`, 'dev', link);
+      await ip('addr', 'add', ...assignment(onBridge(1)), 'dev', link);
       await ip('link', 'set', link, 'up');
       await ipIn(fabric, 'link', 'set', 'up0', 'master', 'br0', 'up');
-      await ipIn(fabric, 'addr', 'add', `10.${FIRST_OCTET + slot}.255.2/24`, 'dev', 'br0');
+      await ipIn(fabric, 'addr', 'add', ...assignment(onBridge(2)), 'dev', 'br0');
       return slot;
     }
     if (!/exists/i.test(made.stderr)) throw new Error(`ip link add ${link}: ${made.stderr.trim()}`);
   }
-  throw new Error(`all ${SLOTS} address ranges starting at 10.${FIRST_OCTET}.0.0/16 are in use`);
+  throw new Error(
+    `all ${SLOTS} address ranges starting at ${planOf(0, ipFamily).range} are in use`,
+  );
 }
 
-function network(slot: number, holder: ManagedProcess): NodeNetwork {
-  const prefix = `10.${FIRST_OCTET + slot}`;
+function network(slot: number, plan: AddressPlan, holder: ManagedProcess): NodeNetwork {
+  const { serviceCidr, clusterCidr, podCidr, onBridge } = plan;
   const linkName = `mezzo${slot}`;
-  const nodeAddress = (index: number) => `${prefix}.255.${10 + index}`;
-  const podCidr = (index: number) => `${prefix}.${index}.0/24`;
-  const hostAddress = `${prefix}.255.1`;
-  const dnsAddress = `${prefix}.255.2`;
+  const nodeAddress = (index: number) => onBridge(10 + index);
+  const hostAddress = onBridge(1);
+  const dnsAddress = onBridge(2);
   const enter = ['nsenter', '-t', String(holder.pid), '-n', '--'];
-  const serviceCidr = `${prefix}.128.0/20`;
   const attach = async (pid: number, index: number, count: number) => {
     const port = `node${index}`;
     const peer = ['peer', 'name', 'eth0', 'netns', String(pid)];
@@ -148,14 +154,14 @@ function network(slot: number, holder: ManagedProcess): NodeNetwork {
     await ipIn(holder.pid, 'link', 'set', port, 'master', 'br0', 'up');
     await ipIn(holder.pid, 'route', 'add', podCidr(index), 'via', nodeAddress(index));
     await ipIn(pid, 'link', 'set', 'lo', 'up');
-    await ipIn(pid, 'addr', 'add', `${nodeAddress(index)}/24`, 'dev', 'eth0');
+    await ipIn(pid, 'addr', 'add', ...plan.assignment(nodeAddress(index)), 'dev', 'eth0');
     await ipIn(pid, 'link', 'set', 'eth0', 'up');
     await ipIn(pid, 'route', 'add', 'default', 'via', hostAddress);
     for (let other = 1; other <= count; other++) {
       if (other === index) continue;
       await ipIn(pid, 'route', 'add', podCidr(other), 'via', nodeAddress(other));
     }
-    const forward = 'echo 1 > /proc/sys/net/ipv4/ip_forward';
+    const forward = `echo 1 > ${plan.forwardingFile}`;
     await exec('nsenter', ['-t', String(pid), '-n', 'sh', '-c', forward]);
     await ip('route', 'replace', podCidr(index), 'via', nodeAddress(index), 'dev', linkName);
     if (index === 1) {
@@ -166,7 +172,6 @@ function network(slot: number, holder: ManagedProcess): NodeNetwork {
     await holder.kill('SIGKILL');
     await removeLink(linkName);
   };
-  const clusterCidr = `${prefix}.0.0/17`;
   return {
     hostAddress,
     dnsAddress,

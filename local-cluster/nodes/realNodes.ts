@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { ipFamily } from '../../common/model/addresses.ts';
 import { adminAccess, apiCall } from '../apiProbe.ts';
 import { ensureAssets } from '../assets/ensure.ts';
 import type { AssetOptions } from '../assets/types.ts';
@@ -249,7 +250,7 @@ async function publishApiServer(cluster: ControlPlane): Promise<void> {
       namespace: 'default',
       labels: { 'kubernetes.io/service-name': 'kubernetes' },
     },
-    addressType: 'IPv4',
+    addressType: ipFamily(cluster.advertiseAddress),
     endpoints: [{ addresses: [cluster.advertiseAddress], conditions: { ready: true } }],
     ports: [{ name: 'https', port: cluster.port, protocol: 'TCP' }],
   };

@@ -28,6 +28,11 @@ describe('certificates of a local cluster', () => {
     expect(parsed.checkIP('10.200.255.2')).toBeUndefined();
   });
 
+  test.each(['::1', 'fd6d:657a:200:255::11', '1:2:3:4:5:6:7:8'])('can name %s', (address) => {
+    const { certificate } = issue(authority, { commonName: 'api', hosts: [address] });
+    expect(new X509Certificate(certificate).checkIP(address)).toBe(address);
+  });
+
   test('work for mutual TLS', async () => {
     const server = issue(authority, { commonName: 'server', hosts: ['localhost'] });
     const client = issue(authority, { commonName: 'client' });

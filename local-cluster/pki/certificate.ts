@@ -1,5 +1,5 @@
 import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';
-import { isIPv4 } from 'node:net';
+import { isIP, isIPv4 } from 'node:net';
 import * as der from './der.ts';
 
 /** A private key with its certificate, both as PEM. */
@@ -17,7 +17,7 @@ export interface CertificateRequest {
   readonly commonName: string;
   /** Kubernetes reads these as the user's groups. */
   readonly organizations?: readonly string[];
-  /** DNS names and IPv4 addresses of a server; none for a client. */
+  /** DNS names and IP addresses of a server; none for a client. */
   readonly hosts?: readonly string[];
 }
 
@@ -84,11 +84,20 @@ const pem = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem
 function altNames(hosts: readonly string[]): Buffer {
   return der.sequence(
     ...hosts.map((host) =>
-      isIPv4(host)
-        ? der.implicit(7, Buffer.from(host.split('.').map(Number)))
-        : der.implicit(2, Buffer.from(host)),
+      isIP(host) > 0 ? der.implicit(7, addressBytes(host)) : der.implicit(2, Buffer.from(host)),
     ),
   );
+}
+
+function addressBytes(address: string): Buffer {
+  if (isIPv4(address)) return Buffer.from(address.split('.').map(Number));
+  const [head = '', tail = ''] = address.split('::').map((part) =>
+    part
+      .split(':')
+      .map((group) => group.padStart(4, '0'))
+      .join(''),
+  );
+  return Buffer.from(head.padEnd(32 - tail.length, '0') + tail, 'hex');
 }
 
 function extension(id: string, value: Buffer, critical = false): Buffer {
