@@ -6,6 +6,7 @@ import { spark } from './guests/spark.ts';
 import { guides } from './guides.ts';
 import { history } from './history.ts';
 import { imports } from './imports.ts';
+import { ipv6 } from './ipv6/ipv6.ts';
 import { karpenter } from './karpenter/karpenter.ts';
 import { kill } from './kill.ts';
 import { move } from './move.ts';
@@ -33,6 +34,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   guides,
   history,
   imports,
+  ipv6,
   kafka: storeDrill(KAFKA),
   karpenter,
   kill,

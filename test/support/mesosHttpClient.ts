@@ -21,6 +21,7 @@ export interface WireOfferView {
   readonly id: { readonly value: string };
   readonly agent_id: { readonly value: string };
   readonly hostname: string;
+  readonly url?: { readonly address: { readonly ip: string; readonly port: number } };
   readonly resources: readonly {
     readonly name: string;
     readonly scalar?: { readonly value: number };

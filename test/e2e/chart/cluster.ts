@@ -1,9 +1,11 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { joinHostPort } from '../../../common/model/addresses.ts';
 import { buildMezzoImage, MEZZO_IMAGE } from '../../../images/build.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { BUSYBOX_IMAGE } from '../../../local-cluster/images/baseImages.ts';
+import { addressIn } from '../../../local-cluster/nodes/addressPlan.ts';
 import { cgroupProcesses } from '../../../local-cluster/nodes/cgroups.ts';
 import { type ExecResult, tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
@@ -85,8 +87,8 @@ export async function startChartCluster(options: TestClusterOptions = {}): Promi
 function valuesFor(cluster: TestCluster): readonly string[] {
   const [node] = cluster.realNodes?.nodes ?? [];
   if (node === undefined) throw new Error('the cluster has no real nodes');
-  const address = cluster.serviceCidr.replace(/\.\d+\/\d+$/, '.200');
-  const url = `http://${address}:8080`;
+  const address = addressIn(cluster.serviceCidr, 200);
+  const url = `http://${joinHostPort(address, 8080)}`;
   const values = {
     'image.repository': MEZZO_IMAGE.repository,
     'image.tag': MEZZO_IMAGE.tag,
