@@ -52,6 +52,17 @@ test.each([
   expect(() => read([row])).toThrow(refusal);
 });
 
+test('refuses the day numbers of a spreadsheet, but reads seconds of the same size', () => {
+  expect(() => read(['46095.4236111111,1', '46095.425,1'])).toThrow('day numbers');
+  expect(stepOf(read(['46095.4,1', '46096.4,1']))).toBe(1000);
+});
+
+test('quotes a title that it took for the header', () => {
+  expect(readTrace('CPU report,\ntime,web\n1,1\n2,1', 4)).toMatchObject({
+    refusal: expect.stringMatching(/remove the lines above.*"CPU report,"/),
+  });
+});
+
 test('any damaged trace is refused, or replays to finite figures', () => {
   const headers = ['time,pod,usage,request', 'time,a,b', 'time,pod,usage_seconds_total', 'time;a'];
   const oddities = [

@@ -9,7 +9,7 @@ import {
   type Unit,
   unitInHeader,
 } from './traceAmount.ts';
-import { type DateOrder, guessDateOrder, traceTime } from './traceTime.ts';
+import { areDayNumbers, type DateOrder, guessDateOrder, traceTime } from './traceTime.ts';
 
 /** Settings that the user gave, and that are otherwise guessed. */
 export interface TraceFormat {
@@ -79,7 +79,10 @@ export function readTrace(
   const { separator, columns, rows } = table.value;
   const time = columnOf(columns, COLUMNS.time, []);
   if (time < 0) {
-    return refuse('the header has no time column; add one named time or timestamp');
+    const header = JSON.stringify(columns.join(separator).slice(0, 60));
+    return refuse(
+      `the header has no time column; add one named time or timestamp, or remove the lines above the header (the file begins with ${header})`,
+    );
   }
   const cells = longRows(columns, rows, time) ?? wideRows(columns, rows, time);
   if (cells.length > LIMITS.values) return refuse(tooMany(LIMITS.values, 'values'));
@@ -97,6 +100,10 @@ export function readTrace(
   const format = { dates: given.dates ?? guessed.dates, unit: given.unit ?? guessed.unit };
   const { uses, leftOut } = usesIn(cells, format, isComma);
   const byTime = Map.groupBy(uses, ({ atMs }) => atMs);
+  if (areDayNumbers([...byTime.keys()]))
+    return refuse(
+      'the times look like the day numbers of a spreadsheet; format them like 2026-01-31 12:00:00',
+    );
   if (byTime.size < 2) return refuse('the trace needs values for at least two timestamps');
   const intervals = [...byTime]
     .sort(([left], [right]) => left - right)

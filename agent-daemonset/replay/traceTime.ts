@@ -65,6 +65,21 @@ export function guessDateOrder(times: readonly string[]): Result<DateOrder | und
   return { ok: true, value: isDayFirst ? 'day-first' : 'month-first' };
 }
 
+/** A spreadsheet counts days from 1900. These are days in 2009 and 2064. */
+const DAY_NUMBERS = { first: 40_000, last: 60_000 };
+
+/**
+ * Whether distinct times that were read as seconds are a spreadsheet's days, such as 46095.4236:
+ * they are in that range, and on average less than half a second apart.
+ */
+export function areDayNumbers(timesMs: readonly number[]): boolean {
+  const sorted = Float64Array.from(timesMs, (ms) => ms / 1000).sort();
+  const [first, last] = [sorted[0] ?? 0, sorted.at(-1) ?? 0];
+  return (
+    first >= DAY_NUMBERS.first && last <= DAY_NUMBERS.last && last - first < (sorted.length - 1) / 2
+  );
+}
+
 /** Parses a date such as "Jan 5, 2026, 12:00:10 AM". `Date.parse` alone would accept "web 1". */
 function withMonthName(trimmed: string): number | undefined {
   if (!MONTH_NAME.test(trimmed)) return undefined;
