@@ -4,10 +4,11 @@ import { escapeControls } from '../terminal.ts';
 import { separateByEnvironment } from './aurora/environments.ts';
 import { importAurora } from './aurora/file.ts';
 import { importChronos } from './chronos.ts';
+import { type Format, readAs } from './fileFormat.ts';
 import { BASH_HINT, hintsOf, SANDBOX_HINT } from './hints.ts';
 import { importKubernetes } from './kubernetes.ts';
 import { importMarathon } from './marathon.ts';
-import { parseJson, parseYaml, readText } from './readFile.ts';
+import { parseJson, parseYaml } from './readFile.ts';
 import { inNamespace, report } from './report.ts';
 import { importSingularity } from './singularity.ts';
 import { takeOver } from './takeOver/takeOver.ts';
@@ -15,7 +16,8 @@ import type { Choices, Converted } from './types.ts';
 
 type Import = (files: readonly string[], choices: Choices, now: Date) => readonly Converted[];
 
-const readJson = (file: string): unknown => parseJson(readText(file), file);
+const readJson = (format: Format, files: readonly string[]): readonly unknown[] =>
+  files.map((file) => parseJson(readAs(format, file), file));
 
 const importing =
   (read: Import, hints: readonly string[] = [SANDBOX_HINT]): CommandEntry['run'] =>
@@ -56,7 +58,7 @@ const importManifests: CommandEntry['run'] = async ({ cluster, args, options }) 
     );
   const choices = choicesOf(options);
   const converted = args.flatMap((file) =>
-    importKubernetes(parseYaml(readText(file), file), choices),
+    importKubernetes(parseYaml(readAs('deployment', file), file), choices),
   );
   const isWhole = !report(converted).failed;
   if (takesOver && !isWhole)
@@ -104,7 +106,7 @@ export const IMPORT_COMMANDS: readonly CommandEntry[] = [
     usage: 'import marathon <file...>',
     does: 'converts Marathon apps and groups',
     options: [ROLE, IMAGE],
-    run: importing((files, choices) => importMarathon(files.map(readJson), choices)),
+    run: importing((files, choices) => importMarathon(readJson('marathon', files), choices)),
   },
   {
     usage: 'import aurora <file...>',
@@ -128,12 +130,14 @@ export const IMPORT_COMMANDS: readonly CommandEntry[] = [
     usage: 'import singularity <file...>',
     does: 'converts Singularity requests and their deploys, which may be separate files',
     options: [ROLE, IMAGE],
-    run: importing((files, choices) => importSingularity(files.map(readJson), choices)),
+    run: importing((files, choices) => importSingularity(readJson('singularity', files), choices)),
   },
   {
     usage: 'import chronos <file...>',
     does: 'converts Chronos jobs',
     options: [ROLE, IMAGE],
-    run: importing((files, choices, now) => importChronos(files.map(readJson), choices, now)),
+    run: importing((files, choices, now) =>
+      importChronos(readJson('chronos', files), choices, now),
+    ),
   },
 ];

@@ -52,3 +52,10 @@ test('refuses files beyond the limits of size, depth and aliases', () => {
     'a.yaml: too many aliases',
   );
 });
+
+test.each([
+  ['{“id”: "web"}', 'a.json:1:2: curly quotes are not valid JSON'],
+  ['{"id": "“a” http://b",\n // old\n}', 'a.json:2:2: a comment is not valid JSON'],
+])('says how to correct %j', (text, said) => {
+  expect(() => parseJson(text, 'a.json')).toThrow(said);
+});

@@ -92,22 +92,31 @@ export function parseJson(text: string, file: string): unknown {
     return bounded<unknown>(JSON.parse(text), text, file);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    const comma = trailingComma(text);
+    const mistake = commonMistake(text);
     const { message } = error;
-    const position = comma ?? /at position (\d+)/.exec(message)?.[1];
+    const position = mistake?.position ?? /at position (\d+)/.exec(message)?.[1];
     const where = position === undefined ? '' : placeOf(text, Number(position));
     const what = message.replace(/ in JSON at position.*| \(line \d+ column \d+\)$/, '');
-    throw new Error(
-      `${file}${where}: ${comma === undefined ? `invalid JSON: ${what}` : 'a comma before a closing bracket is not valid JSON; remove it'}`,
-      { cause: error },
-    );
+    throw new Error(`${file}${where}: ${mistake?.advice ?? `invalid JSON: ${what}`}`, {
+      cause: error,
+    });
   }
 }
 
-/** Returns the position of a trailing comma, which is the most common mistake. */
-function trailingComma(text: string): number | undefined {
-  for (const match of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|,(?=\s*[}\]])/g))
-    if (match[0] === ',') return match.index;
+/** Common mistakes in JSON, by the text that shows them outside a string. */
+const MISTAKES: { readonly [text: string]: string } = {
+  ',': 'a comma before a closing bracket is not valid JSON; remove it',
+  '“': 'curly quotes are not valid JSON; write " instead',
+  '/': 'a comment is not valid JSON; remove it',
+};
+
+function commonMistake(text: string): { position: number; advice: string } | undefined {
+  for (const match of text.matchAll(
+    /"[^"\\]*(?:\\.[^"\\]*)*"?|,(?=\s*[}\]])|“|(?<!\S)\/(?=[/*])/g,
+  )) {
+    const advice = MISTAKES[match[0]];
+    if (advice !== undefined) return { position: match.index, advice };
+  }
   return undefined;
 }
 

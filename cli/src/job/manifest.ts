@@ -1,5 +1,5 @@
-import { readFile, stat } from 'node:fs/promises';
-import { text } from 'node:stream/consumers';
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import type { UpdateFields } from '../../../common/model/update/outcome.ts';
 import type { Manifest } from '../cluster.ts';
 import { type OptionEntry, type Options, UsageError } from '../command.ts';
@@ -17,11 +17,26 @@ export const FILE_OPTION: OptionEntry = [
 export async function manifestOf({ filename }: Options): Promise<Manifest> {
   if (typeof filename !== 'string')
     throw new UsageError('-f FILE is missing: a manifest, or - for the standard input');
-  if (filename === '-') return { file: filename, text: await text(process.stdin) };
+  if (filename === '-') return { file: filename, text: await readPipe(process.stdin) };
   const found = await stat(filename).catch(() => undefined);
   return found?.isFIFO()
-    ? { file: '-', text: await readFile(filename, 'utf8') }
+    ? { file: '-', text: await readPipe(createReadStream(filename)) }
     : { file: filename };
+}
+
+const MAX_PIPED_MIB = 32;
+
+/** Reads a pipe to its end, or until it exceeds the limit. */
+export async function readPipe(pipe: AsyncIterable<Uint8Array>): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of pipe) {
+    bytes += chunk.length;
+    if (bytes > MAX_PIPED_MIB * 2 ** 20)
+      throw new Error(`the manifest of -f is larger than ${MAX_PIPED_MIB} MiB; split it`);
+    chunks.push(chunk);
+  }
+  return new TextDecoder().decode(Buffer.concat(chunks));
 }
 
 /** The annotation in which `kubectl apply` records the object as the manifest has it. */

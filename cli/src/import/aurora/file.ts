@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { readText } from '../readFile.ts';
+import { readAs } from '../fileFormat.ts';
 import type { Choices, Converted } from '../types.ts';
 import { Budget } from './budget.ts';
 import type { Program } from './builtins.ts';
@@ -21,7 +21,7 @@ const INCLUDE_COST = 1000;
 export function importAurora(
   file: string,
   choices: Choices,
-  load: (file: string) => string = readText,
+  load: (file: string) => string = (name) => readAs('aurora', name),
 ): readonly Converted[] {
   const { bind = {} } = choices;
   const { names, budget, notes } = readProgram(file, new Map(Object.entries(bind)), load);
