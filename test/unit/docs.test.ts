@@ -32,3 +32,11 @@ test('every room (code directory) has a README of at most ten lines, and ARCHITE
     expect({ page, excess: lines.slice(10) }).toEqual({ page, excess: [] });
   }
 });
+
+test('every `docker build` command names the platform, which may differ between laptop and nodes', () => {
+  const commands = pagesIn(REPOSITORY).flatMap(
+    (page) => readFileSync(join(REPOSITORY, page), 'utf8').match(/^ *docker build .*/gm) ?? [],
+  );
+  expect(commands).not.toEqual([]);
+  expect(commands.filter((command) => !command.includes('--platform '))).toEqual([]);
+});
