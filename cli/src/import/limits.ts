@@ -13,6 +13,7 @@ export const LIMITS: { readonly [field: string]: readonly [least: number, most: 
   failed: [0, 100],
   killGraceSeconds: [0, 3600],
   initialDelaySeconds: [0, 86_400],
+  startupSeconds: [0, 86_400],
   intervalSeconds: [1, 3600],
   timeoutSeconds: [1, 600],
   maxConsecutiveFailures: [0, 100],

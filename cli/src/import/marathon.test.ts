@@ -126,7 +126,8 @@ describe('health checks', () => {
     expect(check({ maxConsecutiveFailures: 3, path: '/up' })).toMatchObject({
       health: {
         http: { path: '/up', port: 'port-9000' },
-        initialDelaySeconds: 300,
+        initialDelaySeconds: 0,
+        startupSeconds: 300,
         intervalSeconds: 60,
         timeoutSeconds: 20,
         maxConsecutiveFailures: 2,

@@ -40,7 +40,7 @@ const KNOWN: UnsupportedFields = {
   quiet: `
     version versionInfo deployments tasks tasksRunning tasksStaged tasksHealthy tasksUnhealthy
     taskStats lastTaskFailure secrets enforceRole requirePorts ports portDefinitions
-    networkNames networks.name networks.labels container.type maximumOverCapacity delaySeconds
+    networkNames networks.name networks.labels container.type maximumOverCapacity startupSeconds
     ignoreHttp1xx ipProtocol healthChecks.path healthChecks.port healthChecks.portIndex
   `,
   defaults: {
@@ -149,7 +149,7 @@ function specOf(app: Fields, choices: Choices, findings: Findings): JobManifest[
       .list('constraints')
       .flatMap((constraint) => marathonConstraint(textsIn(constraint), instances, findings)),
     update: updateOf(app, instances, {
-      delaySeconds: health?.initialDelaySeconds ?? 0,
+      startupSeconds: health?.startupSeconds ?? 0,
       canSurge: !isResident,
     }),
   });
@@ -184,14 +184,14 @@ function variablesOf(
 function updateOf(
   app: Fields,
   instances: number,
-  { delaySeconds, canSurge }: { readonly delaySeconds: number; readonly canSurge: boolean },
+  { startupSeconds, canSurge }: { readonly startupSeconds: number; readonly canSurge: boolean },
 ): object {
   const least = app.at('upgradeStrategy').number('minimumHealthCapacity') ?? 1;
   const stoppable = instances - Math.ceil(instances * least);
   return compact({
     batchSize: stoppable > 0 ? stoppable : undefined,
     maxSurge: stoppable <= 0 && canSurge ? 1 : undefined,
-    progressDeadlineSeconds: delaySeconds >= 300 ? delaySeconds + 600 : undefined,
+    progressDeadlineSeconds: startupSeconds >= 300 ? startupSeconds + 600 : undefined,
   });
 }
 

@@ -1,12 +1,13 @@
 import type { Fields } from './fields.ts';
 import type { Findings } from './types.ts';
-import { checkedPort, FIRST_CHECK_SECONDS, type Port, rooted, shell } from './values.ts';
+import { checkedPort, type Port, rooted, shell } from './values.ts';
 
 export interface Health {
   readonly http?: { readonly path: string; readonly port: string } | undefined;
   readonly tcp?: { readonly port: string } | undefined;
   readonly command?: readonly string[] | undefined;
   readonly initialDelaySeconds: number;
+  readonly startupSeconds: number;
   readonly intervalSeconds: number;
   readonly timeoutSeconds: number;
   readonly maxConsecutiveFailures: number;
@@ -32,14 +33,10 @@ export function marathonHealth(
     check.skip();
     return undefined;
   }
-  const graceSeconds = check.number('gracePeriodSeconds') ?? 300;
-  if (graceSeconds > FIRST_CHECK_SECONDS)
-    findings.note(
-      `a new instance takes no calls for its grace period of ${graceSeconds} seconds, which in Marathon ended with the first success: lower template.health.initialDelaySeconds to its startup time`,
-    );
   return {
     ...probe,
-    initialDelaySeconds: graceSeconds,
+    initialDelaySeconds: 0,
+    startupSeconds: check.number('gracePeriodSeconds') ?? 300,
     intervalSeconds: check.number('intervalSeconds') ?? 60,
     timeoutSeconds: check.number('timeoutSeconds') ?? 20,
     maxConsecutiveFailures: toleratedFailures(check, findings),

@@ -69,18 +69,14 @@ test.each([
 const notesOf = (more: object) =>
   importSingularity([request, { deploy: { ...deploy.deploy, ...more } }], { role: '*' })[0]?.notes;
 
-test('uses the startup delay as the initial delay, and adds a note about the startup timeout', () => {
+test('uses the startup delay as the initial delay, and the startup timeout as the startup time', () => {
   const resources = { numPorts: 1 };
   const healthcheck = { uri: '/', startupDelaySeconds: 40, startupTimeoutSeconds: 600 };
   const service = { deploy: { ...deploy.deploy, resources, healthcheck } };
   const [converted] = importSingularity([service], { role: '*' });
   expect(converted?.object?.spec).toMatchObject({
-    template: { health: { initialDelaySeconds: 40 } },
+    template: { health: { initialDelaySeconds: 40, startupSeconds: 600 } },
   });
-  expect(converted?.notes.join()).toContain('600 seconds to start, and is now checked after 40');
-  expect(
-    notesOf({ resources, healthcheck: { uri: '/', startupTimeoutSeconds: 600 } })?.join(),
-  ).toContain('checked after 15');
 });
 
 test('adds a note about host ports', () => {

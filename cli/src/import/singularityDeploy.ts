@@ -6,7 +6,6 @@ import { type Choices, compact, type Findings } from './types.ts';
 import {
   checkedPort,
   envOf,
-  FIRST_CHECK_SECONDS,
   imageOf,
   labelsOf,
   MAX_PORTS,
@@ -149,17 +148,13 @@ function healthOf(check: Fields, ports: readonly Port[], findings: Findings): ob
     check.skip();
     return undefined;
   }
-  const delay = check.number('startupDelaySeconds');
-  const startup = check.number('startupTimeoutSeconds') ?? STARTUP_SECONDS;
   findings.note(
     'Singularity checked an instance only until its first success; now a later failure replaces it too: see template.health.maxConsecutiveFailures',
   );
-  findings.note(
-    `it had ${startup} seconds to start, and is now checked after ${delay ?? FIRST_CHECK_SECONDS} seconds: set template.health.initialDelaySeconds to its startup time`,
-  );
   return compact({
     http: { path: rooted(uri), port: port.name },
-    initialDelaySeconds: delay,
+    initialDelaySeconds: check.number('startupDelaySeconds') ?? 0,
+    startupSeconds: check.number('startupTimeoutSeconds') ?? STARTUP_SECONDS,
     intervalSeconds: check.number('intervalSeconds') ?? 5,
     timeoutSeconds: check.number('responseTimeoutSeconds') ?? 5,
     maxConsecutiveFailures: check.number('maxRetries') ?? 0,

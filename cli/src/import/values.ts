@@ -87,9 +87,6 @@ export function checkedPort(
     : ports.find(({ containerPort }) => containerPort === number);
 }
 
-/** The default of a health check's `initialDelaySeconds`. */
-export const FIRST_CHECK_SECONDS = 15;
-
 /** Adds a leading slash if it is missing. Mesos frameworks also accepted paths without it. */
 export const rooted = (path: string): string => (path.startsWith('/') ? path : `/${path}`);
 

@@ -101,6 +101,11 @@ export const HealthCheck = z
     initialDelaySeconds: seconds(0, 86400, 'Time between the start and the first check.')
       .optional()
       .meta(kube({ default: 15 })),
+    startupSeconds: seconds(
+      0,
+      86400,
+      'Time after initialDelaySeconds in which failed checks do not count. The first success ends it. Until then, checks are at most 5 seconds apart.',
+    ).optional(),
     intervalSeconds: seconds(1, 3600, 'Time between two checks.')
       .optional()
       .meta(kube({ default: 10 })),

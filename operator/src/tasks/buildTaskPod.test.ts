@@ -225,6 +225,22 @@ describe('the template', () => {
       };
       expect(task?.readinessProbe).toEqual(expected);
       expect(task?.livenessProbe).toEqual(expected);
+      expect(task).not.toHaveProperty('startupProbe');
+    },
+  );
+
+  test.each([
+    [{ startupSeconds: 300, intervalSeconds: 60, maxConsecutiveFailures: 2 }, 5, 85],
+    [{ startupSeconds: 7, intervalSeconds: 2 }, 2, 5],
+  ])(
+    '%j adds a startup probe that outlasts the startup time and the tolerated failures',
+    (timing, periodSeconds, failureThreshold) => {
+      const [task] = build({ health: { command: ['true'], ...timing } }).spec.containers;
+      expect(task?.startupProbe).toEqual({
+        ...task?.livenessProbe,
+        periodSeconds,
+        failureThreshold,
+      });
     },
   );
 });

@@ -12,11 +12,14 @@ import { runnerResources, withRunner } from './runnerPod.ts';
 import { envSource, envVar, fileGroupOf, podVolume, volumeMount } from './taskInputs.ts';
 
 type Template = z.infer<typeof TaskTemplate>;
+type Health = NonNullable<Template['health']>;
 
 /** The user id for task containers if the template sets no user. It is the id of `nobody`. */
 export const DEFAULT_USER = 65534;
 /** As in Aurora: 30 s between SIGTERM and SIGKILL. */
 const DEFAULT_GRACE_SECONDS = 30;
+/** A starting task is checked at least this often, so that a long interval does not delay it. */
+const STARTUP_PERIOD_SECONDS = 5;
 
 /** The Pod for a short template: one container, with the restricted security settings. */
 export function podOfShortTemplate(template: Template, tier: Tier | undefined): PodTemplateSpec {
@@ -60,7 +63,6 @@ export function needsOf(
 }
 
 function container(template: Template, tier: Tier | undefined): Container {
-  const probe = template.health === undefined ? undefined : probeOf(template.health);
   const needs = needsOf(template, tier);
   return {
     name: TASK_CONTAINER,
@@ -73,20 +75,35 @@ function container(template: Template, tier: Tier | undefined): Container {
     ...(template.ports === undefined ? {} : { ports: template.ports }),
     ...(template.volumes === undefined ? {} : { volumeMounts: template.volumes.map(volumeMount) }),
     resources: containerResources(needs.resources, needs.revocable),
-    ...(probe === undefined ? {} : { readinessProbe: probe, livenessProbe: probe }),
+    ...(template.health === undefined ? {} : probesOf(template.health)),
     securityContext: RESTRICTED_CONTAINER,
   };
 }
 
-function probeOf(health: NonNullable<Template['health']>): Probe | undefined {
-  const timing = {
+function probesOf(
+  health: Health,
+): Pick<Container, 'startupProbe' | 'readinessProbe' | 'livenessProbe'> {
+  const handler = handlerOf(health);
+  if (handler === undefined) return {};
+  const { startupSeconds, intervalSeconds = 10, maxConsecutiveFailures = 0 } = health;
+  const probe = {
+    ...handler,
     initialDelaySeconds: health.initialDelaySeconds ?? 15,
-    periodSeconds: health.intervalSeconds ?? 10,
+    periodSeconds: intervalSeconds,
     timeoutSeconds: health.timeoutSeconds ?? 1,
-    failureThreshold: (health.maxConsecutiveFailures ?? 0) + 1,
+    failureThreshold: maxConsecutiveFailures + 1,
   };
-  if (health.http) return { httpGet: health.http, ...timing };
-  if (health.tcp) return { tcpSocket: health.tcp, ...timing };
-  if (health.command) return { exec: { command: health.command.map(literal) }, ...timing };
+  const probes = { readinessProbe: probe, livenessProbe: probe };
+  if (startupSeconds === undefined) return probes;
+  const periodSeconds = Math.min(intervalSeconds, STARTUP_PERIOD_SECONDS);
+  const toleratedSeconds = startupSeconds + maxConsecutiveFailures * intervalSeconds;
+  const failureThreshold = Math.ceil(toleratedSeconds / periodSeconds) + 1;
+  return { ...probes, startupProbe: { ...probe, periodSeconds, failureThreshold } };
+}
+
+function handlerOf({ http, tcp, command }: Health): Probe | undefined {
+  if (http) return { httpGet: http };
+  if (tcp) return { tcpSocket: tcp };
+  if (command) return { exec: { command: command.map(literal) } };
   return undefined;
 }

@@ -112,8 +112,8 @@ function failingMs({ livenessProbe: probe }: Container): number {
 }
 
 /**
- * Time that a container has to pass its first probe. Tasks of jobs have no startup probe, so the
- * liveness probe is the fallback.
+ * Time that a container has to pass its first probe. Without a startup probe, the liveness probe
+ * decides.
  */
 function startupMs({ startupProbe, livenessProbe }: Container): number {
   const probe = startupProbe ?? livenessProbe;

@@ -1064,6 +1064,13 @@ spec:
                                   default: 15
                                   minimum: 0
                                   maximum: 86400
+                                startupSeconds:
+                                  description: >-
+                                    Time after initialDelaySeconds in which failed checks do not count. The
+                                    first success ends it. Until then, checks are at most 5 seconds apart.
+                                  type: integer
+                                  minimum: 0
+                                  maximum: 86400
                                 intervalSeconds:
                                   description: Time between two checks.
                                   type: integer

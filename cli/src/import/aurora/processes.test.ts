@@ -100,7 +100,11 @@ describe('a port named health', () => {
 
   test('turns on the health check and the calls before a kill', () => {
     expect(convert(task).template).toMatchObject({
-      health: { http: { path: '/health', port: 'health' }, initialDelaySeconds: 15 },
+      health: {
+        http: { path: '/health', port: 'health' },
+        initialDelaySeconds: 0,
+        startupSeconds: 15,
+      },
       runner: { shutdown: { port: 'health' } },
     });
   });

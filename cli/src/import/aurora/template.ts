@@ -73,7 +73,8 @@ function healthOf(job: Fields, scope: Scope, findings: Findings): object | undef
   }
   return compact({
     ...probe,
-    initialDelaySeconds: config.number('initial_interval_secs') ?? 15,
+    initialDelaySeconds: 0,
+    startupSeconds: config.number('initial_interval_secs') ?? 15,
     intervalSeconds: config.number('interval_secs') ?? 10,
     timeoutSeconds: config.number('timeout_secs') ?? 1,
     maxConsecutiveFailures: config.number('max_consecutive_failures') ?? 0,

@@ -35,6 +35,7 @@ spec:
     health:
       http: {path: /healthz, port: http}
       initialDelaySeconds: 1
+      startupSeconds: 300
       intervalSeconds: 2
       timeoutSeconds: 1
       maxConsecutiveFailures: 2
