@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../test/support/fastCheck.ts';
 import { POLICIES } from './policies.ts';
 import { LIMITS } from './readCsv.ts';
 import { readTrace, type Trace, type TraceFormat } from './readTrace.ts';

@@ -1,5 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { array, assert, constantFrom, nat, property, tuple } from 'fast-check';
+import {
+  array,
+  assert,
+  constantFrom,
+  nat,
+  property,
+  tuple,
+} from '../../../../test/support/fastCheck.ts';
 import type { Choices } from '../types.ts';
 import { importAurora } from './file.ts';
 
