@@ -135,7 +135,7 @@ export const gpuConflictMessage = (field: string, outcome: string): string =>
   `${field} has different amounts for gpus and ${KUBE_GPU}, which are one resource, so ${outcome}; remove one of the two`;
 
 /** Maps Kubernetes resource names to the names that Mesos and Mezzo use. */
-const FROM_KUBE: ReadonlyMap<string, string> = new Map([
+export const FROM_KUBE: ReadonlyMap<string, string> = new Map([
   ['cpu', 'cpus'],
   ['memory', 'mem'],
   ['ephemeral-storage', 'disk'],

@@ -1,11 +1,13 @@
 import { expect, test } from '@jest/globals';
 import {
+  NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   PRIORITY_CLASSES,
   RESOURCE_QUOTAS,
 } from '../../common/schema/kubeKinds.ts';
-import { AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { AGENTS, FRAMEWORKS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
 import { ownerKeyOf } from '../../operator/src/scheduler/placeholders/placeholderWriter.ts';
 import { isPlaceholder } from '../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
@@ -14,9 +16,9 @@ import { GuestWorld } from './guests/guestWorld.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 
-async function start(nodes: readonly number[], maxPods = 100): Promise<GuestWorld> {
+async function start(nodes: readonly number[], maxPods = 100, config = {}): Promise<GuestWorld> {
   const placeholders = { priorityClass: 'low', image: 'pause', maxPods };
-  const world = await GuestWorld.start({ nodes, config: { placeholders } });
+  const world = await GuestWorld.start({ nodes, config: { ...config, placeholders } });
   world.api.create(PRIORITY_CLASSES, { metadata: { name: 'low' } });
   return world;
 }
@@ -68,6 +70,9 @@ test('jobs share the limit of their role, and stay within a ResourceQuota', asyn
 test('asks for nothing that a new node cannot start', async () => {
   const world = await start([]);
   world.quota('batch', { limits: { cpus: '2' } });
+  world.run(Deployment, 'web/held', 1, {
+    podSpec: { schedulingGates: [{ name: 'example.com/approval' }] },
+  });
   const specs = {
     gang: { role: 'batch', gang: { minCount: 3 } },
     child: { after: [{ job: 'pinned' }] },
@@ -226,4 +231,98 @@ test('tells the job when its placeholders cannot be created, and tries again', a
   expect(world.events([...world.api.all(SERVICE_JOBS)][0])).toMatch(
     /PlaceholderFailed.*"low" not found.*NodesRequested/s,
   );
+});
+
+test('jobs share a ResourceQuota, also while one of them starts', async () => {
+  const world = await start([]);
+  const quota = { metadata: { name: 'few', namespace: 'apps' }, status: { hard: { pods: '2' } } };
+  world.api.create(RESOURCE_QUOTAS, quota);
+  for (const name of ['shop', 'cart', 'search']) world.service(name, 'web', 1);
+  await expectAsking(world, 2);
+  world.apply({ kind: 'node', name: 'new', cpus: 1 });
+  await expectAsking(world, 1, 3);
+});
+
+test.each([
+  { name: 'cpu', role: 'batch', advice: 'write cpus instead of cpu' },
+  { name: 'cpus', role: 'web', advice: 'name one of its roles' },
+])('a REQUEST for $name in role $role is told: $advice', async ({ name, role, advice }) => {
+  const world = await start([]);
+  const framework = new PretendFramework(world.clock, 'batch');
+  await Promise.all([framework.subscribe(world.leader.operator), world.pass(1)]);
+  const resources = [{ name, type: 'SCALAR', scalar: { value: 1 }, allocation_info: { role } }];
+  framework.call({ type: 'REQUEST', request: { requests: [{ resources }] } });
+  await expectAsking(world, 0, 2);
+  expect(world.events([...world.api.all(FRAMEWORKS)][0])).toContain(advice);
+});
+
+test('the event selects the placeholders by label, because single ones go', async () => {
+  const world = await start([]);
+  world.service('shop', 'web', 2);
+  await expectAsking(world, 2);
+  expect(world.events([...world.api.all(SERVICE_JOBS)][0])).toContain(
+    `-l mezzo.dev/placeholder=${asking(world)[0]?.metadata.labels?.['mezzo.dev/placeholder']}`,
+  );
+});
+
+/**
+ * Acts as an autoscaler with nodes of 2 CPUs, every 30 s: adds a node if the placeholders exceed the
+ * free CPUs, and removes an empty node that they do not need. Returns its actions.
+ */
+async function autoscale(world: GuestWorld, minutes: number): Promise<readonly string[]> {
+  const actions: string[] = [];
+  const nodes = new Set([...world.api.all(NODES)].map(({ metadata }) => metadata.name));
+  for (let round = 0; round < minutes * 2; round += 1) {
+    await world.pass(30);
+    const used = world.pods.flatMap(({ spec }) => spec.nodeName ?? []);
+    const wanted = asking(world).length - asking(world, 'misfit').length;
+    const spare = nodes.size * 2 - used.length - wanted;
+    const empty = [...nodes].find((name) => !used.includes(name));
+    if (spare < 0) {
+      nodes.add(`new-${world.clock.nowMs()}`);
+      world.apply({ kind: 'node', name: `new-${world.clock.nowMs()}`, cpus: 2 });
+      actions.push('add');
+    } else if (spare >= 2 && empty !== undefined) {
+      nodes.delete(empty);
+      world.api.delete(NODES, { name: empty });
+      actions.push('remove');
+    }
+  }
+  return actions;
+}
+
+test('in 30 minutes no node comes and goes, and a job that gets no node passes its quota on', async () => {
+  const world = await start([], 100, leaseOf(120_000));
+  world.quota('web', { limits: { cpus: '4' } });
+  const constraints = [{ attribute: 'rack', operator: 'In', values: ['none'] }];
+  world.service('misfit', 'web', 4, { spec: { constraints } });
+  world.service('train', 'batch', 6, { spec: { gang: { minCount: 6 } } });
+  expect(await autoscale(world, 2)).toEqual(['add', 'add', 'add']);
+  world.service('shop', 'web', 2);
+  expect(await autoscale(world, 28)).toEqual(['add']);
+  expect(world.runningTasks('train')).toHaveLength(6);
+  expect(world.runningTasks('shop')).toHaveLength(2);
+  expect(
+    world.events(world.api.get(SERVICE_JOBS, { name: 'misfit', namespace: 'apps' })),
+  ).toContain('Warning NodesOverdue');
+});
+
+test('an update without room asks for one batch, if the limit allows the difference', async () => {
+  const world = await start([1, 1]);
+  const change = (spec: object) =>
+    world.api.patch(SERVICE_JOBS, { name: 'shop', namespace: 'apps' }, 'merge', { spec });
+  world.quota('web', { limits: { cpus: '2' } });
+  world.service('shop', 'web', 2);
+  await world.until(() => world.runningTasks('shop').length === 2);
+  change({ template: { resources: { cpus: '2' } } });
+  await expectAsking(world, 0);
+  world.quota('web', { limits: { cpus: '3' } });
+  await expectAsking(world, 1);
+  change({ update: { paused: true } });
+  await expectAsking(world, 0);
+  change({ update: { paused: false } });
+  await expectAsking(world, 1);
+  world.apply({ kind: 'node', name: 'new', cpus: 2 });
+  await world.until(() => world.runningTasks('shop').some(({ spec }) => spec.nodeName === 'new'));
+  await expectAsking(world, 0);
 });

@@ -45,7 +45,7 @@ export class MesosSide {
       log,
       onAction,
       counts,
-      onRequest: (framework, tasks) => controllers.placeholders?.requests.replace(framework, tasks),
+      onRequest: (framework, tasks) => controllers.placeholders?.request(framework, tasks),
       scheduling: controllers.loop.scheduling,
       config: { ...config, epoch },
       isBusy: () => controllers.launcher.waiting() > 0,

@@ -1,5 +1,6 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
 import { type AgentHost, failedCheck } from './fitChecks.ts';
 import { quotaVeto, requestOn } from './quotaChecks.ts';
@@ -27,6 +28,14 @@ export interface Replaceable<Task> {
   readonly agents?: ReadonlyMap<Task, AgentId>;
   /** Why fewer than `count` tasks were chosen although candidates remain. */
   readonly held?: string;
+  /** The successors that would complete `count`, but fit nowhere. */
+  readonly unplaced?: readonly UnplacedSuccessor[];
+}
+
+export interface UnplacedSuccessor {
+  readonly group: TaskGroup;
+  /** The resources of the old task. */
+  readonly replaced: Resources;
 }
 
 /**
@@ -39,8 +48,18 @@ export function decideReplaceable<Task extends ExistingTask>(
   group: TaskGroup,
   { candidates, count, leaving, owed, groupOf }: ReplaceableInput<Task>,
 ): Replaceable<Task> {
+  const agents = new Map<Task, AgentId>();
+  const unplaced = () =>
+    candidates
+      .filter((old) => !agents.has(old))
+      .slice(0, count - agents.size)
+      .map((old) => ({ group: groupOf?.(old) ?? group, replaced: old.resources }));
   if (exceedsAllowedAgents(simulation, group))
-    return { tasks: [], held: decidePendingReport(simulation, group).summary };
+    return {
+      tasks: [],
+      held: decidePendingReport(simulation, group).summary,
+      unplaced: unplaced(),
+    };
   const placeAny = successorPlacer(simulation, group);
   const placeSuccessor = (old: Task): AgentId | undefined =>
     groupOf === undefined ? placeAny(old) : successorPlacer(simulation, groupOf(old))(old);
@@ -49,7 +68,6 @@ export function decideReplaceable<Task extends ExistingTask>(
     if (placeSuccessor(old) === undefined) simulation.undo();
   }
   for (let successor = 0; successor < owed; successor++) placeAny();
-  const agents = new Map<Task, AgentId>();
   let held: string | undefined;
   for (const old of candidates) {
     if (agents.size >= count) break;
@@ -62,7 +80,9 @@ export function decideReplaceable<Task extends ExistingTask>(
     }
   }
   const found = { tasks: [...agents.keys()], agents };
-  return agents.size >= count || held === undefined ? found : { ...found, held };
+  return agents.size >= count || held === undefined
+    ? found
+    : { ...found, held, unplaced: unplaced() };
 }
 
 /**

@@ -10,7 +10,12 @@ import { dryRunPod } from '../tasks/dryRunPod.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { podRefusal } from '../tasks/podRefusal.ts';
 import { releaseRefusal } from '../tasks/releaseGuest.ts';
-import { decideQuotaRoom, type ResourceQuota } from './decideQuotaRoom.ts';
+import {
+  decideQuotaRoom,
+  type QuotaCharge,
+  quotaCharges,
+  type ResourceQuota,
+} from './decideQuotaRoom.ts';
 import { isOpen } from './preemption/records.ts';
 import type { Demand, Workload, Workloads } from './workload.ts';
 
@@ -19,6 +24,8 @@ export interface AdmissionOptions {
   readonly clock: Clock;
   readonly workloads: Workloads;
   readonly priorityClasses?: PriorityClasses | undefined;
+  /** Receives what a Pod of the checked workload needs of the ResourceQuotas. */
+  readonly onCharges?: (key: string, charges: readonly QuotaCharge[]) => void;
 }
 
 /** The API server admits only `pods` more Pods of a template. */
@@ -102,11 +109,15 @@ export class AdmissionCheck {
     const answer = await dryRunPod(this.#options.kube, written);
     if (answer.kind === 'failed') return { pods: 0, failure: answer.failure };
     const promised = this.#promisedToOthers(workload);
+    const { onCharges } = this.#options;
     // The dry run has checked the ResourceQuotas for one Pod.
-    if (answer.kind === 'admitted' && wanted + promised.length === 1) return undefined;
+    if (answer.kind === 'admitted' && wanted + promised.length === 1 && !onCharges)
+      return undefined;
     const pod = answer.kind === 'admitted' ? answer.pod : written;
     const { namespace = '' } = pod.metadata;
-    const room = decideQuotaRoom(await this.#quotasIn(namespace), pod, promised);
+    const quotas = await this.#quotasIn(namespace);
+    onCharges?.(workload.key, quotaCharges(quotas, pod, promised));
+    const room = decideQuotaRoom(quotas, pod, promised);
     if (room === undefined) return undefined;
     const message = `${room.entry} of ResourceQuota ${room.quota} in namespace ${namespace} leaves no room for all pending instances, so no task is preempted for the rest; raise the ResourceQuota, or run fewer Pods there`;
     return { pods: room.pods, failure: { reason: 'QuotaExceeded', message } };

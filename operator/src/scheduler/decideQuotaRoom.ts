@@ -39,20 +39,42 @@ export function decideQuotaRoom(
   promised: readonly Pod[],
 ): QuotaRoom | undefined {
   let least: QuotaRoom | undefined;
-  for (const quota of quotas.filter((candidate) => covers(candidate, pod))) {
-    const { hard = {}, used = {} } = quota.status ?? {};
-    const others = promised.filter((other) => covers(quota, other));
-    for (const [entry, limit] of Object.entries(hard)) {
-      const needed = usageOf(pod, entry);
-      if (needed === 0) continue;
-      const taken = others.reduce((sum, other) => sum + usageOf(other, entry), 0);
-      const free = amountIn(entry, limit) - amountIn(entry, used[entry] ?? '0') - taken;
-      const pods = Math.max(0, Math.floor(free / needed));
-      if (least === undefined || pods < least.pods)
-        least = { pods, quota: quota.metadata.name, entry };
-    }
+  for (const { quota, entry, needed, free } of quotaCharges(quotas, pod, promised)) {
+    const pods = Math.max(0, Math.floor(free / needed));
+    if (least === undefined || pods < least.pods) least = { pods, quota, entry };
   }
   return least;
+}
+
+/** What one Pod needs of an entry of a ResourceQuota, and what is left of that entry. */
+export interface QuotaCharge {
+  /** Identifies the entry in the cluster. */
+  readonly key: string;
+  readonly quota: string;
+  readonly entry: string;
+  readonly needed: number;
+  readonly free: number;
+}
+
+export function quotaCharges(
+  quotas: readonly ResourceQuota[],
+  pod: Pod,
+  promised: readonly Pod[],
+): readonly QuotaCharge[] {
+  return quotas
+    .filter((quota) => covers(quota, pod))
+    .flatMap((quota) => {
+      const { name, namespace } = quota.metadata;
+      const { hard = {}, used = {} } = quota.status ?? {};
+      const others = promised.filter((other) => covers(quota, other));
+      return Object.entries(hard).flatMap(([entry, limit]) => {
+        const needed = usageOf(pod, entry);
+        if (needed === 0) return [];
+        const taken = others.reduce((sum, other) => sum + usageOf(other, entry), 0);
+        const free = amountIn(entry, limit) - amountIn(entry, used[entry] ?? '0') - taken;
+        return [{ key: `${namespace}/${name}/${entry}`, quota: name, entry, needed, free }];
+      });
+    });
 }
 
 /** Parses an amount of a quota entry such as `requests.cpu` into Mezzo's name and unit. */

@@ -16,6 +16,7 @@ import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
 import { decideAnswer } from '../placement/decideAnswer.ts';
 import { byUrgency, type Placement } from '../placement/decideMatch.ts';
+import type { UnplacedSuccessor } from '../placement/decideReplaceable.ts';
 import type { SpreadInput } from '../placement/decideSpreadWaits.ts';
 import { isKeptForRollback, type QuotaUse } from '../placement/quotaChecks.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
@@ -47,6 +48,8 @@ export interface WorkloadScheduler {
   sync(key: string): void;
   /** Returns the tasks that may start now and are not placed yet, most urgent first. */
   waiting(): readonly PendingTask[];
+  /** The successors for which updates find no room, by `namespace/name` of their job. */
+  readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
   /**
    * Returns when the workload's instances became pending, as of its last `sync`. Returns undefined
    * if no instance is pending.
@@ -134,6 +137,7 @@ export function createWorkloadScheduler(options: WorkloadSchedulerOptions): Work
 }
 
 class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
+  readonly heldUpdates: WorkloadScheduler['heldUpdates'] = new Map();
   readonly #options: WorkloadSchedulerOptions;
   /** The workloads with pending tasks, as of their last `sync`. */
   readonly #queued = new Map<string, Workload>();
@@ -392,11 +396,10 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const { resources, revocable, constraints } = task.group;
     const pod = this.#nodeNames.fit(workload.buildPod(demand));
     const added = subtract(resources, taskViewOf(pod).resources);
-    const id = taskId(taskKey(task));
     // kube-scheduler knows which nodes the claims allow, but not the workload's constraints.
     const isOnlyHere = constraints.some(isWritten);
     const more = isEmpty(added) ? {} : { added };
-    return [{ task: id, resources, revocable, pod, isOnlyHere, ...more }];
+    return [{ task: taskId(taskKey(task)), resources, revocable, pod, isOnlyHere, ...more }];
   }
 
   #demand(): readonly Demand[] {
@@ -435,8 +438,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   /** Updates roles and tolerations, and requests offers for the roles of added tasks. */
   #announce(added: readonly Demand[]): void {
     const wanted = this.#wantedRoles();
-    const isNew = wanted.some((role) => !this.#roles.includes(role));
-    if (isNew) {
+    if (wanted.some((role) => !this.#roles.includes(role))) {
       this.#roles = [...new Set([...this.#roles, ...wanted])].toSorted();
       const registration = {
         id: JOBS_FRAMEWORK,

@@ -26,7 +26,7 @@ const jobOf = (role: string, instances: number, resources: object = {}) => ({
 });
 
 /** Each scene starts without nodes. */
-const SCENES = { burst, shapes, guarantee, consolidation, off };
+const SCENES = { burst, shapes, update, guarantee, consolidation, off };
 
 export const karpenter: Drill = {
   judges:
@@ -131,6 +131,21 @@ async function shapes(scaled: ScaledCluster, before: number): Promise<readonly F
       (await scaled.ordered()) - withGang,
       2,
     ),
+  ];
+}
+
+async function update(scaled: ScaledCluster, before: number): Promise<readonly Finding[]> {
+  const put = (cpus: string) =>
+    scaled.put('ServiceJob', 'grow', { ...jobOf('web', 2, { cpus }), update: { watchSeconds: 1 } });
+  await put('5');
+  await scaled.until('running', 2);
+  await put('8');
+  await scaled.until('nodes', 2);
+  await scaled.kubectl(
+    'wait servicejob grow --for=jsonpath={.status.update.state}=ROLLED_FORWARD --timeout=60s',
+  );
+  return [
+    equal('nodes made for two tasks that outgrow one node', (await scaled.ordered()) - before, 2),
   ];
 }
 

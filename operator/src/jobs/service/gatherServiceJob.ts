@@ -27,7 +27,8 @@ export function gatherServiceJob(
     snapshot,
     lateCreates,
     preemption,
-  }: Pick<JobContext, 'preemption' | 'world' | 'snapshot' | 'lateCreates'>,
+    scheduler,
+  }: Pick<JobContext, 'scheduler' | 'preemption' | 'world' | 'snapshot' | 'lateCreates'>,
   readiness: ReadinessWatch,
   { facts, job, reads = {} }: GatheredJob,
 ): ServiceJobFacts {
@@ -59,9 +60,12 @@ export function gatherServiceJob(
       const { startedAt, finishedAt } = facts.status.update ?? {};
       const sinceMs = (finishedAt === undefined ? timeOf(startedAt) : undefined) ?? nowMs;
       const tasks = wish.candidates.slice(0, wish.count);
-      return roomForUpdate(cluster, { group, sinceMs, tasks, preemption }, (simulation) =>
+      const found = roomForUpdate(cluster, { group, sinceMs, tasks, preemption }, (simulation) =>
         replaceableWithState(simulation, successor, wish, { spec, state: reads.state }),
       );
+      if (found.unplaced !== undefined)
+        scheduler.heldUpdates.set(`${facts.namespace}/${facts.name}`, found.unplaced);
+      return found;
     },
   };
 }

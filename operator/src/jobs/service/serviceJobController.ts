@@ -63,8 +63,13 @@ export function createServiceJobController(
     },
     decide: (shared, job, reads) => {
       const facts = gatherPerAgent(shared, matching);
+      const key = `${facts.namespace}/${facts.name}`;
+      // `gatherServiceJob` enters the update again if it still finds no room.
+      context.scheduler.heldUpdates.delete(key);
       const gated = decideGatedPlan(facts, { job, jobs: gatherNeighbours(world, facts) }, () => {
         const plan = decideServiceJob(gatherServiceJob(context, readiness, { facts, job, reads }));
+        if (facts.spec.perAgent || !plan.status.update?.state.startsWith('ROLLING_'))
+          context.scheduler.heldUpdates.delete(key);
         return withPerAgent(withState(plan, facts, reads?.state), facts);
       });
       return withDiscoverable(gated, facts, reads?.discoverable);
@@ -76,6 +81,7 @@ export function createServiceJobController(
     },
     forget: (key) => {
       forget(key);
+      context.scheduler.heldUpdates.delete(key);
       readiness.forget(key);
     },
   });

@@ -1,6 +1,7 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { AdmissionCheck, type AdmissionOptions } from '../admittedCount.ts';
+import type { QuotaCharge } from '../decideQuotaRoom.ts';
 
 const RECHECK_MS = 10_000;
 /** Maximum number of dry runs in one pass. */
@@ -12,10 +13,19 @@ export class AdmittedCounts {
   /** Not the scheduler's check, whose refusals pause preemption. */
   readonly #check: AdmissionCheck;
   readonly #entries = new Map<string, { count: number; readonly dueMs: number }>();
+  readonly #charges = new Map<string, readonly QuotaCharge[]>();
+  /** What is left of each entry of a ResourceQuota: the last reading, less the launches since. */
+  readonly #free = new Map<string, number>();
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
-    this.#check = new AdmissionCheck(options);
+    this.#check = new AdmissionCheck({
+      ...options,
+      onCharges: (workload, charges) => {
+        this.#charges.set(workload, charges);
+        for (const { key, free } of charges) this.#free.set(key, free);
+      },
+    });
   }
 
   /** Returns undefined until the workload has been checked. */
@@ -23,7 +33,16 @@ export class AdmittedCounts {
     return this.#entries.get(key)?.count;
   }
 
+  chargesOf(key: string): readonly QuotaCharge[] {
+    return (this.#charges.get(key) ?? []).map((charge) => ({
+      ...charge,
+      free: this.#free.get(charge.key) ?? charge.free,
+    }));
+  }
+
   noteLaunch(key: string): void {
+    for (const charge of this.chargesOf(key))
+      this.#free.set(charge.key, charge.free - charge.needed);
     const entry = this.#entries.get(key);
     if (entry !== undefined) entry.count = Math.max(0, entry.count - 1);
   }
@@ -33,6 +52,9 @@ export class AdmittedCounts {
     const { clock, workloads } = this.#options;
     const tasks = Map.groupBy(waiting, ({ group }) => group.jobKey);
     for (const key of this.#entries.keys()) if (!tasks.has(key)) this.#entries.delete(key);
+    for (const key of this.#charges.keys()) if (!tasks.has(key)) this.#charges.delete(key);
+    const charged = new Set([...this.#charges.values()].flat().map(({ key }) => key));
+    for (const key of this.#free.keys()) if (!charged.has(key)) this.#free.delete(key);
     const dueMs = (key: string): number => this.#entries.get(key)?.dueMs ?? 0;
     const due = [...new Set([...wanted, ...this.#entries.keys()])]
       .filter((key) => tasks.has(key) && dueMs(key) <= clock.monotonicMs())

@@ -1,13 +1,21 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { NodeRequirement } from '../../../../common/model/podPlacement.ts';
-import { times } from '../../../../common/model/resources.ts';
+import {
+  NO_RESOURCES,
+  type Resources,
+  shortfall,
+  times,
+} from '../../../../common/model/resources.ts';
 import { type QuotaUse, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
+import type { QuotaCharge } from '../decideQuotaRoom.ts';
 import { newNodeTerms } from './rules/nodeTerms.ts';
 
 /** A number of tasks with the same requirements, for which nodes are wanted. */
 export interface NodeDemand {
   readonly group: TaskGroup;
   readonly count: number;
+  /** What each task frees by replacing another. Limits count only the difference. */
+  readonly replaced?: Resources;
   readonly hasLiveTasks?: boolean;
   /** Excludes the domains that have room, but already have too many tasks of the workload. */
   readonly excluded?: readonly NodeRequirement[];
@@ -18,6 +26,8 @@ export interface Applicant {
   readonly demands: readonly NodeDemand[];
   /** The number of further Pods that the API server admits. */
   readonly admitted: number;
+  /** What each Pod needs of the ResourceQuotas, which it shares with other applicants. */
+  readonly charges: readonly QuotaCharge[];
   /** Fewer tasks than this cannot start: the missing members of a gang, else 1. */
   readonly minimum: number;
 }
@@ -38,36 +48,42 @@ export function decideNodeDemand(
   maxPods: number,
 ): readonly NodeDemand[] {
   const eligible: Applicant[] = [];
+  const taken = new Map<string, number>();
   // On an agent that keeps no guarantee, only the vetoes of limits remain.
   let use: QuotaUse = { ...quota, anywhere: 'none' };
   for (const applicant of applicants) {
     if (eligible.length >= maxPods) break;
     let charged = use;
+    const allowed = applicant.charges.map(({ key, free, needed }) =>
+      Math.max(0, Math.floor((free - (taken.get(key) ?? 0)) / needed)),
+    );
     const demands = firstOf(
       applicant.demands.filter(canUseNewNode),
-      Math.min(applicant.admitted, maxPods),
+      Math.min(applicant.admitted, maxPods, ...allowed),
     ).map((demand) => {
       const count = countWithinLimits(charged, demand);
-      if (count > 0) charged = withTask(charged, multiplied(demand.group, count), 1);
+      if (count > 0) charged = withTask(charged, multiplied(demand, count), 1);
       return { ...demand, count };
     });
     if (sizeOf(demands) < applicant.minimum) continue;
     use = charged;
+    for (const { key, needed } of applicant.charges)
+      taken.set(key, (taken.get(key) ?? 0) + needed * sizeOf(demands));
     eligible.push({ ...applicant, demands });
   }
   return divided(eligible, maxPods);
 }
 
-const multiplied = (group: TaskGroup, count: number): TaskGroup => ({
+const multiplied = ({ group, replaced = NO_RESOURCES }: NodeDemand, count: number): TaskGroup => ({
   ...group,
-  resources: times(group.resources, count),
+  resources: times(shortfall(group.resources, replaced), count),
 });
 
-function countWithinLimits(use: QuotaUse, { group, count }: NodeDemand): number {
-  let [allowed, refused] = [0, count + 1];
+function countWithinLimits(use: QuotaUse, demand: NodeDemand): number {
+  let [allowed, refused] = [0, demand.count + 1];
   while (refused - allowed > 1) {
     const middle = Math.floor((allowed + refused) / 2);
-    if (quotaVeto(use, multiplied(group, middle)) === undefined) allowed = middle;
+    if (quotaVeto(use, multiplied(demand, middle)) === undefined) allowed = middle;
     else refused = middle;
   }
   return allowed;

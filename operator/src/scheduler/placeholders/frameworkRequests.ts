@@ -2,6 +2,7 @@ import type { FrameworkId } from '../../../../common/model/ids.ts';
 import { amountOf, equal, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
+import { FROM_KUBE } from '../../../../common/schema/quantity.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
 import { standInOf } from '../frameworks/frameworkWorkloads.ts';
@@ -18,6 +19,22 @@ const MAX_FRAMEWORKS = 1_000;
 const MAX_TASKS = 1_000;
 /** A framework that forgets its request must not keep nodes for ever. */
 const REQUEST_TTL_MS = 600_000;
+
+/** Returns why no offer to the framework can ever hold the task. */
+export function requestFault(
+  { role, resources }: RequestedTask,
+  member: AllocatorFramework,
+): string | undefined {
+  // Such a name would reach the placeholder, but count against no limit.
+  for (const [kube, mesos] of FROM_KUBE)
+    if (amountOf(resources, kube) > 0)
+      return `it uses a resource name of Kubernetes; write ${mesos} instead of ${kube}`;
+  if (role !== undefined && !member.roles.some((own) => own === role))
+    return 'the framework does not have the role in allocation_info.role; name one of its roles';
+  if (amountOf(resources, 'gpus') > 0 && !member.capabilities.gpu)
+    return 'it asks for gpus; subscribe with the capability GPU_RESOURCES';
+  return undefined;
+}
 
 /** The last REQUEST of each framework, without the tasks that it has launched since. */
 export class FrameworkRequests {
@@ -54,7 +71,7 @@ export class FrameworkRequests {
       const { role: named = member.roles[0], resources } = tasks[0] as RequestedTask;
       const role = member.roles.find((own) => own === named);
       if (role === undefined || member.suppressedRoles.includes(role)) return [];
-      if (amountOf(resources, 'gpus') > 0 && !member.capabilities.gpu) return [];
+      if (requestFault({ role, resources }, member) !== undefined) return [];
       return [{ group: standInOf(object, role, resources).group, count: tasks.length }];
     });
   }

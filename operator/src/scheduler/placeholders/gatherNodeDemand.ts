@@ -12,10 +12,12 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { Claim } from '../claims.ts';
+import type { WorkloadScheduler } from '../workloadScheduler.ts';
 import type { AdmittedCounts } from './admittedCounts.ts';
 import { decideHeldRoom } from './decideHeldRoom.ts';
 import { type Applicant, decideNodeDemand, type NodeDemand } from './decideNodeDemand.ts';
 import type { FrameworkRequests } from './frameworkRequests.ts';
+import type { Turns } from './turns.ts';
 
 export interface DemandSources {
   readonly world: World;
@@ -24,6 +26,8 @@ export interface DemandSources {
   readonly claims: () => readonly Claim[];
   readonly requests: FrameworkRequests;
   readonly admitted: AdmittedCounts;
+  readonly scheduler: Pick<WorkloadScheduler, 'heldUpdates'>;
+  readonly turns: Pick<Turns, 'rankOf'>;
 }
 
 /** Reads the waiting tasks and the requests of frameworks, and returns what needs new nodes. */
@@ -38,13 +42,15 @@ export function gatherNodeDemand(
   );
   const hasRoom = ({ group, instance }: PendingTask) =>
     promised.has(holdKey({ jobKey: group.jobKey, instance }));
+  const rankOf = ({ demands }: Applicant) => sources.turns.rankOf(demands[0]?.group.jobKey ?? '');
   const applicants = [
     ...ofWorkloads(
       sources,
       waiting.filter((task) => !hasRoom(task)),
     ),
+    ...ofUpdates(sources),
     ...ofFrameworks(sources),
-  ];
+  ].sort((left, right) => rankOf(left) - rankOf(right));
   if (applicants.length === 0) return [];
   const gathered = allocation.snapshot();
   // Holds are for waiting tasks, which would otherwise count twice against their limits.
@@ -94,11 +100,21 @@ function ofWorkloads(
           ([group, { length }]) => ({ group, count: length, hasLiveTasks: live > 0 }),
         ),
         admitted: admitted.of(key) ?? tasks.length,
+        charges: admitted.chargesOf(key),
         minimum: Math.max(1, (gang?.minCount ?? 1) - live),
       };
     },
   );
 }
+
+/** An update stops no task until its successor has room, so that successor is not pending yet. */
+const ofUpdates = ({ scheduler }: DemandSources): readonly Applicant[] =>
+  Array.from(scheduler.heldUpdates.values(), (successors) => ({
+    demands: successors.map((successor) => ({ ...successor, count: 1, hasLiveTasks: true })),
+    admitted: successors.length,
+    charges: [],
+    minimum: 1,
+  }));
 
 const ofFrameworks = ({ world, allocation, requests }: DemandSources): readonly Applicant[] =>
   world.frameworks
@@ -107,4 +123,4 @@ const ofFrameworks = ({ world, allocation, requests }: DemandSources): readonly 
       requests.demandsOf(object, allocation.member(frameworkId(object.spec.frameworkId ?? ''))),
     )
     .filter((demands) => demands.length > 0)
-    .map((demands) => ({ demands, admitted: Number.POSITIVE_INFINITY, minimum: 1 }));
+    .map((demands) => ({ demands, admitted: Number.POSITIVE_INFINITY, charges: [], minimum: 1 }));

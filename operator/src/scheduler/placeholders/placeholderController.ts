@@ -1,3 +1,4 @@
+import type { FrameworkId } from '../../../../common/model/ids.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
@@ -14,18 +15,23 @@ import type { AdmissionOptions } from '../admittedCount.ts';
 import { frameworkKey } from '../frameworks/frameworkWorkloads.ts';
 import type { WorkloadScheduler } from '../workloadScheduler.ts';
 import { AdmittedCounts } from './admittedCounts.ts';
-import { FrameworkRequests } from './frameworkRequests.ts';
+import { FrameworkRequests, type RequestedTask, requestFault } from './frameworkRequests.ts';
 import { type DemandSources, gatherNodeDemand } from './gatherNodeDemand.ts';
 import { ownerKeyOf, PlaceholderWriter } from './placeholderWriter.ts';
-import { type PlaceholderSettings, placeholderPods } from './rules/placeholderPod.ts';
+import {
+  describeCommand,
+  type PlaceholderSettings,
+  placeholderPods,
+} from './rules/placeholderPod.ts';
 import { withScaleDownHints } from './rules/scaleDownHints.ts';
+import { TURN_MINUTES, Turns } from './turns.ts';
 
 interface Options extends Pick<DemandSources, 'world' | 'allocation' | 'claims'>, AdmissionOptions {
   readonly kube: KubeApi;
   readonly log: Logger;
   readonly recorder: Recorder;
   readonly settings: PlaceholderSettings;
-  readonly scheduler: Pick<WorkloadScheduler, 'waiting'>;
+  readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'heldUpdates'>;
   readonly knowsWaiting: () => boolean;
 }
 
@@ -50,7 +56,8 @@ export class PlaceholderController implements Controller {
       return () => undefined;
     },
   ];
-  readonly requests: FrameworkRequests;
+  readonly #turns = new Turns();
+  readonly #requests: FrameworkRequests;
   readonly #options: Options;
   readonly #writer: PlaceholderWriter;
   readonly #admitted: AdmittedCounts;
@@ -60,7 +67,7 @@ export class PlaceholderController implements Controller {
 
   constructor(options: Options) {
     this.#options = options;
-    this.requests = new FrameworkRequests(options.clock);
+    this.#requests = new FrameworkRequests(options.clock);
     this.#writer = new PlaceholderWriter(options);
     this.#admitted = new AdmittedCounts(options);
     this.#paused = new ExpiringCache(options.clock, options.settings.maxPods);
@@ -72,6 +79,18 @@ export class PlaceholderController implements Controller {
     if (knowsWaiting())
       await this.#pass().catch((error: unknown) => log.warn('placeholder pass failed', { error }));
     return { kind: 'requeueAfter', delayMs: PASS_MS };
+  }
+
+  /** Takes a framework's REQUEST. The call has no answer, so an event reports a mistake in it. */
+  request(framework: FrameworkId, tasks: readonly RequestedTask[]): void {
+    const { allocation, world, recorder } = this.#options;
+    this.#requests.replace(framework, tasks);
+    const member = allocation.member(framework);
+    const fault = member && tasks.map((task) => requestFault(task, member)).find(Boolean);
+    if (fault === undefined) return;
+    const object = world.frameworks.list().find(({ spec }) => spec.frameworkId === framework);
+    const note = `an entry of the REQUEST brings no node, because ${fault}`;
+    if (object !== undefined) recorder.event(object, 'Warning', 'RequestIgnored', note);
   }
 
   /** Returns the Pod of a placed task as it is to be created, once its placeholder is gone. */
@@ -108,8 +127,9 @@ export class PlaceholderController implements Controller {
         ? this.#options.world.frameworks.list().find(({ spec }) => spec.frameworkId === framework)
         : undefined;
     const key = object === undefined ? (jobKey ?? '') : frameworkKey(object);
-    this.requests.noteLaunch(framework, resources);
+    this.#requests.noteLaunch(framework, resources);
     this.#admitted.noteLaunch(key);
+    this.#turns.noteLaunch(key);
     this.#outdated.add(key);
     return key;
   }
@@ -117,11 +137,12 @@ export class PlaceholderController implements Controller {
   async #pass(): Promise<void> {
     const { scheduler, clock, settings } = this.#options;
     this.#outdated.clear();
+    this.#endTurns();
     const waiting = scheduler
       .waiting()
       .filter(({ sinceMs }) => clock.nowMs() - sinceMs >= GRACE_MS);
     const demands = gatherNodeDemand(
-      { ...this.#options, requests: this.requests, admitted: this.#admitted },
+      { ...this.#options, requests: this.#requests, admitted: this.#admitted, turns: this.#turns },
       waiting,
       settings.maxPods,
     );
@@ -143,6 +164,21 @@ export class PlaceholderController implements Controller {
     );
   }
 
+  #endTurns(): void {
+    const { scheduler, world, clock, settings } = this.#options;
+    const successors = [...scheduler.heldUpdates.values()].flat();
+    const workloads = [...scheduler.waiting(), ...successors].map(({ group }) => group.jobKey);
+    this.#turns.keep(new Set([...workloads, ...world.frameworks.list().map(frameworkKey)]));
+    const asking = new Set(this.#writer.list().map(ownerKeyOf));
+    for (const key of this.#turns.advance(asking, clock.monotonicMs()))
+      this.#event(
+        key,
+        'Warning',
+        'NodesOverdue',
+        `placeholder Pods have asked for room for ${TURN_MINUTES} minutes and no task has started, so other work under the same limits may ask first; to see the node autoscaler's answer, run ${describeCommand(key, settings)}`,
+      );
+  }
+
   /** Leaves what takes longer than `PASS_MS` to the next pass, which decides anew. */
   async #publish(missing: readonly Pod[]): Promise<void> {
     const { clock, settings } = this.#options;
@@ -159,7 +195,7 @@ export class PlaceholderController implements Controller {
             key,
             'Normal',
             'NodesRequested',
-            `placeholder Pods ask the node autoscaler for room; to see its answer, run kubectl describe pod -n ${settings.namespace} ${pod.metadata.name}`,
+            `placeholder Pods ask the node autoscaler for room; to see its answer, run ${describeCommand(key, settings)}`,
           );
         announced.add(key);
       } catch (error) {

@@ -34,6 +34,12 @@ export interface PlaceholderSettings {
   readonly maxPods: number;
 }
 
+const ownerLabel = (key: string): string => shortHash(key, 10);
+
+/** Returns the command that shows the autoscaler's events about the placeholders of an owner. */
+export const describeCommand = (key: string, { namespace }: PlaceholderSettings): string =>
+  `kubectl describe pod -n ${namespace} -l ${PLACEHOLDER_LABEL}=${ownerLabel(key)} --show-events`;
+
 export const isPlaceholder = ({ spec }: Pod): boolean => spec.schedulerName === NO_SCHEDULER;
 
 /**
@@ -47,7 +53,7 @@ export function placeholderPods(
   const counts = new Map<string, number>();
   return demands.flatMap((demand) => {
     const { jobKey } = demand.group;
-    const owner = shortHash(jobKey, 10);
+    const owner = ownerLabel(jobKey);
     const spec = withDeviceTolerations({
       ...baseSpec(demand.group, settings),
       ...placementSpec(demand, { matchLabels: { [PLACEHOLDER_LABEL]: owner } }),
