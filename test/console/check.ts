@@ -6,6 +6,7 @@ import { JOBS_WALKS } from './jobsWalks.ts';
 import { judgeView, pageForViews } from './rules.ts';
 import { RUN_WALKS } from './runWalks.ts';
 import { STAGE_WALKS } from './stageWalks.ts';
+import { TABLE_WALKS } from './tableWalks.ts';
 import { TASK_WALKS } from './taskWalks.ts';
 import { logIn, seeViews, VIEWS, type View } from './views.ts';
 import { WALKS, type Walk } from './walks.ts';
@@ -77,6 +78,7 @@ for (const scenario of [
   ...RUN_WALKS,
   ...STAGE_WALKS,
   ...JOBS_WALKS,
+  ...TABLE_WALKS,
 ].filter(isChosen))
   await walk(browser, demo, scenario);
 await browser.close();

@@ -15,6 +15,13 @@ test('omits the namespace for a cluster-scoped request', () => {
   expect(refusalText(said)).toBe('You may not: list maintenancewindows.mezzo.dev');
 });
 
+test('explains an invalid name without its regular expression, and keeps other faults', () => {
+  const said = `ServiceJob.mezzo.dev "My Job" is invalid: [metadata.name: Invalid value: "My Job": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?'), spec.template.resources: Invalid value: "object": cpus must be a quantity]`;
+  expect(refusalText(said)).toBe(
+    `ServiceJob.mezzo.dev "My Job" is invalid: [metadata.name: Invalid value: "My Job": use lower-case letters and digits, with "-" between them, spec.template.resources: cpus must be a quantity]`,
+  );
+});
+
 test('leaves other messages unchanged', () => {
   expect(refusalText('spec.instances: must be a number')).toBe('spec.instances: must be a number');
 });

@@ -2,7 +2,7 @@ import type { ActivityEntry } from '../../wire.ts';
 import { activityAbout, activityShown, activityWhy } from '../../words/activity.ts';
 import { hrefOf } from '../route/route.ts';
 import { State } from './mark.tsx';
-import { drawnText } from './text/drawnText.tsx';
+import { messageText } from './text/messageText.tsx';
 import { Clock } from './time.tsx';
 
 /** Journal entries, newest first. */
@@ -40,7 +40,9 @@ export const ActivityRows = (props: {
                 </a>
               )}
             </td>
-            {props.withMessage ? <td class="fill muted">{drawnText(activityWhy(entry))}</td> : null}
+            {props.withMessage ? (
+              <td class="fill muted">{messageText(activityWhy(entry))}</td>
+            ) : null}
           </tr>
         );
       })}

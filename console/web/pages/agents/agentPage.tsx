@@ -31,6 +31,7 @@ import { LoadingRows } from '../../parts/loadingRows.tsx';
 import { State } from '../../parts/mark.tsx';
 import { Answer, Empty, Loading } from '../../parts/states.tsx';
 import { type Part, Tabs } from '../../parts/tabs.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Age } from '../../parts/time.tsx';
 import { YamlView } from '../../parts/yaml/yamlView.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
@@ -102,7 +103,7 @@ const Conditions = ({ agent }: { readonly agent: AgentObject }) => (
               <Age at={Date.parse(lastTransitionTime)} />
             </td>
             <td class="fill muted" title={message}>
-              {message}
+              {messageText(message)}
             </td>
           </tr>
         ))}

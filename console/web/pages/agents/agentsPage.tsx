@@ -59,7 +59,7 @@ const COLUMNS: readonly Column<AgentRow>[] = [
       title: resource === 'cpus' ? 'CPU allocated' : 'Memory allocated',
       width: 140,
       right: true,
-      from: 900,
+      from: 1100,
       down: true,
       sort: ({ allocated, capacity }) => (allocated[resource] ?? 0) / (capacity[resource] ?? 1),
       cell: ({ allocated, capacity }) =>
@@ -69,7 +69,7 @@ const COLUMNS: readonly Column<AgentRow>[] = [
       name: `${resource}Bar`,
       title: 'Usage',
       width: 150,
-      from: resource === 'cpus' ? 600 : 900,
+      from: resource === 'cpus' ? 600 : 1280,
       open: true,
       cell: (row) => <AgentBar of={row} resource={resource} />,
     },

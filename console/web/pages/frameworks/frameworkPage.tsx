@@ -12,6 +12,7 @@ import { useOwnTasks } from '../../data/ownTasks.ts';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
 import { TASK_COLUMNS } from '../tasks/taskColumns.tsx';
@@ -146,7 +147,7 @@ function View({ object, row }: ViewProps) {
                 <tr key={id}>
                   <td class="mono">{id}</td>
                   <td class="mono">{agent}</td>
-                  <td class="fill muted">{message}</td>
+                  <td class="fill muted">{messageText(message)}</td>
                 </tr>
               ))}
             </tbody>

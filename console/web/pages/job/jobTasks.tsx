@@ -5,6 +5,7 @@ import type { TaskRow } from '../../data/taskList.ts';
 import { Empty, Loading } from '../../parts/states.tsx';
 import type { Part } from '../../parts/tabs.tsx';
 import { drawnText } from '../../parts/text/drawnText.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { MAX_LOGS } from '../task/log/mostLogs.ts';
@@ -90,7 +91,7 @@ const Failures = (props: {
         <details key={`${pod} ${at}`}>
           <summary>
             <Clock at={Date.parse(at)} /> <span class="mono">{pod}</span> on {agent}:{' '}
-            {drawnText(message)}
+            {messageText(message)}
           </summary>
           <pre class="words">{drawnText(lastWords ?? 'It wrote no output.')}</pre>
           <a class="link" href={hrefOf(`tasks/${props.namespace}/${pod}`)}>

@@ -61,6 +61,8 @@ const COLUMNS: readonly Column<JobRow>[] = [
     cell: (job) =>
       isCronJob(job.job) ? (
         numberText(count(job, 'running'))
+      ) : job.result !== undefined && count(job, 'running') === 0 ? (
+        '–'
       ) : (
         <>
           {numberText(count(job, 'running'))}
@@ -72,7 +74,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
     name: 'kind',
     title: 'Kind',
     width: 100,
-    from: 900,
+    from: 1100,
     sort: ({ job }) => parseJobKey(job).kind,
     cell: ({ job }) => (
       <span class="muted" title={parseJobKey(job).kind}>
@@ -107,7 +109,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
     name: 'use',
     title: 'Usage',
     width: 120,
-    from: 900,
+    from: 1280,
     open: true,
     down: true,
     sort: (job) => {
@@ -124,7 +126,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
     title: 'Memory',
     width: 90,
     right: true,
-    from: 900,
+    from: 1100,
     down: true,
     sort: ({ allocated }) => allocated['mem'] ?? 0,
     cell: ({ allocated }) => amountText('mem', allocated['mem'] ?? 0),

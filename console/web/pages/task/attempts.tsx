@@ -2,7 +2,7 @@ import type { TaskDetails } from '../../../wire.ts';
 import { taskShown } from '../../../words/states.ts';
 import { Mark, State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
-import { drawnText } from '../../parts/text/drawnText.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 
@@ -41,7 +41,7 @@ export const Attempts = ({
           </td>
           <td class="mono at-600">{attempt.agent}</td>
           <td class="fill muted" title={attempt.message}>
-            {drawnText(attempt.message)}
+            {messageText(attempt.message)}
           </td>
         </tr>
       ))}

@@ -21,7 +21,7 @@ import { OwnerKind } from '../../parts/ownerKind.tsx';
 import { ProgramFacts } from '../../parts/programFacts.tsx';
 import { programOfPod } from '../../parts/programOf.ts';
 import { Answer, Empty } from '../../parts/states.tsx';
-import { drawnText } from '../../parts/text/drawnText.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
 import { inQuery } from '../../route/navigation.ts';
 import { hrefOf, type PageProps } from '../../route/route.ts';
@@ -134,7 +134,7 @@ function TaskView({ task, details }: { readonly task: string; readonly details: 
       {message ? (
         <p class="said">
           <Mark name={taskShown(row?.state ?? attempt?.state ?? '').mark} />
-          <span>{drawnText(message)}</span>
+          <span>{messageText(message)}</span>
         </p>
       ) : null}
       <div class="path-line">

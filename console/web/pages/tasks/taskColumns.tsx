@@ -6,7 +6,7 @@ import { useTaskUsage } from '../../data/taskUsage.ts';
 import type { Column } from '../../parts/grid/grid.tsx';
 import { State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
-import { drawnText } from '../../parts/text/drawnText.tsx';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Age } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 
@@ -55,7 +55,7 @@ const amount = (resource: string, title: string, width: number): Column<TaskRow>
   title,
   width,
   right: true,
-  from: 900,
+  from: 1100,
   down: true,
   sort: (task) => heldOf(task, resource),
   cell: (task) => <UsedCell task={task} resource={resource} />,
@@ -65,7 +65,7 @@ const MESSAGE: Column<TaskRow> = {
   title: 'Message',
   cell: ({ message }) => (
     <span class="muted" title={message}>
-      {drawnText(message)}
+      {messageText(message)}
     </span>
   ),
 };
@@ -112,14 +112,14 @@ export const TASK_COLUMNS: readonly Column<TaskRow>[] = [
     name: 'job',
     title: 'Job',
     width: 190,
-    from: 900,
+    from: 1500,
     sort: ({ job }) => job,
     cell: ({ job }) =>
       job === undefined ? '' : <a href={hrefOf(`jobs/${job}`)}>{jobName(job)}</a>,
   },
-  AGENT,
-  amount('cpus', 'CPU used', 96),
-  amount('mem', 'Memory used', 124),
+  { ...AGENT, from: 1100 },
+  { ...amount('cpus', 'CPU used', 96), from: 1280 },
+  { ...amount('mem', 'Memory used', 124), from: 1280 },
   { ...MESSAGE, from: 600 },
 ];
 

@@ -16,7 +16,7 @@ export interface Column<T> {
   readonly narrow?: number;
   readonly right?: boolean;
   /** Hidden on screens narrower than this. */
-  readonly from?: 600 | 900;
+  readonly from?: 600 | 900 | 1100 | 1280 | 1500;
   /** Whether content, such as the marks of a bar, may overflow the cell. */
   readonly open?: boolean;
   readonly sort?: (row: T) => SortValue;

@@ -7,6 +7,7 @@ import { useObject } from '../../../data/kube.ts';
 import { useRows } from '../../../data/live.ts';
 import { State } from '../../../parts/mark.tsx';
 import { Failure } from '../../../parts/states.tsx';
+import { messageText } from '../../../parts/text/messageText.tsx';
 import { hrefOf } from '../../../route/route.ts';
 import { parentsText, STEP_STATES } from './stepWords.ts';
 
@@ -47,7 +48,7 @@ export function StepDetails({
         <p>
           {message === '' && state === 'NoRun'
             ? 'its run has not been created, or has been deleted'
-            : message}
+            : messageText(message)}
         </p>
         {node.parents.length === 0 ? null : <p class="muted">after {parentsText(node)}</p>}
       </div>
