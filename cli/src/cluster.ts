@@ -22,6 +22,12 @@ export interface Manifest {
   readonly text?: string;
 }
 
+/**
+ * The author in the journal and in revisions. `apply` keeps kubectl's own name, which a later
+ * server-side apply needs to take over the fields.
+ */
+const AUTHOR = '--field-manager=kubectl-mezzo';
+
 /** The cluster that a command works on, through kubectl. */
 export class Cluster {
   readonly #scope: Scope;
@@ -86,11 +92,11 @@ export class Cluster {
 
   async patch(kind: string, name: string, patch: object): Promise<KubeObject> {
     const args = ['patch', kind, name, '--type=merge', `--patch=${JSON.stringify(patch)}`];
-    return JSON.parse(await kubectl(this.argsOf(...args, '--output=json'))) as KubeObject;
+    return JSON.parse(await kubectl(this.argsOf(...args, AUTHOR, '--output=json'))) as KubeObject;
   }
 
   async create(object: object): Promise<KubeObject> {
-    const args = this.argsOf('create', '--filename=-', '--output=json');
+    const args = this.argsOf('create', '--filename=-', AUTHOR, '--output=json');
     return JSON.parse(await kubectl(args, JSON.stringify(object))) as KubeObject;
   }
 

@@ -35,13 +35,16 @@ export const LIST_OPTIONS: readonly OptionEntry[] = [
   NO_HEADERS,
 ];
 
+const emptyText = (none: string, { selector }: Call['options']): string =>
+  selector ? `${none} with the labels ${String(selector)}` : none;
+
 async function answerOf<T extends KubeObject>(
   { objects, columns, none, details }: Listing<T>,
   { options, now, style }: Call,
 ): Promise<Answer> {
   const data = listOf(objects);
   if (options['output'] === 'name') return { text: objects.map(referenceTo).join('\n'), data };
-  if (objects.length === 0) return { text: remark(none, style), data };
+  if (objects.length === 0) return { text: remark(emptyText(none, options), style), data };
   const table = formatTable([...placeColumns(options), ...columns(now)], objects, style);
   const below = style?.hasHeaders === false ? [] : ((await details?.()) ?? []);
   return { text: [table, ...below].join('\n\n'), data };
@@ -78,7 +81,7 @@ export function changeTracker<T extends KubeObject>(call: Omit<Call, 'cluster' |
 async function watch<T extends KubeObject>(read: ReadListing<T>, call: Call): Promise<never> {
   const changesIn = changeTracker<T>(call);
   let current = await read(call);
-  if (current.objects.length === 0) printNote(current.none);
+  if (current.objects.length === 0) printNote(emptyText(current.none, call.options));
   for (;;) {
     const { lines, gone } = changesIn(current, new Date());
     for (const line of lines) process.stdout.write(`${line}\n`);

@@ -54,7 +54,7 @@ export const roleTree = (roles: readonly RoleObject[], isPartial = false): Listi
     ['ROLE', ({ spec }) => (isPartial ? spec.path : indented(spec.path))],
     ...ROLE_COLUMNS,
   ],
-  none: isPartial ? 'no roles match' : 'no roles but *',
+  none: isPartial ? 'no roles' : 'no roles but *',
 });
 
 export const ROLE_COMMANDS: readonly CommandEntry[] = [

@@ -5,6 +5,8 @@ export const setSuspend =
   (suspend: boolean): RunOnCron =>
   async (cron, call) => {
     const { name } = cron.metadata;
+    if (!suspend && cron.spec.suspend !== true)
+      return { data: cron, text: `${name}: is not suspended` };
     return {
       data: await call.cluster.patch(CRON_JOBS, name, withCause({ spec: { suspend } }, cron, call)),
       text: suspend ? `${name}: no more runs until \`mezzo cron resume\`` : `${name}: runs again`,

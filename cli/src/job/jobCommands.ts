@@ -1,4 +1,4 @@
-import type { CommandEntry, OptionEntry } from '../command.ts';
+import { type Call, type CommandEntry, type OptionEntry, UsageError } from '../command.ts';
 import { changing } from './changeCommand.ts';
 import { act, rollback, scale } from './changes.ts';
 import { deleteCron, setSuspend } from './cronChanges.ts';
@@ -14,6 +14,25 @@ import { STATUS_COMMAND } from './statusCommand.ts';
 import { UPDATE_COMMAND } from './updateCommand.ts';
 import { WAIT_COMMAND } from './waitCommand.ts';
 import { WHY_COMMAND } from './whyCommand.ts';
+
+const SCALING = changing(scale, [
+  ['--replicas <count>', 'the number of instances, as for kubectl scale'],
+]);
+
+/** Takes the number of instances from the argument or from `--replicas`. */
+function withInstances(call: Call): Call {
+  const [job = '', instances] = call.args;
+  const { replicas } = call.options;
+  if (instances === undefined && replicas === undefined)
+    throw new UsageError(
+      `missing required argument 'instances'; for example: mezzo job scale ${job} 3`,
+    );
+  if (instances !== undefined && replicas !== undefined)
+    throw new UsageError(
+      'give the number of instances as an argument or with --replicas, not both',
+    );
+  return { ...call, args: [job, instances ?? String(replicas)] };
+}
 
 const ROLLBACK_OPTIONS: readonly OptionEntry[] = [
   [
@@ -39,9 +58,10 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
   WAIT_COMMAND,
   HISTORY_COMMAND,
   {
-    usage: 'job scale <job> <instances>',
+    usage: 'job scale <job> [instances]',
     does: 'sets spec.instances',
-    ...changing(scale),
+    ...SCALING,
+    run: async (call) => await SCALING.run(withInstances(call)),
   },
   {
     usage: 'job restart <job>',

@@ -47,7 +47,7 @@ export const STAGE_COMMANDS: readonly CommandEntry[] = [
     ...listing([], async ({ cluster, options }) => {
       const objects = await cluster.list<StageManifest>(RESOURCES.Stage, ...inScope(options));
       const none = options['selector']
-        ? 'no stages match'
+        ? 'no stages'
         : 'there are no stages; `mezzo stage create NAMESPACE --existing` shares a namespace';
       return { objects, columns, none, details: () => [objects.flatMap(stageWarnings).join('\n')] };
     }),

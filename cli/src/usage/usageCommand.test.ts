@@ -23,16 +23,23 @@ test('sums all pages by role, splits an hour at the end of the period, and state
     { entries: [hour('late', '2026-03-01T00:30Z'), hour('web', '2026-02-28T23:30Z')], next: '1/a' },
     { entries: [hour('web', '2026-02-10T00:00Z'), hour('batch', '2026-02-10T00:00Z')] },
   );
-  expect((await usageReport(ask, FEBRUARY, true)).text.split('\n')).toEqual([
+  expect((await usageReport(ask, FEBRUARY, 'csv')).text.split('\n')).toEqual([
     expect.stringMatching(/^role,from,to,allocatedCpuHours,usedCpuHours,/),
     'batch,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,4,1,0,0,0,0,0',
     'web,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,6,1.5,0,0,0,0,0',
   ]);
 });
 
+test('the table fits a narrow terminal', async () => {
+  const ask = answering({ entries: [hour('web', '2026-02-10T00:00Z')] });
+  const { text } = await usageReport(ask, FEBRUARY, { width: 50 });
+  expect(text).toContain('-o wide also shows');
+  expect(text.split('\n').filter(({ length }) => length > 50)).toEqual([]);
+});
+
 test('fails if the caller may not see all roles', async () => {
   await expect(
-    usageReport(answering({ entries: [], partial: true }), FEBRUARY, true),
+    usageReport(answering({ entries: [], partial: true }), FEBRUARY, 'csv'),
   ).rejects.toThrow('incomplete');
 });
 

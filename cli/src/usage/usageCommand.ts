@@ -1,6 +1,7 @@
 import { type Answer, type Call, type CommandEntry, type Options, UsageError } from '../command.ts';
 import { type Ask, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
-import { type Column, formatTable } from '../table.ts';
+import { type Column, formatTable, type TableStyle } from '../table.ts';
+import { wrap } from '../terminal.ts';
 import { formatCsv } from './formatCsv.ts';
 import { FIGURES, type Period, type RoleUsage, sumUsage, type UseEntry } from './sumUsage.ts';
 
@@ -68,11 +69,15 @@ async function* entriesIn(ask: Ask, { fromMs, toMs }: Period): AsyncGenerator<Us
 }
 
 /** `from` and `to` of the report are the times that the journal covers within the period. */
-export async function usageReport(ask: Ask, period: Period, isCsv: boolean): Promise<Answer> {
+export async function usageReport(
+  ask: Ask,
+  period: Period,
+  style: TableStyle | 'csv',
+): Promise<Answer> {
   const { roles, recorded = period } = await sumUsage(entriesIn(ask, period), period);
   const [from, to] = [iso(recorded.fromMs), iso(recorded.toMs)];
   const data = { from, to, roles };
-  if (isCsv) {
+  if (style === 'csv') {
     const names = FIGURES.map(({ name }) => name);
     const rows = roles.map((usage) => [usage.role, from, to, ...names.map((name) => usage[name])]);
     return { data, text: formatCsv([['role', 'from', 'to', ...names], ...rows]) };
@@ -82,10 +87,11 @@ export async function usageReport(ask: Ask, period: Period, isCsv: boolean): Pro
       data,
       text: `the journal has no usage from ${from} to ${to}; an hour is recorded when it ends`,
     };
-  return {
-    data,
-    text: `${formatTable(COLUMNS, roles)}\n\nCPU, GiB and GPU hours, recorded from ${from} to ${to}`,
-  };
+  const units = wrap(
+    `CPU, GiB and GPU hours, recorded from ${from} to ${to}`,
+    style.width ?? Infinity,
+  );
+  return { data, text: [formatTable(COLUMNS, roles, style), '', ...units].join('\n') };
 }
 
 export const USAGE_COMMAND: CommandEntry = {
@@ -99,9 +105,9 @@ export const USAGE_COMMAND: CommandEntry = {
   formats: ['csv'],
   run: async (call) => {
     const period = periodOf(call);
-    const isCsv = call.options['output'] === 'csv';
+    const style = call.options['output'] === 'csv' ? 'csv' : (call.style ?? {});
     return await withOperator(call, {
-      work: (ask) => usageReport(ask, period, isCsv),
+      work: (ask) => usageReport(ask, period, style),
       absent: NO_JOURNAL,
     });
   },
