@@ -10,6 +10,7 @@ import { calling } from './up/calling.ts';
 import { createConsole } from './up/console.ts';
 import { endCluster } from './up/endCluster.ts';
 import { streamChanges } from './up/events.ts';
+import { exitReporter } from './up/exitReporter.ts';
 import { parseUpOptions, UP_HELP, type UpOptions, UsageError } from './up/options.ts';
 import { findProcesses } from './up/processes.ts';
 import { report } from './up/report.ts';
@@ -140,7 +141,10 @@ async function stayUntil(stop: Promise<void>, state: ClusterState): Promise<numb
   const changes = await streamChanges(state, write);
   const gone = new AbortController();
   const taken = setInterval(() => existsSync(state.dir) || gone.abort(), 1_000);
+  const exits = exitReporter(state);
+  const watched = setInterval(() => void exits().then(write), 5_000);
   await Promise.race([stop, once(gone.signal, 'abort')]);
+  clearInterval(watched);
   clearInterval(taken);
   changes.stop();
   if (!gone.signal.aborted) return finish(state.dir, 0);

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { startProcess } from '../support/managedProcess.ts';
+import { exitReporter } from './exitReporter.ts';
 import { endProcesses, findProcesses } from './processes.ts';
 import { revive } from './revive.ts';
 
@@ -41,4 +42,19 @@ test('restarts exited processes, leaves running ones alone, and returns those th
   const alive = (await findProcesses(dir)).filter((found) => found.alive);
   expect(alive.map(({ name }) => name)).toEqual(['etcd', 'framework', 'operator']);
   expect(alive[0]?.pid).toBe(etcd.pid);
+});
+
+test('reports a killed process once, with the command that restarts it', async () => {
+  await sleeper('etcd');
+  const child = await sleeper('operator');
+  const exits = exitReporter({ dir, name: 'lab' });
+  process.kill(child.pid, 'SIGKILL');
+  while (child.ended() === undefined) await new Promise((done) => setTimeout(done, 10));
+  expect([await exits(), await exits(), await exits()]).toEqual([
+    '',
+    expect.stringMatching(
+      /^operator has exited .* up .*--name lab in another terminal restarts it\n$/,
+    ),
+    '',
+  ]);
 });

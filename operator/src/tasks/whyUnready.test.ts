@@ -17,6 +17,11 @@ interface Case {
 
 test.each<Case>([
   {
+    state: { state: { terminated: { exitCode: 0 } } },
+    spec: { restartPolicy: 'Never' },
+    message: 'it exited with 0, and its node is cleaning up',
+  },
+  {
     container: { name: 'task', readinessProbe: { exec: { command: activeCommand(RUNNER_DIR) } } },
     state: { name: 'task' },
     message: 'its processes are starting, or already ending; mezzo task status shows them',

@@ -3,7 +3,7 @@ import { type Crash, lastCrashOf } from '../../tasks/crashes.ts';
 import { isOfPodTemplate } from '../../tasks/jobOfPod.ts';
 import { runnerOutcomeOf } from '../../tasks/program.ts';
 import { isOfTemplate } from '../../tasks/rules/podFailure.ts';
-import { CREATING } from '../../tasks/rules/podState.ts';
+import { CREATING, ENDING } from '../../tasks/rules/podState.ts';
 import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { otherFinalizersOf } from '../../tasks/terminating.ts';
@@ -110,8 +110,11 @@ function healthTrouble({ pod, terminal, state: { message } }: TaskView): string 
  */
 export function describeUnready(live: readonly TaskView[], separator = ','): string {
   const unready = live.filter(({ state }) => state.state !== 'RUNNING');
-  const [first] = unready.toSorted((left, right) => left.createdAtMs - right.createdAtMs);
-  if (first === undefined) return '';
+  const [first] = unready
+    .filter(({ state }) => state.reason !== ENDING)
+    .toSorted((left, right) => left.createdAtMs - right.createdAtMs);
+  if (first === undefined)
+    return unready.length === 0 ? '' : `${separator} ${unready.length} ending`;
   const { reason, message } = first.state;
   return `${separator} ${unready.length} not ready; ${placeOf(first)}: ${reason}: ${message}${needsOf(first)}${finalizersOf(first)}`;
 }

@@ -12,6 +12,7 @@ import {
   decisiveStatusOf,
   endedWith,
   exitOf,
+  isWindingDown,
   partNameOf,
   programEndOf,
   runnerOutcomeOf,
@@ -67,6 +68,9 @@ export const STUCK_REASONS: ReadonlySet<string> = new Set([
   CRASH_LOOP,
 ]);
 
+/** The reason of a task whose containers have ended before its kubelet reports the Pod's end. */
+export const ENDING = 'Ending';
+
 /** The state of a Pod's task, with the reason. */
 export function taskStateOf(pod: Pod): PodTaskState {
   if (!hasPodEnded(pod) && neverRuns(pod) && isUnbound(pod))
@@ -97,6 +101,13 @@ function unreadyStateOf(pod: Pod): PodTaskState {
       state: 'STARTING',
       reason,
       message: message ?? 'it exited and is restarted after a back-off',
+    };
+  const exit = isWindingDown(pod) ? exitOf(pod) : undefined;
+  if (exit !== undefined)
+    return {
+      state: 'STARTING',
+      reason: ENDING,
+      message: `it exited with ${exit.exitCode}, and its node is cleaning up`,
     };
   if (wasReady(pod))
     return {
