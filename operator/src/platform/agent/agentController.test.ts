@@ -166,3 +166,26 @@ test("a node's published revocable capacity is never less than the amount alread
     { cpus: '1500m', mem: '2Gi' },
   ]);
 });
+
+test('in a large cluster, changed figures are written in turns, and a changed condition immediately', async () => {
+  const names = Array.from({ length: 120 }, (_, index) => `large-${index}`);
+  const countWith = async (tasks: number): Promise<number> => {
+    for (const name of names) await conditionsOf(name);
+    return names.filter((name) => all.world.agents.get({ name })?.status?.tasks === tasks).length;
+  };
+  for (const name of names) all.node(name, { cpu: '4', memory: '8Gi', pods: '20' });
+  expect(await countWith(0)).toBe(120);
+  for (const [instance, agent] of names.entries()) all.pod(taskPod({ instance, agent }));
+  expect(await countWith(1)).toBe(100);
+
+  const last = all.api.get(NODES, { name: 'large-119' });
+  all.api.update(NODES, { ...last, spec: { unschedulable: true } } as KubeObject);
+  expect((await conditionsOf('large-119'))[1]).toMatchObject({ reason: 'NodeCordoned' });
+
+  // An agent that changes again waits behind the others.
+  all.pod(taskPod({ instance: 120, agent: 'large-0' }));
+  await clock.advance(2_000);
+  expect(await countWith(1)).toBe(111);
+  await clock.advance(3_000);
+  expect([await countWith(1), await countWith(2)]).toEqual([119, 1]);
+});

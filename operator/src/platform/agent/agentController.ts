@@ -33,6 +33,7 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 import { decideNodeLabels } from './decideNodeLabels.ts';
 import { type LostOptions, maybeDeclareLost } from './declareLost.ts';
+import { FigureTurns } from './figureTurns.ts';
 import { lendingCondition } from './lendingCondition.ts';
 import { otherPodsOn } from './otherPods.ts';
 
@@ -70,6 +71,7 @@ const refreshMs = ({ world }: LostOptions, node: Node): number =>
  */
 export function createAgentController(options: AgentControllerOptions): Controller {
   const { nodes, agents } = options.world;
+  const turns = new FigureTurns();
   let leadsSinceMs: number | undefined;
   return {
     name: 'agent',
@@ -82,6 +84,7 @@ export function createAgentController(options: AgentControllerOptions): Controll
       leadsSinceMs ??= options.clock.monotonicMs();
       const node = options.world.nodes.get({ name });
       if (node === undefined) {
+        turns.forget(name);
         await reportMissingNode(options, name);
         return { kind: 'awaitChange' };
       }
@@ -99,16 +102,10 @@ export function createAgentController(options: AgentControllerOptions): Controll
       );
       await publishRevocable(options.kube, node, revocable);
       await labelNode(options, node, agent);
-      await writeStatus<AgentObject>(
-        options.kube,
-        AGENTS,
-        agent,
-        agentStatus(
-          options,
-          { node, agent, figures, sums, revocable },
-          silence(options, agent, leadsSinceMs),
-        ),
-      );
+      const observed = { node, agent, figures, sums, revocable };
+      const status = agentStatus(options, observed, silence(options, agent, leadsSinceMs));
+      if (!turns.mustWait(agent, status, { nodes: nodes.size, nowMs: options.clock.monotonicMs() }))
+        await writeStatus<AgentObject>(options.kube, AGENTS, agent, status);
       return { kind: 'requeueAfter', delayMs: refreshMs(options, node) };
     },
   };

@@ -1,0 +1,57 @@
+import { equalJson } from '../../../../common/model/hash.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
+
+type AgentStatus = NonNullable<AgentObject['status']>;
+
+/** Number of turns that may be taken together. A cluster with at most as many nodes never waits. */
+const BURST = 100;
+const TURN_MS = 200;
+/** In a very large cluster the turns are shorter, so that every agent gets one within this time. */
+const MAX_ROUND_MS = 300_000;
+
+/** The fields of an Agent's status that change with every Pod and offer. */
+const NO_FIGURES = {
+  allocated: {},
+  offered: {},
+  foreign: {},
+  capacity: {},
+  tasks: 0,
+} satisfies AgentStatus;
+
+/**
+ * Limits the rate of status writes that change only the figures of Agents. Agents get their turns
+ * in the order in which they ask. A write that changes anything else needs no turn.
+ */
+export class FigureTurns {
+  /** The time of each waiting agent's turn. There is at most one entry per node. */
+  readonly #turnsMs = new Map<string, number>();
+  #lastTurnMs = Number.NEGATIVE_INFINITY;
+
+  /** Returns whether `status` must not be written yet. The caller asks again at its next refresh. */
+  mustWait(
+    { metadata: { name }, status: stored = {} }: AgentObject,
+    status: AgentStatus,
+    { nodes, nowMs }: { readonly nodes: number; readonly nowMs: number },
+  ): boolean {
+    // An agent keeps an unused turn. If it took another, the queue could grow without limit.
+    if (nodes <= BURST || !differsOnlyInFigures(stored, status)) return false;
+    const turnMs = this.#turnsMs.get(name) ?? this.#nextTurnMs(nodes, nowMs);
+    if (turnMs > nowMs) this.#turnsMs.set(name, turnMs);
+    else this.forget(name);
+    return turnMs > nowMs;
+  }
+
+  forget(name: string): void {
+    this.#turnsMs.delete(name);
+  }
+
+  #nextTurnMs(nodes: number, nowMs: number): number {
+    const stepMs = Math.min(TURN_MS, MAX_ROUND_MS / nodes);
+    this.#lastTurnMs = Math.max(this.#lastTurnMs, nowMs - BURST * stepMs) + stepMs;
+    return this.#lastTurnMs;
+  }
+}
+
+const differsOnlyInFigures = (stored: AgentStatus, status: AgentStatus): boolean =>
+  !equalJson(stored, status) &&
+  equalJson({ ...stored, ...NO_FIGURES }, { ...status, ...NO_FIGURES });
