@@ -11,10 +11,7 @@ const FOREVER_MS = 31_536_000_000;
  * pairs than this.
  */
 const MAX_REFUSED_PAIRS = 1_000_000;
-/**
- * Maximum number of declines in the timed rounds. Each decline creates a filter. Matches the table
- * in issue 4.
- */
+/** Maximum number of declines in the timed rounds. Each decline creates a filter. */
 const MAX_DECLINES = 400_000;
 /** Events that arrive within this time are handled in one run, as in the operator. */
 const BATCH_MS = 10;

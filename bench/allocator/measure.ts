@@ -1,5 +1,8 @@
-import { oneOf } from '../../common/system/flagTypes.ts';
-import { COUNT, runBenchmark } from '../harness.ts';
+/**
+ * The measuring process. Its argument is `Settings` as JSON. It writes the result to descriptor 3,
+ * because Node flags such as `--trace-gc` write to stdout.
+ */
+import { writeSync } from 'node:fs';
 import { stopwatch } from './cluster.ts';
 import { runDecline, runRelease } from './decline.ts';
 import { runMulti } from './multi.ts';
@@ -29,40 +32,14 @@ const RECIPES = {
 
 const WARM_UP: Size = { agents: 300, frameworks: 150, roles: 150 };
 
-await runBenchmark({
-  name: 'allocator',
-  description: `Measures the allocator alone, with one of these recipes:
+export interface Settings extends Size {
+  readonly recipe: keyof typeof RECIPES;
+  readonly clock: typeof stopwatch.kind;
+}
 
-  decline   every offer is declined for ever
-  suppress  as decline, with 99 % of the frameworks suppressed
-  quota     LargeAndSmallQuota: one framework per role
-  multi     MultiFrameworkAllocations: sizes are the recipe's own
-  release   one agent's resources are freed at a time
-`,
-  flags: {
-    recipe: {
-      type: oneOf('NAME', Object.keys(RECIPES) as (keyof typeof RECIPES)[]),
-      required: true,
-      help: 'Recipe to run.',
-    },
-    agents: { type: COUNT, default: 1000, help: 'Agents.' },
-    frameworks: { type: COUNT, default: 100, help: 'Frameworks.' },
-    roles: {
-      type: COUNT,
-      fallback: 'as many as frameworks',
-      help: 'Number of roles in the "quota" recipe.',
-    },
-    clock: { type: oneOf('CLOCK', ['wall', 'cpu']), default: 'wall', help: 'Time to measure.' },
-    explain: {
-      type: COUNT,
-      help: 'With decline and suppress: explain every N-th framework before every second round.',
-    },
-  },
-  measure({ recipe, clock, agents, frameworks, roles = frameworks, explain }) {
-    stopwatch.kind = clock;
-    // Warm up with a small run first. The operator runs for weeks, so the benchmark should measure
-    // JIT-compiled code.
-    RECIPES[recipe](WARM_UP);
-    return RECIPES[recipe]({ agents, frameworks, roles, explain });
-  },
-});
+const { recipe, clock, ...size } = JSON.parse(process.argv[2] as string) as Settings;
+stopwatch.kind = clock;
+// Warm up with a small run first. The operator runs for weeks, so the benchmark should measure
+// JIT-compiled code.
+RECIPES[recipe](WARM_UP);
+writeSync(3, JSON.stringify(RECIPES[recipe](size)));
