@@ -3,13 +3,14 @@ import type { Resources } from '../../../common/model/resources.ts';
 import { invariant } from '../../../common/model/result.ts';
 import { faultOnAgent, faultsOfClients } from './auditFacts.ts';
 import { countsOf, reasonsOf, sharesOf } from './describePlan.ts';
-import { isPlain } from './engine/changeHoldings.ts';
+import { hasOnlyTasks, isPlain } from './engine/changeHoldings.ts';
 import { Core } from './engine/core.ts';
 import {
   admitAgent,
   changeAgent,
   chargeElsewhere,
   dropAgent,
+  endOffers,
   putAgent,
 } from './engine/enterAgent.ts';
 import { dropFramework, enterFilter, putFramework } from './engine/enterFramework.ts';
@@ -73,7 +74,12 @@ const NOTHING: AgentFacts = { agent: undefined, allocations: [] };
  */
 export class IncrementalAllocator {
   readonly #core: Core;
-  readonly #agents = new Map<AgentId, AgentFacts>();
+  /** The facts of the agents in the ledger, by row. */
+  readonly #facts: AgentFacts[] = [];
+  /** The facts that `setAgent` last got for each row, if they have only tasks. */
+  readonly #beforeOffers: (AgentFacts | undefined)[] = [];
+  /** The facts of agents that are gone and still have allocations. */
+  readonly #gone = new Map<AgentId, AgentFacts>();
   readonly #roles = new Map<RolePath, string>();
   #specs: readonly RoleSpec[] | undefined;
   readonly #frameworks = new Map<FrameworkId, AllocatorFramework>();
@@ -92,28 +98,56 @@ export class IncrementalAllocator {
     this.#core = core;
   }
 
-  /** Replaces the facts of an agent. */
+  /**
+   * Replaces the facts of an agent. After a decline, pass the same object as before the offer: the
+   * agent's tasks are then not read again.
+   */
   setAgent(id: AgentId, facts: AgentFacts): void {
     this.#assertNotRunning();
     this.#revision += 1;
     this.#isSettled = false;
     const core = this.#core;
-    const { agent, allocations } = facts;
-    const before = this.#agents.get(id) ?? NOTHING;
+    const row = core.ledger.agents.find(id);
+    if (row !== undefined && facts === this.#beforeOffers[row]) {
+      endOffers(core, row);
+      core.due(row);
+      this.#facts[row] = facts;
+      return;
+    }
+    const before = (row === undefined ? this.#gone.get(id) : this.#facts[row]) ?? NOTHING;
     this.#loans?.count(before, -1);
     this.#loans?.count(facts, 1);
-    if (isPlain(before) && isPlain(facts)) core.due(changeAgent(core, before, facts));
-    else {
-      admitAgent(core, agent, allocations);
-      if (before.agent === undefined)
-        for (const allocation of before.allocations) chargeElsewhere(core, allocation, -1);
-      if (agent !== undefined) core.due(putAgent(core, agent, allocations, before.agent));
-      else if (before.agent !== undefined) dropAgent(core, id);
-      if (agent === undefined)
-        for (const allocation of allocations) chargeElsewhere(core, allocation, 1);
+    if (row !== undefined && isPlain(before) && isPlain(facts)) {
+      changeAgent(core, row, before, facts);
+      core.due(row);
+      this.#store(row, facts);
+      return;
     }
-    if (agent === undefined && allocations.length === 0) this.#agents.delete(id);
-    else if (facts !== before) this.#agents.set(id, facts);
+    if (row === undefined) this.#gone.delete(id);
+    else this.#store(row, NOTHING);
+    this.#replaceAgent(id, before, facts);
+  }
+
+  #store(row: number, facts: AgentFacts): void {
+    this.#facts[row] = facts;
+    this.#beforeOffers[row] = hasOnlyTasks(facts) ? facts : undefined;
+  }
+
+  #replaceAgent(id: AgentId, before: AgentFacts, facts: AgentFacts): void {
+    const core = this.#core;
+    const { agent, allocations } = facts;
+    admitAgent(core, agent, allocations);
+    if (before.agent === undefined)
+      for (const allocation of before.allocations) chargeElsewhere(core, allocation, -1);
+    if (agent === undefined) {
+      dropAgent(core, id);
+      for (const allocation of allocations) chargeElsewhere(core, allocation, 1);
+      if (allocations.length > 0) this.#gone.set(id, facts);
+      return;
+    }
+    const row = putAgent(core, agent, allocations, before.agent);
+    core.due(row);
+    this.#store(row, facts);
     // Sort a new cluster's agents in batches as they arrive, so that the next run does not have to
     // sort them all.
     if (core.ledger.agents.unplaced > MAX_UNPLACED) core.ledger.agents.inOrder();
@@ -124,15 +158,17 @@ export class IncrementalAllocator {
    * already has these offers.
    */
   noteOffers(id: AgentId, facts: AgentFacts): void {
-    this.#agents.set(id, facts);
+    const row = this.#core.ledger.agents.find(id);
+    if (row !== undefined) this.#facts[row] = facts;
   }
 
   factsOf(id: AgentId): AgentFacts | undefined {
-    return this.#agents.get(id);
+    const row = this.#core.ledger.agents.find(id);
+    return row === undefined ? this.#gone.get(id) : this.#facts[row];
   }
 
   agentIds(): Iterable<AgentId> {
-    return this.#agents.keys();
+    return [...this.#facts.flatMap(({ agent }) => agent?.id ?? []), ...this.#gone.keys()];
   }
 
   /** Whether a run is in progress. */
@@ -150,12 +186,12 @@ export class IncrementalAllocator {
    * agree.
    */
   faultOn(id: AgentId): string | undefined {
-    return faultOnAgent(this.#core, this.#agents.get(id) ?? NOTHING);
+    return faultOnAgent(this.#core, this.factsOf(id) ?? NOTHING);
   }
 
   /** Describes mismatches between the ledger's per-framework sums and all given facts. */
   faultsOfFrameworks(): readonly string[] {
-    return faultsOfClients(this.#core, this.#agents.values());
+    return faultsOfClients(this.#core, [...this.#facts, ...this.#gone.values()]);
   }
 
   /** Replaces the policies of all roles; true when any of them changed. */
@@ -192,7 +228,7 @@ export class IncrementalAllocator {
 
   #countLoans(): Loans {
     const loans = new Loans();
-    for (const facts of this.#agents.values()) loans.count(facts, 1);
+    for (const facts of this.#facts) loans.count(facts, 1);
     return loans;
   }
 
@@ -308,7 +344,7 @@ export class IncrementalAllocator {
     this.#revision += 1;
     const core = this.#core;
     const hasExpiry = (this.nextExpiryMs() ?? Number.POSITIVE_INFINITY) <= options.nowMs;
-    if (core.isBoundByQuotas && (!this.#isSettled || hasExpiry)) core.dueAll();
+    if (core.ledger.isBoundByQuotas && (!this.#isSettled || hasExpiry)) core.dueAll();
     this.#isSettled = true;
     core.ledger.quota.maxKept = this.#loans?.maxKept(core.ledger, this.#specs ?? []);
     const fresh: PlannedOffer[] = [];
@@ -354,10 +390,7 @@ export class IncrementalAllocator {
   #planOf(offers: readonly PlannedOffer[]): AllocationPlan {
     const core = this.#core;
     const frameworks = () => [...this.#frameworks.values()];
-    const elsewhere = () =>
-      [...this.#agents.values()].flatMap((facts) =>
-        facts.agent === undefined ? facts.allocations : [],
-      );
+    const elsewhere = () => [...this.#gone.values()].flatMap((facts) => facts.allocations);
     const shares = lazy(() => sharesOf(core, elsewhere()));
     const reasons = lazy(() => reasonsOf(core, frameworks()));
     return {

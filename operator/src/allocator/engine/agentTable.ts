@@ -31,9 +31,13 @@ export class AgentTable {
   readonly ids: string[] = [];
   /** The most recent input for each agent. */
   readonly facts: (AllocatorAgent | undefined)[] = [];
+  /** A copy of `facts[row].onlyForJobs`, so that a run does not load the agent's object. */
+  readonly onlyForJobs: AllocatorAgent['onlyForJobs'][] = [];
   firstPool = new Int32Array(16).fill(NONE);
   firstHolding = new Int32Array(16).fill(NONE);
   needs = new Int32Array(16);
+  /** The client that got the last offer. It is only a hint, because rows are reused. */
+  offeredTo = new Int32Array(16);
   /** Number of the agent's rows in `HoldingTable` that contain a hold. */
   holds = new Int32Array(16);
   /** The agent's `Openness`, which decides whether allocation runs offer it. */
@@ -72,6 +76,7 @@ export class AgentTable {
       this.firstPool = grownInts(this.firstPool, row + 1, NONE);
       this.firstHolding = grownInts(this.firstHolding, row + 1, NONE);
       this.needs = grownInts(this.needs, row + 1);
+      this.offeredTo = grownInts(this.offeredTo, row + 1);
       this.holds = grownInts(this.holds, row + 1);
       this.open = grownBytes(this.open, row + 1);
       this.overdrawn = grownBytes(this.overdrawn, row + 1);
@@ -113,6 +118,18 @@ export class AgentTable {
       else for (const row of added) this.#insert(row);
     }
     return this.#order.subarray(0, this.#orderedCount);
+  }
+
+  /** Returns a new array with the rows of the agents that are not closed, in order of id. */
+  openInOrder(): Int32Array {
+    // A loop is faster than `filter` of a typed array.
+    const rows = this.inOrder().slice();
+    let count = 0;
+    for (let at = 0; at < rows.length; at++) {
+      const row = rows[at] as number;
+      if (this.open[row] !== Openness.closed) rows[count++] = row;
+    }
+    return rows.subarray(0, count);
   }
 
   /** Inserts one agent into the sorted order, which avoids a full sort. */

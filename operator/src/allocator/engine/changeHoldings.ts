@@ -1,7 +1,6 @@
 import { TIERS } from '../../../../common/model/job.ts';
 import { equal, isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import type { AgentFacts, Allocation } from '../types.ts';
-import { hasAny } from './columns.ts';
 import type { Core } from './core.ts';
 import { NONE } from './roleTree.ts';
 
@@ -11,6 +10,10 @@ import { NONE } from './roleTree.ts';
  */
 export const isPlain = ({ agent, allocations }: AgentFacts): boolean =>
   agent?.reservations.length === 0 && allocations.every((allocation) => allocation.kind !== 'hold');
+
+/** Whether an agent is plain and has no offers either. */
+export const hasOnlyTasks = ({ agent, allocations }: AgentFacts): boolean =>
+  agent?.reservations.length === 0 && allocations.every((allocation) => allocation.kind === 'task');
 
 /**
  * Credits the allocations that an agent no longer has, and charges its new allocations. Offers are
@@ -24,10 +27,12 @@ export function changeHoldings(
   before: readonly Allocation[],
   now: readonly Allocation[],
 ): readonly number[] {
-  const clients = withdrawOffers(core, agent);
+  const clients: number[] = [];
+  withdrawOffers(core, agent, clients);
   let first = 0;
   while (first < before.length && isSame(before[first], now[first])) first++;
-  let [lastBefore, lastNow] = [before.length, now.length];
+  let lastBefore = before.length;
+  let lastNow = now.length;
   while (
     lastBefore > first &&
     lastNow > first &&
@@ -56,21 +61,24 @@ export function changeHoldings(
   return clients;
 }
 
-/** Ends all offers of the agent. */
-function withdrawOffers(core: Core, agent: number): number[] {
+/**
+ * Ends all offers of the agent. Their clients are added to `idle` if it is given; otherwise those
+ * that are no longer needed are removed immediately.
+ */
+export function withdrawOffers(core: Core, agent: number, idle?: number[]): void {
   const { ledger } = core;
-  const { agents, holdings, space } = ledger;
-  const clients: number[] = [];
+  const { agents, holdings } = ledger;
   for (let row = agents.firstHolding[agent] as number; row !== NONE; ) {
     const next = holdings.next[row] as number;
-    if (hasAny(holdings.offered.data, row * space.stride, space.stride)) {
-      clients.push(holdings.client[row] as number);
-      ledger.withdraw(row, core.copy(holdings.offered, row), 0);
+    if (holdings.hasOffer[row] === 1) {
+      const client = holdings.client[row] as number;
+      ledger.withdraw(agent, row);
       ledger.dropIfEmpty(agent, row);
+      if (idle === undefined) core.maybeForget(client);
+      else idle.push(client);
     }
     row = next;
   }
-  return clients;
 }
 
 function isSame(left: Allocation | undefined, right: Allocation | undefined): boolean {
@@ -115,7 +123,7 @@ export function enter(
       ledger.occupy(holding, amounts, 0, TIERS.indexOf(holder.tier ?? 'production'));
       break;
     case 'offer':
-      ledger.offer(holding, amounts, 0);
+      ledger.offer(agent, holding, amounts, 0);
       break;
     case 'hold':
       ledger.hold(holding, amounts, 0, 1);

@@ -31,6 +31,8 @@ export interface FrameworkRecord {
 export class ClientTable {
   readonly shares: ShareTable;
   readonly framework: FrameworkRecord[] = [];
+  /** The path of the client's role; undefined for a row that is not in use. */
+  readonly paths: (string | undefined)[] = [];
   role = new Int32Array(16);
   /** The client's capabilities, as `Need` bits. */
   handles = new Int32Array(16);
@@ -67,6 +69,11 @@ export class ClientTable {
     return this.#rows.count;
   }
 
+  /** Whether the row is the client of this framework and role. */
+  matches(row: number, id: string, path: string): boolean {
+    return this.paths[row] === path && this.shares.names[row] === id;
+  }
+
   /** Whether the client is offered the guarantees that are lent. */
   borrows(client: number): boolean {
     return ((this.tiers[client] as number) & PREEMPTIBLE_TIER) !== 0;
@@ -88,6 +95,7 @@ export class ClientTable {
       this.eligibleBits = grownInts(this.eligibleBits, (row >> 5) + 1);
     this.shares.open(row, framework.id, 1000);
     this.framework[row] = framework;
+    this.paths[row] = path;
     this.role[row] = role;
     this.handles[row] = 0;
     this.tiers[row] = ALL_TIERS;
@@ -104,6 +112,7 @@ export class ClientTable {
 
   remove(row: number, path: string): void {
     (this.framework[row] as FrameworkRecord).clients.delete(path);
+    this.paths[row] = undefined;
     this.#rows.release(row);
   }
 

@@ -1,6 +1,6 @@
-import type { Resources } from '../../../../common/model/resources.ts';
+import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 
-/** Resource names that every cluster has. They come first in every vector. */
+/** Resource names that every cluster has. They come first in every vector, in this order. */
 const COMMON_NAMES = ['cpus', 'mem', 'disk', 'gpus'];
 
 /**
@@ -26,6 +26,13 @@ export class VectorSpace {
 
   /** Returns the position of a resource name, and assigns the next position to a new name. */
   positionOf(name: string): number {
+    // Comparing the common names is faster than a lookup.
+    if (name === 'cpus') return 0;
+    if (name === 'mem') return 1;
+    return name === 'disk' ? 2 : this.#lookUp(name);
+  }
+
+  #lookUp(name: string): number {
     const known = this.#positions.get(name);
     if (known !== undefined) return known;
     const position = this.names.length;
@@ -37,12 +44,14 @@ export class VectorSpace {
 
   /** Registers the resource names in `amounts`, so that `read` does not widen columns later. */
   admit(amounts: Resources | undefined): void {
+    if (amounts === NO_RESOURCES) return;
     for (const name in amounts) this.positionOf(name);
   }
 
   /** Writes amounts into one row. Resources missing from `amounts` get the value `absent`. */
   read(amounts: Resources | undefined, into: Float64Array, base: number, absent = 0): void {
     for (let k = 0; k < this.stride; k++) into[base + k] = absent;
+    if (amounts === NO_RESOURCES) return;
     for (const name in amounts) into[base + this.positionOf(name)] = amounts[name] ?? 0;
   }
 
@@ -75,9 +84,10 @@ export class VectorSpace {
 
 /** A column with one resource vector per row; see `VectorSpace`. */
 export class VectorColumn {
-  data: Float64Array;
-  #stride: number;
-  readonly #fill: number;
+  // With initial values, V8 knows the types of these fields and does not check them at each use.
+  data = new Float64Array(0);
+  #stride = 0;
+  readonly #fill: number = 0;
 
   constructor(stride: number, fill: number) {
     this.#stride = stride;
@@ -97,11 +107,43 @@ export class VectorColumn {
     this.data = grown;
   }
 
+  /** Copies a row of `from` into `row`, which is created if needed. */
+  set(row: number, from: Float64Array, fromRow = 0): void {
+    this.ensure(row);
+    const { data } = this;
+    const stride = this.#stride;
+    for (let k = 0; k < stride; k++) data[row * stride + k] = from[fromRow * stride + k] as number;
+  }
+
+  /** Adds `factor` times the vector that starts at `from[base]` to a row. */
+  add(row: number, from: Float64Array, base: number, factor: number): void {
+    const { data } = this;
+    const stride = this.#stride;
+    // The stride is a multiple of four, and in most clusters this loop runs once.
+    for (let k = base, at = row * stride; k < base + stride; k += 4, at += 4) {
+      data[at] = (data[at] as number) + factor * (from[k] as number);
+      data[at + 1] = (data[at + 1] as number) + factor * (from[k + 1] as number);
+      data[at + 2] = (data[at + 2] as number) + factor * (from[k + 2] as number);
+      data[at + 3] = (data[at + 3] as number) + factor * (from[k + 3] as number);
+    }
+  }
+
+  /** True when a row is not all zero. */
+  hasAny(row: number): boolean {
+    const { data } = this;
+    const stride = this.#stride;
+    for (let k = 0; k < stride; k++) if (data[row * stride + k] !== 0) return true;
+    return false;
+  }
+
   /** Resets a row to its initial values. */
   clear(row: number): void {
     const { data } = this;
+    const stride = this.#stride;
+    const fill = this.#fill;
     // Faster than `fill` for such short rows.
-    for (let at = row * this.#stride; at < (row + 1) * this.#stride; at++) data[at] = this.#fill;
+    for (let at = row * stride; at < (row + 1) * stride; at += 4)
+      data[at] = data[at + 1] = data[at + 2] = data[at + 3] = fill;
   }
 
   widen(stride: number): void {
@@ -112,12 +154,6 @@ export class VectorColumn {
     this.data = wide;
     this.#stride = stride;
   }
-}
-
-/** True when a row is not all zero. */
-export function hasAny(from: Float64Array, base: number, stride: number): boolean {
-  for (let k = 0; k < stride; k++) if (from[base + k] !== 0) return true;
-  return false;
 }
 
 /** A larger copy of a column of integers; new entries are `fill`. */
@@ -195,13 +231,6 @@ export class BitTable {
   clearRow(row: number): void {
     const from = row * this.words;
     if (from < this.data.length) this.data.fill(0, from, from + this.words);
-  }
-
-  clearColumn(column: number): void {
-    if (column >> 5 >= this.words) return;
-    const mask = ~(1 << (column & 31));
-    for (let word = column >> 5; word < this.data.length; word += this.words)
-      this.data[word] = (this.data[word] as number) & mask;
   }
 
   #widen(words: number): void {

@@ -66,15 +66,6 @@ export class Core {
     this.isAllDue = true;
   }
 
-  /**
-   * Whether any quota is set. With quotas, freeing resources on one agent can let a role receive
-   * offers on any other agent.
-   */
-  get isBoundByQuotas(): boolean {
-    const { quota, tiers } = this.ledger;
-    return quota.limited.size + quota.guaranteed.size + tiers.limited.size > 0;
-  }
-
   /** Returns the client for a framework and role. Creates an ineligible client if there is none. */
   clientOf(id: string, path: string): number {
     const { ledger } = this;
@@ -119,7 +110,7 @@ export class Core {
     clients.handles[client] = ~lacks;
     const lends = capabilities.revocable ? REVOCABLE_TIER : 0;
     clients.tiers[client] = maskOf(tiers) & (~REVOCABLE_TIER | lends);
-    if (~lacks !== before) this.ledger.filters.blocked.clearColumn(client);
+    if (~lacks !== before) this.ledger.filters.unblock(client);
   }
 
   /**
@@ -135,7 +126,6 @@ export class Core {
     if (framework.clients.get(path) !== client) return;
     filters.removeOfClient(client);
     this.ledger.addCount(client, -(clients.shares.count[client] as number));
-    filters.blocked.clearColumn(client);
     const constraints = clients.constraints[client];
     if (constraints !== undefined) this.constraints.forget(constraints);
     clients.remove(client, path);

@@ -1,6 +1,6 @@
 import { tolerates } from '../../../../common/model/taints.ts';
 import { Openness } from './agentTable.ts';
-import { hasAny, type VectorColumn } from './columns.ts';
+import type { VectorColumn } from './columns.ts';
 import type { ConstraintTable } from './constraintTable.ts';
 import { Draft } from './draft.ts';
 import type { Ledger } from './ledger.ts';
@@ -32,7 +32,6 @@ export class Cycle {
   readonly #claim: VectorColumn;
   readonly #granted: VectorColumn;
   readonly #nothing: VectorColumn;
-  readonly #fromHold: VectorColumn;
   #rng: { next(): number } = { next: () => 0 };
   #stage: Stage = 'rest';
   #agent = NONE;
@@ -48,7 +47,6 @@ export class Cycle {
     this.#claim = ledger.space.column();
     this.#granted = ledger.space.column();
     this.#nothing = ledger.space.column();
-    this.#fromHold = ledger.space.column();
   }
 
   start(rng: { next(): number }): void {
@@ -85,12 +83,9 @@ export class Cycle {
     group?.reorder();
     if (group === undefined) return [];
     const members = this.#takesTurnsAtRandom(role)
-      ? this.#shuffled(group.members, group.size)
-      : group.members;
-    return Array.from(
-      members.subarray(0, group.size),
-      (client) => clients.shares.names[client] as string,
-    );
+      ? this.#shuffled(group.members())
+      : group.members();
+    return Array.from(members, (client) => clients.shares.names[client] as string);
   }
 
   /** Returns true when the agent has nothing left that any client would accept. */
@@ -118,8 +113,8 @@ export class Cycle {
     const closedSize = closed?.size ?? 0;
     let next = 0;
     for (let at = 0; at < open.size || next < closedSize; ) {
-      const left = at < open.size ? (open.members[at] as number) : NONE;
-      const right = next < closedSize ? (closed?.members[next] as number) : NONE;
+      const left = at < open.size ? open.at(at) : NONE;
+      const right = next < closedSize ? (closed?.at(next) as number) : NONE;
       const takesLeft = right === NONE || (left !== NONE && roles.shares.compare(left, right) < 0);
       if (takesLeft) at++;
       else next++;
@@ -157,12 +152,10 @@ export class Cycle {
     if (this.#stage === 'guarantees' && !quota.claim(role, this.#claim.data, this.#held.data))
       return false;
     group.reorder();
-    const members = this.#takesTurnsAtRandom(role)
-      ? this.#shuffled(group.members, group.size)
-      : group.members;
+    const shuffled = this.#takesTurnsAtRandom(role) ? this.#shuffled(group.members()) : undefined;
     const agent = this.#agent;
     for (let at = 0; at < group.size; at++) {
-      const client = members[at] as number;
+      const client = shuffled?.[at] ?? group.at(at);
       if (filters.blocked.has(agent, client)) continue;
       if (!this.isVisible(client, agent)) continue;
       const isFit =
@@ -177,9 +170,9 @@ export class Cycle {
   }
 
   /** Frameworks of a role have equal weights, so a plain shuffle is enough. */
-  #shuffled(members: Int32Array, size: number): Int32Array {
-    const order = members.slice(0, size);
-    for (let last = size - 1; last > 0; last--) {
+  #shuffled(members: Int32Array): Int32Array {
+    const order = members.slice();
+    for (let last = order.length - 1; last > 0; last--) {
       const other = Math.floor(this.#rng.next() * (last + 1));
       const kept = order[last] as number;
       order[last] = order[other] as number;
@@ -215,6 +208,7 @@ export class Cycle {
     draft.gather(client, this.#agent, 'own and ancestors');
     const minimum = clients.minimum[client] as number;
     if (!this.accepts(minimum)) return false;
+    if (!this.#ledger.isBoundByQuotas) return !this.isRefused(client, this.#agent);
     if (quota.limited.size > 0) this.capToRoom(client);
     this.capToTiers(client);
     if (quota.guaranteed.size > 0) this.capToHeadroom(client, this.#agent);
@@ -306,28 +300,24 @@ export class Cycle {
 
   #grant(client: number): void {
     const ledger = this.#ledger;
-    const { holdings, pools, space } = ledger;
+    const { pools, space } = ledger;
     const { stride } = space;
     const agent = this.#agent;
     const { pieces } = this.draft;
     const grant = this.book.grant(client, agent);
     const hasHolds = (ledger.agents.holds[agent] as number) > 0;
     for (let at = 0; at < pieces.count; at++) {
-      if (!hasAny(pieces.amounts.data, at * stride, stride)) continue;
+      if (!pieces.amounts.hasAny(at)) continue;
       const pool = pieces.pool[at] as number;
       const holding = ledger.holdingOf(agent, client, pool);
-      const held = holding * stride;
-      const fromHold = this.#fromHold.data;
-      if (hasHolds)
-        for (let k = 0; k < stride; k++) fromHold[k] = holdings.held.data[held + k] as number;
-      ledger.offer(holding, pieces.amounts.data, at * stride);
-      for (let k = 0; k < stride; k++)
-        fromHold[k] = hasHolds
-          ? (fromHold[k] as number) - (holdings.held.data[held + k] as number)
-          : 0;
-      if (pools.isShared(pool)) pools.offeredInRun[pool] = ledger.run;
+      const fromHold = hasHolds
+        ? ledger.heldPart(holding, pieces.amounts.data, at * stride)
+        : undefined;
       this.book.addPiece(grant, pieces, at, fromHold);
+      ledger.offer(agent, holding, pieces.amounts.data, at * stride);
+      if (pools.isShared(pool)) pools.offeredInRun[pool] = ledger.run;
     }
+    ledger.agents.offeredTo[agent] = client;
     ledger.addCount(client, 1);
     ledger.refreshAfterOffers(agent);
   }
@@ -338,14 +328,13 @@ export class Cycle {
     const { stride } = space;
     const sum = this.#free.data;
     const free = pools.free.data;
-    for (let k = 0; k < stride; k++) sum[k] = 0;
-    for (let pool = agents.firstPool[this.#agent] as number; pool !== NONE; ) {
-      for (let k = 0, at = pool * stride; k < stride; k++, at++) {
-        const left = free[at] as number;
-        if (left > 0) sum[k] = (sum[k] as number) + left;
-      }
-      pool = pools.next[pool] as number;
-    }
+    const first = agents.firstPool[this.#agent] as number;
+    if (pools.next[first] === NONE && agents.overdrawn[this.#agent] === 0)
+      return minimums.satisfiedMask(free, first * stride) === 0;
+    this.#free.clear(0);
+    for (let pool = first; pool !== NONE; pool = pools.next[pool] as number)
+      for (let k = 0; k < stride; k++)
+        sum[k] = (sum[k] as number) + Math.max(0, free[pool * stride + k] as number);
     return minimums.satisfiedMask(sum, 0) === 0;
   }
 

@@ -40,11 +40,9 @@ export class Draft {
    * reservations of ancestor roles are excluded.
    */
   gather(client: number, agent: number, reservations: 'own' | 'own and ancestors'): void {
-    const { agents, pools, clients, space } = this.#ledger;
-    const { stride } = space;
-    const sum = this.sum.data;
-    sum.fill(0, 0, stride);
-    this.open.data.fill(0, 0, stride);
+    const { agents, pools, clients } = this.#ledger;
+    this.sum.clear(0);
+    this.open.clear(0);
     this.pieces.clear();
     this.#isHolder = false;
     this.#unreserved = NONE;
@@ -63,7 +61,7 @@ export class Draft {
     }
     if (hasHolds) this.#withHolds(client, agent);
     if (isOverdrawn) this.#cutToPhysical(client, agent);
-    const onlyForJobs = agents.facts[agent]?.onlyForJobs;
+    const onlyForJobs = agents.onlyForJobs[agent];
     if (onlyForJobs && clients.framework[client]?.id !== JOBS_FRAMEWORK) this.#omit(onlyForJobs);
     this.#sumUp();
   }
@@ -290,22 +288,16 @@ export class Draft {
   #sumUp(): void {
     const { pools, space } = this.#ledger;
     const { stride } = space;
-    const sum = this.sum.data;
     const open = this.open.data;
     const amounts = this.pieces.amounts.data;
-    for (let at = 0; at < this.pieces.count; at++)
-      for (let k = 0; k < stride; k++)
-        sum[k] = (sum[k] as number) + (amounts[at * stride + k] as number);
+    for (let at = 0; at < this.pieces.count; at++) this.sum.add(0, amounts, at * stride, 1);
     if (this.#unreserved === NONE) return;
+    this.open.add(0, amounts, this.#unreserved * stride, 1);
+    if (!this.#isHolder) return;
     const pool = this.pieces.pool[this.#unreserved] as number;
-    for (let k = 0; k < stride; k++) {
-      const at = pool * stride + k;
-      const amount = amounts[this.#unreserved * stride + k] as number;
-      if (!this.#isHolder) open[k] = amount;
-      else {
-        const free = (pools.free.data[at] as number) - (pools.held.data[at] as number);
-        open[k] = Math.min(amount, Math.max(0, free));
-      }
+    for (let k = 0, at = pool * stride; k < stride; k++, at++) {
+      const free = (pools.free.data[at] as number) - (pools.held.data[at] as number);
+      open[k] = Math.min(open[k] as number, Math.max(0, free));
     }
   }
 

@@ -3,7 +3,13 @@ import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { type ChargedAllocation, chargeReservations } from '../chargeReservations.ts';
 import type { AgentFacts, AgentReservation, Allocation, AllocatorAgent } from '../types.ts';
 import { Need, Openness, PoolKind } from './agentTable.ts';
-import { admitAllocation, changeHoldings, enter, isPlain } from './changeHoldings.ts';
+import {
+  admitAllocation,
+  changeHoldings,
+  enter,
+  isPlain,
+  withdrawOffers,
+} from './changeHoldings.ts';
 import type { Core } from './core.ts';
 import { NONE } from './roleTree.ts';
 
@@ -57,15 +63,19 @@ export function putAgent(
 }
 
 /** Like `putAgent`, for an agent that has no reservations or holds before or after the change. */
-export function changeAgent(core: Core, before: AgentFacts, now: AgentFacts): number {
+export function changeAgent(core: Core, row: number, before: AgentFacts, now: AgentFacts): void {
   const agent = now.agent as AllocatorAgent;
-  const row = core.ledger.agents.find(agent.id) as number;
   if (before.agent !== agent) {
     admitAgent(core, agent, []);
     enterFields(core, row, agent, before.agent);
   }
   finish(core, row, changeHoldings(core, row, before.allocations, now.allocations));
-  return row;
+}
+
+/** Like `changeAgent`, when the only change is that all offers have ended unused. */
+export function endOffers(core: Core, row: number): void {
+  withdrawOffers(core, row);
+  core.ledger.refreshAfterOffers(row);
 }
 
 /**
@@ -103,7 +113,7 @@ function clearHoldings(core: Core, agent: number): readonly number[] {
   for (let row = agents.firstHolding[agent] as number; row !== NONE; ) {
     const next = holdings.next[row] as number;
     clients.push(holdings.client[row] as number);
-    ledger.withdraw(row, core.copy(holdings.offered, row), 0);
+    ledger.withdraw(agent, row);
     ledger.vacate(row, core.copy(holdings.used, row), 0);
     // Any amounts that offers took from a hold are back in the hold at this point.
     if ((agents.holds[agent] as number) > 0) ledger.hold(row, core.copy(holdings.held, row), 0, -1);
@@ -146,6 +156,7 @@ function enterFields(
   const { agents, headroom } = core.ledger;
   headroom.setAgent(row, agents.facts[row], agent);
   agents.facts[row] = agent;
+  agents.onlyForJobs[row] = agent.onlyForJobs;
   core.constraints.forgetAgent(row);
   if (before === undefined || !isSameReservations(before.reservations, agent.reservations))
     dropOtherPools(core, row);

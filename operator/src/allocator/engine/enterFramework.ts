@@ -78,9 +78,12 @@ function leaveRole(core: Core, record: FrameworkRecord, role: string): void {
 
 /** Adds a decline filter. Ignores it if the agent or framework is unknown. */
 export function enterFilter(core: Core, filter: OfferFilter): void {
-  const { agents, filters } = core.ledger;
+  const { agents, clients, filters } = core.ledger;
+  const { framework, role } = filter;
   const agent = agents.find(filter.agent);
-  const client = core.findClient(filter.framework, filter.role);
-  if (agent === undefined || client === undefined) return;
+  if (agent === undefined) return;
+  const last = agents.offeredTo[agent] as number;
+  const client = clients.matches(last, framework, role) ? last : core.findClient(framework, role);
+  if (client === undefined) return;
   filters.add(client, agent, filters.refusals.read(filter), filter.untilMs, core.ledger.run);
 }

@@ -16,12 +16,10 @@ import { NONE } from './roleTree.ts';
  * Source: Mesos `RefusedOfferFilter`, `hierarchical.cpp`.
  */
 export class FilterTable {
-  /**
-   * For each agent, `any` marks the clients that have a filter on it. `blocked` marks the clients
-   * whose filters cover all of the agent's free resources.
-   */
-  readonly any = new BitTable();
+  /** For each agent, the clients with a filter that covers all of the agent's free resources. */
   readonly blocked = new BitTable();
+  /** Clients with a filter that may cover less. Each filter has its bit here or in `blocked`. */
+  readonly #partial = new BitTable();
   /** Clients with more than one filter on the agent. */
   readonly #several = new BitTable();
   /** 1 for each agent on which more resources became free since `blocked` was computed. */
@@ -80,9 +78,9 @@ export class FilterTable {
    * Adds a filter that expires at `untilMs`. Removes any older filters that the new filter covers.
    */
   add(client: number, agent: number, refused: RefusedVectors, untilMs: number, run: number): void {
-    if (this.any.has(agent, client)) {
+    if (this.#has(client, agent)) {
       this.#dropCovered(client, agent, refused, untilMs);
-      if (this.any.has(agent, client)) this.#several.set(agent, client);
+      if (this.#has(client, agent)) this.#several.set(agent, client);
     }
     const isFirst = !this.hasFilters(agent);
     const row = this.#rows.take();
@@ -93,26 +91,44 @@ export class FilterTable {
     this.#refusal[row] = refusal;
     this.#madeAfterRun[row] = run;
     this.#link(row, client, agent);
-    // Grow the table for all clients in one step; growing it per client would copy it every time.
-    const lastClient = this.#clients.rowCount - 1;
-    this.any.ensure(agent, lastClient);
-    this.any.set(agent, client);
-    this.blocked.ensure(agent, lastClient);
     this.#queue.add(row, untilMs);
     if (isFirst) this.#judgeUpToFree(agent);
-    if (this.stale[agent] === 1) return;
+    const bits = this.#blocks(refusal, client, agent) ? this.blocked : this.#partial;
+    // Grow the table for all clients in one step; growing it per client would copy it every time.
+    bits.ensure(agent, this.#clients.rowCount - 1);
+    bits.set(agent, client);
+  }
+
+  /** Whether a new refusal blocks the client. Lowers the agent's `judged` amounts if needed. */
+  #blocks(refusal: number, client: number, agent: number): boolean {
+    if (this.stale[agent] === 1) return false;
     const first = this.#poolsOf(agent);
     const handles = this.#handlesOf(client);
-    if (!this.refusals.coversPools(refusal, first, handles, 'judged')) {
-      if (!this.refusals.coversPools(refusal, first, handles, 'free')) return;
-      this.#judgeUpToFree(agent);
+    if (this.refusals.coversPools(refusal, first, handles, this.#pools.judged)) return true;
+    if (!this.refusals.coversPools(refusal, first, handles, this.#pools.free)) return false;
+    this.#judgeUpToFree(agent);
+    return true;
+  }
+
+  #has(client: number, agent: number): boolean {
+    return this.blocked.has(agent, client) || this.#partial.has(agent, client);
+  }
+
+  /** Clears a client's `blocked` bits and keeps its filters. Call it when its capabilities change. */
+  unblock(client: number): void {
+    for (
+      let row = this.#clients.firstFilter[client] as number;
+      row !== NONE;
+      row = this.#nextOfClient[row] as number
+    ) {
+      this.blocked.unset(this.#agent[row] as number, client);
+      this.#partial.set(this.#agent[row] as number, client);
     }
-    this.blocked.set(agent, client);
   }
 
   /** True when a filter applies to this offer. */
   isRefused(client: number, agent: number, offer: Pieces): boolean {
-    if (!this.any.has(agent, client)) return false;
+    if (!this.#has(client, agent)) return false;
     for (
       let row = this.#firstOfAgent[agent] as number;
       row !== NONE;
@@ -142,9 +158,9 @@ export class FilterTable {
       if (this.#refusal[row] !== refusal || this.#handlesOf(client) !== handles) {
         refusal = this.#refusal[row] as number;
         handles = this.#handlesOf(client);
-        isCovered = this.refusals.coversPools(refusal, first, handles, 'free');
+        isCovered = this.refusals.coversPools(refusal, first, handles, this.#pools.free);
       }
-      if (isCovered) this.blocked.set(agent, client);
+      (isCovered ? this.blocked : this.#partial).set(agent, client);
     }
   }
 
@@ -239,7 +255,7 @@ export class FilterTable {
 
   /** Removes a client's filters on one agent. Returns false if it has none there. */
   removeOn(client: number, agent: number): boolean {
-    if (!this.any.has(agent, client)) return false;
+    if (!this.#has(client, agent)) return false;
     for (let row = this.#firstOfAgent[agent] as number; row !== NONE; ) {
       const next = this.#nextOfAgent[row] as number;
       if (this.#client[row] === client) this.#remove(row);
@@ -356,7 +372,7 @@ export class FilterTable {
   }
 
   /**
-   * Updates the `any` and `blocked` bits after a filter is removed. The client's other filters on
+   * Updates the bits after a filter is removed. The client's other filters on
    * the agent must be checked again.
    */
   #refreshBits(client: number, agent: number): void {
@@ -367,9 +383,9 @@ export class FilterTable {
         row !== NONE;
         row = this.#nextOfAgent[row] as number
       )
-        if (this.#client[row] === client) return;
+        if (this.#client[row] === client) return this.#partial.set(agent, client);
       this.#several.unset(agent, client);
     }
-    this.any.unset(agent, client);
+    this.#partial.unset(agent, client);
   }
 }

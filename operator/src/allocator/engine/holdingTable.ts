@@ -1,4 +1,10 @@
-import { grownInts, RowNumbers, type VectorColumn, type VectorSpace } from './columns.ts';
+import {
+  grownBytes,
+  grownInts,
+  RowNumbers,
+  type VectorColumn,
+  type VectorSpace,
+} from './columns.ts';
 import { NONE } from './roleTree.ts';
 
 /**
@@ -9,6 +15,8 @@ export class HoldingTable {
   client = new Int32Array(16);
   pool = new Int32Array(16);
   next = new Int32Array(16).fill(NONE);
+  /** 1 if `offered` is not empty. */
+  hasOffer = new Uint8Array(16);
   /** Amounts in outstanding offers. */
   readonly offered: VectorColumn;
   readonly used: VectorColumn;
@@ -34,6 +42,7 @@ export class HoldingTable {
       this.client = grownInts(this.client, row + 1);
       this.pool = grownInts(this.pool, row + 1);
       this.next = grownInts(this.next, row + 1, NONE);
+      this.hasOffer = grownBytes(this.hasOffer, row + 1);
       const last = this.client.length - 1;
       for (const column of [this.offered, this.used, this.held, this.fromHold]) column.ensure(last);
     }

@@ -63,6 +63,14 @@ export class Ledger {
     this.quota.open(ROOT);
   }
 
+  /**
+   * Whether any quota is set. With quotas, freeing resources on one agent can let a role receive
+   * offers on any other agent.
+   */
+  get isBoundByQuotas(): boolean {
+    return this.quota.limited.size + this.quota.guaranteed.size + this.tiers.limited.size > 0;
+  }
+
   /** Returns a role's row, creating it if needed, and increments its reference count. */
   acquireRole(path: string): number {
     const before = this.roles.find(path);
@@ -115,71 +123,54 @@ export class Ledger {
   }
 
   /** Moves amounts from free to offered, taking them from the client's hold first. */
-  offer(holding: number, amounts: Float64Array, base: number): void {
-    const { holdings, space } = this;
-    const pool = holdings.pool[holding] as number;
-    const client = holdings.client[holding] as number;
-    const charged = this.#scratch.data;
-    const { stride } = space;
-    const offered = holdings.offered.data;
-    for (let k = 0, at = holding * stride; k < stride; k++, at++) {
-      const amount = amounts[base + k] as number;
-      offered[at] = (offered[at] as number) + amount;
-      charged[k] = amount;
-    }
-    if (this.#hasHolds(pool)) this.#takeFromHold(holding, charged);
-    this.#draw(pool, amounts, base, 1);
-    this.#charge(client, pool, charged, 0, 1);
-    this.#offerLent(holding, amounts, base, 1);
+  offer(agent: number, holding: number, amounts: Float64Array, base: number): void {
+    const { holdings } = this;
+    holdings.offered.add(holding, amounts, base, 1);
+    holdings.hasOffer[holding] = 1;
+    this.#moveOffer(holding, amounts, base, 1);
+    if ((this.agents.holds[agent] as number) > 0) this.#takeFromHold(holding, amounts, base);
   }
 
-  #offerLent(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    if (this.pools.kind[this.holdings.pool[holding] as number] !== PoolKind.revocable) return;
-    this.tiers.offerLent(this.#roleOf(holding), amounts, base, sign);
+  /** Moves all offered amounts of a holding to free. Any part from a hold returns to the hold. */
+  withdraw(agent: number, holding: number): void {
+    const { holdings } = this;
+    const base = holding * this.space.stride;
+    this.#moveOffer(holding, holdings.offered.data, base, -1);
+    holdings.offered.clear(holding);
+    holdings.hasOffer[holding] = 0;
+    this.filters.grew(agent, holdings.pool[holding] as number);
+    if (this.agents.holds[agent] === 0) return;
+    this.#moveHold(holding, holdings.fromHold.data, base, 1);
+    holdings.fromHold.clear(holding);
+  }
+
+  #moveOffer(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+    const pool = this.holdings.pool[holding] as number;
+    this.#draw(pool, amounts, base, sign);
+    this.#charge(this.holdings.client[holding] as number, pool, amounts, base, sign);
+    if (this.pools.kind[pool] === PoolKind.revocable)
+      this.tiers.offerLent(this.#roleOf(holding), amounts, base, sign);
   }
 
   #roleOf(holding: number): number {
     return this.clients.role[this.holdings.client[holding] as number] as number;
   }
 
-  #hasHolds(pool: number): boolean {
-    return (this.agents.holds[this.pools.agent[pool] as number] as number) > 0;
+  /** Ends the part of the client's hold that an offer covers, so that it is charged only once. */
+  #takeFromHold(holding: number, amounts: Float64Array, base: number): void {
+    const part = this.heldPart(holding, amounts, base);
+    this.holdings.fromHold.add(holding, part, 0, 1);
+    this.#moveHold(holding, part, 0, -1);
   }
 
-  /** Takes offered amounts from the client's hold first; subtracts that part from `charged`. */
-  #takeFromHold(holding: number, charged: Float64Array): void {
-    const { holdings, pools, space } = this;
-    const pool = holdings.pool[holding] as number;
-    for (let k = 0; k < space.stride; k++) {
-      const at = holding * space.stride + k;
-      const part = Math.min(holdings.held.data[at] as number, charged[k] as number);
-      if (part <= 0) continue;
-      holdings.held.data[at] = (holdings.held.data[at] as number) - part;
-      holdings.fromHold.data[at] = (holdings.fromHold.data[at] as number) + part;
-      const inPool = pool * space.stride + k;
-      pools.held.data[inPool] = (pools.held.data[inPool] as number) - part;
-      charged[k] = (charged[k] as number) - part;
-    }
-  }
-
-  /**
-   * When an offer shrinks, the part that came from a hold returns to the hold instead of being
-   * credited.
-   */
-  #giveBackToHold(holding: number, credited: Float64Array): void {
-    const { holdings, pools, space } = this;
-    const pool = holdings.pool[holding] as number;
-    for (let k = 0; k < space.stride; k++) {
-      const at = holding * space.stride + k;
-      const left = holdings.offered.data[at] as number;
-      const part = Math.max(0, (holdings.fromHold.data[at] as number) - left);
-      if (part <= 0) continue;
-      holdings.fromHold.data[at] = (holdings.fromHold.data[at] as number) - part;
-      holdings.held.data[at] = (holdings.held.data[at] as number) + part;
-      const inPool = pool * space.stride + k;
-      pools.held.data[inPool] = (pools.held.data[inPool] as number) + part;
-      credited[k] = (credited[k] as number) - part;
-    }
+  /** Returns the part of the amounts that a holding's hold covers, in a scratch vector. */
+  heldPart(holding: number, amounts: Float64Array, base: number): Float64Array {
+    const { stride } = this.space;
+    const held = this.holdings.held.data;
+    const part = this.#scratch.data;
+    for (let k = 0; k < stride; k++)
+      part[k] = Math.min(held[holding * stride + k] as number, amounts[base + k] as number);
+    return part;
   }
 
   /**
@@ -189,43 +180,20 @@ export class Ledger {
   occupy(holding: number, amounts: Float64Array, base: number, tier = 0): void {
     const { holdings } = this;
     this.tiers.take(holding, this.#roleOf(holding), tier, amounts, base);
-    const { stride } = this.space;
-    for (let k = 0; k < stride; k++)
-      holdings.used.data[holding * stride + k] =
-        (holdings.used.data[holding * stride + k] as number) + (amounts[base + k] as number);
+    holdings.used.add(holding, amounts, base, 1);
     const pool = holdings.pool[holding] as number;
     this.#draw(pool, amounts, base, 1);
     this.#charge(holdings.client[holding] as number, pool, amounts, base, 1);
-  }
-
-  /** Moves amounts from offered to free. Any part that came from a hold returns to the hold. */
-  withdraw(holding: number, amounts: Float64Array, base: number): void {
-    const { holdings } = this;
-    const { stride } = this.space;
-    const pool = holdings.pool[holding] as number;
-    const credited = this.#scratch.data;
-    const offered = holdings.offered.data;
-    for (let k = 0, at = holding * stride; k < stride; k++, at++) {
-      const amount = amounts[base + k] as number;
-      offered[at] = (offered[at] as number) - amount;
-      credited[k] = amount;
-    }
-    if (this.#hasHolds(pool)) this.#giveBackToHold(holding, credited);
-    this.#draw(pool, amounts, base, -1);
-    this.#charge(holdings.client[holding] as number, pool, credited, 0, -1);
-    this.#offerLent(holding, amounts, base, -1);
   }
 
   /** Moves amounts from used to free. */
   vacate(holding: number, amounts: Float64Array, base: number, tier?: number): void {
     const { holdings } = this;
     this.tiers.release(holding, this.#roleOf(holding), tier, amounts, base);
-    const { stride } = this.space;
-    for (let k = 0; k < stride; k++)
-      holdings.used.data[holding * stride + k] =
-        (holdings.used.data[holding * stride + k] as number) - (amounts[base + k] as number);
+    holdings.used.add(holding, amounts, base, -1);
     const pool = holdings.pool[holding] as number;
     this.#draw(pool, amounts, base, -1);
+    this.filters.grew(this.pools.agent[pool] as number, pool);
     this.#charge(holdings.client[holding] as number, pool, amounts, base, -1);
   }
 
@@ -234,29 +202,24 @@ export class Ledger {
    * hold's client can be offered them.
    */
   hold(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const { holdings, pools } = this;
-    const { stride } = this.space;
-    const pool = holdings.pool[holding] as number;
-    for (let k = 0; k < stride; k++) {
-      const amount = sign * (amounts[base + k] as number);
-      holdings.held.data[holding * stride + k] =
-        (holdings.held.data[holding * stride + k] as number) + amount;
-      pools.held.data[pool * stride + k] = (pools.held.data[pool * stride + k] as number) + amount;
-    }
-    this.#charge(holdings.client[holding] as number, pool, amounts, base, sign);
+    const pool = this.holdings.pool[holding] as number;
+    this.#moveHold(holding, amounts, base, sign);
     if (sign < 0) this.filters.grew(this.pools.agent[pool] as number, pool);
+  }
+
+  #moveHold(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+    const { holdings, pools } = this;
+    const pool = holdings.pool[holding] as number;
+    holdings.held.add(holding, amounts, base, sign);
+    pools.held.add(pool, amounts, base, sign);
+    this.#charge(holdings.client[holding] as number, pool, amounts, base, sign);
   }
 
   /** Changes the capacity of a pool; reservations count as consumed by their role. */
   resize(pool: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const { pools } = this;
-    const { stride } = this.space;
-    for (let k = 0; k < stride; k++) {
-      const amount = sign * (amounts[base + k] as number);
-      const at = pool * stride + k;
-      pools.total.data[at] = (pools.total.data[at] as number) + amount;
-      pools.free.data[at] = (pools.free.data[at] as number) + amount;
-    }
+    pools.total.add(pool, amounts, base, sign);
+    pools.free.add(pool, amounts, base, sign);
     this.totals.add(amounts, base, sign);
     const owner = pools.owner[pool] as number;
     if (owner !== NONE) this.consume(owner, amounts, base, sign);
@@ -266,12 +229,8 @@ export class Ledger {
   /** Removes a holding row that is empty. */
   dropIfEmpty(agent: number, holding: number): void {
     const { holdings } = this;
-    const { stride } = this.space;
-    const hasHolds = (this.agents.holds[agent] as number) > 0;
-    for (let at = holding * stride; at < (holding + 1) * stride; at++) {
-      if (holdings.offered.data[at] !== 0 || holdings.used.data[at] !== 0) return;
-      if (hasHolds && holdings.held.data[at] !== 0) return;
-    }
+    if (holdings.hasOffer[holding] === 1 || holdings.used.hasAny(holding)) return;
+    if ((this.agents.holds[agent] as number) > 0 && holdings.held.hasAny(holding)) return;
     let before = NONE;
     let row = this.agents.firstHolding[agent] as number;
     while (row !== holding) {
@@ -379,13 +338,7 @@ export class Ledger {
    */
   #draw(pool: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const { pools } = this;
-    if (pools.isShared(pool)) return;
-    const { stride } = this.space;
-    const free = pools.free.data;
-    for (let k = 0; k < stride; k++)
-      free[pool * stride + k] =
-        (free[pool * stride + k] as number) - sign * (amounts[base + k] as number);
-    if (sign < 0) this.filters.grew(pools.agent[pool] as number, pool);
+    if (!pools.isShared(pool)) pools.free.add(pool, amounts, base, -sign);
   }
 
   /**

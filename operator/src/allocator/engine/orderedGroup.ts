@@ -1,16 +1,21 @@
 import { grownInts } from './columns.ts';
 import type { ShareTable } from './shareTable.ts';
 
+/** Number of members that are scanned before a binary search starts. */
+const FRONT = 8;
+
 /**
  * The members of one level of a sorter, in sorted order.
  *
- * Charging a member only marks it, so that a loop over `members` is not disturbed. `reorder` then
- * moves each marked member with one binary search and one block move. It sorts all members instead
+ * Charging a member only marks it, so that a loop over members is not disturbed. `reorder` then
+ * moves each marked member with a binary search and a block move. It sorts all members instead
  * if many were charged or the cluster's totals changed.
  */
 export class OrderedGroup {
-  members = new Int32Array(4);
   size = 0;
+  /** The members are a window of this array, starting at `#first`. */
+  #slots = new Int32Array(4);
+  #first = 0;
   readonly #table: ShareTable;
   #noted = new Int32Array(8);
   #notedCount = 0;
@@ -22,16 +27,23 @@ export class OrderedGroup {
     this.#version = table.totals.version;
   }
 
+  at(place: number): number {
+    return this.#slots[this.#first + place] as number;
+  }
+
+  /** Returns a view of the members; valid until the group changes. */
+  members(): Int32Array {
+    return this.#slots.subarray(this.#first, this.#first + this.size);
+  }
+
   /** Inserts a member at the position given by its current sort key. */
   add(row: number): void {
     this.#table.refreshKey(row);
-    this.#insert(row);
+    this.#insertAt(this.#search(row, 0, this.size), row);
   }
 
   remove(row: number): void {
-    const place = this.#placeOf(row);
-    this.members.copyWithin(place, place + 1, this.size);
-    this.size--;
+    this.#removeAt(this.#placeOf(row));
     if (this.#table.touched[row] === 0) return;
     this.#table.touched[row] = 0;
     const at = this.#noted.subarray(0, this.#notedCount).indexOf(row);
@@ -66,65 +78,80 @@ export class OrderedGroup {
     const table = this.#table;
     const place = this.#placeOf(row);
     table.refreshKey(row);
-    const { members } = this;
-    const isAfterLeft = place === 0 || table.compare(members[place - 1] as number, row) < 0;
-    const isBeforeRight =
-      place === this.size - 1 || table.compare(row, members[place + 1] as number) < 0;
-    if (isAfterLeft && isBeforeRight) return;
-    let low = isBeforeRight ? 0 : place + 1;
-    let high = isBeforeRight ? place : this.size;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (table.compare(members[middle] as number, row) < 0) low = middle + 1;
-      else high = middle;
-    }
-    if (low > place) {
-      members.copyWithin(place, place + 1, low);
-      members[low - 1] = row;
-    } else {
-      members.copyWithin(low + 1, low, place);
-      members[low] = row;
+    if (place > 0 && table.compare(this.at(place - 1), row) >= 0) {
+      const to = this.#search(row, 0, place);
+      this.#shift(to, place, 1);
+      this.#slots[this.#first + to] = row;
+    } else if (place < this.size - 1 && table.compare(row, this.at(place + 1)) >= 0) {
+      const to = this.#search(row, place + 1, this.size) - 1;
+      this.#moveBack(row, place, to);
     }
   }
 
-  #insert(row: number): void {
-    if (this.size >= this.members.length) this.members = grownInts(this.members, this.size + 1);
-    let low = 0;
-    let high = this.size;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.#table.compare(this.members[middle] as number, row) < 0) low = middle + 1;
-      else high = middle;
+  /** Shifts the members between the two places, or the members outside them if those are fewer. */
+  #moveBack(row: number, from: number, to: number): void {
+    if ((to - from) * 2 > this.size) {
+      this.#removeAt(from);
+      this.#insertAt(to, row);
+    } else {
+      this.#shift(from + 1, to + 1, -1);
+      this.#slots[this.#first + to] = row;
     }
-    this.members.copyWithin(low + 1, low, this.size);
-    this.members[low] = row;
+  }
+
+  #removeAt(place: number): void {
+    this.#shift(0, place, 1);
+    this.#first++;
+    this.size--;
+  }
+
+  #insertAt(place: number, row: number): void {
+    if (this.#first + this.size === this.#slots.length) {
+      if (this.#first < this.size) this.#slots = grownInts(this.members(), this.size + 1);
+      else this.#slots.copyWithin(0, this.#first);
+      this.#first = 0;
+    }
+    this.#shift(place, this.size, 1);
+    this.#slots[this.#first + place] = row;
     this.size++;
   }
 
-  /** Finds a member's position by binary search, using the key from the last time it was sorted. */
-  #placeOf(row: number): number {
-    let low = 0;
-    let high = this.size - 1;
-    while (low <= high) {
+  #shift(start: number, end: number, by: 1 | -1): void {
+    const first = this.#first;
+    if (start < end) this.#slots.copyWithin(first + start + by, first + start, first + end);
+  }
+
+  /** Returns the first place in a range whose member does not sort before `row`, or `end`. */
+  #search(row: number, start: number, end: number): number {
+    // Among members with similar shares, the one that got an offer goes to the end.
+    if (start === end || this.#table.compare(this.at(end - 1), row) < 0) return end;
+    let low = start;
+    let high = end - 1;
+    while (low < high) {
       const middle = (low + high) >> 1;
-      const member = this.members[middle] as number;
-      if (member === row) return middle;
-      if (this.#table.compare(member, row) < 0) low = middle + 1;
-      else high = middle - 1;
+      if (this.#table.compare(this.at(middle), row) < 0) low = middle + 1;
+      else high = middle;
     }
-    return this.members.subarray(0, this.size).indexOf(row);
+    return low;
+  }
+
+  /** Finds a member's position, using the key from the last time it was sorted. */
+  #placeOf(row: number): number {
+    // Offers go to the first members.
+    for (let at = 0; at < FRONT && at < this.size; at++) if (this.at(at) === row) return at;
+    const place = this.#search(row, 0, this.size);
+    return place < this.size && this.at(place) === row ? place : this.members().indexOf(row);
   }
 
   #sortAll(): void {
     const table = this.#table;
-    const { members, size } = this;
     let isSorted = true;
-    for (let at = 0; at < size; at++) {
-      const row = members[at] as number;
+    for (let at = 0; at < this.size; at++) {
+      const row = this.at(at);
       table.refreshKey(row);
-      if (at > 0 && table.compare(members[at - 1] as number, row) > 0) isSorted = false;
+      if (at > 0 && table.compare(this.at(at - 1), row) > 0) isSorted = false;
     }
-    if (!isSorted) members.subarray(0, size).sort((left, right) => table.compare(left, right));
+    if (!isSorted) this.members().sort((left, right) => table.compare(left, right));
     this.#notedCount = 0;
     this.#isStale = false;
     this.#version = table.totals.version;

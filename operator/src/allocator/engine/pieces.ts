@@ -23,11 +23,9 @@ export class Pieces {
     const at = this.count++;
     if (at >= this.pool.length) this.pool = grownInts(this.pool, at + 1);
     this.amounts.ensure(at);
-    const { stride } = this.#space;
-    const amounts = this.amounts.data;
-    for (let k = at * stride; k < (at + 1) * stride; k++) amounts[k] = 0;
+    this.amounts.clear(at);
     this.pool[at] = pool;
-    return at * stride;
+    return at * this.#space.stride;
   }
 
   /** True when all pieces are empty. */

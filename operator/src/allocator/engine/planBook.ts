@@ -7,6 +7,8 @@ import type { Ledger } from './ledger.ts';
 import type { Pieces } from './pieces.ts';
 import { NONE } from './roleTree.ts';
 
+const NO_RESERVATIONS: readonly AgentReservation[] = [];
+
 /** The grants of a run, in columns; they are converted to offers at the end of the run. */
 export class PlanBook {
   /** Grants so far: one per client and agent. */
@@ -70,20 +72,18 @@ export class PlanBook {
     return false;
   }
 
-  /** Adds one piece of a draft to a grant; `fromHold` is the part from the client's hold. */
-  addPiece(grant: number, pieces: Pieces, at: number, fromHold: Float64Array): void {
-    const { stride } = this.#ledger.space;
+  /**
+   * Adds one piece of a draft to a grant. `fromHold` is the part from the client's hold; it is
+   * needed only on an agent with holds.
+   */
+  addPiece(grant: number, pieces: Pieces, at: number, fromHold?: Float64Array): void {
     const row = this.#pieces++;
     if (row >= this.#pool.length) {
       this.#pool = grownInts(this.#pool, row + 1);
       this.#nextPiece = grownInts(this.#nextPiece, row + 1);
     }
-    this.#amounts.ensure(row);
-    this.#fromHold.ensure(row);
-    for (let k = 0; k < stride; k++) {
-      this.#amounts.data[row * stride + k] = pieces.amounts.data[at * stride + k] as number;
-      this.#fromHold.data[row * stride + k] = fromHold[k] as number;
-    }
+    this.#amounts.set(row, pieces.amounts.data, at);
+    if (fromHold !== undefined) this.#fromHold.set(row, fromHold);
     this.#pool[row] = pieces.pool[at] as number;
     this.#nextPiece[row] = this.#firstPiece[grant] as number;
     this.#firstPiece[grant] = row;
@@ -91,25 +91,27 @@ export class PlanBook {
 
   /** Converts a grant to an offer. */
   offer(at: number): PlannedOffer {
-    const { agents, clients, roles, pools } = this.#ledger;
+    const { agents, clients, pools } = this.#ledger;
     const client = this.#client[at] as number;
     const agent = this.#agent[at] as number;
-    const role = roles.paths[clients.role[client] as number] as RolePath;
+    const role = clients.paths[client] as RolePath;
     let open = NO_RESOURCES;
     let revocable = NO_RESOURCES;
     let fromHold = NO_RESOURCES;
-    const reservedBy: AgentReservation[] = [];
-    const shared: AgentReservation[] = [];
+    let reservedBy = NO_RESERVATIONS;
+    let shared = NO_RESERVATIONS;
     for (let row = this.#firstPiece[at] as number; row !== NONE; ) {
       const pool = this.#pool[row] as number;
       const resources = this.#amountsOf(this.#amounts, row);
-      const { reservationId, isShared } = pools.spec[pool] as PoolSpec;
       if (pools.kind[pool] === PoolKind.revocable) revocable = resources;
       // Two stages may each have granted part of the unreserved pool.
       else if (pools.kind[pool] === PoolKind.unreserved) open = joined(open, resources);
-      else if (isShared)
-        shared.unshift({ role, resources, reservationId, volume: { shared: true } });
-      else reservedBy.unshift({ role: this.#ownerOf(pool), resources, reservationId });
+      else {
+        const { reservationId, isShared } = pools.spec[pool] as PoolSpec;
+        if (isShared)
+          shared = [{ role, resources, reservationId, volume: { shared: true } }, ...shared];
+        else reservedBy = [{ role: this.#ownerOf(pool), resources, reservationId }, ...reservedBy];
+      }
       if ((agents.holds[agent] as number) > 0 && pools.kind[pool] !== PoolKind.revocable)
         fromHold = joined(fromHold, this.#amountsOf(this.#fromHold, row));
       row = this.#nextPiece[row] as number;
@@ -119,7 +121,7 @@ export class PlanBook {
         ? NO_RESOURCES
         : sumOf(reservedBy.map((reservation) => reservation.resources));
     return {
-      framework: clients.framework[client]?.id as FrameworkId,
+      framework: clients.shares.names[client] as FrameworkId,
       role,
       agent: agents.ids[agent] as AgentId,
       resources: joined(open, reserved),

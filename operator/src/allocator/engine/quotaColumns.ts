@@ -74,13 +74,9 @@ export class QuotaColumns {
 
   /** Charges (or credits) a role and its ancestors. */
   consume(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const { stride } = this.#space;
-    const consumed = this.consumed.data;
     const parent = this.#tree.parent;
     for (let row = role; row !== NONE; row = parent[row] as number)
-      for (let k = 0; k < stride; k++)
-        consumed[row * stride + k] =
-          (consumed[row * stride + k] as number) + sign * (amounts[base + k] as number);
+      this.consumed.add(row, amounts, base, sign);
     if (this.guaranteed.size > 0) this.#refreshUnmet(role);
   }
 

@@ -39,8 +39,8 @@ export function childrenOf(tree: RoleTree, parent: number, includesClosed: boole
   open?.reorder();
   closed?.reorder();
   const rows = new Int32Array((open?.size ?? 0) + (closed?.size ?? 0));
-  if (open !== undefined) rows.set(open.members.subarray(0, open.size));
-  if (closed !== undefined) rows.set(closed.members.subarray(0, closed.size), open?.size ?? 0);
+  if (open !== undefined) rows.set(open.members());
+  if (closed !== undefined) rows.set(closed.members(), open?.size ?? 0);
   return rows;
 }
 
@@ -79,7 +79,7 @@ function* membersOf(
 ): Generator<number, void> {
   const groups = includesClosed ? [tree.open[parent], tree.closed[parent]] : [tree.open[parent]];
   for (const group of groups)
-    for (let at = 0; at < (group?.size ?? 0); at++) yield group?.members[at] as number;
+    for (let at = 0; at < (group?.size ?? 0); at++) yield group?.at(at) as number;
 }
 
 /**

@@ -16,7 +16,7 @@ export interface RefusedSums {
   readonly refusedRevocable: Resources;
 }
 
-/** Amounts that were refused; filters on one agent with equal amounts share a row. */
+/** Amounts that were refused; successive filters with equal amounts share a row. */
 export class RefusalTable {
   #uses = new Int32Array(16);
   readonly #own: VectorColumn;
@@ -30,6 +30,8 @@ export class RefusalTable {
    * amounts.
    */
   #lastOfAgent = new Int32Array(16).fill(NONE);
+  /** The row that was added last. Agents of one size are often refused with the same amounts. */
+  #newest = 0;
   readonly #space: VectorSpace;
   readonly #pools: PoolTable;
 
@@ -47,7 +49,8 @@ export class RefusalTable {
     const space = this.#space;
     space.admit(refused);
     space.admit(refusedRevocable);
-    const [own, lent] = [this.#ownRead.data, this.#lentRead.data];
+    const own = this.#ownRead.data;
+    const lent = this.#lentRead.data;
     space.read(refused, own, 0);
     space.read(refusedRevocable, lent, 0);
     return { own, lent };
@@ -59,23 +62,24 @@ export class RefusalTable {
       this.#uses[last] = (this.#uses[last] as number) + 1;
       return last;
     }
-    const row = this.#rows.take();
-    if (row >= this.#uses.length) this.#uses = grownInts(this.#uses, row + 1);
-    const { stride } = this.#space;
-    for (const [column, amounts] of [
-      [this.#own, refused.own],
-      [this.#lent, refused.lent],
-    ] as const) {
-      column.ensure(row);
-      for (let k = 0; k < stride; k++) column.data[row * stride + k] = amounts[k] as number;
-    }
+    const isKnown = this.#uses[this.#newest] !== 0 && this.#equals(this.#newest, refused);
+    const row = isKnown ? this.#newest : this.#add(refused);
     // The entry in `#lastOfAgent` counts as a reference, so that the row is not reused while it is
     // cached.
-    this.#uses[row] = 2;
+    this.#uses[row] = (this.#uses[row] as number) + 2;
     this.forgetAgent(agent);
     if (agent >= this.#lastOfAgent.length)
       this.#lastOfAgent = grownInts(this.#lastOfAgent, agent + 1, NONE);
     this.#lastOfAgent[agent] = row;
+    return row;
+  }
+
+  #add({ own, lent }: RefusedVectors): number {
+    const row = this.#rows.take();
+    if (row >= this.#uses.length) this.#uses = grownInts(this.#uses, row + 1);
+    this.#own.set(row, own);
+    this.#lent.set(row, lent);
+    this.#newest = row;
     return row;
   }
 
@@ -112,9 +116,9 @@ export class RefusalTable {
    * Whether the refusal covers all free amounts in the agent's pools. Only pools that are usable
    * with the capabilities `handles` count.
    */
-  coversPools(row: number, firstPool: number, handles: number, what: 'free' | 'judged'): boolean {
+  coversPools(row: number, firstPool: number, handles: number, free: VectorColumn): boolean {
     const pools = this.#pools;
-    const amounts = pools[what].data;
+    const amounts = free.data;
     const { stride } = this.#space;
     for (let k = 0; k < stride; k++) {
       let own = 0;

@@ -4,6 +4,7 @@ import type { AllocateOptions, PlannedOffer } from '../types.ts';
 import { Openness } from './agentTable.ts';
 import type { Core } from './core.ts';
 import type { Stage } from './cycle.ts';
+import { PREFETCH_BATCH, prefetch } from './prefetch.ts';
 
 /**
  * The phases of a run, in order. Each step runs one preparation phase, visits one agent or makes
@@ -74,6 +75,7 @@ export class Run {
       return;
     }
     if (at >= this.#order.length || this.#phase === 'done') return this.#endPhase();
+    if (at % PREFETCH_BATCH === 0) prefetch(ledger, this.#order, at);
     const agent = this.#order[at] as number;
     cycle.visit(agent, this.#phase);
     if (this.#phase === 'rest' && !this.#seesAll) ledger.filters.sawAgent(agent, ledger.run);
@@ -131,8 +133,7 @@ export class Run {
 function takeDue(core: Core): Int32Array {
   const { agents } = core.ledger;
   let rows: Int32Array;
-  if (core.isAllDue)
-    rows = agents.inOrder().filter((agent) => agents.open[agent] !== Openness.closed);
+  if (core.isAllDue) rows = agents.openInOrder();
   else {
     const due = core.dueAgents.filter((agent) => {
       const isDue = agents.due[agent] === 1 && agents.open[agent] !== Openness.closed;

@@ -35,7 +35,7 @@ export class ClusterTotals {
 
   /** False for resources that are excluded from fair-share calculation. */
   counts(position: number): boolean {
-    return !this.#excluded.has(this.space.names[position] as string);
+    return this.#excluded.size === 0 || !this.#excluded.has(this.space.names[position] as string);
   }
 }
 
@@ -97,11 +97,7 @@ export class ShareTable {
   }
 
   charge(row: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const stride = this.totals.space.stride;
-    const allocated = this.allocated.data;
-    const at = row * stride;
-    for (let k = 0; k < stride; k++)
-      allocated[at + k] = (allocated[at + k] as number) + sign * (amounts[base + k] as number);
+    this.allocated.add(row, amounts, base, sign);
   }
 
   /**

@@ -9,7 +9,7 @@ import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operat
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
-import { gatherSnapshot } from '../../capacity/snapshot.ts';
+import { gatherSnapshot, offerAllocation } from '../../capacity/snapshot.ts';
 import { AgentCache } from './agentCache.ts';
 
 const NODE_NAMES = ['n1', 'n2', 'n3'];
@@ -102,12 +102,11 @@ class ChangingCluster {
         this.#assumed.splice(action.pick, 1);
         break;
       case 'offer':
-        this.#offers.push(offerOn(action.node, this.#made++));
-        this.#cache.invalidate(agentId(action.node));
+        this.#offer(offerOn(action.node, this.#made++));
         break;
       case 'end':
         for (const ended of this.#offers.splice(action.pick, 1))
-          this.#cache.invalidate(ended.agent);
+          this.#cache.invalidateOffers(ended.agent);
         break;
       case 'hold':
         this.#holds = [...this.#holds, holdOn(action.node, action.job)];
@@ -159,6 +158,12 @@ class ChangingCluster {
     const taken = records.flatMap((entry) => entry.facts.allocations);
     const words = (list: readonly unknown[]) => list.map((item) => JSON.stringify(item)).toSorted();
     expect(words(taken)).toEqual(words(allocations));
+  }
+
+  #offer(offer: OutstandingOffer): void {
+    this.#offers.push(offer);
+    const facts = this.#cache.addOffers(offer.agent, [offerAllocation(offer, this.#reservations)]);
+    if (facts === undefined) this.#cache.invalidate(offer.agent);
   }
 
   /** Keeps at most one assumed Pod per name. */

@@ -5,7 +5,7 @@ import { AGENTS } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import { gatherSnapshot, type SnapshotInput } from '../../capacity/snapshot.ts';
+import { gatherSnapshot, offerAllocation, type SnapshotInput } from '../../capacity/snapshot.ts';
 import { AgentCache } from './agentCache.ts';
 
 const NAMES = ['node-1', 'node-2', 'node-3'];
@@ -110,6 +110,20 @@ test('creates a new agent object only when the agent itself has changed', () => 
   all.make(AGENTS, 'node-1', { freeze: true });
   for (const _ of cache.refresh());
   expect(facts()?.agent).toMatchObject({ schedulable: false });
+});
+
+test('returns the facts from before an offer when it ends, unless a Pod has changed', () => {
+  const { all, cache } = plainCache();
+  const id = agentId('node-1');
+  const before = cache.record(id)?.facts;
+  const afterOffer = (meanwhile?: () => void) => {
+    cache.addOffers(id, [offerAllocation(offerOn(id), new Map())]);
+    meanwhile?.();
+    cache.invalidateOffers(id);
+    return cache.freshRecord(id)?.facts;
+  };
+  expect(afterOffer()).toBe(before);
+  expect(afterOffer(() => all.pod(taskPod()))?.allocations).toMatchObject([{ kind: 'task' }]);
 });
 
 test('notifies a listener of every existing agent, then of each agent that changes', () => {

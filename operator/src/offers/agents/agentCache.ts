@@ -39,6 +39,8 @@ export interface AgentRecord {
   readonly facts: AgentFacts;
   /** A ledger that covers only this agent. */
   readonly ledger: Ledger;
+  /** The record before `addOffers`, if it had no offers. It applies again when they all end. */
+  readonly withoutOffers?: AgentRecord | undefined;
 }
 
 /**
@@ -175,7 +177,9 @@ export class AgentCache {
     if (record === undefined || this.#invalid.has(agent)) return undefined;
     const allocations = [...record.facts.allocations, ...offers];
     const facts = { ...record.facts, allocations };
-    this.#records.set(agent, { ...record, facts });
+    const hadOffers = record.facts.allocations.some(({ kind }) => kind === 'offer');
+    const withoutOffers = hadOffers ? record.withoutOffers : record;
+    this.#records.set(agent, { facts, ledger: record.ledger, withoutOffers });
     this.#version += 1;
     this.#notify(agent);
     return facts;
@@ -244,10 +248,23 @@ export class AgentCache {
     });
   }
 
+  /** Restores the record from before the offers if they have all ended. Returns whether it did. */
+  #maybeRestore(agent: AgentId): boolean {
+    const record = this.#records.get(agent)?.withoutOffers;
+    if (record === undefined || Array.from(this.#sources.offersOn(agent)).length > 0) return false;
+    this.#notify(agent);
+    this.#version += 1;
+    this.#records.set(agent, record);
+    this.#changed.add(agent);
+    return true;
+  }
+
   #read(agent: AgentId): void {
+    const isOnlyOffers = this.#onlyOffers.delete(agent);
+    if (isOnlyOffers && this.#maybeRestore(agent)) return;
     this.#noteEstimate(agent, this.#sources.world.agents.get({ name: agent }));
     const before = this.#records.get(agent);
-    const now = this.#readNow(agent, this.#onlyOffers.delete(agent) ? before?.ledger : undefined);
+    const now = this.#readNow(agent, isOnlyOffers ? before?.ledger : undefined);
     this.#notify(agent);
     const isGone = now.facts.agent === undefined && now.facts.allocations.length === 0;
     if (isGone && now.ledger.podCount.size === 0) {
@@ -361,7 +378,7 @@ export class AgentCache {
     if (nowMs >= this.#checkedAtMs && nowMs < this.#nextChangeMs) return;
     this.#nextChangeMs = Number.POSITIVE_INFINITY;
     for (const [agent, observedMs] of this.#estimates) {
-      if (this.#hasAged(observedMs, nowMs)) this.#invalid.add(agent);
+      if (this.#hasAged(observedMs, nowMs)) this.invalidate(agent);
       this.#nextChangeMs = Math.min(this.#nextChangeMs, changeAfter(observedMs, nowMs));
     }
   }
