@@ -1,4 +1,4 @@
-import { add, amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
+import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import { PoolKind } from './engine/agentTable.ts';
 import type { Core } from './engine/core.ts';
 import { NONE } from './engine/roleTree.ts';
@@ -41,7 +41,7 @@ export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): st
  */
 export function faultsOfClients(core: Core, all: Iterable<AgentFacts>): readonly string[] {
   const { ledger } = core;
-  const expected = new Map<number, Resources>();
+  const expected = new Map<number, Sum>();
   // Holds and shared volumes cannot be checked by sums.
   const uncheckable = new Set<number>();
   for (const { allocations } of all)
@@ -49,8 +49,10 @@ export function faultsOfClients(core: Core, all: Iterable<AgentFacts>): readonly
       const client = core.findClient(allocation.framework, allocation.role);
       if (client === undefined) continue;
       if (allocation.kind === 'hold' || allocation.volumes !== undefined) uncheckable.add(client);
-      const sum = add(allocation.resources, allocation.revocable);
-      expected.set(client, add(expected.get(client) ?? {}, sum));
+      const sum = expected.get(client) ?? {};
+      expected.set(client, sum);
+      for (const amounts of [allocation.resources, allocation.revocable])
+        for (const name in amounts) credit(sum, name, amountOf(amounts, name));
     }
   const faults: string[] = [];
   for (const framework of ledger.frameworks.values())

@@ -43,23 +43,47 @@ export function driftOfAmounts(pods: readonly Pod[], ledger: Ledger): readonly D
   return agents.flatMap((agent) => differenceOn(agent, counted.get(agent), asked.get(agent)));
 }
 
-/**
- * Returns the Pods whose versions differ between the cache and the API server. A Pod that has only
- * just changed may also differ briefly.
- */
-export function driftOfPods(listed: readonly Pod[], cached: readonly Pod[]): readonly Drift[] {
-  const versions = new Map(cached.map((pod) => [keyOf(pod), versionOf(pod)]));
-  const drifts: Drift[] = [];
-  const known = new Set<string>();
-  for (const listedPod of listed) {
-    const [pod, version] = [keyOf(listedPod), versionOf(listedPod)];
-    known.add(pod);
-    const held = versions.get(pod);
-    if (held === undefined) drifts.push({ kind: 'missing', pod, version });
-    else if (held !== version) drifts.push({ kind: 'outdated', pod, version });
+/** Like `driftOfAmounts`, in steps of one Pod or one agent. */
+export function* driftOfAgents(
+  pods: readonly Pod[],
+  ledgerOf: (pods: readonly Pod[]) => Ledger,
+): Generator<void, readonly Drift[]> {
+  const byAgent = new Map<string | undefined, Pod[]>();
+  for (const pod of pods) {
+    const here = byAgent.get(agentOfPod(pod)) ?? [];
+    here.push(pod);
+    byAgent.set(agentOfPod(pod), here);
+    yield;
   }
-  for (const [pod, version] of versions)
-    if (!known.has(pod)) drifts.push({ kind: 'phantom', pod, version });
+  const drifts: Drift[] = [];
+  for (const here of byAgent.values()) {
+    drifts.push(...driftOfAmounts(here, ledgerOf(here)));
+    yield;
+  }
+  return drifts;
+}
+
+/** Returns the key and version of a listed Pod. The audit keeps nothing else of it. */
+export const versionEntry = (pod: Pod): readonly [string, string] => [keyOf(pod), versionOf(pod)];
+
+/**
+ * Returns the Pods whose versions differ between the cache and the API server, in steps of one Pod.
+ * A Pod that has only just changed may also differ briefly. Removes the cached Pods from `listed`.
+ */
+export function* driftOfPods(
+  listed: Map<string, string>,
+  cached: readonly Pod[],
+): Generator<void, readonly Drift[]> {
+  const drifts: Drift[] = [];
+  for (const cachedPod of cached) {
+    const [pod, held] = versionEntry(cachedPod);
+    const version = listed.get(pod);
+    listed.delete(pod);
+    if (version === undefined) drifts.push({ kind: 'phantom', pod, version: held });
+    else if (version !== held) drifts.push({ kind: 'outdated', pod, version });
+    yield;
+  }
+  for (const [pod, version] of listed) drifts.push({ kind: 'missing', pod, version });
   return drifts;
 }
 

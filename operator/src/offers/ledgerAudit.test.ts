@@ -7,7 +7,7 @@ import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { ended, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { type Ledger, ledgerOf } from '../capacity/ledger.ts';
 import { REVOCABLE_CPU } from '../tasks/taskView.ts';
-import { driftOfAmounts } from './decideLedgerDrift.ts';
+import { driftOfAgents, driftOfAmounts } from './decideLedgerDrift.ts';
 import { createLedgerAudit, type LedgerAudit } from './ledgerAudit.ts';
 
 const foreign = (name: string, spec: Partial<Pod['spec']>): Pod => ({
@@ -109,6 +109,19 @@ test('reports both amounts when the ledger omits a task or counts a task twice',
   expect(driftOfAmounts(pods, twice)).toMatchObject([
     { message: expect.stringContaining('cpus is 4, its Pods ask for 3') },
   ]);
+});
+
+test('recounts one agent per step, and reports the differences of all', () => {
+  const pods = ['n1', 'n2', 'n1'].map((agent, instance) => taskPod({ agent, instance }));
+  const log: (number | 'pause')[] = [];
+  const steps = driftOfAgents(pods, (here) => {
+    log.push(here.length);
+    return ledgerOf([], []);
+  });
+  let step = steps.next();
+  for (; step.done !== true; step = steps.next()) log.push('pause');
+  expect(log.slice(-4)).toEqual([2, 'pause', 1, 'pause']);
+  expect(step.value).toMatchObject([{ agent: 'n1' }, { agent: 'n2' }]);
 });
 
 describe('the ledger audit', () => {

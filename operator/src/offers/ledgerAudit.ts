@@ -5,7 +5,14 @@ import type { Metrics } from '../../../common/ports/metrics.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Ledger } from '../capacity/ledger.ts';
-import { confirmedDrifts, type Drift, driftOfAmounts, driftOfPods } from './decideLedgerDrift.ts';
+import { inSlices } from '../runtime/inSlices.ts';
+import {
+  confirmedDrifts,
+  type Drift,
+  driftOfAgents,
+  driftOfPods,
+  versionEntry,
+} from './decideLedgerDrift.ts';
 
 export interface LedgerAuditOptions {
   readonly kube: Pick<KubeApi, 'list'>;
@@ -45,6 +52,7 @@ const PODS_PER_SECOND = 100;
 /** Watch events arrive within this time; a difference that lasts longer is an error. */
 const CONFIRM_MS = 10_000;
 const PAGE = 500;
+const SLICE_MS = 5;
 /** Maximum number of differences that are logged individually. */
 const LOGGED = 20;
 
@@ -89,9 +97,8 @@ class Audit implements LedgerAudit {
   async run(): Promise<readonly Drift[]> {
     const { pods, ledgerOf, allocator } = this.#options;
     const missed = (await allocator()).map((message) => ({ kind: 'ledger' as const, message }));
-    const held = pods();
-    const amounts = driftOfAmounts(held, ledgerOf(held));
-    const suspects = driftOfPods(await this.#list(), pods());
+    const amounts = await this.#inSlices(driftOfAgents(pods(), ledgerOf));
+    const suspects = await this.#compareVersions();
     const confirmed = suspects.length === 0 ? [] : await this.#confirm(suspects);
     const drifts = [...missed, ...amounts, ...confirmed];
     this.#report(drifts);
@@ -112,11 +119,15 @@ class Audit implements LedgerAudit {
       this.#timer = this.#options.clock.setTimer(CONFIRM_MS, resolve);
     });
     if (this.#stopping.signal.aborted) return [];
-    return confirmedDrifts(suspects, driftOfPods(await this.#list(), this.#options.pods()));
+    return confirmedDrifts(suspects, await this.#compareVersions());
   }
 
-  async #list(): Promise<readonly Pod[]> {
-    const listed: Pod[] = [];
+  #inSlices<T>(steps: Generator<void, T>): Promise<T> {
+    return inSlices(steps, { clock: this.#options.clock, sliceMs: SLICE_MS });
+  }
+
+  async #compareVersions(): Promise<readonly Drift[]> {
+    const listed = new Map<string, string>();
     let continueToken: string | undefined;
     do {
       const page = await this.#options.kube.list<Pod>(
@@ -124,10 +135,10 @@ class Audit implements LedgerAudit {
         { limit: PAGE, ...(continueToken === undefined ? {} : { continueToken }) },
         this.#stopping.signal,
       );
-      listed.push(...page.items);
+      for (const pod of page.items) listed.set(...versionEntry(pod));
       continueToken = page.continueToken;
     } while (continueToken !== undefined && continueToken !== '');
-    return listed;
+    return await this.#inSlices(driftOfPods(listed, this.#options.pods()));
   }
 
   #report(drifts: readonly Drift[]): void {
