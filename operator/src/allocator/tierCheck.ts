@@ -1,7 +1,9 @@
-import type { Tier } from '../../../common/model/job.ts';
+import { TIERS, type Tier } from '../../../common/model/job.ts';
 import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { RoleSums } from './roleSums.ts';
 import type { RoleSpec, TierAmounts } from './types.ts';
+import { guaranteedRoles } from './unmetGuarantees.ts';
 
 /**
  * A task's data for tier limits. These limits count all of a task's resources, including reserved
@@ -34,16 +36,23 @@ export const hasTierLimits = (roles: readonly RoleSpec[]): boolean =>
   roles.some((role) => role.tierLimits !== undefined);
 
 export function tierUseOf(tasks: Iterable<TierTask>): TierUse {
-  const use = new Map<string, { [One in Tier]?: Resources }>();
-  for (const task of tasks) charge(use, task);
+  const sums = new Map(TIERS.map((tier) => [tier, new RoleSums()]));
+  for (const { role, tier, resources, revocable } of tasks) {
+    sums.get(tier)?.add(role, resources);
+    sums.get(tier)?.add(role, revocable);
+  }
+  const use = new Map<string, TierAmounts>();
+  for (const [tier, ofTier] of sums)
+    for (const [path, amounts] of ofTier.withSubRoles())
+      use.set(path, { ...use.get(path), [tier]: amounts });
   return use;
 }
 
-function charge(use: Map<string, { [One in Tier]?: Resources }>, task: TierTask): void {
+/** Adds or subtracts a task. It replaces entries, so that copies of the map may share them. */
+export function chargeTier(use: Map<string, TierAmounts>, task: TierTask, adjust = add): void {
   for (const path of pathAndAncestors(task.role)) {
-    const tiers = use.get(path) ?? {};
-    use.set(path, tiers);
-    tiers[task.tier] = add(tiers[task.tier] ?? {}, held(task));
+    const tiers = use.get(path);
+    use.set(path, { ...tiers, [task.tier]: adjust(tiers?.[task.tier] ?? {}, held(task)) });
   }
 }
 
@@ -57,10 +66,11 @@ export function tierExcesses(
   task: TierTask,
 ): readonly TierExcess[] {
   const excesses: TierExcess[] = [];
-  const specs = new Map<string, RoleSpec>(roles.map((spec) => [spec.path, spec]));
-  const asked = held(task);
+  const { specs } = guaranteedRoles(roles);
   for (const path of pathAndAncestors(task.role)) {
-    const limits = specs.get(path)?.tierLimits?.[task.tier] ?? {};
+    const limits = specs.get(path)?.tierLimits?.[task.tier];
+    if (limits === undefined) continue;
+    const asked = held(task);
     for (const resource of Object.keys(limits).toSorted(comparePaths)) {
       const limit = amountOf(limits, resource);
       const consumed = amountOf(use.get(path)?.[task.tier] ?? {}, resource);
@@ -78,11 +88,13 @@ export function tierExcesses(
  */
 export class TierMeter {
   readonly roles: readonly RoleSpec[];
-  readonly use = new Map<string, { [One in Tier]?: Resources }>();
+  readonly use: Map<string, TierAmounts>;
 
-  constructor(roles: readonly RoleSpec[], live: Iterable<TierTask>) {
-    this.roles = roles.filter((role) => role.tierLimits !== undefined);
-    for (const task of live) charge(this.use, task);
+  /** `counted` is the use of the live tasks that are not in `live`. */
+  constructor(roles: readonly RoleSpec[], live: Iterable<TierTask>, counted?: TierUse) {
+    this.roles = roles;
+    this.use = new Map(counted);
+    for (const task of live) this.take(task);
   }
 
   excess(task: TierTask): TierExcess | null {
@@ -90,6 +102,6 @@ export class TierMeter {
   }
 
   take(task: TierTask): void {
-    charge(this.use, task);
+    chargeTier(this.use, task);
   }
 }

@@ -3,6 +3,7 @@ import { agentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { add, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { CacheReader } from '../runtime/cache.ts';
 import { agentOfPod, neverRuns } from '../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../tasks/endCause.ts';
 import { podRequests } from '../tasks/podRequests.ts';
@@ -67,6 +68,17 @@ export function launchKeyOf({ guest, metadata }: Pod): string {
   const { namespace = '', name, uid, annotations } = metadata;
   if (guest !== undefined) return `${uid}/${guest.isGated}`;
   return `${namespace}/${name}/${annotations?.[ANNOTATION.launch] ?? ''}`;
+}
+
+/** True once the cache has a launched Pod. The cached Pod then counts instead of the assumed Pod. */
+export function isLaunchCached(pods: Pick<CacheReader<Pod>, 'get'>, assumed: Pod): boolean {
+  const { namespace = '', name } = assumed.metadata;
+  const cached = pods.get({ namespace, name });
+  return (
+    cached !== undefined &&
+    chargedTaskOf(cached) !== undefined &&
+    launchKeyOf(cached) === launchKeyOf(assumed)
+  );
 }
 
 /**

@@ -2,11 +2,12 @@ import { rolePath } from '../../../common/model/ids.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
-import { type TierExcess, TierMeter } from '../allocator/tierCheck.ts';
+import { type TierExcess, TierMeter, type TierUse } from '../allocator/tierCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
-import { ledgerOf } from './ledger.ts';
+import { isLaunchCached, ledgerOf } from './ledger.ts';
+import { liveTierUse } from './liveTierUse.ts';
 import { roleTableOf } from './roleTable.ts';
 
 interface TierGateOptions {
@@ -17,11 +18,12 @@ interface TierGateOptions {
 /**
  * Enforces tier limits at launch. The allocator cannot enforce them alone, because Pods have a tier
  * but offers do not.
- * Cost: each call reads every Pod if the role or an ancestor has a tier limit. Calls for other
- * roles cost nothing.
+ * Cost: the first call to which a tier limit applies reads every Pod. Later calls read only the
+ * launching Pods.
  */
 export class TierGate {
   readonly #options: TierGateOptions;
+  #use: TierUse | undefined;
 
   constructor(options: TierGateOptions) {
     this.#options = options;
@@ -38,7 +40,10 @@ export class TierGate {
     if (limited.size === 0) return undefined;
     if (role !== undefined && pathAndAncestors(role).every((path) => !limited.has(path)))
       return undefined;
-    return new TierMeter(specs, ledgerOf(world.pods.list(), assumed()).tasks);
+    this.#use ??= liveTierUse(world.pods);
+    const launching = assumed().filter((pod) => !isLaunchCached(world.pods, pod));
+    const limits = [...limited.values()];
+    return new TierMeter(limits, ledgerOf([], launching).tasks, this.#use);
   }
 
   /**
@@ -64,14 +69,14 @@ export class TierGate {
 }
 
 /**
- * Cache of the roles with tier limits. Every call needs this set, and it changes only when a Role
+ * Cache of the roles with tier limits. Every call needs this map, and it changes only when a Role
  * or Quota changes.
  */
-const limitedRolesCache = new WeakMap<readonly RoleSpec[], ReadonlySet<string>>();
-function limitedRoles(specs: readonly RoleSpec[]): ReadonlySet<string> {
+const limitedRolesCache = new WeakMap<readonly RoleSpec[], ReadonlyMap<string, RoleSpec>>();
+function limitedRoles(specs: readonly RoleSpec[]): ReadonlyMap<string, RoleSpec> {
   const paths =
     limitedRolesCache.get(specs) ??
-    new Set(specs.filter((spec) => spec.tierLimits !== undefined).map((spec) => spec.path));
+    new Map(specs.filter((spec) => spec.tierLimits !== undefined).map((spec) => [spec.path, spec]));
   limitedRolesCache.set(specs, paths);
   return paths;
 }

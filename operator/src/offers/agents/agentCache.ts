@@ -12,14 +12,13 @@ import type {
 } from '../../allocator/types.ts';
 import { allocatorAgentOf, isRecent, REVOCABLE_MAX_AGE_MS } from '../../capacity/agents.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
-import { hasEnded, type Ledger, launchKeyOf, ledgerOf } from '../../capacity/ledger.ts';
+import { hasEnded, isLaunchCached, type Ledger, ledgerOf } from '../../capacity/ledger.ts';
 import { allocationsOn, openHoldsNow } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import type { Launcher } from '../../tasks/launcher.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { chargedTaskOf } from '../../tasks/taskView.ts';
 
 export interface AgentCacheSources {
   readonly world: World;
@@ -290,18 +289,8 @@ export class AgentCache {
     if (name !== undefined && name !== '') this.invalidate(agentId(name));
   }
 
-  /**
-   * True once the cache has the launched Pod. The cached Pod then counts instead of the assumed
-   * Pod.
-   */
   #isCached(pod: Pod): boolean {
-    const { namespace = '', name } = pod.metadata;
-    const cached = this.#sources.world.pods.get({ namespace, name });
-    return (
-      cached !== undefined &&
-      chargedTaskOf(cached) !== undefined &&
-      launchKeyOf(cached) === launchKeyOf(pod)
-    );
+    return isLaunchCached(this.#sources.world.pods, pod);
   }
 
   #compareAssumed(): void {
