@@ -84,9 +84,10 @@ export function decideEntitlements(input: EntitlementInput): Entitlements {
   );
   const ofBranch = byCover(() => new Map<string, Bound>());
   const descend = (branches: readonly Branch[], parent: ByCover<Bound>): void => {
-    const insatiable = branches.map((branch) => ({
-      ...branch,
-      demand: mapBound(branch.demand, (_amount, name) => amountOf(capacity, name)),
+    const insatiable = branches.map(({ weightMilli, floors, demand }) => ({
+      weightMilli,
+      floors,
+      demand: mapBound(demand, (_amount, name) => amountOf(capacity, name)),
     }));
     const parts = byCover((cover) =>
       cover === 'base'
@@ -96,7 +97,7 @@ export function decideEntitlements(input: EntitlementInput): Entitlements {
     for (const [at, { path, guarantees, children }] of branches.entries()) {
       const { guaranteed, base, entitled } = byCover((cover) => parts[cover][at] as Bound);
       const bounds = {
-        guaranteed: { ...guaranteed, ...max(guaranteed, guarantees) },
+        guaranteed: max(guaranteed, guarantees),
         base: mapBound(base, (amount, name) => Math.min(amount, amountOf(entitled, name))),
         entitled,
       };
@@ -132,8 +133,9 @@ function branchesOf(input: EntitlementInput): readonly Branch[] {
         ),
     );
     const demand = max(fixed, sumOf(ofTiers));
-    const own = { path: ownPath(role), weightMilli: 1000, guarantees: {}, children: [] };
-    return { ...own, classes, demand, floors: [fixed, fixed] };
+    const floors = [fixed, fixed] as const;
+    const path = ownPath(role);
+    return { path, weightMilli: 1000, guarantees: {}, children: [], demand, floors, classes };
   }
 
   function branchOf(path: string): Branch {
@@ -175,12 +177,11 @@ function withinLimits(
   roles: readonly RoleSpec[],
   { capacity }: EntitlementInput,
 ): CountedClass {
-  const bounds = roles.flatMap(({ limits, tierLimits }) => [
-    limits,
-    tierLimits?.[taskClass.tier] ?? {},
-  ]);
-  const most = Math.min(...[capacity, ...bounds].map((it) => countWithin(taskClass.resources, it)));
-  return { ...taskClass, count: Math.min(taskClass.count, most) };
+  const { resources: size, tier } = taskClass;
+  let count = Math.min(taskClass.count, countWithin(size, capacity));
+  for (const { limits, tierLimits } of roles)
+    count = Math.min(count, countWithin(size, limits), countWithin(size, tierLimits?.[tier] ?? {}));
+  return count === taskClass.count ? taskClass : { ...taskClass, count };
 }
 
 /**

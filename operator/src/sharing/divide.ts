@@ -38,23 +38,29 @@ export function divide(
   const [only] = claimants.length === 1 ? claimants : [];
   if (only) return [mapBound(budget, (all, name) => Math.min(all, amountOf(only.demand, name)))];
   const names = Object.keys(budget);
-  const parts = claimants.map((claimant): Part => ({ ...claimant, got: {} }));
-  const raise = (name: string, growthOf: (part: Part) => Omit<Growth, 'from'>): void => {
-    const growths = parts.map((part) => ({ ...growthOf(part), from: amountOf(part.got, name) }));
+  const parts = claimants.map(
+    ({ weightMilli, floors, demand }): Part => ({ weightMilli, floors, demand, got: {} }),
+  );
+  const raise = (name: string, growthOf: (part: Part, from: number) => Growth): void => {
+    const growths = parts.map((part) => growthOf(part, amountOf(part.got, name)));
     const level = levelWithin(amountOf(budget, name), growths);
     for (const [at, { got }] of parts.entries()) got[name] = amountAt(level, growths[at] as Growth);
   };
   for (const step of claimants[0]?.floors.keys() ?? [])
     for (const name of names)
-      raise(name, ({ floors }) => {
+      raise(name, ({ floors }, from) => {
         const floor = amountOf(floors[step] ?? {}, name);
-        return { to: floor, rate: floor };
+        return { from, to: floor, rate: floor };
       });
   fillDominantShares(budget, parts, total);
   for (const name of names)
-    raise(name, ({ demand, weightMilli }) => ({ to: amountOf(demand, name), rate: weightMilli }));
+    raise(name, ({ demand, weightMilli }, from) => ({
+      from,
+      to: amountOf(demand, name),
+      rate: weightMilli,
+    }));
   return parts.map(({ got }) =>
-    Object.fromEntries(names.map((name) => [name, Math.floor(amountOf(got, name) * ROUNDING)])),
+    mapBound(budget, (_all, name) => Math.floor(amountOf(got, name) * ROUNDING)),
   );
 }
 
@@ -92,12 +98,13 @@ const amountAt = (level: number, { from, to, rate }: Growth): number =>
 /** Returns the highest level at which the amounts stay within the budget, which may be infinite. */
 function levelWithin(budget: number, growths: readonly Growth[]): number {
   const sumAt = (level: number) => growths.reduce((sum, it) => sum + amountAt(level, it), 0);
-  const bends = growths
-    .filter(({ from, to, rate }) => rate > 0 && to > from)
-    .flatMap(({ from, to, rate }) => [from / rate, to / rate])
-    .sort((left, right) => left - right);
+  if (sumAt(Number.POSITIVE_INFINITY) <= budget) return Number.POSITIVE_INFINITY;
+  const bends: number[] = [];
+  for (const { from, to, rate } of growths)
+    if (rate > 0 && to > from) bends.push(from / rate, to / rate);
+  bends.sort((left, right) => left - right);
   let [low, high] = [0, bends.length - 1];
-  if (high < 0 || sumAt(Number.POSITIVE_INFINITY) <= budget) return Number.POSITIVE_INFINITY;
+  if (high < 0) return Number.POSITIVE_INFINITY;
   while (high - low > 1) {
     const middle = (low + high) >> 1;
     if (sumAt(bends[middle] as number) <= budget) low = middle;
