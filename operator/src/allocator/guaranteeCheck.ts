@@ -72,11 +72,14 @@ interface Standing {
   belowLimit?: { readonly room: number; readonly limitOf: string; readonly holder: RolePath };
 }
 
-/** Callers check one consumption on thousands of agents, so each standing is computed once. */
-const standings = new WeakMap<
-  RoleConsumption['consumed'],
-  { readonly roles: RoleConsumption['roles']; readonly byKey: Map<string, Standing> }
->();
+interface Standings {
+  readonly roles: RoleConsumption['roles'];
+  readonly byKey: Map<string, Standing>;
+  readonly byResource: Map<string, KeptGuarantees>;
+}
+
+/** Callers check one consumption for many roles and agents, so each figure is computed once. */
+const standings = new WeakMap<RoleConsumption['consumed'], Standings>();
 
 function standingOf(
   { consumption, isPreemptible = false }: ClusterRoom,
@@ -84,13 +87,18 @@ function standingOf(
   resource: string,
 ): Standing {
   const { roles, consumed } = consumption;
-  const cached = standings.get(consumed);
-  const byKey = cached?.roles === roles ? cached.byKey : new Map<string, Standing>();
-  if (byKey !== cached?.byKey) standings.set(consumed, { roles, byKey });
+  let cached = standings.get(consumed);
+  if (cached?.roles !== roles) {
+    cached = { roles, byKey: new Map(), byResource: new Map() };
+    standings.set(consumed, cached);
+  }
   const key = `${role} ${resource} ${isPreemptible}`;
-  const standing =
-    byKey.get(key) ?? readStanding(new KeptGuarantees(consumption, resource), role, isPreemptible);
-  byKey.set(key, standing);
+  const known = cached.byKey.get(key);
+  if (known !== undefined) return known;
+  const kept = cached.byResource.get(resource) ?? new KeptGuarantees(consumption, resource);
+  const standing = readStanding(kept, role, isPreemptible);
+  cached.byResource.set(resource, kept);
+  cached.byKey.set(key, standing);
   return standing;
 }
 

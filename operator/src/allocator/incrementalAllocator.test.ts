@@ -1,8 +1,27 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import { Core } from './engine/core.ts';
+import { engineOptionsOf } from './engine/options.ts';
 import { IncrementalAllocator } from './incrementalAllocator.ts';
+import type { AllocatorAgent } from './types.ts';
 
 const OPTIONS = { mode: 'mezzo', minAllocatable: [], fairnessExclude: [] } as const;
+const WEB = rolePath('web');
+const SPARK = {
+  id: frameworkId('spark'),
+  roles: [WEB],
+  suppressedRoles: [],
+  active: true,
+  capabilities: { revocable: false, gpu: false },
+};
+
+function setTask(allocator: IncrementalAllocator, agent: AllocatorAgent, cpus: number): void {
+  const task = { agent: agent.id, framework: SPARK.id, role: WEB, kind: 'task' } as const;
+  allocator.setAgent(agent.id, {
+    agent,
+    allocations: [{ ...task, resources: { cpus }, revocable: {} }],
+  });
+}
 
 function agentNamed(name: string) {
   const total = { cpus: 1000 };
@@ -13,7 +32,7 @@ function agentNamed(name: string) {
 test('a run under quotas visits no agent if nothing changed since a run without offers', () => {
   const allocator = new IncrementalAllocator(OPTIONS);
   const limits = { cpus: 1000 };
-  allocator.setRoles([{ path: rolePath('web'), weightMilli: 1000, guarantees: {}, limits }]);
+  allocator.setRoles([{ path: WEB, weightMilli: 1000, guarantees: {}, limits }]);
   const addAgent = (name: string): void =>
     allocator.setAgent(agentId(name), { agent: agentNamed(name), allocations: [] });
   for (let at = 0; at < 50; at += 1) addAgent(`node-${at}`);
@@ -31,13 +50,7 @@ test('a run under quotas visits no agent if nothing changed since a run without 
 
 test('a decline frees the offer without reading the allocations of the agent', () => {
   const allocator = new IncrementalAllocator(OPTIONS);
-  allocator.setFramework({
-    id: frameworkId('spark'),
-    roles: [rolePath('web')],
-    suppressedRoles: [],
-    active: true,
-    capabilities: { revocable: false, gpu: false },
-  });
+  allocator.setFramework(SPARK);
   let reads = 0;
   const facts = {
     agent: agentNamed('node'),
@@ -55,4 +68,29 @@ test('a decline frees the offer without reading the allocations of the agent', (
   offered();
   reads = 0;
   expect([offered(), reads]).toEqual([[{ cpus: 1000 }], 0]);
+});
+
+test('a run under quotas does not visit full agents', () => {
+  const allocator = new IncrementalAllocator(OPTIONS);
+  allocator.setRoles([{ path: WEB, weightMilli: 1000, guarantees: {}, limits: { cpus: 1000 } }]);
+  for (let at = 0; at < 50; at += 1) setTask(allocator, agentNamed(`node-${at}`), 1000);
+  expect(allocator.begin({ nowMs: 0, seed: 1 }).step(20)).toBe(true);
+});
+
+test('a filter saves the draft of an offer again after a task was replaced', () => {
+  const core = new Core(engineOptionsOf(OPTIONS));
+  const allocator = new IncrementalAllocator(OPTIONS, core);
+  const agent = agentNamed('node');
+  allocator.setFramework(SPARK);
+  setTask(allocator, agent, 500);
+  const refusal = { refused: { cpus: 500 }, refusedRevocable: {}, untilMs: 5000 };
+  allocator.refuse({ framework: SPARK.id, role: WEB, agent: agent.id, ...refusal });
+  const gather = jest.spyOn(core.cycle.draft, 'gather');
+  const drafts = [500, 0, 500].map((cpus) => {
+    gather.mockClear();
+    setTask(allocator, agent, cpus);
+    allocator.begin({ nowMs: 0, seed: 1 }).step(1000);
+    return gather.mock.calls.length;
+  });
+  expect(drafts).toEqual([0, 1, 0]);
 });

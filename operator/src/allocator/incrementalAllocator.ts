@@ -115,8 +115,7 @@ export class IncrementalAllocator {
       return;
     }
     const before = (row === undefined ? this.#gone.get(id) : this.#facts[row]) ?? NOTHING;
-    this.#loans?.count(before, -1);
-    this.#loans?.count(facts, 1);
+    this.#loans?.replace(before, facts);
     if (row !== undefined && isPlain(before) && isPlain(facts)) {
       changeAgent(core, row, before, facts);
       core.due(row);
@@ -221,14 +220,15 @@ export class IncrementalAllocator {
     if (!isChanged) return false;
     core.ledger.headroom.setGuaranteed(sumOfGuarantees(specs));
     this.#loans = lendsGuarantees(specs) ? (this.#loans ?? this.#countLoans()) : undefined;
-    core.ledger.quota.maxKept = this.#loans?.maxKept(core.ledger, specs);
+    this.#loans?.setRoles(specs);
+    core.ledger.quota.maxKept = this.#loans?.maxKept();
     core.dueAll();
     return true;
   }
 
   #countLoans(): Loans {
-    const loans = new Loans();
-    for (const facts of this.#facts) loans.count(facts, 1);
+    const loans = new Loans(this.#core.ledger);
+    for (const facts of this.#facts) loans.replace(NOTHING, facts);
     return loans;
   }
 
@@ -322,13 +322,13 @@ export class IncrementalAllocator {
     const { quota, roles, space } = this.#core.ledger;
     const found: OverLimit[] = [];
     for (const role of quota.limited) {
-      const over: { [name: string]: number } = {};
+      let over: Resources | undefined;
       for (let k = 0; k < space.names.length; k++) {
         const at = role * space.stride + k;
         const above = (quota.consumed.data[at] as number) - (quota.limit.data[at] as number);
-        if (above > 0) over[space.names[k] as string] = above;
+        if (above > 0) over = { ...over, [space.names[k] as string]: above };
       }
-      if (Object.keys(over).length > 0) found.push({ path: roles.paths[role] as RolePath, over });
+      if (over !== undefined) found.push({ path: roles.paths[role] as RolePath, over });
     }
     return found;
   }
@@ -346,7 +346,7 @@ export class IncrementalAllocator {
     const hasExpiry = (this.nextExpiryMs() ?? Number.POSITIVE_INFINITY) <= options.nowMs;
     if (core.ledger.isBoundByQuotas && (!this.#isSettled || hasExpiry)) core.dueAll();
     this.#isSettled = true;
-    core.ledger.quota.maxKept = this.#loans?.maxKept(core.ledger, this.#specs ?? []);
+    core.ledger.quota.maxKept = this.#loans?.maxKept();
     const fresh: PlannedOffer[] = [];
     const all: PlannedOffer[] = [];
     const run = new Run(core, options, (offer) => {
@@ -427,8 +427,10 @@ function lazy<T>(make: () => T): () => T {
 function maySeeMore(before: AllocatorFramework | undefined, now: AllocatorFramework): boolean {
   if (!now.active) return false;
   if (before === undefined || !before.active) return true;
-  const wanted = (framework: AllocatorFramework): readonly RolePath[] =>
-    framework.roles.filter((role) => !framework.suppressedRoles.includes(role));
+  const wanted = (framework: AllocatorFramework): readonly RolePath[] => {
+    const suppressed = new Set(framework.suppressedRoles);
+    return framework.roles.filter((role) => !suppressed.has(role));
+  };
   const known = new Set(wanted(before));
   if (wanted(now).some((role) => !known.has(role))) return true;
   const rest = (framework: AllocatorFramework): string =>

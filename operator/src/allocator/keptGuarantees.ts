@@ -41,6 +41,16 @@ export class KeptGuarantees {
     this.#sumChildren(undefined);
   }
 
+  /**
+   * Reads the consumption of some roles again, after the caller has changed it in place. `paths`
+   * must include their ancestors.
+   */
+  refresh(paths: Iterable<string>): void {
+    for (const path of paths) this.#ofRole.delete(path);
+    this.unmet.forget();
+    this.#sumChildren(undefined);
+  }
+
   /** Returns the amount that the children of `path`, other than `except`, keep from a task. */
   below(path: string | undefined, except: string | undefined, isPreemptible: boolean): number {
     const all = this.#ofChildren.get(path) ?? NOTHING;
@@ -59,7 +69,7 @@ export class KeptGuarantees {
   #sumChildren(path: string | undefined): Figures {
     const sum = { open: 0, unlent: 0, spare: this.#preemptibleIn(path) };
     for (const child of this.unmet.childrenOf(path)) {
-      const { open, unlent, spare } = this.#read(child);
+      const { open, unlent, spare } = this.#ofRole.get(child) ?? this.#read(child);
       sum.open += open;
       sum.unlent += unlent;
       sum.spare += spare - this.#preemptibleIn(child);
@@ -89,8 +99,9 @@ export class KeptGuarantees {
     const { preemptible } = this.#consumption;
     if (path !== undefined) return amountOf(preemptible?.get(path) ?? {}, this.#name);
     let sum = 0;
-    for (const [role, amounts] of preemptible ?? [])
-      if (parentPath(role) === undefined) sum += amountOf(amounts, this.#name);
+    preemptible?.forEach((amounts, role) => {
+      if (!role.includes('/')) sum += amountOf(amounts, this.#name);
+    });
     return sum;
   }
 }

@@ -5,6 +5,7 @@ import type { RoleConsumption, RoleSpec } from './types.ts';
 
 /** The roles that have a guarantee, and their ancestors. */
 interface GuaranteedRoles {
+  /** The specs of all roles, with or without a guarantee. */
   readonly specs: ReadonlyMap<string, RoleSpec>;
   /** The children of each role, sorted. The key of the top-level roles is undefined. */
   readonly children: ReadonlyMap<string | undefined, readonly string[]>;
@@ -33,6 +34,7 @@ export class UnmetResource {
   readonly #tree: GuaranteedRoles;
   readonly #consumed: RoleConsumption['consumed'];
   readonly #name: string;
+  readonly #ofRole = new Map<string, number>();
 
   constructor({ roles, consumed }: RoleConsumption, name: string) {
     this.#tree = guaranteedRoles(roles);
@@ -62,8 +64,17 @@ export class UnmetResource {
    * guarantees overlap, so only the larger of the two amounts counts.
    */
   of(path: string): number {
+    const known = this.#ofRole.get(path);
+    if (known !== undefined) return known;
     const lacking = Math.max(this.guaranteeLeft(path), this.below(path));
-    return Math.max(0, Math.min(lacking, this.limitLeft(path)));
+    const unmet = Math.max(0, Math.min(lacking, this.limitLeft(path)));
+    this.#ofRole.set(path, unmet);
+    return unmet;
+  }
+
+  /** Clears the cached amounts. Call it after the consumption has changed. */
+  forget(): void {
+    this.#ofRole.clear();
   }
 
   below(path: string | undefined): number {

@@ -8,7 +8,7 @@ import type {
   PlannedOffer,
 } from '../allocator/types.ts';
 import type { CycleParts } from './cycleParts.ts';
-import { decideRescinds, newestFirst, type Rescind } from './decideRescinds.ts';
+import { decideRescinds, mayShiftShares, newestFirst, type Rescind } from './decideRescinds.ts';
 import type { LedgerChanges } from './ledgerUpdater.ts';
 import { offersToMeetLimits } from './rescindRules.ts';
 
@@ -107,7 +107,7 @@ export class AllocationCycle {
         );
       yield;
     }
-    if (changes.formerSpecs !== undefined) {
+    if (changes.formerSpecs !== undefined && this.#mayRescindAfter(changes.formerSpecs)) {
       const { snapshot } = this.#parts.snapshot();
       const before = { ...snapshot, roles: changes.formerSpecs };
       const offers = outstanding.all();
@@ -132,6 +132,12 @@ export class AllocationCycle {
     const agents = new Set(rescinds.map((rescind) => rescind.offer.agent));
     for (const agent of agents) agentCache.freshRecord(agent);
     yield* updater.updateAgents(agents, { agents: new Map(), formerSpecs: undefined });
+  }
+
+  /** Whether a change of policies needs the rules that read every task of the cluster. */
+  #mayRescindAfter(formerSpecs: AllocatorSnapshot['roles']): boolean {
+    const parts = this.#parts;
+    return parts.updater.overLimits().length > 0 || mayShiftShares(formerSpecs, parts.roles());
   }
 
   #formerOf(agent: AgentId, changes: LedgerChanges): AgentFacts | undefined {

@@ -17,6 +17,8 @@ const TIERS_OF_FRAMEWORKS = {
 interface ConnectedFramework {
   registration: FrameworkRegistration;
   readonly callbacks: FrameworkCallbacks;
+  /** The roles of the registration. Mezzo's own scheduler may have thousands. */
+  subscribed: ReadonlySet<RolePath>;
   suppressed: Set<RolePath>;
   /** Subscribed roles that the framework may not use at the moment. */
   closed: readonly RolePath[];
@@ -46,8 +48,15 @@ export class ConnectedFrameworks {
 
   add(registration: FrameworkRegistration, callbacks: FrameworkCallbacks): void {
     const suppressed = new Set(registration.suppressedRoles);
+    const subscribed = new Set(registration.roles);
     const open = { closed: [], tolerations: [], tier: 'production' } as const;
-    this.#connected.set(registration.id, { registration, callbacks, suppressed, ...open });
+    this.#connected.set(registration.id, {
+      registration,
+      callbacks,
+      subscribed,
+      suppressed,
+      ...open,
+    });
     this.touch(registration.id);
   }
 
@@ -60,6 +69,7 @@ export class ConnectedFrameworks {
     if (found === undefined) return undefined;
     const before = [...found.suppressed];
     found.registration = registration;
+    found.subscribed = new Set(registration.roles);
     found.suppressed = new Set(registration.suppressedRoles);
     this.touch(registration.id);
     return new Set(before.filter((role) => !found.suppressed.has(role)));
@@ -99,9 +109,11 @@ export class ConnectedFrameworks {
   }
 
   suppress(framework: FrameworkId, roles: readonly RolePath[]): void {
-    for (const role of this.#rolesMeant(framework, roles))
-      this.#connected.get(framework)?.suppressed.add(role);
-    this.touch(framework);
+    const suppressed = this.#connected.get(framework)?.suppressed;
+    if (suppressed === undefined) return;
+    const before = suppressed.size;
+    for (const role of this.#rolesMeant(framework, roles)) suppressed.add(role);
+    if (suppressed.size > before) this.touch(framework);
   }
 
   /** Ends the suppression of roles. Returns the roles that get offers again. */
@@ -115,8 +127,10 @@ export class ConnectedFrameworks {
   /** False when the framework has left, has just changed its tier, or wants no offers in the role. */
   wants(framework: FrameworkId, role: RolePath): boolean {
     const found = this.#connected.get(framework);
-    if (this.#retiered.has(framework)) return false;
-    return found !== undefined && rolesOf(found).includes(role) && !found.suppressed.has(role);
+    if (found === undefined || this.#retiered.has(framework)) return false;
+    return (
+      found.subscribed.has(role) && !found.closed.includes(role) && !found.suppressed.has(role)
+    );
   }
 
   /**
@@ -165,9 +179,9 @@ export class ConnectedFrameworks {
    * Source: Mesos `Master::suppress`.
    */
   #rolesMeant(framework: FrameworkId, roles: readonly RolePath[]): readonly RolePath[] {
-    const own = this.#connected.get(framework)?.registration.roles ?? [];
-    if (roles.some((role) => !own.includes(role))) return [];
-    return roles.length === 0 ? own : roles;
+    const found = this.#connected.get(framework);
+    if (found === undefined || roles.some((role) => !found.subscribed.has(role))) return [];
+    return roles.length === 0 ? found.registration.roles : roles;
   }
 }
 

@@ -1,5 +1,5 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import { equal, sumOf } from '../../../common/model/resources.ts';
+import { equal, fits, sumOf } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import { wouldExceed } from '../allocator/quotaCheck.ts';
@@ -162,16 +162,19 @@ function blockingRaisedGuarantees(
   input: RescindInput,
   offers: readonly OutstandingOffer[],
 ): readonly OutstandingOffer[] {
-  const former = specsOf(input.before);
-  const raised = input.snapshot.roles.some((role) => {
-    const guarantees = former.get(role.path)?.guarantees ?? {};
-    return Object.entries(role.guarantees).some(
-      ([name, amount]) => amount > (guarantees[name] ?? 0),
-    );
-  });
-  if (input.before === undefined || !raised) return [];
+  const { snapshot, before } = input;
+  if (before === undefined || !raisesGuarantee(before.roles, snapshot.roles)) return [];
   return blockingGuarantees(input, offers);
 }
+
+function raisesGuarantee(before: readonly RoleSpec[], now: readonly RoleSpec[]): boolean {
+  const former = new Map(before.map((role) => [role.path, role.guarantees]));
+  return now.some(({ path, guarantees }) => !fits(guarantees, former.get(path) ?? {}));
+}
+
+/** Whether new policies can rescind an offer although no role exceeds its limits. */
+export const mayShiftShares = (before: readonly RoleSpec[], now: readonly RoleSpec[]): boolean =>
+  raisesGuarantee(before, now) || reweighted(before, now).length > 0;
 
 function allAfterWeightChange(
   input: RescindInput,
@@ -236,9 +239,12 @@ function siblingsIn(snapshot: AllocatorSnapshot, group: string): ReadonlySet<str
 const groupOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
 
 function changedWeights({ snapshot, before }: RescindInput): readonly string[] {
-  if (before === undefined) return [];
-  const now = weightsOf(snapshot.roles);
-  const former = weightsOf(before.roles);
+  return before === undefined ? [] : reweighted(before.roles, snapshot.roles);
+}
+
+function reweighted(before: readonly RoleSpec[], after: readonly RoleSpec[]): readonly string[] {
+  const now = weightsOf(after);
+  const former = weightsOf(before);
   return [...new Set([...now.keys(), ...former.keys()])].filter(
     (path) => (now.get(path) ?? 1000) !== (former.get(path) ?? 1000),
   );
@@ -246,9 +252,6 @@ function changedWeights({ snapshot, before }: RescindInput): readonly string[] {
 
 const weightsOf = (roles: readonly RoleSpec[]): ReadonlyMap<string, number> =>
   new Map(roles.map((role) => [role.path, role.weightMilli]));
-
-const specsOf = (snapshot: AllocatorSnapshot | undefined): ReadonlyMap<string, RoleSpec> =>
-  new Map(snapshot?.roles.map((role) => [role.path, role]));
 
 /** True if a framework accepts offers in the role or in one of its sub-roles. */
 function isActive(snapshot: AllocatorSnapshot, path: string): boolean {

@@ -63,7 +63,8 @@ export class OfferAnswers {
   /** Forgets the answers in all roles but `kept`. */
   forget(framework: FrameworkId, kept: readonly RolePath[] = []): void {
     const byRole = this.#answers.get(framework);
-    for (const role of byRole?.keys() ?? []) if (!kept.includes(role)) byRole?.delete(role);
+    const keptRoles = new Set(kept);
+    for (const role of byRole?.keys() ?? []) if (!keptRoles.has(role)) byRole?.delete(role);
     if (byRole?.size === 0) this.#answers.delete(framework);
   }
 

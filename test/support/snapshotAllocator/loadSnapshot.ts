@@ -39,7 +39,7 @@ export function loadSnapshot(
     if (filter.untilMs > options.nowMs) enterFilter(core, filter);
   for (const { framework, role, count } of snapshot.counts ?? []) {
     const client = core.findClient(framework, role);
-    const isCurrent = core.ledger.frameworks.get(framework)?.roles.includes(role) === true;
+    const isCurrent = core.ledger.frameworks.get(framework)?.roles.has(role) === true;
     if (client !== undefined && isCurrent) core.ledger.addCount(client, count);
   }
   core.dueAll();

@@ -120,18 +120,6 @@ export class AgentTable {
     return this.#order.subarray(0, this.#orderedCount);
   }
 
-  /** Returns a new array with the rows of the agents that are not closed, in order of id. */
-  openInOrder(): Int32Array {
-    // A loop is faster than `filter` of a typed array.
-    const rows = this.inOrder().slice();
-    let count = 0;
-    for (let at = 0; at < rows.length; at++) {
-      const row = rows[at] as number;
-      if (this.open[row] !== Openness.closed) rows[count++] = row;
-    }
-    return rows.subarray(0, count);
-  }
-
   /** Inserts one agent into the sorted order, which avoids a full sort. */
   #insert(row: number): void {
     const place = this.#placeOf(this.ids[row] as string);

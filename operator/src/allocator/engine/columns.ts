@@ -164,6 +164,17 @@ export function grownInts(old: Int32Array, rows: number, fill = 0): Int32Array<A
   return grown;
 }
 
+/** Returns the rows for which `isKept` holds. This loop is faster than `Int32Array.filter`. */
+export function filterRows(rows: Int32Array, isKept: (row: number) => boolean): Int32Array {
+  const kept = new Int32Array(rows.length);
+  let count = 0;
+  for (let at = 0; at < rows.length; at++) {
+    const row = rows[at] as number;
+    if (isKept(row)) kept[count++] = row;
+  }
+  return kept.subarray(0, count);
+}
+
 export function grownBytes(old: Uint8Array, rows: number): Uint8Array<ArrayBuffer> {
   const grown = new Uint8Array(Math.max(rows, old.length * 2, 16));
   grown.set(old);
@@ -226,6 +237,12 @@ export class BitTable {
     if (!this.has(row, column)) return;
     const word = row * this.words + (column >> 5);
     this.data[word] = (this.data[word] as number) & ~(1 << (column & 31));
+  }
+
+  hasAny(row: number): boolean {
+    const end = Math.min(this.data.length, (row + 1) * this.words);
+    for (let word = row * this.words; word < end; word++) if (this.data[word] !== 0) return true;
+    return false;
   }
 
   clearRow(row: number): void {

@@ -84,7 +84,7 @@ export class Core {
       id,
       known: false,
       active: false,
-      roles: [],
+      roles: new Set(),
       suppressed: new Set(),
       capabilities: { revocable: false, gpu: false },
       tiers: TIERS,
@@ -122,7 +122,7 @@ export class Core {
     const framework = clients.framework[client] as FrameworkRecord;
     const role = clients.role[client] as number;
     const path = roles.paths[role] as string;
-    if (framework.known && framework.roles.includes(path)) return;
+    if (framework.known && framework.roles.has(path)) return;
     if (framework.clients.get(path) !== client) return;
     filters.removeOfClient(client);
     this.ledger.addCount(client, -(clients.shares.count[client] as number));
@@ -141,7 +141,7 @@ export class Core {
     const eligible =
       framework.known &&
       framework.active &&
-      framework.roles.includes(path) &&
+      framework.roles.has(path) &&
       !framework.suppressed.has(path);
     if ((clients.eligible[client] === 1) === eligible) return;
     clients.setEligible(client, eligible);

@@ -59,7 +59,7 @@ export class Cycle {
     this.#stage = stage;
     this.#agent = agent;
     this.#ledger.refreshClosed();
-    if (this.#isExhausted()) return;
+    if (this.isExhausted(agent)) return;
     filters.refresh(agent);
     if (!this.#hasUnblocked()) return;
     this.#visitRoles();
@@ -162,7 +162,7 @@ export class Cycle {
         this.#stage === 'guarantees' ? this.#fitGuarantee(client) : this.#fitRest(client);
       if (!isFit) continue;
       this.#grant(client);
-      if (this.#isExhausted()) return true;
+      if (this.isExhausted(agent)) return true;
       if (this.#stage === 'guarantees' && !quota.claim(role, this.#claim.data, this.#held.data))
         return false;
     }
@@ -323,13 +323,13 @@ export class Cycle {
   }
 
   /** Whether the agent's free resources are below every client's minimum offer size. */
-  #isExhausted(): boolean {
+  isExhausted(agent: number): boolean {
     const { agents, pools, space, minimums } = this.#ledger;
     const { stride } = space;
     const sum = this.#free.data;
     const free = pools.free.data;
-    const first = agents.firstPool[this.#agent] as number;
-    if (pools.next[first] === NONE && agents.overdrawn[this.#agent] === 0)
+    const first = agents.firstPool[agent] as number;
+    if (pools.next[first] === NONE && agents.overdrawn[agent] === 0)
       return minimums.satisfiedMask(free, first * stride) === 0;
     this.#free.clear(0);
     for (let pool = first; pool !== NONE; pool = pools.next[pool] as number)

@@ -85,6 +85,7 @@ export function endOffers(core: Core, row: number): void {
 function finish(core: Core, row: number, idle: readonly number[]): void {
   dropEmptyRevocable(core, row);
   core.ledger.refreshAgent(row);
+  core.ledger.filters.maybeShrank(row);
   for (const client of idle) core.maybeForget(client);
 }
 

@@ -12,18 +12,18 @@ export function putFramework(core: Core, framework: AllocatorFramework): void {
   const { ledger } = core;
   const record = ledger.frameworks.get(framework.id) ?? core.openFramework(framework.id);
   const before = record.roles;
+  const suppressed = new Set<string>(framework.suppressedRoles);
   for (const role of record.suppressed)
-    if (!(framework.suppressedRoles as readonly string[]).includes(role))
-      forgetRefusals(core, record, role);
+    if (!suppressed.has(role)) forgetRefusals(core, record, role);
   record.known = true;
   record.active = framework.active;
-  record.roles = framework.roles;
-  record.suppressed = new Set(framework.suppressedRoles);
+  record.roles = new Set(framework.roles);
+  record.suppressed = suppressed;
   record.capabilities = framework.capabilities;
   record.tiers = framework.tiers ?? TIERS;
   for (const role of framework.roles) joinRole(core, framework, role);
   for (const role of before)
-    if (!record.roles.includes(role)) {
+    if (!record.roles.has(role)) {
       forgetRefusals(core, record, role);
       leaveRole(core, record, role);
     }
@@ -53,7 +53,7 @@ export function dropFramework(core: Core, id: AllocatorFramework['id']): void {
   if (record === undefined) return;
   record.known = false;
   record.active = false;
-  record.roles = [];
+  record.roles = new Set();
   record.suppressed = new Set();
   for (const role of Array.from(record.clients.keys())) {
     forgetRefusals(core, record, role);

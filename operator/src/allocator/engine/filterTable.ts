@@ -22,7 +22,7 @@ export class FilterTable {
   readonly #partial = new BitTable();
   /** Clients with more than one filter on the agent. */
   readonly #several = new BitTable();
-  /** 1 for each agent on which more resources became free since `blocked` was computed. */
+  /** 1 for each agent whose `blocked` bits must be computed again. */
   stale = new Uint8Array(16);
   readonly refusals: RefusalTable;
   #client = new Int32Array(16);
@@ -139,11 +139,12 @@ export class FilterTable {
     return false;
   }
 
-  /** Recomputes an agent's `blocked` bits after more resources became free on it. */
+  /** Recomputes an agent's `blocked` bits if they are stale. */
   refresh(agent: number): void {
     if (this.stale[agent] === 0) return;
     this.stale[agent] = 0;
     this.blocked.clearRow(agent);
+    this.#partial.clearRow(agent);
     this.#judgeUpToFree(agent);
     const first = this.#poolsOf(agent);
     let refusal = NONE;
@@ -162,6 +163,19 @@ export class FilterTable {
       }
       (isCovered ? this.blocked : this.#partial).set(agent, client);
     }
+  }
+
+  /**
+   * Records that an agent's tasks have changed. If less is free than was checked, filters that did
+   * not block their clients may do so now.
+   */
+  maybeShrank(agent: number): void {
+    if (this.stale[agent] === 1 || !this.#partial.hasAny(agent)) return;
+    const { stride } = this.#space;
+    const { free, judged } = this.#pools;
+    const base = this.#poolsOf(agent) * stride;
+    for (let at = base; at < base + stride; at++)
+      if ((free.data[at] as number) < (judged.data[at] as number)) this.stale[agent] = 1;
   }
 
   /** Records that a pool's free amount has grown. */

@@ -19,16 +19,22 @@ export class MinimumTable {
   readonly #first: number[] = [];
   readonly #count: number[] = [];
   readonly #byContent = new Map<string, number>();
+  readonly #fallback: readonly Resources[];
   #setCount = 0;
 
   constructor(space: VectorSpace, fallback: readonly Resources[]) {
     this.#space = space;
     this.#sets = space.column();
-    this.rowOf(fallback);
+    this.#fallback = fallback;
+    this.#findOrAdd(fallback);
   }
 
   /** Returns the row of a list. Lists with identical JSON share a row. */
   rowOf(list: readonly Resources[]): number {
+    return list === this.#fallback ? 0 : this.#findOrAdd(list);
+  }
+
+  #findOrAdd(list: readonly Resources[]): number {
     const content = JSON.stringify(list);
     const known = this.#byContent.get(content);
     if (known !== undefined) return known;

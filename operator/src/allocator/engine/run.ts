@@ -2,9 +2,11 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import type { AllocateOptions, PlannedOffer } from '../types.ts';
 import { Openness } from './agentTable.ts';
+import { filterRows } from './columns.ts';
 import type { Core } from './core.ts';
 import type { Stage } from './cycle.ts';
 import { PREFETCH_BATCH, prefetch } from './prefetch.ts';
+import { NONE } from './roleTree.ts';
 
 /**
  * The phases of a run, in order. Each step runs one preparation phase, visits one agent or makes
@@ -91,6 +93,7 @@ export class Run {
     switch (phase) {
       case 'candidates':
         this.#candidates = takeDue(core);
+        if (this.#seesAll && ledger.isBoundByQuotas) this.#blankFullAgents();
         // Record this only after expiry: a filter may be removed only if an earlier run has applied
         // it.
         if (this.#seesAll) ledger.filters.seesAll(ledger.run);
@@ -110,6 +113,16 @@ export class Run {
     else this.#endPhase();
   }
 
+  /**
+   * Under quotas every change makes all agents due, and most of them may be full. Those keep their
+   * place in the shuffle, so that the order of the others does not depend on them.
+   */
+  #blankFullAgents(): void {
+    const rows = this.#candidates;
+    for (let at = 0; at < rows.length; at++)
+      if (this.#core.cycle.isExhausted(rows[at] as number)) rows[at] = NONE;
+  }
+
   #endPhase(): void {
     this.#phase = NEXT_PHASE[this.#phase];
     this.#at = 0;
@@ -124,8 +137,9 @@ export class Run {
       order[last] = order[other] as number;
       order[other] = kept;
     }
-    if (this.#core.options.agentOrder === 'bestFit') orderByFree(this.#core, order);
-    return order;
+    const agents = filterRows(order, (agent) => agent !== NONE);
+    if (this.#core.options.agentOrder === 'bestFit') orderByFree(this.#core, agents);
+    return agents;
   }
 }
 
@@ -133,7 +147,8 @@ export class Run {
 function takeDue(core: Core): Int32Array {
   const { agents } = core.ledger;
   let rows: Int32Array;
-  if (core.isAllDue) rows = agents.openInOrder();
+  if (core.isAllDue)
+    rows = filterRows(agents.inOrder(), (agent) => agents.open[agent] !== Openness.closed);
   else {
     const due = core.dueAgents.filter((agent) => {
       const isDue = agents.due[agent] === 1 && agents.open[agent] !== Openness.closed;

@@ -1,6 +1,7 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { add, type Resources, subtract } from '../../../../common/model/resources.ts';
 import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
+import type { AgentFacts } from '../../allocator/types.ts';
 import type { AgentCache } from './agentCache.ts';
 
 type ByRole = ReadonlyMap<string, Resources>;
@@ -12,7 +13,7 @@ const MAX_CHANGED = 20_000;
 export class ConsumptionCache {
   readonly #cache: AgentCache;
   readonly #changed = new Set<AgentId>();
-  readonly #onAgent = new Map<AgentId, ByRole>();
+  readonly #onAgent = new Map<AgentId, { readonly facts: AgentFacts; readonly consumed: ByRole }>();
   readonly #total = new Map<string, Resources>();
   #unfollow: (() => void) | undefined;
 
@@ -41,10 +42,13 @@ export class ConsumptionCache {
   }
 
   #recount(id: AgentId): void {
-    for (const [role, amounts] of this.#onAgent.get(id) ?? [])
+    const record = this.#cache.record(id);
+    const facts = (record?.withoutOffers ?? record)?.facts;
+    const before = this.#onAgent.get(id);
+    if (facts === before?.facts) return;
+    for (const [role, amounts] of before?.consumed ?? [])
       this.#total.set(role, subtract(this.#total.get(role) ?? {}, amounts));
     this.#onAgent.delete(id);
-    const facts = this.#cache.record(id)?.facts;
     if (facts === undefined) return;
     const { agent, allocations } = facts;
     const agents = agent === undefined ? [] : [agent];
@@ -52,6 +56,6 @@ export class ConsumptionCache {
     const { consumed } = consumptionWithoutOffers(snapshot);
     for (const [role, amounts] of consumed)
       this.#total.set(role, add(this.#total.get(role) ?? {}, amounts));
-    this.#onAgent.set(id, consumed);
+    this.#onAgent.set(id, { facts, consumed });
   }
 }
