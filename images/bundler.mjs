@@ -1,3 +1,4 @@
+import { readFile, writeFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
@@ -36,6 +37,76 @@ const DROP_UNUSED_IMPORTS = {
 };
 
 /**
+ * Loads Node's own modules with `require`. An `import` evaluates every export of the module, also
+ * those that Node loads on first use. For `node:http` these include undici with its WebAssembly
+ * parser: 13 MB in an otherwise empty process.
+ */
+const REQUIRE_BUILTINS = {
+  name: 'require the modules of Node',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^node:/ }, async ({ path, importer, kind }) => {
+      if (kind !== 'import-statement' || !importer.endsWith('.ts')) return undefined;
+      const names = importedNames(await readFile(importer, 'utf8'), path);
+      if (names.length === 0) return undefined;
+      return { path: [path, ...names].join(' '), namespace: 'builtin', sideEffects: false };
+    });
+    bundler.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => {
+      const [module, ...names] = path.split(' ');
+      return { contents: `export const { ${names.join(', ')} } = require('${module}');` };
+    });
+  },
+};
+
+/** Returns the values that `source` imports by name from `module`. */
+function importedNames(source, module) {
+  return [...source.matchAll(/^import \{([^}]*)\} from '([^']*)'/gm)]
+    .flatMap(([, list, from]) => (from === module ? list.split(',') : []))
+    .map((entry) => entry.trim())
+    .filter((entry) => entry !== '' && !entry.startsWith('type '))
+    .map((entry) => entry.split(' ')[0]);
+}
+
+/**
+ * Lets esbuild drop the unused parts of zod, such as its translations. esbuild keeps all members of
+ * a namespace that is imported by name.
+ */
+const SHAKE_ZOD = {
+  name: 'only what is used of zod',
+  setup(bundler) {
+    bundler.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      const source = await readFile(path, 'utf8');
+      const contents = source.replace(/^import \{ z \} from 'zod';/m, "import * as z from 'zod';");
+      return { contents, loader: 'ts' };
+    });
+  },
+};
+
+/**
+ * Replaces the index of prom-client, which also loads OpenTelemetry, `cluster`, `v8` and `zlib`.
+ * The build fails if a program imports a name that is not listed here.
+ */
+const SHAKE_PROM_CLIENT = {
+  name: 'only what is used of prom-client',
+  setup(bundler) {
+    bundler.onLoad({ filter: /prom-client[/\\]index\.js$/ }, () => ({
+      contents: ['Counter', 'Gauge', 'Histogram', 'Registry']
+        .map((name) => `export { default as ${name} } from './lib/${name.toLowerCase()}.js';`)
+        .join('\n'),
+    }));
+  },
+};
+
+/**
+ * Replaces the characters of comment lines that are not ASCII; esbuild escapes only those of code.
+ * One such character makes Node hold the whole source at two bytes per character.
+ */
+async function narrowComments(path) {
+  const source = await readFile(path, 'utf8');
+  const narrow = (line) => line.replace(/\P{ASCII}/gu, '?');
+  await writeFile(path, source.replace(/^ *(?:\/\/|\/?\*+) .*/gm, narrow));
+}
+
+/**
  * Writes each program with all its dependencies as one ES module, `outDir/<name>.mjs`, for Node 22
  * and later.
  * The same sources give the same bytes: the output contains no paths or times.
@@ -60,13 +131,16 @@ export async function writeBundles(outDir, programs) {
     minify: false,
     logLevel: 'warning',
     metafile: true,
-    plugins: [DROP_UNUSED_IMPORTS],
+    plugins: [DROP_UNUSED_IMPORTS, REQUIRE_BUILTINS, SHAKE_ZOD, SHAKE_PROM_CLIENT],
   });
   const outputs = Object.entries(metafile.outputs).filter(([, { entryPoint }]) => entryPoint);
+  for (const [path] of outputs) await narrowComments(resolve(ROOT, path));
   return Object.fromEntries(
     outputs.map(([path, { inputs }]) => [
       basename(path, '.mjs'),
-      Object.keys(inputs).map((source) => resolve(ROOT, source)),
+      Object.keys(inputs)
+        .filter((source) => !source.startsWith('builtin:'))
+        .map((source) => resolve(ROOT, source)),
     ]),
   );
 }

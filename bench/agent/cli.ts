@@ -1,34 +1,42 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer, type Server } from 'node:http';
+import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer, type RequestListener, type Server } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
-import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingReport.ts';
+import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingPath.ts';
 import type { FlagValues } from '../../common/system/commandLine.ts';
 import { SWITCH } from '../../common/system/flagTypes.ts';
 import { bundle, PROGRAMS } from '../../images/bundle.ts';
+import {
+  createAuthority,
+  issue,
+  type KeyAndCertificate,
+} from '../../local-cluster/pki/certificate.ts';
 import { type PodFixture, procFiles, v2Files } from '../../test/support/agent/cgroupTrees.ts';
 import { COUNT_OR_ZERO, decimal, runBenchmark } from '../harness.ts';
 import { round } from '../statistics.ts';
+import { memoryOf, usageOf } from './processUsage.ts';
 
 const FLAGS = {
   pods: { type: COUNT_OR_ZERO, default: 110, help: 'Pods on the node.' },
   actuator: { type: SWITCH, help: 'Also run the actuator. Every tenth Pod is revocable.' },
+  tls: { type: SWITCH, help: 'Call the API server over TLS, as in a cluster.' },
   seconds: { type: decimal(1), default: 60, help: 'Duration, after 20 s of warm-up.' },
 } as const;
 
 const START_MS = 20_000;
-const TICKS_PER_SECOND = 100;
 const CHART = fileURLToPath(
   new URL('../../charts/mezzo/templates/agent/daemonset.yaml', import.meta.url),
 );
 
-/** Returns the Node.js flags with which the chart starts a program. */
+/** Returns the Node.js flags with which the chart starts a program by default. */
 function chartFlags(program: string): readonly string[] {
   const command = new RegExp(`command: \\[node, (.*)/app/${program}\\.mjs\\]`);
   const [, flags] = command.exec(readFileSync(CHART, 'utf8')) ?? [];
@@ -67,54 +75,68 @@ async function nodeOf(pods: number, folder: string): Promise<readonly string[]> 
  * with that entry. Otherwise it echoes the request body, as the API server does.
  */
 async function startServer(
-  answers: { readonly [path: string]: string } = {},
+  answers: { readonly [path: string]: string },
+  tls?: KeyAndCertificate,
 ): Promise<{ readonly server: Server; calls: number; url: string }> {
-  const server = createServer((request, response) => {
+  const answer: RequestListener = (request, response) => {
     started.calls += 1;
     const parts: Buffer[] = [];
     request.on('data', (part: Buffer) => parts.push(part));
     request.on('end', () => response.end(answers[request.url ?? ''] ?? Buffer.concat(parts)));
-  });
+  };
+  const server = tls
+    ? createTlsServer({ key: tls.key, cert: tls.certificate }, answer)
+    : createServer(answer);
   const started = { server, calls: 0, url: '' };
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  started.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  started.url = `${tls ? 'https' : 'http'}://127.0.0.1:${(server.address() as AddressInfo).port}`;
   return started;
 }
 
-function usageOf({ pid }: ChildProcess): { readonly cpuSeconds: number; readonly peakMb: number } {
-  // Split after the command name, which may contain spaces. utime and stime are fields 14 and 15 of
-  // the whole line.
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
-  const peak = /^VmHWM:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
-  return {
-    cpuSeconds: (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND,
-    peakMb: Number(peak?.[1]) / 1024,
-  };
+/** Measures Node processes that have the flags of `programs`, and only wait. */
+async function idleMemory(node: string, programs: readonly string[]): Promise<object> {
+  const script = `${node}-idle.cjs`;
+  await writeFile(script, "require('fs').writeSync(1, 'started'); setTimeout(() => {}, 60_000);");
+  const idle = programs.map((name) => spawn(node, [...chartFlags(name), script], { env: {} }));
+  try {
+    const signal = AbortSignal.timeout(START_MS);
+    await Promise.all(idle.map((child) => once(child.stdout, 'data', { signal })));
+    return memoryOf(idle);
+  } finally {
+    for (const child of idle) child.kill('SIGKILL');
+  }
 }
 
 async function measure({
   pods,
   seconds,
+  tls,
   actuator: hasActuator,
 }: FlagValues<typeof FLAGS>): Promise<object> {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-bench-agent-'));
   const revocable = await nodeOf(pods, folder);
   const borrowers = revocable.map((uid) => ({ uid, terminating: false }));
-  const kube = await startServer();
+  const authority = createAuthority('bench');
+  const pair = issue(authority, { commonName: 'kube', hosts: ['127.0.0.1'] });
+  const kube = await startServer({}, tls ? pair : undefined);
   const operator = await startServer({ [LENDING_REPORT_PATH]: JSON.stringify({ borrowers }) });
   const started: ChildProcess[] = [];
   try {
-    const config = await kubeconfigFor(kube.url, folder);
+    const config = await kubeconfigFor(kube.url, authority.certificate, folder);
     const paths = ['--proc', join(folder, 'proc'), '--sys', join(folder, 'sys')];
     const common = ['--node', 'n', ...paths, '--report-url', `${operator.url}${AGENT_REPORT_PATH}`];
     if (hasActuator) common.push('--lending-file', join(folder, 'lending'));
     const names = hasActuator ? (['agent', 'actuator'] as const) : (['agent'] as const);
     const programs = Object.fromEntries(names.map((name) => [name, PROGRAMS[name]]));
+    // With a copy, no other process takes a share of the binary's pages, which would lower the PSS.
+    const node = join(folder, 'node');
+    await copyFile(process.execPath, node);
+    const idle = await idleMemory(node, names);
     for (const { program, path } of await bundle(join(folder, 'dist'), programs)) {
       const own = program === 'agent' ? ['--http-port', '0', '--kubeconfig', config] : [];
       const args = [...chartFlags(program), path, ...common, ...own];
       started.push(
-        spawn(process.execPath, args, {
+        spawn(node, args, {
           stdio: ['ignore', 'ignore', 'inherit'],
           env: { NODE_ENV: 'production' },
         }),
@@ -136,6 +158,8 @@ async function measure({
       ...agent,
       writesPer10s: round(((kube.calls - callsBefore) * 10) / seconds),
       ...(actuator && { actuatorCores: actuator.cores, actuatorRssMb: actuator.rssMb }),
+      total: memoryOf(started),
+      idle,
     };
   } finally {
     for (const child of started) child.kill('SIGKILL');
@@ -147,10 +171,10 @@ async function measure({
   }
 }
 
-async function kubeconfigFor(server: string, folder: string): Promise<string> {
+async function kubeconfigFor(server: string, ca: string, folder: string): Promise<string> {
   const path = join(folder, 'kubeconfig');
   const config = {
-    clusters: [{ name: 'c', cluster: { server } }],
+    clusters: [{ name: 'c', cluster: { server, 'certificate-authority-data': btoa(ca) } }],
     contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
     'current-context': 'x',
   };

@@ -220,8 +220,8 @@ agent:
   extraVolumes: []
   extraVolumeMounts: []
   resources:
-    # Measured: 78 MB with 110 Pods on the node, of which 46 MB (the Node binary) are shared by Pods of one image.
-    requests: {cpu: 20m, memory: 100Mi}
+    # Measured: 62 MB with 250 Pods on the node, of which about 40 MB (the Node binary) are shared by Pods of one image.
+    requests: {cpu: 20m, memory: 80Mi}
     limits: {memory: 256Mi}
   serviceAccount:
     create: true
@@ -264,7 +264,7 @@ agent:
     extraArgs: []
     resources:
       # On a busy node it gets only what it requests.
-      requests: {cpu: 100m, memory: 70Mi}
+      requests: {cpu: 100m, memory: 60Mi}
       limits: {memory: 128Mi}
   mesosApi:
     # Serve what old clients read from a Mesos agent: /state, /files/…, /monitor/statistics. Each caller sees its own tasks.

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import { checkServerIdentity } from 'node:tls';
+import type { PeerCertificate } from 'node:tls';
 import { HttpConnection, textOf } from './httpConnection.ts';
 import { messageIn, reasonOf } from './reasons.ts';
 
@@ -157,8 +157,9 @@ export class OperatorClient {
     if (this.#current === undefined || this.#current.ca !== ca) {
       const host = tlsName ?? new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
       const tls = {
-        checkServerIdentity: (...[, certificate]: Parameters<typeof checkServerIdentity>) =>
-          checkServerIdentity(host, certificate),
+        // An import would load TLS also for plain HTTP.
+        checkServerIdentity: (_: string, certificate: PeerCertificate) =>
+          process.getBuiltinModule('node:tls').checkServerIdentity(host, certificate),
         ...(ca !== undefined && { ca }),
         ...(tlsName !== undefined && { servername: tlsName }),
       };

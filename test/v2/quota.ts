@@ -4,7 +4,7 @@ import { readLimit } from '../../agent-daemonset/src/actuator/cpuLimit.ts';
 import { createNodeHostFiles } from '../../agent-daemonset/src/adapters/nodeHostFiles.ts';
 import { findCgroupLayout, listPodCgroups } from '../../agent-daemonset/src/usage/cgroupLayout.ts';
 import { readPodCpu } from '../../agent-daemonset/src/usage/podCounters.ts';
-import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingReport.ts';
+import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingPath.ts';
 import type { Kubectl } from '../../local-cluster/kubectl.ts';
 import { clusterCgroup } from '../../local-cluster/nodes/clusterCgroup.ts';
 import type { CgroupDriver } from '../../local-cluster/nodes/systemdSlices.ts';

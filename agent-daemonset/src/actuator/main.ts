@@ -1,10 +1,8 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import {
-  LENDING_REPORT_PATH,
-  type LendingReport,
-} from '../../../common/schema/http/lendingReport.ts';
+import { LENDING_REPORT_PATH } from '../../../common/schema/http/lendingPath.ts';
+import type { LendingReport } from '../../../common/schema/http/lendingReport.ts';
 import { runCommand } from '../../../common/system/commandLine.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { HttpReportSender } from '../adapters/httpReportSender.ts';

@@ -17,6 +17,15 @@ tests:
       - contains:
           path: 'spec.template.spec.containers[0].volumeMounts'
           content: {name: sys, mountPath: /host/sys, readOnly: true, mountPropagation: HostToContainer}
+  - it: runs without the optimizing compilers
+    set: {agent.actuator.enabled: true}
+    asserts:
+      - contains: {path: 'spec.template.spec.containers[0].command', content: --no-opt}
+      - contains: {path: 'spec.template.spec.containers[1].command', content: --no-opt}
+  - it: keeps the optimizing compilers if it serves logs
+    set: {agent.mesosApi.enabled: true}
+    asserts:
+      - notContains: {path: 'spec.template.spec.containers[0].command', content: --no-opt}
   - it: knows its node and reports to the release's Service
     asserts:
       - contains:
@@ -113,7 +122,7 @@ tests:
     asserts:
       - equal:
           path: 'spec.template.spec.containers[1].resources'
-          value: {requests: {cpu: 100m, memory: 70Mi}, limits: {memory: 128Mi}}
+          value: {requests: {cpu: 100m, memory: 60Mi}, limits: {memory: 128Mi}}
   - it: lends memory only with lendMemory
     set: {agent.actuator: {enabled: true, lendMemory: true}}
     asserts:

@@ -1,11 +1,6 @@
 import { z } from 'zod';
 import { MAX_REPORTED_PODS } from './reportBounds.ts';
 
-/**
- * Path on the operator where a node's actuator asks which Pods borrow CPU and requests an eviction.
- */
-export const LENDING_REPORT_PATH = '/agent/v1/lending';
-
 const Uid = z.string().regex(/^[0-9a-f][0-9a-f-]{7,63}$/);
 
 const LendingNeed = z.discriminatedUnion('kind', [

@@ -69,6 +69,27 @@ describe('bundles', () => {
       expect(await exec(process.execPath, [path, '--version'])).toBe('1.2.3\n');
   }, 120_000);
 
+  test.each([
+    { program: 'agent', maxBytes: 900_000 },
+    { program: 'actuator', maxBytes: 120_000 },
+  ] as const)(
+    'the $program is small, and starts without the large modules of Node',
+    async ({ program, maxBytes }) => {
+      const [output] = await bundle(join(scratch, 'small'), { [program]: PROGRAMS[program] });
+      const list =
+        "data:text/javascript,process.on('exit', () => console.log(process.moduleLoadList.join()))";
+      const loaded = await exec(process.execPath, [
+        '--import',
+        list,
+        output?.path ?? '',
+        '--version',
+      ]);
+      expect(loaded).toMatch(/NativeModule http\b/);
+      expect(loaded.match(/undici|NativeModule (tls|cluster|zlib)\b/g)).toBeNull();
+      expect(output?.sizeBytes).toBeLessThan(maxBytes);
+    },
+  );
+
   test('the journal bundle runs as a worker thread', async () => {
     const [journal] = await bundle(join(scratch, 'thread'), { journal: PROGRAMS.journal });
     const worker = new Worker(journal?.path ?? '', {

@@ -5,7 +5,7 @@
 {{- if and $actuator.lendMemory (not $actuator.enabled) }}
 {{- fail "agent.actuator.lendMemory needs agent.actuator.enabled: only the actuator can reclaim memory" }}
 {{- end }}
-{{- $actuatorNeeds := dict "requests" (dict "cpu" "100m" "memory" "70Mi") "limits" (dict "memory" "128Mi") }}
+{{- $actuatorNeeds := dict "requests" (dict "cpu" "100m" "memory" "60Mi") "limits" (dict "memory" "128Mi") }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -66,8 +66,13 @@ spec:
         - name: agent
           image: {{ include "mezzo.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # Half of its memory is Node itself; a small young generation saves 6 MB of the rest at no measurable cost.
+          {{- if not (or .Values.agent.mesosApi.enabled .Values.agent.executorApi.enabled) }}
+          # The program mostly reads small files. V8's optimizing compilers and background threads would add 10 MB or more.
+          command: [node, --max-semi-space-size=1, --optimize-for-size, --no-opt, --no-maglev, --single-threaded, /app/agent.mjs]
+          {{- else }}
+          # Parsing logs and the messages of executors needs the optimizing compilers.
           command: [node, --max-semi-space-size=1, /app/agent.mjs]
+          {{- end }}
           args:
             - --proc
             - /host/proc
@@ -200,7 +205,7 @@ spec:
         - name: actuator
           image: {{ include "mezzo.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          command: [node, --max-semi-space-size=1, /app/actuator.mjs]
+          command: [node, --max-semi-space-size=1, --optimize-for-size, --no-opt, --no-maglev, --single-threaded, /app/actuator.mjs]
           args:
             - --proc
             - /host/proc

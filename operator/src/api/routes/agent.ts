@@ -7,10 +7,8 @@ import {
   AgentReport,
   type AgentReportAnswer,
 } from '../../../../common/schema/http/agentReport.ts';
-import {
-  LENDING_REPORT_PATH,
-  LendingReport,
-} from '../../../../common/schema/http/lendingReport.ts';
+import { LENDING_REPORT_PATH } from '../../../../common/schema/http/lendingPath.ts';
+import { LendingReport } from '../../../../common/schema/http/lendingReport.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
