@@ -18,6 +18,7 @@ import { postgres } from './postgres.ts';
 import { processes } from './processes.ts';
 import { readers } from './readers.ts';
 import { restore } from './restore.ts';
+import { soak } from './soak/soak.ts';
 import { stage } from './stage.ts';
 import { storeDrill } from './stores/storeDrill.ts';
 import { CASSANDRA, KAFKA } from './stores/stores.ts';
@@ -45,6 +46,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   processes,
   readers,
   restore,
+  soak,
   spark,
   stage,
   waste,

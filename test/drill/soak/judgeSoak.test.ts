@@ -1,0 +1,226 @@
+import { expect, test } from '@jest/globals';
+import { outageOf } from './faultPlan.ts';
+import { judgeMemory } from './judgeMemory.ts';
+import { judgeSoak, violationsOf } from './judgeSoak.ts';
+import { type Fact, historyOf, type Order, type PodFacts } from './observation.ts';
+
+/** Facts are a second apart. A number lets that many more seconds pass. */
+type Story = readonly (Fact | number)[];
+
+function play(story: Story) {
+  let atMs = 0;
+  return historyOf(
+    story.flatMap((step) => {
+      atMs += (typeof step === 'number' ? step : 1) * 1000;
+      return typeof step === 'number' ? [] : [{ ...step, atMs }];
+    }),
+  );
+}
+
+const pod = (job: string, id: number, facts: Partial<PodFacts> = {}) =>
+  ({
+    kind: 'pod',
+    pod: {
+      uid: `${job}.${id}`,
+      name: `${job}.${id}`,
+      job,
+      instance: String(id),
+      role: 'shop',
+      version: 0,
+      heldMillis: 0,
+      phase: 'Running',
+      isDeleted: false,
+      isEvicted: false,
+      restarts: 0,
+      ...facts,
+    },
+  }) as const;
+const gone = (job: string, id: number): Fact => ({ ...pod(job, id), kind: 'gone' });
+const order = (job: string, rest: Partial<Order> = {}): Fact => ({
+  kind: 'order',
+  order: { job, role: 'shop', count: 1, cpuMillis: 100, ...rest },
+});
+
+const DONE = { phase: 'Succeeded' };
+const LATER: Story = [400, { kind: 'end' }];
+const WEB = [order('web', { version: 0 }), pod('web', 0)];
+const filler = (id: number, isEvicted = false) =>
+  pod('filler', id, { role: 'lab', heldMillis: 200, isEvicted });
+const LAB = [
+  order('filler', { count: 3, cpuMillis: 200, version: 0 }),
+  filler(0),
+  filler(1),
+  filler(2),
+];
+const NEEDED = [...LAB, order('urgent-0', { cpuMillis: 200 }), filler(0, true)];
+const gangBeside = (heldMillis: number): Story => [
+  order('gang-b', { role: 'research', count: 3 }),
+  pod('gang-a', 0, { role: 'research', heldMillis }),
+  pod('gang-b', 0, { role: 'research', heldMillis: 100 }),
+];
+const run = (job: string, id = 0) => pod(job, id, { ...DONE, role: 'cron' });
+const exitAfterOutage = (seconds: number, program: string): Story => [
+  { kind: 'killed', fault: 'apiServer' },
+  { kind: 'restarted', fault: 'apiServer' },
+  seconds,
+  { kind: 'exit', program, outcome: 'code 1' },
+];
+
+test.each<{ name: string; judge: string; right: Story; wrong: Story }>([
+  {
+    name: 'a successor beside a terminating Pod',
+    judge: 'two Pods',
+    right: [pod('web', 0, DONE), pod('web', 1, { instance: '0' })],
+    wrong: [pod('web', 0, { isDeleted: true }), pod('web', 1, { instance: '0' })],
+  },
+  {
+    name: 'a finished task that runs again',
+    judge: 'repeated task',
+    right: [order('a'), pod('a', 0), pod('a', 0, DONE)],
+    wrong: [order('a'), pod('a', 0, DONE), pod('a', 1)],
+  },
+  {
+    name: 'a Pod that vanished during an outage',
+    judge: 'without a cause',
+    right: [pod('owner', 0), { kind: 'list', pods: [pod('owner', 0).pod] }],
+    wrong: [pod('owner', 0), { kind: 'list', pods: [] }],
+  },
+  {
+    name: 'a restarted container',
+    judge: 'without a cause',
+    right: [pod('resident', 0)],
+    wrong: [pod('resident', 0, { restarts: 1 })],
+  },
+  {
+    name: 'a limit that is exceeded for a moment',
+    judge: 'limits',
+    right: [...LAB, gone('filler', 0), filler(3)],
+    wrong: [...LAB, filler(3), gone('filler', 0)],
+  },
+  { name: 'a part of a gang', judge: 'gangs', right: gangBeside(100), wrong: gangBeside(200) },
+  {
+    name: 'a victim for a job that fits',
+    judge: 'victims',
+    right: NEEDED,
+    wrong: [...LAB, order('urgent-0'), filler(0, true)],
+  },
+  {
+    name: 'a second victim, unless the first is stuck',
+    judge: 'victims',
+    right: [...NEEDED, 17, filler(1, true)],
+    wrong: [...NEEDED, filler(1, true)],
+  },
+  {
+    name: 'a victim for a job that has run',
+    judge: 'victims',
+    right: NEEDED,
+    wrong: [...NEEDED.slice(0, -1), pod('urgent-0', 0, DONE), filler(0, true)],
+  },
+  {
+    name: 'a victim long after room came free',
+    judge: 'victims',
+    right: [...NEEDED.slice(0, -1), gone('filler', 2), filler(0, true)],
+    wrong: [...NEEDED.slice(0, -1), gone('filler', 2), 5, filler(0, true)],
+  },
+  {
+    name: 'a repeated cron run',
+    judge: 'cron',
+    right: [run('tick-0')],
+    wrong: [run('tick-0'), run('tick-0', 1)],
+  },
+  {
+    name: 'a run before its time',
+    judge: 'cron',
+    right: [60, run('tick-1')],
+    wrong: [run('tick-1')],
+  },
+  {
+    name: 'a run before its parent',
+    judge: 'cron',
+    right: [run('tick-0'), run('tock-0')],
+    wrong: [run('tock-0'), run('tick-0')],
+  },
+  {
+    name: 'a missed cron run',
+    judge: 'late',
+    right: [{ kind: 'begin' }, 60, run('tick-1'), run('tock-1'), { kind: 'end' }, ...LATER],
+    wrong: [{ kind: 'begin' }, 60, run('tick-1'), { kind: 'end' }, ...LATER],
+  },
+  {
+    name: 'a job that lost a task',
+    judge: 'late',
+    right: [order('a', { count: 2 }), pod('a', 0, DONE), pod('a', 1, DONE), ...LATER],
+    wrong: [order('a', { count: 2 }), pod('a', 0, DONE), pod('a', 0, DONE), ...LATER],
+  },
+  {
+    name: 'a stuck update',
+    judge: 'late',
+    right: [
+      ...WEB,
+      order('web', { version: 1 }),
+      gone('web', 0),
+      pod('web', 1, { version: 2 }),
+      ...LATER,
+    ],
+    wrong: [...WEB, order('web', { version: 1 }), pod('web', 0), ...LATER],
+  },
+  {
+    name: 'a slow replacement',
+    judge: 'late',
+    right: [...WEB, gone('web', 0), 200, pod('web', 1)],
+    wrong: [...WEB, gone('web', 0), 400, pod('web', 1)],
+  },
+  {
+    name: 'a crash of the operator',
+    judge: 'crashed',
+    right: exitAfterOutage(5, 'operator'),
+    wrong: exitAfterOutage(60, 'operator'),
+  },
+  {
+    name: 'an agent that dies with the API server',
+    judge: 'crashed',
+    right: [],
+    wrong: exitAfterOutage(5, 'agent-1'),
+  },
+])('the soak finds $name', ({ judge, right, wrong }) => {
+  const objections = (story: Story) =>
+    violationsOf(play(story)).flatMap(({ what, found }) => (found.length > 0 ? [what] : []));
+  expect(objections(right)).toEqual([]);
+  expect(objections(wrong)).toEqual([expect.stringContaining(judge)]);
+});
+
+test('a soak in which nothing ran fails', () => {
+  const findings = judgeSoak(play([{ kind: 'begin' }, order('a'), 3_600, { kind: 'end' }]));
+  expect(findings.filter(({ isRight }) => !isRight).map(({ what }) => what)).toEqual(
+    expect.arrayContaining([
+      'victims of preemption',
+      'work that was lost',
+      'longest time from due to done',
+      'memory of operator',
+    ]),
+  );
+});
+
+test.each<[string, boolean, number, (minute: number) => number]>([
+  ['a warm-up', true, 60, (minute) => Math.min(100, 50 + minute * 10)],
+  ['one peak', true, 60, (minute) => (minute === 59 ? 200 : 100)],
+  ['a leak', false, 60, (minute) => 100 + minute / 2],
+  ['a leak and a restart', false, 40, (minute) => 100 + (minute % 40)],
+  ['only short lives', false, 10, () => 100],
+])('memory with %s counts as flat: %s', (_, isFlat, lifeMinutes, megabytes) => {
+  const log = Array.from({ length: 60 }, (__, minute) => ({
+    kind: 'memory' as const,
+    program: 'operator',
+    atMs: minute * 60_000,
+    pid: Math.floor(minute / lifeMinutes),
+    rssBytes: megabytes(minute) * 1e6,
+  }));
+  expect(judgeMemory(log, 'operator').isRight).toBe(isFlat);
+});
+
+test('the shortest soak has every fault, and an hour spares one leader for 55 steps', () => {
+  const faults = (steps: number) =>
+    Array.from({ length: steps }, (_, step) => outageOf(step, steps)?.fault);
+  expect(new Set(faults(5))).toEqual(new Set(['operator', 'apiServer', 'agent', 'kubelet']));
+  expect(new Set(faults(80).slice(20, 75))).toEqual(new Set(['agent', 'kubelet', undefined]));
+});
