@@ -1,6 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
@@ -8,7 +7,6 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
 import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingPath.ts';
 import type { FlagValues } from '../../common/system/commandLine.ts';
@@ -22,6 +20,7 @@ import {
 import { type PodFixture, procFiles, v2Files } from '../../test/support/agent/cgroupTrees.ts';
 import { COUNT_OR_ZERO, decimal, runBenchmark } from '../harness.ts';
 import { round } from '../statistics.ts';
+import { chartFlags } from './chartFlags.ts';
 import { memoryOf, usageOf } from './processUsage.ts';
 
 const FLAGS = {
@@ -32,17 +31,6 @@ const FLAGS = {
 } as const;
 
 const START_MS = 20_000;
-const CHART = fileURLToPath(
-  new URL('../../charts/mezzo/templates/agent/daemonset.yaml', import.meta.url),
-);
-
-/** Returns the Node.js flags with which the chart starts a program by default. */
-function chartFlags(program: string): readonly string[] {
-  const command = new RegExp(`command: \\[node, (.*)/app/${program}\\.mjs\\]`);
-  const [, flags] = command.exec(readFileSync(CHART, 'utf8')) ?? [];
-  if (flags === undefined) throw new Error(`${CHART} does not start /app/${program}.mjs`);
-  return flags.split(/,\s*/).filter((flag) => flag !== '');
-}
 
 /** Writes the fake cgroup and proc files of a node, and returns the UIDs of its revocable Pods. */
 async function nodeOf(pods: number, folder: string): Promise<readonly string[]> {

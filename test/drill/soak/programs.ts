@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { chartFlags } from '../../../bench/agent/chartFlags.ts';
 import { AGENT_REPORT_PATH } from '../../../common/schema/http/agentReport.ts';
 import { bundle, PROGRAMS } from '../../../images/bundle.ts';
 import { freePorts } from '../../../local-cluster/support/freePorts.ts';
@@ -12,9 +13,6 @@ import type { TestCluster } from '../../../local-cluster/testCluster.ts';
 import { webhookArgs } from '../../../local-cluster/up/gate.ts';
 import { installRelease } from '../../../local-cluster/up/release.ts';
 import type { Fact } from './observation.ts';
-
-/** As in the chart's DaemonSet. */
-const SMALL_HEAP = '--max-semi-space-size=1';
 
 interface Command {
   readonly args: readonly string[];
@@ -56,10 +54,10 @@ async function install(cluster: TestCluster): Promise<ReadonlyMap<string, Comman
     ];
     commands.set(`agent-${index + 1}`, {
       metricsPort: port,
-      args: [SMALL_HEAP, join(dir, 'agent.mjs'), ...shared, ...own],
+      args: [...chartFlags('agent'), join(dir, 'agent.mjs'), ...shared, ...own],
     });
     commands.set(`actuator-${index + 1}`, {
-      args: [SMALL_HEAP, join(dir, 'actuator.mjs'), ...shared],
+      args: [...chartFlags('actuator'), join(dir, 'actuator.mjs'), ...shared],
     });
   }
   return commands;
