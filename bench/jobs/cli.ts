@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { ROLES } from '../../common/schema/mezzoKinds.ts';
 import type { FlagValues } from '../../common/system/commandLine.ts';
 import { bundle } from '../../images/bundle.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
@@ -6,6 +7,7 @@ import { CONTAINER_HEAP, COUNT, FAKE_NODES, NODE_FLAGS, report, runBenchmark } f
 import { JobFleet } from './jobFleet.ts';
 import { measureFleet } from './measureFleet.ts';
 import { measureJob } from './measureJob.ts';
+import { measureStart } from './measureStart.ts';
 
 const FLAGS = {
   tasks: { type: COUNT, default: 4000, help: 'Start and delete one job with N instances.' },
@@ -14,6 +16,11 @@ const FLAGS = {
     help: 'Instead, start and update N jobs, restart the operator, and delete them.',
   },
   instances: { type: COUNT, default: 20, help: 'Instances of each job of --jobs.' },
+  turns: {
+    type: COUNT,
+    default: 1,
+    help: 'Measure the start and its comparison N times, in turns.',
+  },
   nodes: { type: FAKE_NODES, default: 'fake:100', help: 'Nodes.' },
 } as const;
 
@@ -46,7 +53,10 @@ async function measure(flags: Flags): Promise<object> {
   }
 }
 
-async function measureOn(all: OperatorCluster, { tasks, jobs, instances }: Flags): Promise<object> {
+async function measureOn(
+  all: OperatorCluster,
+  { tasks, jobs, instances, turns }: Flags,
+): Promise<object> {
   const isOneJob = jobs === undefined;
   const size = isOneJob ? { jobs: 1, instances: tasks } : { jobs, instances };
   const [program] = await bundle(join(all.cluster.dir, 'dist'), {
@@ -57,12 +67,17 @@ async function measureOn(all: OperatorCluster, { tasks, jobs, instances }: Flags
       flags: [CONTAINER_HEAP, ...NODE_FLAGS],
       program: program?.path ?? '',
     });
-  const fleet = await JobFleet.on(all, size, startOperator);
-  try {
-    return await (isOneJob ? measureJob : measureFleet)(fleet, all);
-  } finally {
-    fleet.close();
-  }
+  const withFleet = async <T>(
+    turn: (fleet: JobFleet, on: OperatorCluster) => Promise<T>,
+  ): Promise<T> => {
+    const fleet = await JobFleet.on(all, size, startOperator);
+    return await turn(fleet, all).finally(() => fleet.close());
+  };
+  await all.make(ROLES, 'web', { path: 'web' });
+  const figures = await withFleet<{ ratioRaw: number }>(isOneJob ? measureJob : measureFleet);
+  const ratiosRaw = [figures.ratioRaw];
+  while (ratiosRaw.length < turns) ratiosRaw.push((await withFleet(measureStart)).ratioRaw);
+  return { ratiosRaw, ...figures };
 }
 
 await runBenchmark({

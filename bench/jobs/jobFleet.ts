@@ -1,6 +1,6 @@
 import { Agent } from 'node:https';
 import { LABEL } from '../../common/model/labels.ts';
-import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { adminAccess } from '../../local-cluster/apiProbe.ts';
 import { describeEnd } from '../../local-cluster/support/managedProcess.ts';
 import {
@@ -81,7 +81,6 @@ export class JobFleet {
   ): Promise<JobFleet> {
     const operator = await startOperator();
     const rested = () => requestsWhenIdle(operator.metricsUrl, MAX_RESTS_AT_FIRST);
-    await all.make(ROLES, 'web', { path: 'web' });
     await rested();
     report('warms up');
     const first = new JobFleet(all, startOperator, WARM_UP, operator);
@@ -121,7 +120,7 @@ export class JobFleet {
     );
     // Listing the remaining old Pods makes the API server scan all Pods, so do that only near the
     // end.
-    await until('updated', Math.floor(0.95 * this.instances), created);
+    await until('updated', Math.floor(0.99 * this.instances), created);
     await untilNone('updated', async () => {
       await this.#check();
       return await firstOf(this.asking, NAMESPACE, former);

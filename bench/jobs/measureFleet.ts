@@ -1,7 +1,7 @@
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { report } from '../harness.ts';
 import { cpuMsOf } from '../launch/cpuClock.ts';
-import { readRequests, requestsWhenIdle } from '../launch/operatorRequests.ts';
+import { readRequests, requestsWhenIdle, writesIn } from '../launch/operatorRequests.ts';
 import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
 import { MAX_RESTS } from './measureJob.ts';
@@ -29,6 +29,9 @@ export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
     instancesPerSecond: round(fleet.instances / start.seconds),
     rawPerSecond: round(fleet.instances / raw.start.seconds),
     ratioRaw: round(raw.start.seconds / start.seconds),
+    ratioUpdate: round(update.seconds / (raw.start.seconds + raw.deletion.seconds)),
+    updateWrites: round(writesIn(new Map(Object.entries(update.requests)))),
+    ratioDeletion: round(deletion.seconds / raw.deletion.seconds),
     updateCoresMedian: update.operatorCores,
     rssMb: peakMb,
     restartReadySeconds: restart.seconds,

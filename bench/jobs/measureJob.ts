@@ -30,6 +30,8 @@ export async function measureJob(fleet: JobFleet, all: OperatorCluster) {
   return {
     startSeconds: start.seconds,
     deletionSeconds: deletion.seconds,
+    ratioRaw: round(raw.start.seconds / start.seconds),
+    ratioDeletion: round(deletion.seconds / raw.deletion.seconds),
     ratio: round(deletion.seconds / start.seconds),
     cpuRatio: round((deletion.cpu['total'] ?? 0) / (start.cpu['total'] ?? 0)),
     rawStartSeconds: raw.start.seconds,

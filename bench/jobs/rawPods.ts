@@ -15,7 +15,7 @@ import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
 import { type Phase } from './phase.ts';
 
-const RAW = 'raw';
+export const RAW = 'raw';
 
 type RawPhase = Pick<Phase, 'seconds' | 'cpu'>;
 
@@ -28,40 +28,54 @@ export async function prepareRaw(all: OperatorCluster): Promise<void> {
 }
 
 /**
- * Measures how long Kubernetes alone takes to start and delete the same Pods. The Pods have no
- * owner or finalizer, and the operator is not involved. Uses the same request concurrency as the
- * operator.
+ * Measures how long Kubernetes alone takes to start the same Pods. The Pods have no owner or
+ * finalizer. Uses the same request concurrency as the operator, which must have been stopped.
  */
-export async function measureRaw(
-  { asking, operator }: JobFleet,
+export async function measureRawStart(
+  { asking }: JobFleet,
   all: OperatorCluster,
   pods: readonly PodObject[],
-): Promise<{ readonly start: RawPhase; readonly deletion: RawPhase }> {
-  const timed = async (what: string, work: () => Promise<void>): Promise<RawPhase> => {
-    await sleep(REST_MS);
-    const cpu = readCpu(all.cluster.dir);
-    const startedMs = performance.now();
-    await work();
-    const seconds = round((performance.now() - startedMs) / 1_000);
-    report(`raw ${what}: the same Pods in ${seconds} s`);
-    return { seconds, cpu: cpuPerTask(cpu, readCpu(all.cluster.dir), pods.length) };
-  };
-  await operator.process.stop();
+): Promise<RawPhase> {
   await all.cluster.compactEtcd();
   const copies = pods.map(({ metadata, spec }) =>
     copyOf({ metadata: { ...metadata, finalizers: [] }, spec }, RAW, true),
   );
-  const start = await timed('start', async () => {
+  return await timed(all, { what: 'start', count: pods.length }, async () => {
     await createAll(asking.access, podPath(RAW), copies, CONCURRENT_CREATIONS);
     await untilNone('raw Pods', () => firstPending(asking, RAW));
   });
-  const deletion = await timed('deletion', async () => {
+}
+
+/** Stops the operator, and measures the start and the deletion of bare copies of the Pods. */
+export async function measureRaw(
+  fleet: JobFleet,
+  all: OperatorCluster,
+  pods: readonly PodObject[],
+): Promise<{ readonly start: RawPhase; readonly deletion: RawPhase }> {
+  await fleet.operator.process.stop();
+  const start = await measureRawStart(fleet, all, pods);
+  const count = pods.length;
+  const deletion = await timed(all, { what: 'deletion', count }, async () => {
     const remove = (labelSelector: string): Promise<void> =>
       all.kube.deleteAll(PODS, { namespace: RAW, labelSelector, resourceVersion: '0' });
     await tryEach(selectorsOf(pods), remove, CONCURRENT_CREATIONS);
-    await until('raw deleted', pods.length, async () => pods.length - (await countOf(asking, RAW)));
+    await until('raw deleted', count, async () => count - (await countOf(fleet.asking, RAW)));
   });
   return { start, deletion };
+}
+
+async function timed(
+  { cluster }: OperatorCluster,
+  { what, count }: { readonly what: string; readonly count: number },
+  work: () => Promise<void>,
+): Promise<RawPhase> {
+  await sleep(REST_MS);
+  const cpu = readCpu(cluster.dir);
+  const startedMs = performance.now();
+  await work();
+  const seconds = round((performance.now() - startedMs) / 1_000);
+  report(`raw ${what}: the same Pods in ${seconds} s`);
+  return { seconds, cpu: cpuPerTask(cpu, readCpu(cluster.dir), count) };
 }
 
 /**
