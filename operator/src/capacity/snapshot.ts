@@ -18,7 +18,7 @@ import type {
 } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-import { isLeaving } from '../tasks/taskView.ts';
+import { isLeaving, taskViewOf } from '../tasks/taskView.ts';
 import { allocatorAgentOf } from './agents.ts';
 import type { CapacityHold } from './capacityHold.ts';
 import { type Ledger, ledgerOf } from './ledger.ts';
@@ -107,7 +107,7 @@ export function openHolds(
 }
 
 /**
- * Like `openHolds`, but reads the current Pods of the jobs that have holds. `assumed` are Pods
+ * Like `openHolds`, but reads the current Pods of the held instances. `assumed` are Pods
  * being created.
  */
 export function openHoldsNow(
@@ -116,8 +116,10 @@ export function openHoldsNow(
   holds: readonly CapacityHold[],
 ): readonly CapacityHold[] {
   if (holds.length === 0) return holds;
-  const jobs = new Set(holds.map((hold) => hold.jobKey));
-  const pods = [...jobs].flatMap((job) => world.pods.byIndex('job', job));
+  const pods = [...Map.groupBy(holds, (hold) => hold.jobKey)].flatMap(([job, own]) => {
+    const held = new Set(own.map((hold) => hold.instance));
+    return world.pods.byIndex('job', job).filter((pod) => held.has(taskViewOf(pod).instance));
+  });
   return openHolds(holds, ledgerOf(pods, [...assumed]).tasks);
 }
 
