@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { Shop } from './shop.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
+import { directClient } from '../support/fakeApi/directTransport.ts';
+import { KEY, Shop } from './shop.ts';
 
 test('a rolling update makes few status writes, and the counts in status are never more than one second out of date', async () => {
   const shop = new Shop();
@@ -25,4 +26,35 @@ test('a rolling update makes few status writes, and the counts in status are nev
   expect(writes).toBeLessThan(16);
   expect(oldestMs).toBeGreaterThan(0);
   expect(oldestMs).toBeLessThanOrEqual(1_000);
+});
+
+/** Returns a cluster with many running jobs, and a function that counts their status writes. */
+async function manyJobs(count: number, instances: number) {
+  const shop = new Shop({ instances: 0 });
+  const { api } = shop.all;
+  shop.all.node('node-3', { cpu: '64', memory: '64Gi', pods: '1000' });
+  const names = Array.from({ length: count }, (_, index) => `job-${index}`);
+  const template = { image: 'good:1', resources: { cpus: '10m', mem: '16Mi' } };
+  for (const name of names) shop.all.make(SERVICE_JOBS, name, { role: 'eng', instances, template });
+  const jobs = () =>
+    names.map((name) => api.get(SERVICE_JOBS, { ...KEY, name }) as ServiceJobObject);
+  let writes = 0;
+  api.onCommit(({ ref }) => {
+    if (ref.plural === SERVICE_JOBS.plural) writes += 1;
+  });
+  await shop.until('started', () => jobs().every(({ status }) => status?.revisions?.[0]?.good));
+  return { shop, names, jobs, writesPerJob: () => writes / count };
+}
+
+test('while many jobs are updated, each instance costs one status write', async () => {
+  const instances = 2;
+  const { shop, names, jobs, writesPerJob } = await manyJobs(55, instances);
+  // Queued, ready, and the revision is good.
+  expect(writesPerJob()).toBeCloseTo(3, 0);
+  const change = { spec: { template: { image: 'good:2' } } };
+  for (const name of names)
+    await directClient(shop.all.api).patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
+  const before = writesPerJob();
+  await shop.until('updated', () => jobs().every(({ status }) => status?.update?.finishedAt));
+  expect(writesPerJob() - before).toBeCloseTo(instances + 1, 0);
 });

@@ -89,11 +89,11 @@ describe('EventRecorder', () => {
       recorder.record(preempted('batch-3'));
       await clock.advance(1_000);
     }
-    await clock.advance(30_000);
+    await clock.advance(5 * 60_000);
     const events = await stored();
     expect(events).toHaveLength(1);
     expect(events[0]?.series?.count).toBe(100);
-    expect(server.resourceVersion - before).toBeLessThanOrEqual(6);
+    expect(server.resourceVersion - before).toBe(3);
   });
 
   test('creates a separate event for a different note, a different object, or after a quiet period', async () => {

@@ -62,8 +62,8 @@ const MAX_SERIES = 4_096;
  * Source: client-go events v1.
  */
 const SERIES_QUIET_MS = 6 * 60_000;
-/** Minimum interval between updates of the count. */
-const SERIES_WRITE_MS = 30_000;
+/** Minimum intervals before the first update of the count, and between later ones. */
+const SERIES_WRITE_MS = { first: 30_000, later: 5 * 60_000 } as const;
 const ATTEMPTS = 3;
 const RETRY_MS = 1_000;
 
@@ -182,7 +182,8 @@ export class EventRecorder {
       const series = this.#queue.shift();
       if (series === undefined) return;
       series.queued = false;
-      series.nextWriteMonotonicMs = this.#options.clock.monotonicMs() + SERIES_WRITE_MS;
+      const pauseMs = SERIES_WRITE_MS[series.stored ? 'later' : 'first'];
+      series.nextWriteMonotonicMs = this.#options.clock.monotonicMs() + pauseMs;
       await this.#write(series);
     }
   }

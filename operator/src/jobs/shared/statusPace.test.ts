@@ -75,9 +75,9 @@ const STATUSES = {
 
 test.each([
   ['queued', 'starting', 1, 1_000],
-  ['queued', 'starting', 200, 40_000],
+  ['queued', 'starting', 200, 9_000],
   ['queued', 'without room', 200, 8_000],
-  ['starting', 'ready', 200, 8_000],
+  ['starting', 'ready', 200, 0],
   ['ready', 'starting', 200, 8_000],
 ] as const)(
   'a status change from %s to %s while %i jobs are changing is delayed by %i ms',
@@ -91,7 +91,7 @@ test.each([
 test.each([
   [25, 0],
   [75, 500],
-  [1_000, 2_000],
+  [1_000, 1_000],
 ])('while %i jobs are changing, each job pauses %i ms between reconciles', (jobs, restMs) => {
   expect(paceOf(jobs).restMs()).toBe(restMs);
 });
@@ -139,3 +139,15 @@ test.each([
     expect(pace.waitMs(job, { counts: COUNTS, pending: QUEUED }, next, isQueued)).toBe(waitMs);
   },
 );
+
+test('the counts of a job that starts after a long wait in the queue are delayed, by less than 10 s', async () => {
+  const clock = new FakeClock();
+  const pace = new StatusPace(clock);
+  pace.written('late');
+  pace.setQueued('late', true);
+  await clock.advance(60_000);
+  for (let job = 0; job < 500; job++) pace.written(`job-${job}`);
+  expect(pace.waitMs('late', STATUSES.queued, STATUSES.starting)).toBe(9_000);
+  await clock.advance(9_000);
+  expect(pace.waitMs('late', STATUSES.queued, having('InstancesStarting', 2))).toBe(0);
+});

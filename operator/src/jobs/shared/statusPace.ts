@@ -28,6 +28,11 @@ interface Interval {
   readonly shortestMs: number;
   readonly perJobMs: number;
   readonly longestMs: number;
+  /**
+   * While many jobs change, the interval counts from the first delayed change and not from the last
+   * write. It is set where a write that is needed anyway usually follows within that time.
+   */
+  readonly awaitsWrite?: true;
 }
 
 const INTERVALS = {
@@ -35,9 +40,16 @@ const INTERVALS = {
   figures: { shortestMs: 1_000, perJobMs: 40, longestMs: 10_000 },
   /**
    * Interval for a job that is starting normally. A status write costs as much as creating one of
-   * the job's pending Pods.
+   * the job's pending Pods, so it awaits the write that reports the job as ready.
    */
-  starting: { shortestMs: 1_000, perJobMs: 200, longestMs: 60_000 },
+  starting: { shortestMs: 1_000, perJobMs: 200, longestMs: 9_000, awaitsWrite: true },
+  /** A job that has started is reported at once: deployments wait for that. */
+  started: { shortestMs: 0, perJobMs: 0, longestMs: 0 },
+  /**
+   * Interval for an update whose replaced instances run again. It awaits the write that records the
+   * next instances, which follows after the watch of 10 s.
+   */
+  replaced: { shortestMs: 1_000, perJobMs: 200, longestMs: 10_000, awaitsWrite: true },
   /**
    * Interval for a job that only waits for an offer. Only the number of agents with room changes in
    * its status.
@@ -49,7 +61,7 @@ const INTERVALS = {
  * Pause after each reconcile of a job: `perJobMs` for every changing job beyond `fewJobs`. Pod
  * changes accumulate during the pause.
  */
-const REST = { fewJobs: 25, perJobMs: 10, longestMs: 2_000 } as const;
+const REST = { fewJobs: 25, perJobMs: 10, longestMs: 1_000 } as const;
 
 /**
  * After a status write, a job counts as changing for at least this time and at most twice this
@@ -76,6 +88,8 @@ export class StatusPace {
   readonly #waitIsOver = new Set<string>();
   /** Jobs whose stored status reports instances that only wait for an offer. */
   readonly #queued = new Set<string>();
+  /** Since when each job's write has been delayed under its present interval. */
+  readonly #delayed = new Map<string, { readonly interval: Interval; readonly sinceMs: number }>();
   #span = 0;
 
   constructor(clock: Clock) {
@@ -97,12 +111,15 @@ export class StatusPace {
       if (!wasQueued) return 0;
       this.#waitIsOver.add(jobKey);
     }
-    const { shortestMs, perJobMs, longestMs } = intervalFor(
-      { ...before, isQueued: wasQueued },
-      { ...next, isQueued },
-    );
+    const interval = intervalFor({ ...before, isQueued: wasQueued }, { ...next, isQueued });
+    const { shortestMs, perJobMs, longestMs, awaitsWrite } = interval;
     const apartMs = Math.min(Math.max(this.#jobs() * perJobMs, shortestMs), longestMs);
-    return Math.max(writtenMs + apartMs - this.#clock.monotonicMs(), 0);
+    const nowMs = this.#clock.monotonicMs();
+    const known = this.#delayed.get(jobKey);
+    const delayed = known?.interval === interval ? known : { interval, sinceMs: nowMs };
+    this.#delayed.set(jobKey, delayed);
+    const fromMs = awaitsWrite && apartMs > shortestMs ? delayed.sinceMs : writtenMs;
+    return Math.max(fromMs + apartMs - nowMs, 0);
   }
 
   /**
@@ -131,6 +148,7 @@ export class StatusPace {
   written(jobKey: string): void {
     this.#beginSpan();
     this.#changing.add(jobKey);
+    this.#delayed.delete(jobKey);
     this.#waitIsOver.delete(jobKey);
     this.#writtenMs.set(jobKey, this.#clock.monotonicMs());
   }
@@ -151,6 +169,7 @@ export class StatusPace {
 
   forget(jobKey: string): void {
     this.#writtenMs.delete(jobKey);
+    this.#delayed.delete(jobKey);
     this.#queued.delete(jobKey);
     this.#waitIsOver.delete(jobKey);
   }
@@ -172,12 +191,19 @@ type PacedStatus = JobStatus & { readonly isQueued: boolean };
 function intervalFor(before: PacedStatus, next: PacedStatus): Interval {
   if (before.isQueued && next.isQueued && equalJson(before.counts, next.counts))
     return INTERVALS.queued;
-  return isStarting(before) && isStarting(next) ? INTERVALS.starting : INTERVALS.figures;
+  if (isStarting(before) && isStarting(next)) return INTERVALS.starting;
+  if (isStarting(before) && hasReason(next, 'AllInstancesRunning')) return INTERVALS.started;
+  const isReplaced = before.update?.replaced !== undefined && next.update?.replaced === undefined;
+  return isReplaced && before.counts?.running === next.counts?.running
+    ? INTERVALS.replaced
+    : INTERVALS.figures;
 }
 
+const hasReason = ({ conditions = [] }: JobStatus, wanted: string): boolean =>
+  conditions.some(({ reason }) => reason === wanted);
+
 const isStarting = (status: PacedStatus): boolean =>
-  status.isQueued ||
-  status.conditions?.some(({ reason }) => reason === 'InstancesStarting') === true;
+  status.isQueued || hasReason(status, 'InstancesStarting');
 
 /**
  * True if no instance was added to `replaced`. Newly stopped instances must be recorded
