@@ -1,4 +1,3 @@
-import { stableJson } from '../../../common/model/hash.ts';
 import type { PodRules } from '../../../common/model/podRules.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
@@ -108,7 +107,8 @@ function shapeOf({ metadata: { namespace, labels = {} }, spec }: Pod): string {
     containers.map(({ resources }) => resources ?? {});
   const isId = (name: string, value: string): boolean =>
     !name.startsWith('mezzo.dev/') && /\d/.test(value);
-  return stableJson({
+  // One function builds all these Pods, so the keys need no sorting.
+  return JSON.stringify({
     namespace,
     labels: Object.entries(labels).map(([name, value]) => [name, isId(name, value) ? '' : value]),
     containers: amounts(spec.containers),

@@ -9,7 +9,7 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import type { Container, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
-import { resourcesFromKube } from '../../../common/schema/quantity.ts';
+import { parseResources, resourcesFromKube } from '../../../common/schema/quantity.ts';
 
 /**
  * Returns the resources that a Pod needs on its node, as kube-scheduler and the kubelet count them.
@@ -130,5 +130,5 @@ function inPlaceOf(ofContainers: Resources, spec: Pod['spec'], reading: Reading)
 function requestOf(container: Container): Resources {
   const { limits, requests } = container.resources ?? {};
   if (limits === undefined && requests === undefined) return NO_RESOURCES;
-  return resourcesFromKube({ ...limits, ...requests });
+  return parseResources({ ...limits, ...requests });
 }

@@ -20,7 +20,7 @@ import { DELETED_BY_OTHERS, type TaskView } from './taskView.ts';
  * tracking who wrote which field, and so makes the last writes considerably cheaper.
  * Source: Kubernetes, Server-Side Apply, "Clearing managedFields".
  */
-const UNTRACKED = [{}] as const;
+export const UNTRACKED = [{}] as const;
 
 /**
  * Stops a task: writes the kill reason on its Pod, then deletes the Pod. The writes succeed only on

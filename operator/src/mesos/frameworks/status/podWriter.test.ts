@@ -82,6 +82,28 @@ describe('PodWriter', () => {
     },
   );
 
+  test.each([
+    ['TASK_STARTING', 0, 'starting', 5_000, { acknowledged: { task: 'starting' } }],
+    ['TASK_RUNNING', 24, 'starting', 250, { acknowledged: { task: 'running' } }],
+    ['TASK_RUNNING', 24, 'running', 2_000, { acknowledged: { task: 'running' } }],
+    ['TASK_RUNNING', 25, 'starting', 30_000, { acknowledged: { task: 'running' } }],
+    ['a health result', 25, 'starting', 250, { acknowledgedHealth: { task: 'passing@x' } }],
+  ] as const)(
+    'stores %s, while %i other Pods are %s, after %i ms',
+    async (_what, others, step, afterMs, desired) => {
+      const writer = writerOver();
+      for (let index = 0; index < others; index += 1) {
+        const metadata = { ...KEY, name: `other-${index}` };
+        writer.request({ ...cached(), metadata }, { acknowledged: { task: step } });
+      }
+      writer.request(cached(), desired);
+      await clock.advance(afterMs - 1);
+      expect(stored().metadata.annotations).toBeUndefined();
+      await clock.advance(1);
+      expect(stored().metadata.annotations).toBeDefined();
+    },
+  );
+
   test('kills a task even while launches are waiting, and writes the acknowledgement at the same time', async () => {
     const writer = writerOver({}, () => true);
     writer.request(cached(), { acknowledged: { task: 'running' } });
@@ -96,19 +118,19 @@ describe('PodWriter', () => {
     writer.request(cached(), { acknowledged: { task: 'running' } });
     await clock.advance(250);
     writer.request(cached(), { acknowledged: { task: 'starting' } });
-    await clock.advance(250);
+    await clock.advance(5_000);
     expect(stored().metadata.annotations).toEqual({ 'mezzo.dev/acknowledged': 'running' });
   });
 
-  test('batches acknowledgements and writes them 250 ms after the first', async () => {
+  test('stores TASK_STARTING with the write of TASK_RUNNING, 250 ms after that acknowledgement', async () => {
     const versions: (string | undefined)[] = [];
     cache.subscribe(({ object }) => versions.push(object.metadata.annotations?.[ACKNOWLEDGED]));
     api.onCommit(({ change }) => cache.observe(change.object));
     const writer = writerOver();
     writer.request(cached(), { acknowledged: { task: 'starting' } });
-    await clock.advance(150);
+    await clock.advance(3_000);
     writer.request(cached(), { acknowledged: { task: 'running' } });
-    await clock.advance(99);
+    await clock.advance(249);
     expect(versions).toEqual([undefined]);
     await clock.advance(1);
     expect(versions).toEqual([undefined, 'running']);

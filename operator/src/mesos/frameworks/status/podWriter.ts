@@ -1,6 +1,6 @@
 import { parseKey } from '../../../../../common/model/keys.ts';
 import { ANNOTATION, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
-import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { Rng } from '../../../../../common/ports/rng.ts';
@@ -10,8 +10,10 @@ import { OperatorError } from '../../../../../common/system/errors.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { annotationOf, hasEnded, hasPodEnded } from '../../../tasks/containerFacts.ts';
+import { UNTRACKED } from '../../../tasks/taskWrites.ts';
 import { podTasks } from '../pod/podMetadata.ts';
 import { writeQueue } from '../writeQueue.ts';
+import { DeferredWrites, type Urgency } from './deferredWrites.ts';
 import { stepRank, type UpdateStep } from './podUpdates.ts';
 
 /**
@@ -48,7 +50,7 @@ export function nextPodWrite(pod: Pod, desired: DesiredPod): PodWrite {
     uid,
     resourceVersion,
     annotations,
-    ...(isReleased ? { finalizers: left } : {}),
+    ...(isReleased ? { finalizers: left, managedFields: UNTRACKED } : {}),
   };
   return { kind: 'patch', body: { metadata } };
 }
@@ -124,31 +126,18 @@ const CONCURRENT_WRITES = 16;
 const MAX_WRITES_PER_RUN = 6;
 
 /**
- * Delay for batching acknowledgements, so that a short task costs one patch instead of three. If
- * the operator stops during the delay, the update is sent again, which frameworks must expect
- * anyway.
- */
-const GATHER_MS = 250;
-/** Maximum delay of acknowledgements while launches are waiting. */
-const MAX_GATHER_MS = 30_000;
-
-/**
  * Brings Pods to their desired state. Retries after lost replies, conflicts and API server outages.
  */
 export class PodWriter {
   readonly #options: PodWriterOptions;
   readonly #desired = new Map<string, DesiredPod>();
   readonly #queue: WorkQueue;
-  /**
-   * Pods that need only their acknowledgements written, oldest first. The value is the time at
-   * which the write is due.
-   */
-  readonly #gathering = new Map<string, number>();
-  #timer: CancelTimer | undefined;
+  readonly #deferred: DeferredWrites;
 
   constructor(options: PodWriterOptions) {
     this.#options = options;
-    const { clock, rng, log } = options;
+    const { clock, rng, log, isBusy } = options;
+    this.#deferred = new DeferredWrites({ clock, isBusy, onDue: (key) => this.#queue.add(key) });
     this.#queue = writeQueue({
       clock,
       rng,
@@ -166,9 +155,10 @@ export class PodWriter {
     const before = this.#desired.get(key);
     const desired = merged(before?.uid === uid ? before : undefined, more, uid);
     this.#desired.set(key, desired);
-    if (desired.kill === undefined && desired.release === undefined) this.#gather(key);
+    if (desired.kill === undefined && desired.release === undefined)
+      this.#deferred.add(key, urgencyOf(desired));
     else {
-      this.#gathering.delete(key);
+      this.#deferred.delete(key);
       this.#queue.add(key);
     }
   }
@@ -179,31 +169,8 @@ export class PodWriter {
   }
 
   stop(): void {
-    this.#gathering.clear();
-    this.#timer?.();
+    this.#deferred.stop();
     void this.#queue.stop();
-  }
-
-  #gather(key: string): void {
-    if (this.#gathering.has(key)) return;
-    this.#gathering.set(key, this.#options.clock.monotonicMs() + GATHER_MS);
-    this.#timer ??= this.#options.clock.setTimer(GATHER_MS, () => this.#writeGathered());
-  }
-
-  #writeGathered(): void {
-    this.#timer = undefined;
-    const { clock, isBusy } = this.#options;
-    const nowMs = clock.monotonicMs();
-    const patienceMs = isBusy?.() === true ? MAX_GATHER_MS - GATHER_MS : 0;
-    for (const [key, dueMs] of this.#gathering) {
-      if (dueMs + patienceMs > nowMs) {
-        const waitMs = Math.max(dueMs - nowMs, GATHER_MS);
-        this.#timer = clock.setTimer(waitMs, () => this.#writeGathered());
-        return;
-      }
-      this.#gathering.delete(key);
-      this.#queue.add(key);
-    }
   }
 
   async #write(key: string): Promise<void> {
@@ -260,6 +227,13 @@ export class PodWriter {
       throw error;
     }
   }
+}
+
+function urgencyOf({ acknowledged = {}, acknowledgedHealth = {} }: DesiredPod): Urgency {
+  const steps = Object.values(acknowledged);
+  const isPastStart = steps.some((step) => stepRank(step) > stepRank('running'));
+  if (isPastStart || Object.keys(acknowledgedHealth).length > 0) return 'other';
+  return steps.includes('running') ? 'running' : 'starting';
 }
 
 function merged(

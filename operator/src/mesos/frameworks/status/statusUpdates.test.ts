@@ -73,6 +73,18 @@ const statesOf = (who: Subscription, task: string): string[] =>
 const lastOf = (who: Subscription, task: string): WireTaskStatus | undefined =>
   who.sink.updates(task).at(-1);
 
+test('a lost container counts as having run, even before the acknowledgement is stored', async () => {
+  const who = await all.subscribe({ capabilities: [{ type: 'PARTITION_AWARE' }] });
+  create(taskToPod(parsedTask('web', {}), contextOf(who)));
+  report({ phase: 'Running', containerStatuses: [runs('task')] });
+  await clock.settle();
+  await acknowledgeAll(who);
+  const terminated = { exitCode: 137, reason: 'ContainerStatusUnknown' };
+  report({ phase: 'Failed', containerStatuses: [{ name: 'task', state: { terminated } }] });
+  await clock.settle();
+  expect(lastOf(who, 'web')?.reason).toBe('REASON_EXECUTOR_TERMINATED');
+});
+
 describe('health', () => {
   const health_check = { type: 'TCP', tcp: { port: 80 } };
   const is = (ready: boolean): void => {

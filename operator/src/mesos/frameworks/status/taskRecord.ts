@@ -7,8 +7,9 @@ import {
 } from '../../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../../../common/model/labels.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { annotationOf } from '../../../tasks/containerFacts.ts';
+import { annotationOf, stateOf } from '../../../tasks/containerFacts.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
+import { CONTAINER_UNKNOWN } from '../../../tasks/rules/podFailure.ts';
 import { frameworkObjectName } from '../names.ts';
 import { type PodTask, podTasks } from '../pod/podMetadata.ts';
 import type { PendingUpdate } from '../resend.ts';
@@ -95,8 +96,20 @@ export function updatesFor(record: TaskRecord): readonly TaskUpdate[] {
   return updates;
 }
 
+/**
+ * Returns the Pod as if the acknowledgement of TASK_RUNNING were stored already. If the node has
+ * lost the container, nothing else shows that the task has run.
+ */
+function podAsAcknowledged({ pod, container, ackedRank }: TaskRecord): Pod {
+  const isLost = stateOf(pod, container)?.terminated?.reason === CONTAINER_UNKNOWN;
+  if (!isLost || ackedRank < stepRank('running')) return pod;
+  const key = annotationOf(ANNOTATION.acknowledged, container);
+  const annotations = { ...pod.metadata.annotations, [key]: 'running' };
+  return { ...pod, metadata: { ...pod.metadata, annotations } };
+}
+
 function readUpdates(record: TaskRecord): TaskUpdate[] {
-  const updates = updatesOf(record.pod, record.gone, record.container);
+  const updates = updatesOf(podAsAcknowledged(record), record.gone, record.container);
   record.ended ??= updates.find((update) => update.step === 'ended');
   const { ended } = record;
   if (ended === undefined) return updates;
