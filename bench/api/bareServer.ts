@@ -97,6 +97,8 @@ function onRequest(request: IncomingMessage, response: ServerResponse): void {
 }
 
 const server = createServer(onRequest);
+// The connections of the load are idle while the operator starts and has its turns.
+server.keepAliveTimeout = 0;
 server.listen(0, '127.0.0.1', () => {
   const { port } = server.address() as AddressInfo;
   process.send?.({ kind: 'listening', port } satisfies FromServer);

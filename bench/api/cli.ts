@@ -1,8 +1,11 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlagValues } from '../../common/system/commandLine.ts';
+import { writeBundles } from '../../images/bundler.mjs';
 import {
   CONTAINER_HEAP,
   COUNT_OR_ZERO,
@@ -31,19 +34,33 @@ type Flags = FlagValues<typeof FLAGS>;
 
 const WARM_UP_CYCLES = 10_000;
 const MAX_WARMING_MS = 60_000;
+const TURNS = ['operator', 'bare'] as const;
+/** The operator must not be suspended for so long that it loses its lease. */
+const MAX_TURN_SECONDS = 2.5;
 
 interface Server {
   readonly port: number;
   stats(): Promise<ServerStats>;
+  signal(name: 'SIGSTOP' | 'SIGCONT'): void;
   stop(): void;
 }
 
-type ServerFile = 'server.ts' | 'bareServer.ts';
+/** Bundles both servers as the image bundles the operator, and returns their paths. */
+async function bundleServers() {
+  const dir = mkdtempSync(join(tmpdir(), 'bench-api-'));
+  process.once('exit', () => rmSync(dir, { recursive: true, force: true }));
+  // The operator reads its version from this file.
+  copyFileSync(join(import.meta.dirname, '../../package.json'), join(dir, 'package.json'));
+  await writeBundles(dir, { operator: 'bench/api/server.ts', bare: 'bench/api/bareServer.ts' });
+  return { operator: join(dir, 'operator.mjs'), bare: join(dir, 'bare.mjs') };
+}
 
-async function startServer(agents: number, file: ServerFile = 'server.ts'): Promise<Server> {
-  const child: ChildProcess = fork(join(import.meta.dirname, file), [String(agents)], {
+async function startServer(program: string, agents: number): Promise<Server> {
+  const child: ChildProcess = fork(program, [String(agents)], {
     execArgv: ['--no-warnings', CONTAINER_HEAP, ...NODE_FLAGS],
   });
+  // A suspended server would not notice that this process has ended.
+  process.once('exit', () => child.kill('SIGCONT'));
   const next = (): Promise<FromServer> =>
     new Promise((resolve, reject) => {
       child.once('message', (message) => resolve(message as FromServer));
@@ -60,63 +77,96 @@ async function startServer(agents: number, file: ServerFile = 'server.ts'): Prom
       if (message.kind !== 'stats') throw new Error('the server sent no statistics');
       return message.stats;
     },
+    signal: (name) => child.kill(name),
     stop: () => child.disconnect(),
   };
 }
 
 async function measure(flags: Flags) {
-  const bareCyclesPerSecond = await measureBare(flags);
-  const busy = await measureBusy(flags);
+  process.once('SIGINT', () => process.exit(130));
+  process.once('SIGTERM', () => process.exit(143));
+  const programs = await bundleServers();
+  report(`${flags.frameworks} frameworks, ${flags.agents} agents`);
+  const bare = await warmLeg(programs.bare, flags);
+  const operator = await warmLeg(programs.operator, flags);
+  const peak = await measurePeak({ operator, bare }, flags);
+  stopLeg(bare);
+  const latency = await measureLatency(operator, flags.rate || peak.cyclesPerSecond / 2, flags);
+  stopLeg(operator);
   return {
-    ...busy,
-    bareCyclesPerSecond: round(bareCyclesPerSecond),
-    ratioBare: round(busy.cyclesPerSecond / bareCyclesPerSecond),
-    idleSubscribersCores: await measureIdle(flags),
+    ...peak,
+    ...latency,
+    failures: operator.load.failures + bare.load.failures,
+    idleSubscribersCores: await measureIdle(programs.operator, flags),
   };
 }
 
-/** Measures `bareServer.ts` on this machine, under the same load. */
-async function measureBare({ frameworks, seconds }: Flags): Promise<number> {
-  const server = await startServer(0, 'bareServer.ts');
+interface Leg {
+  readonly server: Server;
+  readonly load: Load;
+}
+
+async function warmLeg(program: string, { agents, frameworks }: Flags): Promise<Leg> {
+  const server = await startServer(program, agents);
   const load = new Load(server.port);
-  for (let index = 0; index < frameworks; index += 1) await load.subscribe(`bare-${index}`);
+  for (let index = 0; index < frameworks; index += 1) await load.subscribe(`framework-${index}`);
   load.start(Number.POSITIVE_INFINITY, maxInFlightFor(frameworks));
   await warm(load);
+  await load.drain();
   load.reset();
-  await sleep(seconds * 1_000);
-  const { cycles } = load;
+  return { server, load };
+}
+
+function stopLeg({ server, load }: Leg): void {
   load.stop();
   server.stop();
-  return cycles / seconds;
+  if (load.firstFailure !== '') report(`first failure: ${load.firstFailure}`);
 }
 
 const maxInFlightFor = (frameworks: number): number => Math.max(400, 5 * frameworks);
 
 /**
- * Measures peak throughput, and then latency at `--rate` (default: half the peak). Latency is
- * measured twice: the second time with an extra subscriber that never reads.
+ * Measures the highest rates in turns. A turn lasts until its last task has ended. The operator is
+ * suspended during the bare server's turns, so that its deferred work slows only itself.
  */
-async function measureBusy(flags: Flags) {
-  const server = await startServer(flags.agents);
-  const load = new Load(server.port);
-  for (let index = 0; index < flags.frameworks; index += 1)
-    await load.subscribe(`framework-${index}`);
-  report(`${flags.frameworks} frameworks, ${flags.agents} agents`);
-  const maxInFlight = maxInFlightFor(flags.frameworks);
-  load.start(Number.POSITIVE_INFINITY, maxInFlight);
-  await warm(load);
-  load.reset();
-  const before = await server.stats();
-  await sleep(flags.seconds * 1_000);
-  const { cycles } = load;
-  const after = await server.stats();
-  if (cycles === 0) throw new Error(`no cycle was completed in ${flags.seconds} s`);
-  const cyclesPerSecond = cycles / flags.seconds;
-  const serverCores = (after.cpuMs - before.cpuMs) / 1_000 / flags.seconds;
-  const rate = flags.rate || cyclesPerSecond / 2;
+async function measurePeak(legs: Record<'operator' | 'bare', Leg>, { frameworks, seconds }: Flags) {
+  const { operator, bare } = legs;
+  const [before, bareBefore] = await Promise.all([operator.server.stats(), bare.server.stats()]);
+  const spentMs = { operator: 0, bare: 0 };
+  const turnsEach = Math.max(2, Math.ceil(seconds / MAX_TURN_SECONDS));
+  for (let turn = 0; turn < 2 * turnsEach; turn += 1) {
+    const name = TURNS[turn % TURNS.length] ?? 'operator';
+    operator.server.signal(name === 'operator' ? 'SIGCONT' : 'SIGSTOP');
+    const startedMs = performance.now();
+    legs[name].load.start(Number.POSITIVE_INFINITY, maxInFlightFor(frameworks));
+    await sleep((seconds * 1_000) / turnsEach);
+    await legs[name].load.drain();
+    spentMs[name] += performance.now() - startedMs;
+  }
+  operator.server.signal('SIGCONT');
+  const [after, bareAfter] = await Promise.all([operator.server.stats(), bare.server.stats()]);
+  const { cycles } = operator.load;
+  if (cycles === 0) throw new Error(`no cycle was completed in ${seconds} s`);
+  const cyclesPerSecond = (cycles * 1_000) / spentMs.operator;
+  const bareCyclesPerSecond = (bare.load.cycles * 1_000) / spentMs.bare;
+  return {
+    cyclesPerSecond: round(cyclesPerSecond),
+    bareCyclesPerSecond: round(bareCyclesPerSecond),
+    ratioBare: round(cyclesPerSecond / bareCyclesPerSecond),
+    serverCores: round((after.cpuMs - before.cpuMs) / spentMs.operator),
+    cpuUsPerCycle: Math.round(((after.cpuMs - before.cpuMs) * 1_000) / cycles),
+    bareCpuUsPerCycle: Math.round(
+      ((bareAfter.cpuMs - bareBefore.cpuMs) * 1_000) / bare.load.cycles,
+    ),
+    podWritesPerCycle: round((after.podWrites - before.podWrites) / cycles),
+  };
+}
+
+/** Measures latency at `rate` twice: the second time with an extra subscriber that never reads. */
+async function measureLatency({ server, load }: Leg, rate: number, flags: Flags) {
   const latencyAt = async (): Promise<{ p99Ms: number; cyclesPerSecond: number }> => {
     await load.drain();
-    load.start(rate, maxInFlight);
+    load.start(rate, maxInFlightFor(flags.frameworks));
     await sleep(2_000);
     load.reset();
     await sleep(flags.seconds * 1_000);
@@ -130,19 +180,11 @@ async function measureBusy(flags: Flags) {
   const dead = deadReader(server.port);
   const withDead = await latencyAt();
   dead.destroy();
-  load.stop();
-  server.stop();
-  if (load.firstFailure !== '') report(`first failure: ${load.firstFailure}`);
   return {
-    cyclesPerSecond: round(cyclesPerSecond),
     p99Ms: round(alive.p99Ms),
     rssMb: Math.round(rssMb),
     deadReaderP99Ratio: round(withDead.p99Ms / alive.p99Ms),
     atCyclesPerSecond: round(alive.cyclesPerSecond),
-    serverCores: round(serverCores),
-    cpuUsPerCycle: Math.round((serverCores * 1e6) / cyclesPerSecond),
-    podWritesPerCycle: round((after.podWrites - before.podWrites) / cycles),
-    failures: load.failures,
   };
 }
 
@@ -171,9 +213,9 @@ function deadReader(port: number) {
 }
 
 /** Returns the CPU cores that the server spends on idle (suppressed) subscribers. */
-async function measureIdle(flags: Flags): Promise<number> {
+async function measureIdle(program: string, flags: Flags): Promise<number> {
   if (flags.idle === 0) return 0;
-  const server = await startServer(flags.agents);
+  const server = await startServer(program, flags.agents);
   const load = new Load(server.port);
   await sleep(3_000);
   const cores = async (): Promise<number> => {

@@ -118,7 +118,7 @@ export class Load {
   async drain(): Promise<void> {
     clearInterval(this.#timer);
     const untilMs = performance.now() + DRAIN_LIMIT_MS;
-    while (this.#inFlight > 0 && performance.now() < untilMs) await sleep(20);
+    while (this.#inFlight > 0 && performance.now() < untilMs) await sleep(2);
     if (this.#inFlight > 0) this.#fail(`${this.#inFlight} tasks did not end`);
   }
 

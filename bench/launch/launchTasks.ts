@@ -13,7 +13,7 @@ const PATH = '/api/v1/scheduler';
 const JSON_HEADERS = { 'content-type': 'application/json' };
 const NEEDS = { cpus: 0.1, mem: 32 };
 /** Tasks per offer, so that the work spreads over the nodes. */
-const PER_OFFER = 10;
+export const PER_OFFER = 10;
 const CALL_CONNECTIONS = 8;
 const SUBSCRIBE_TRIES = 60;
 
@@ -31,7 +31,6 @@ export class LaunchingFramework {
   /** Target number of tasks. */
   #wanted = 0;
   #launched = 0;
-  #running = 0;
   #lost = 0;
   #failure: Error | undefined;
   readonly #subscribed = Promise.withResolvers<void>();
@@ -52,11 +51,6 @@ export class LaunchingFramework {
 
   get subscribed(): Promise<void> {
     return this.#subscribed.promise;
-  }
-
-  /** Number of tasks seen running. */
-  get running(): number {
-    return this.#running;
   }
 
   /** Why the subscription ended. */
@@ -119,8 +113,8 @@ export class LaunchingFramework {
       }
       case 'UPDATE': {
         const { agent_id, task_id, uuid, state } = event.update.status;
-        if (state === 'TASK_RUNNING') this.#running += 1;
-        else if (state !== 'TASK_STARTING') this.#again(task_id.value, state);
+        if (state !== 'TASK_STARTING' && state !== 'TASK_RUNNING')
+          this.#again(task_id.value, state);
         if (uuid !== undefined)
           this.#call('ACKNOWLEDGE', { acknowledge: { agent_id, task_id, uuid } });
         return;
