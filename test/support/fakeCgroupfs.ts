@@ -154,6 +154,10 @@ export class FakeCgroupfs implements CgroupFiles {
     return this.#files.readText(path);
   }
 
+  readLine(path: string): string | undefined {
+    return this.readText(path);
+  }
+
   list(path: string): readonly string[] {
     return this.#files.list(path);
   }

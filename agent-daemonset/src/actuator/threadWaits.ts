@@ -81,8 +81,7 @@ export class ThreadWaits {
 
   /** Source: Linux `Documentation/scheduler/sched-stats.rst`, /proc/<pid>/schedstat. */
   #waitOf(thread: string): number {
-    const [, waitedNs] =
-      this.#files.readText(`${this.#proc}/${thread}/schedstat`)?.split(' ') ?? [];
+    const waitedNs = this.#files.readLine(`${this.#proc}/${thread}/schedstat`)?.split(' ')[1];
     return Math.floor(Number(waitedNs ?? 0) / 1000);
   }
 }

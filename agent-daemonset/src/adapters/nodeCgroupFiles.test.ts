@@ -32,3 +32,12 @@ test('does not create a missing file', () => {
   expect(createNodeCgroupFiles(createNodeHostFiles()).write(path, 'max 100000')).toBe('ENOENT');
   expect(existsSync(path)).toBe(false);
 });
+
+test('reads a line, and counts a failed read unless the file is missing', () => {
+  const codes: string[] = [];
+  const files = createNodeCgroupFiles(createNodeHostFiles((_, code) => codes.push(code)));
+  writeFileSync(join(directory, 'schedstat'), '1 2 3\n');
+  const lines = ['schedstat', 'gone', '.'].map((name) => files.readLine(join(directory, name)));
+  expect(lines).toEqual(['1 2 3\n', undefined, undefined]);
+  expect(codes).toEqual(['EISDIR']);
+});

@@ -6,6 +6,7 @@ import type { HostFiles } from '../ports/hostFiles.ts';
 export function createNodeCgroupFiles(files: HostFiles): CgroupFiles {
   return {
     readText: (path) => files.readText(path),
+    readLine: (path) => files.readLine(path),
     list: (path) => files.list(path),
     exists: (path) => files.exists(path),
     // Write in a single call, because the kernel treats each write as a complete value.

@@ -1,4 +1,4 @@
-import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import type { HostFiles } from '../ports/hostFiles.ts';
 
 /** Most files are smaller than a page; /proc/cpuinfo of a large machine has a few hundred KiB. */
@@ -44,6 +44,15 @@ export function createNodeHostFiles(
         return undefined;
       } finally {
         if (descriptor !== undefined) closeSync(descriptor);
+      }
+    },
+    readLine: (path) => {
+      try {
+        // One native call instead of five, but without a limit on the size.
+        return readFileSync(path, 'utf8');
+      } catch (error) {
+        note(path, error);
+        return undefined;
       }
     },
     list: (path) => {

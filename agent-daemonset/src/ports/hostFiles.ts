@@ -9,6 +9,8 @@ export interface HostFiles {
    * The adapter counts read errors.
    */
   readText(path: string): string | undefined;
+  /** Like `readText` and faster, but only for a file that the kernel limits to one short line. */
+  readLine(path: string): string | undefined;
   /** Names in a directory, sorted; empty when there is no such directory or it cannot be read. */
   list(path: string): readonly string[];
   exists(path: string): boolean;
