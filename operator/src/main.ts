@@ -282,7 +282,9 @@ async function listen(
   const appFor = (principal: string | undefined) => createApp(optionsFor(principal));
   const { httpHost: host, httpPort: port, tlsDir, anonymousListen, anonymousPrincipal } = flags;
   const app = appFor(anonymousListen === undefined ? anonymousPrincipal : undefined);
-  const servers = [await startServer({ app, host, port, tlsDir, clock, log })];
+  // The node agents and actuators of 5,000 nodes alone keep 10,000 connections open.
+  const maxConnections = 20_000;
+  const servers = [await startServer({ app, host, port, tlsDir, maxConnections, clock, log })];
   if (anonymousListen !== undefined) {
     // A firewall may guard this port for one address family only.
     const address = { ...anonymousListen, isHostLiteral: true };

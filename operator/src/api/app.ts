@@ -11,7 +11,7 @@ import { legacyWriteRoutes } from './mesos/operatorApi/legacyWrites.ts';
 import { operatorRoutes } from './mesos/operatorApi/route.ts';
 import { Subscribers } from './mesos/operatorApi/subscribers.ts';
 import { schedulerEndpoint } from './mesos/scheduler.ts';
-import { agentRoutes } from './routes/agent.ts';
+import { reportEndpoint } from './routes/agent.ts';
 import { healthRoutes } from './routes/health.ts';
 import { journalRoutes } from './routes/journal.ts';
 import { type ProbeOptions, probeRoutes } from './routes/probes.ts';
@@ -27,6 +27,7 @@ import { whyNoOffersRoutes } from './routes/whyNoOffers.ts';
 export function createApp(options: AppOptions): RequestListener & Pick<Express, 'router'> {
   const context: RouteContext = { ...options, limits: { ...DEFAULT_LIMITS, ...options.limits } };
   const scheduler = schedulerEndpoint(context);
+  const reports = reportEndpoint(context);
   const app = express();
   app.disable('x-powered-by');
   app.disable('etag');
@@ -43,7 +44,6 @@ export function createApp(options: AppOptions): RequestListener & Pick<Express, 
   app.use(masterRoutes(context, subscribers));
   app.use(operatorRoutes(context, subscribers, write));
   app.use(probeRoutes(context));
-  app.use(agentRoutes(context));
   app.use(agentViewRoutes(context));
   app.use(executorRoutes(context));
   app.use(viewRoutes(context));
@@ -57,7 +57,7 @@ export function createApp(options: AppOptions): RequestListener & Pick<Express, 
   app.use(errorHandler(context.log));
   const listener: RequestListener = (request, response) => {
     request.url = withoutLastSlash(request.url);
-    if (!scheduler(request, response)) app(request, response);
+    if (!scheduler(request, response) && !reports(request, response)) app(request, response);
   };
   // The router is exposed for the test that walks all routes.
   return Object.assign(listener, { router: app.router });

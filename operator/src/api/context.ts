@@ -1,3 +1,4 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AccessReviewer } from '../../../common/access/accessReview.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Journal } from '../../../common/ports/journal.ts';
@@ -119,3 +120,6 @@ export interface AppOptions {
 export interface RouteContext extends Omit<AppOptions, 'limits'> {
   readonly limits: ApiLimits;
 }
+
+/** Handles a request if the path belongs to this endpoint. Returns false for other paths. */
+export type Endpoint = (request: IncomingMessage, response: ServerResponse) => boolean;

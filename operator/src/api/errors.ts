@@ -8,7 +8,11 @@ export function sendError(response: ServerResponse, status: number, message: str
     response.destroy();
     return;
   }
-  const body = Buffer.from(JSON.stringify({ error: { status, message } }), 'utf8');
+  sendJson(response, status, { error: { status, message } });
+}
+
+export function sendJson(response: ServerResponse, status: number, value: object): void {
+  const body = Buffer.from(JSON.stringify(value), 'utf8');
   response.writeHead(status, {
     'Content-Type': 'application/json; charset=utf-8',
     'Content-Length': body.length,

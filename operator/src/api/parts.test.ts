@@ -151,6 +151,12 @@ describe('token review', () => {
     expect(reviews.asked).toHaveLength(2);
   });
 
+  test('the tokens of 5,000 nodes that report in turn are each reviewed once', async () => {
+    const review = check();
+    for (let report = 0; report < 5_100; report += 1) await review.check(`node-${report % 5_000}`);
+    expect(reviews.asked.length).toBe(5_000);
+  });
+
   test.each([
     ['not authenticated', { authenticated: false }],
     [

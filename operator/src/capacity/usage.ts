@@ -33,13 +33,32 @@ const MAX_NODES = 10_000;
 
 interface NodeReport {
   atMs: number;
-  pods: readonly PodUsage[];
+  uids: readonly string[];
+  /**
+   * CPU and memory for each uid, overwritten by each report. Keeping the reports themselves would
+   * move all of them into the old generation of the heap.
+   */
+  amounts: Float64Array;
   /** False once another node has reported one of the Pods. */
   isIndexed: boolean;
 }
 
-const hasSamePods = (before: readonly PodUsage[], now: readonly PodUsage[]): boolean =>
-  before.length === now.length && now.every((pod, at) => pod.uid === before[at]?.uid);
+const emptyReport = (): NodeReport => ({
+  atMs: 0,
+  uids: [],
+  amounts: new Float64Array(),
+  isIndexed: true,
+});
+
+function copyAmounts(pods: readonly PodUsage[], amounts: Float64Array): void {
+  for (const [at, { cpuMillis, memoryBytes }] of pods.entries()) {
+    amounts[2 * at] = cpuMillis;
+    amounts[2 * at + 1] = memoryBytes;
+  }
+}
+
+const hasSamePods = (before: readonly string[], now: readonly PodUsage[]): boolean =>
+  before.length === now.length && now.every((pod, at) => pod.uid === before[at]);
 
 export function createUsageBoard(
   clock: Clock,
@@ -48,7 +67,7 @@ export function createUsageBoard(
   const nodes = new Map<string, NodeReport>();
   const places = new Map<string, { readonly report: NodeReport; readonly at: number }>();
   const unindex = (report: NodeReport): void => {
-    for (const { uid } of report.pods) if (places.get(uid)?.report === report) places.delete(uid);
+    for (const uid of report.uids) if (places.get(uid)?.report === report) places.delete(uid);
   };
   const reindex = (report: NodeReport, pods: readonly PodUsage[]): void => {
     unindex(report);
@@ -57,6 +76,8 @@ export function createUsageBoard(
       if (former !== undefined) former.isIndexed = false;
       places.set(uid, { report, at });
     }
+    report.uids = pods.map(({ uid }) => uid);
+    report.amounts = new Float64Array(2 * pods.length);
     report.isIndexed = true;
   };
   const dropOldest = (): void => {
@@ -67,23 +88,23 @@ export function createUsageBoard(
   };
   return {
     report(node, pods, nodeMillis) {
-      const report = nodes.get(node) ?? { atMs: 0, pods: [], isIndexed: true };
+      const report = nodes.get(node) ?? emptyReport();
       // Deleted first, so that the nodes stay ordered by the time of their last report.
       nodes.delete(node);
       if (nodes.size >= MAX_NODES) dropOldest();
       nodes.set(node, report);
       // Most reports list the same Pods as the last one, and so leave the index as it is.
-      if (!report.isIndexed || !hasSamePods(report.pods, pods)) reindex(report, pods);
+      if (!report.isIndexed || !hasSamePods(report.uids, pods)) reindex(report, pods);
       report.atMs = clock.monotonicMs();
-      report.pods = pods;
+      copyAmounts(pods, report.amounts);
       onReport(node, pods, nodeMillis);
     },
     usedBy(podUid) {
       const place = places.get(podUid);
       if (place === undefined || clock.monotonicMs() - place.report.atMs > MAX_AGE_MS)
         return undefined;
-      const pod = place.report.pods[place.at];
-      return pod && resources({ cpus: pod.cpuMillis, mem: pod.memoryBytes });
+      const { amounts } = place.report;
+      return resources({ cpus: amounts[2 * place.at] ?? 0, mem: amounts[2 * place.at + 1] ?? 0 });
     },
     ageMs(node) {
       const report = nodes.get(node);

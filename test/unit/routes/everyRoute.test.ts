@@ -8,6 +8,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { API_VERSION, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { READ_CALLS } from '../../../operator/src/api/mesos/operatorApi/replies.ts';
 import { SCHEDULER_PATHS } from '../../../operator/src/api/mesos/scheduler.ts';
+import { REPORT_PATHS } from '../../../operator/src/api/routes/agent.ts';
 import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
 import { send } from '../../compat/asking.ts';
 import { until } from '../../support/apiHarness.ts';
@@ -215,12 +216,12 @@ const failing = (replies: readonly Reply[], isWrong: (reply: Reply) => boolean) 
     );
 
 test('every route has test requests in knownRoutes.ts', () => {
-  const scheduler = [...SCHEDULER_PATHS].map((path) => `POST ${path}`);
+  const direct = [...SCHEDULER_PATHS, ...REPORT_PATHS].map((path) => `POST ${path}`);
   const underMaster = Object.keys(mesos()).map((route) => route.replace(' ', ' /master'));
   const operator = Object.keys({ ...operatorRoutes(hidden), ...mesos() });
   // Middleware that returns no data: the handler for unknown paths, and the error handler.
   const middleware = ['USE notFound', 'USE <anonymous>'];
-  expect([...routesOf(all.operator.app), ...scheduler].toSorted()).toEqual(
+  expect([...routesOf(all.operator.app), ...direct].toSorted()).toEqual(
     [...operator, ...underMaster, ...middleware].toSorted(),
   );
   const ofConsole = Object.keys({ ...PAGE_ROUTES, ...consoleRoutes(hidden) });

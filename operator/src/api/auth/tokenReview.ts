@@ -9,7 +9,11 @@ import type { AuthOutcome, CredentialCheck } from './types.ts';
 
 const GOOD_MS = 60_000;
 const BAD_MS = 5_000;
-const MAX_CACHED = 4_096;
+/**
+ * Each node has its own token, and nodes report in turn. With fewer entries than nodes, every
+ * report would need a review.
+ */
+const MAX_CACHED = 16_384;
 const MAX_TOKEN_LENGTH = 16_384;
 
 const ReviewStatus = z.object({

@@ -18,7 +18,7 @@ import type { FrameworkInfo } from '../../../../common/schema/mesos/framework.ts
 import type { CallOutcome } from '../../mesos/frameworks/calls.ts';
 import type { FrameworkHub } from '../../mesos/frameworks/hub.ts';
 import type { UpdateOutcome } from '../../mesos/frameworks/registration/subscriptions.ts';
-import type { RouteContext } from '../context.ts';
+import type { Endpoint, RouteContext } from '../context.ts';
 import { pathOf, refuseMethod, sendError, sendThrownError } from '../errors.ts';
 import { readCall } from '../readCall.ts';
 import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from '../routes/guard.ts';
@@ -44,9 +44,6 @@ interface SchedulerContext {
    */
   readonly claims: Map<string, string | undefined>;
 }
-
-/** Handles a request if the path belongs to this endpoint. Returns false for other paths. */
-export type Endpoint = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 /**
  * The Mesos v1 scheduler endpoint. Requests are checked in the same order as in Mesos

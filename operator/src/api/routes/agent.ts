@@ -1,4 +1,4 @@
-import { type Request, type Response, Router } from 'express';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { z } from 'zod';
 import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
@@ -10,8 +10,8 @@ import {
 import { LENDING_REPORT_PATH } from '../../../../common/schema/http/lendingPath.ts';
 import { LendingReport } from '../../../../common/schema/http/lendingReport.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
-import type { RouteContext } from '../context.ts';
-import { methodNotAllowed, sendError } from '../errors.ts';
+import type { Endpoint, RouteContext } from '../context.ts';
+import { pathOf, refuseMethod, sendError, sendJson, sendThrownError } from '../errors.ts';
 import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from './guard.ts';
 
 const REPORT_BYTES = 1024 * 1024;
@@ -21,18 +21,25 @@ const REPORTS_PER_SECOND = 2;
 /** Claim in a Pod-bound service account token that names the Pod's node. */
 const NODE_CLAIM = 'authentication.kubernetes.io/node-name';
 
-/** Receives the reports of node agents and actuators. Each may report only for its own node. */
-export function agentRoutes(context: RouteContext): Router {
+export const REPORT_PATHS = [AGENT_REPORT_PATH, LENDING_REPORT_PATH] as const;
+
+type Handler = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+
+/**
+ * Receives the reports of node agents and actuators. Each may report only for its own node.
+ * These are not express routes, because a large cluster sends a thousand reports a second.
+ */
+export function reportEndpoint(context: RouteContext): Endpoint {
   const { agents } = context;
   const guard = createGuard(context);
-  const router = Router({ strict: true, caseSensitive: true });
+  const handlers = new Map<string, Handler>();
   const receive = <Report extends { readonly node: string }>(
-    path: string,
+    path: (typeof REPORT_PATHS)[number],
     schema: z.ZodType<Report>,
-    take: (report: Report, response: Response) => void,
+    take: (report: Report, response: ServerResponse) => void,
   ): void => {
     const perNode = limitOf(context.clock, REPORTS_PER_SECOND, 10);
-    router.post(path, async (request, response) => {
+    handlers.set(path, async (request, response) => {
       if (answeredElsewhere(context.leadership(), request, response)) return;
       const mayReport = await reporter(context, guard, request, response);
       if (mayReport === undefined) return;
@@ -49,20 +56,33 @@ export function agentRoutes(context: RouteContext): Router {
       }
       take(report, response);
     });
-    router.all(path, methodNotAllowed('POST'));
   };
   receive(AGENT_REPORT_PATH, AgentReport, (report, response) => {
     if (rejectIfClockSkewed(context, report, response)) return;
     agents.onReport(report);
     const memory = agents.memoryOn?.(report.node);
-    response.status(202);
+    response.statusCode = 202;
     if (memory === undefined) response.end();
-    else response.json({ memory } satisfies AgentReportAnswer);
+    else sendJson(response, 202, { memory } satisfies AgentReportAnswer);
   });
   receive(LENDING_REPORT_PATH, LendingReport, (report, response) => {
-    response.json(agents.onLending(report));
+    sendJson(response, 200, agents.onLending(report));
   });
-  return router;
+  return postEndpoint(context, handlers);
+}
+
+/** Serves POST requests with the handler of their path. */
+function postEndpoint({ log }: RouteContext, handlers: ReadonlyMap<string, Handler>): Endpoint {
+  return (request, response) => {
+    const handle = handlers.get(pathOf(request));
+    if (handle === undefined) return false;
+    if (request.method === 'POST')
+      handle(request, response).catch((error: unknown) =>
+        sendThrownError(log, error, request, response),
+      );
+    else refuseMethod(request, response, ['POST']);
+    return true;
+  };
 }
 
 /**
@@ -72,8 +92,8 @@ export function agentRoutes(context: RouteContext): Router {
 export async function reporter(
   { agents }: RouteContext,
   guard: Guard,
-  request: Request,
-  response: Response,
+  request: IncomingMessage,
+  response: ServerResponse,
 ): Promise<((node: string) => boolean) | undefined> {
   if (agents.allowAnonymous && request.headers.authorization === undefined) return () => true;
   const principal = await guard(request, response);
@@ -88,8 +108,8 @@ export async function reporter(
 
 async function readReport<Report>(
   schema: z.ZodType<Report>,
-  request: Request,
-  response: Response,
+  request: IncomingMessage,
+  response: ServerResponse,
 ): Promise<Report | undefined> {
   const [type = ''] = (request.headers['content-type'] ?? '').split(';');
   if (type.trim() !== 'application/json') {
@@ -112,7 +132,7 @@ async function readReport<Report>(
 function rejectIfClockSkewed(
   { clock }: RouteContext,
   report: AgentReport,
-  response: Response,
+  response: ServerResponse,
 ): boolean {
   if (Math.abs(clock.nowMs() - report.atMs) <= MAX_SKEW_MS) return false;
   sendError(
