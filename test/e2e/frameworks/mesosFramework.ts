@@ -87,7 +87,7 @@ function suite(): void {
       framework.launch(task('survivor', `${UNTIL_STOPPED}; echo done`));
       await until('the task to run', () => endOf('survivor')?.state === 'TASK_RUNNING', 2 * MINUTE);
       const [before] = await taskPods();
-      const uuid = endOf('survivor')?.uuid;
+      const uuids = framework.statusesOf('survivor').map((status) => status.uuid);
       framework.acknowledges = false;
       framework.launch(task('owed', 'exit 5'));
       await until('its first update', () => endOf('owed')?.state === 'TASK_STARTING', MINUTE);
@@ -114,9 +114,9 @@ function suite(): void {
       await until('the survivor to be known', () =>
         ofSurvivor().some((status) => status.state === 'TASK_RUNNING' && status.uuid === undefined),
       );
-      // If the operator died before storing an acknowledgement, only that same update is resent.
+      // If the operator died before storing acknowledgements, only those same updates are resent.
       const again = ofSurvivor().filter((status) => status.uuid !== undefined);
-      expect(again.every((status) => status.uuid === uuid)).toBe(true);
+      expect(again.every((status) => uuids.includes(status.uuid))).toBe(true);
       await mezzo.letEnd(before?.metadata.name ?? '');
       await until('the survivor to finish', () => endOf('survivor')?.state === 'TASK_FINISHED');
       await framework.call('TEARDOWN');
