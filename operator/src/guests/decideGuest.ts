@@ -106,7 +106,7 @@ function gangOf(
  * Pods share a PodSet if they are one gang, or if they wait for the same thing. The size does not
  * separate the Pods of a StatefulSet, because a resized successor takes its predecessor's place.
  */
-function setNameOf(pod: Pod, terms: Terms, gang: string | undefined): string {
+export function setNameOf(pod: Pod, terms: Terms, gang: string | undefined): string {
   if (gang !== undefined) return objectName(GANG_PREFIX + gang, terms.role);
   const { kind, name } = guestOwnerOf(pod);
   const size = kind === 'StatefulSet' ? undefined : requestsAsked(pod.spec);

@@ -55,7 +55,7 @@ const KINDS: readonly ResourceRef[] = [
   CONTROLLER_REVISIONS,
   ...MEZZO_KINDS.map(({ ref }) => ref),
 ];
-const PATCHES: { readonly [type: string]: PatchType } = {
+export const PATCHES: { readonly [type: string]: PatchType } = {
   'application/merge-patch+json': 'merge',
   'application/json-patch+json': 'json',
   'application/apply-patch+yaml': 'apply',

@@ -1,0 +1,141 @@
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
+import {
+  type DeleteOptions,
+  isKubeError,
+  type KubeObject,
+  type ListPage,
+  type ResourceRef,
+} from '../../common/ports/kubeApi.ts';
+import { kubeError } from '../../test/support/fakeApi/errors.ts';
+import { PATCHES } from '../../test/support/fakeApi/httpFront.ts';
+import { BUILT_IN_KINDS } from '../../test/support/fakeApi/kinds.ts';
+import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
+import { evictPod } from '../../test/support/fakeApi/podSubresources.ts';
+import type { FakeApiServer } from '../../test/support/fakeApiServer.ts';
+
+const KINDS = new Map([...BUILT_IN_KINDS, ...MEZZO_KINDS].map(({ ref }) => [ref.plural, ref]));
+const PATH =
+  /^\/(?:api|apis\/[^/]+)\/[^/]+\/(?:namespaces\/([^/]+)\/)?([^/]+)(?:\/([^/]+))?(?:\/([^/]+))?$/;
+const BOOKMARK_MS = 60_000;
+
+interface Call {
+  readonly ref: ResourceRef;
+  readonly key: { readonly name: string; readonly namespace?: string };
+  readonly subresource: string | undefined;
+  readonly query: { readonly [name: string]: string };
+}
+
+/** Serves the in-memory API server to an operator in another process, with pages and watches. */
+export class ApiFront {
+  readonly #api: FakeApiServer;
+  /** The lists whose last page has not been read. */
+  readonly #lists = new Map<string, ListPage<KubeObject>>();
+  readonly #server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+    void this.#serve(request, response);
+  });
+  #listCount = 0;
+
+  constructor(api: FakeApiServer) {
+    this.#api = api;
+  }
+
+  /** Returns the URL. */
+  async listen(): Promise<string> {
+    await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  close(): void {
+    this.#server.close().closeAllConnections();
+  }
+
+  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const body = request.method === 'GET' ? {} : await json(request).catch(() => undefined);
+    if (body === undefined) return;
+    response.setHeader('content-type', 'application/json');
+    try {
+      const call = callOf(request.url ?? '');
+      if ('watch' in call.query) this.#watch(call, response);
+      else response.end(JSON.stringify(this.#answer(call, request, body as KubeObject)));
+    } catch (error) {
+      if (!isKubeError(error)) throw error;
+      const { status: code = 500, message } = error;
+      const reason = error.code === 'alreadyExists' ? 'AlreadyExists' : '';
+      response.writeHead(code).end(JSON.stringify({ kind: 'Status', code, reason, message }));
+    }
+  }
+
+  #answer(call: Call, { method, headers }: IncomingMessage, body: KubeObject): object {
+    const [api, { ref, key, query, subresource }] = [this.#api, call];
+    if (method === 'GET') return key.name === '' ? this.#page(call) : api.get(ref, key);
+    const options = {
+      ...query,
+      by: 'operator',
+      dryRun: 'dryRun' in query,
+      force: 'force' in query,
+      ...(subresource === 'status' && { subresource: 'status' as const }),
+    };
+    if (method === 'PUT') return api.update(ref, body, options);
+    if (method === 'PATCH')
+      return api.patch(ref, key, PATCHES[headers['content-type'] ?? ''] ?? 'merge', body, options);
+    if (subresource === 'eviction') evictPod(api, key, deletionOf(body, options.dryRun));
+    else if (method === 'POST') return api.create(ref, body, options);
+    else api.delete(ref, key, deletionOf({ deleteOptions: body }, false));
+    return api.peek(ref, key) ?? { kind: 'Status', status: 'Success' };
+  }
+
+  #page({ ref, key, query: { limit, continue: token, ...selectors } }: Call): object {
+    const [id = '', from = '0'] = token?.split(':') ?? [String(this.#listCount++)];
+    const list = this.#lists.get(id) ?? this.#api.list(ref, { ...selectors, ...key });
+    const end = Number(from) + Number(limit ?? list.items.length);
+    const hasMore = end < list.items.length;
+    if (hasMore) this.#lists.set(id, list);
+    else this.#lists.delete(id);
+    return {
+      metadata: { resourceVersion: list.resourceVersion, continue: hasMore ? `${id}:${end}` : '' },
+      items: list.items.slice(Number(from), end),
+    };
+  }
+
+  #watch({ ref, query }: Call, response: ServerResponse): void {
+    const send = (type: string, object: object): void =>
+      void response.write(`${JSON.stringify({ type, object })}\n`);
+    const options = { resourceVersion: '0', ...query, timeoutSeconds: 0 };
+    const stop = this.#api.watch(ref, options, (event) => {
+      if (event.kind !== 'bookmark') send(event.kind.toUpperCase(), inServerOrder(event.object));
+    });
+    const bookmarks = setInterval(() => {
+      send('BOOKMARK', { metadata: { resourceVersion: String(this.#api.resourceVersion) } });
+    }, BOOKMARK_MS);
+    response.flushHeaders();
+    response.on('close', () => {
+      stop();
+      clearInterval(bookmarks);
+    });
+  }
+}
+
+function callOf(url: string): Call {
+  const { pathname, searchParams } = new URL(url, 'http://api');
+  const [, namespace, plural = '', name = '', subresource] = PATH.exec(pathname) ?? [];
+  const ref = KINDS.get(plural);
+  if (ref === undefined) throw kubeError('notFound', `the server has no ${pathname}`);
+  const key = { name, ...(namespace !== undefined && { namespace }) };
+  return { ref, key, subresource, query: Object.fromEntries(searchParams) };
+}
+
+function deletionOf(body: object, isDryRun: boolean): DeleteOptions & { by: string } {
+  const { deleteOptions: sent = {} } = body as { deleteOptions?: { preconditions?: object } };
+  return { ...sent, ...sent.preconditions, dryRun: isDryRun || 'dryRun' in sent, by: 'operator' };
+}
+
+/** Orders the first fields as Kubernetes does. By them the client recognises its own writes. */
+function inServerOrder({ kind, apiVersion, metadata, ...parts }: KubeObject): object {
+  const { name, namespace, uid, resourceVersion, ...rest } = metadata;
+  const ordered = { name, namespace, uid, resourceVersion, ...rest };
+  return apiVersion === 'v1'
+    ? { kind, apiVersion, metadata: ordered, ...parts }
+    : { apiVersion, kind, metadata, ...parts };
+}

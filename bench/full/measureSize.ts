@@ -1,0 +1,210 @@
+import { freePorts } from '../../local-cluster/support/freePorts.ts';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { JournalPage } from '../../common/ports/journal.ts';
+import { WHAT_IF_RECLAIM_PATH } from '../../common/schema/http/whatIf.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
+import { createSystemClock } from '../../common/system/systemClock.ts';
+import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
+import { FakeApiServer } from '../../test/support/fakeApiServer.ts';
+import { agentName } from '../allocator/fullCluster.ts';
+import { report } from '../harness.ts';
+import { median, quantile, round } from '../statistics.ts';
+import { type Activity, timeByActivity, withSourceFiles } from './activities.ts';
+import { ApiFront } from './apiFront.ts';
+import { Load, ROUND_MS, USAGE_MS } from './load.ts';
+import { type OperatorPlace, OperatorProcess } from './operatorProcess.ts';
+import { AGENTS_PER_ROLE, seed } from './seed.ts';
+
+interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb'> {
+  readonly agents: number;
+  readonly changes: number;
+  readonly rounds: number;
+  readonly profile: string | undefined;
+  readonly skipRestart: boolean;
+}
+
+const WARM_UP_MS = 2 * USAGE_MS;
+const PATIENCE_MS = 600_000;
+/** The part of the asked work that must be done. The rest may be under way. */
+const ENOUGH = 0.9;
+/** The operator rests for this long between two preemption passes. */
+const PASS_PAUSE_MS = 1000;
+
+/** Runs the operator under load at one size, and then restarts it. */
+export async function measureSize(size: Size) {
+  const { agents } = size;
+  const step = (what: string) =>
+    report(`${round(process.uptime(), 0)} s, ${agents} agents: ${what}`);
+  step('seeding');
+  const api = new FakeApiServer({ clock: createSystemClock(), kinds: MEZZO_KINDS });
+  const seeded = seed(api, agents);
+  const front = new ApiFront(api);
+  const [port = 0] = await freePorts(1);
+  const place = { ...size, server: await front.listen(), port };
+  const load = new Load(api, seeded, place.port);
+  for (let at = 0; at < agents; at += 1) load.heartbeat(agentName(at));
+  step('starting the operator');
+  const operator = new OperatorProcess(place);
+  await untilCaughtUp(load);
+  step('warming up');
+  await load.connect();
+  load.startChanges(size.changes);
+  await sleep(WARM_UP_MS);
+  step('measuring');
+  load.startRounds();
+  const figures = await measureLoad(operator, load, size.rounds);
+  step('profiling');
+  const { costMs, threadPercent } = await profileRound(operator, size);
+  load.stop();
+  const work = await workDone(api, load);
+  const { ended, started } = work;
+  const checks = {
+    'too few changes': figures.perSecond.changes >= ENOUGH * size.changes,
+    'too few usage reports': figures.perSecond.reports >= (ENOUGH * agents * 1000) / USAGE_MS,
+    'tasks of jobs were not replaced': started.jobs >= ENOUGH * ended.jobs,
+    'tasks of frameworks were not replaced': started.frameworks >= ENOUGH * ended.frameworks,
+    'guests were not replaced': started.guests >= ENOUGH * ended.guests,
+    'the backlog is not explained': work.backlogExplained === seeded.hopeless,
+    'urgent jobs do not run': work.urgentRunning >= size.rounds,
+    'the journal is behind': work.isJournalCurrent,
+    'the feed is silent': figures.perSecond.feedKb > 0,
+  };
+  const faults = [
+    ...load.faults,
+    ...Object.entries(checks).flatMap(([fault, holds]) => (holds ? [] : fault)),
+  ];
+  const liveHeapMb = round(await operator.ask('liveHeapMb'), 0);
+  await operator.stop();
+  step('stopped');
+  const restart = size.skipRestart ? undefined : await measureRestart(place, load);
+  front.close();
+  return {
+    size: { agents, tasks: seeded.pods.length, roles: agents / AGENTS_PER_ROLE },
+    ...figures,
+    operator: { ...figures.operator, liveHeapMb, warnings: operator.warnings },
+    work,
+    restart,
+    threadPercent,
+    costMs: { ...costMs, ...(restart && { restart: restart.processorMs }) },
+    faults,
+  };
+}
+
+/** Waits until the operator leads and has reconciled every object once. */
+async function untilCaughtUp(load: Load): Promise<void> {
+  const ask = () =>
+    load.text(WHAT_IF_RECLAIM_PATH, { method: 'POST', body: '{"reclaim":"Guarantee"}' });
+  for (const endMs = performance.now() + PATIENCE_MS; ; await sleep(500)) {
+    try {
+      await ask();
+      return;
+    } catch (error) {
+      if (performance.now() > endMs || /: 400/.test(String(error))) throw error;
+    }
+  }
+}
+
+async function measureLoad(operator: OperatorProcess, { tasks, counts }: Load, rounds: number) {
+  const totals = () => ({
+    ...counts,
+    changes: [tasks.ended, tasks.started]
+      .flatMap(Object.values)
+      .reduce((sum: number, count: number) => sum + count, 0),
+  });
+  const before = await operator.ask('read');
+  const [counted, ownUse, ownDelay] = [totals(), process.cpuUsage(), monitorEventLoopDelay()];
+  ownDelay.enable();
+  tasks.offerDelaysMs.length = 0;
+  await sleep(rounds * ROUND_MS);
+  const after = await operator.ask('read');
+  ownDelay.disable();
+  const wallMs = after.wallMs - before.wallMs;
+  const rate = (name: keyof typeof counted) =>
+    round(((totals()[name] - counted[name]) * 1000) / wallMs, 1);
+  const { user, system } = process.cpuUsage(ownUse);
+  return {
+    operator: {
+      longestPauseMs: round(after.longestPauseMs, 0),
+      longestPauseProcessorMs: round(after.longestPauseProcessorMs, 0),
+      pausesOver100Ms: after.pausesOver100Ms,
+      cores: round((after.processorMs - before.processorMs) / wallMs),
+      peakMb: round(after.peakMb, 0),
+    },
+    endToOfferMs: {
+      median: round(median(tasks.offerDelaysMs), 1),
+      p99: round(quantile(tasks.offerDelaysMs, 0.99), 1),
+      samples: tasks.offerDelaysMs.length,
+    },
+    serverAndLoad: {
+      cores: round((user + system) / 1000 / wallMs),
+      longestPauseMs: round(ownDelay.max / 1e6, 0),
+    },
+    perSecond: {
+      changes: rate('changes'),
+      reports: rate('reports'),
+      offers: rate('offers'),
+      writes: rate('writes'),
+      feedKb: round(rate('feedBytes') / 1024, 1),
+    },
+  };
+}
+
+async function profileRound(operator: OperatorProcess, size: Size) {
+  await operator.ask('startProfile');
+  const before = await operator.ask('read');
+  await sleep(ROUND_MS);
+  const after = await operator.ask('read');
+  const bundle = readFileSync(join(size.folder, 'operator.mjs'), 'utf8');
+  const profile = withSourceFiles(await operator.ask('stopProfile'), bundle);
+  if (size.profile !== undefined) writeFileSync(size.profile, JSON.stringify(profile));
+  const times = timeByActivity(profile, after.threadMs - before.threadMs);
+  const wallMs = after.wallMs - before.wallMs;
+  const msOf = (name: Activity): number => round(times.get(name) ?? 0, 0);
+  const passes = (wallMs - msOf('preemptionPass')) / PASS_PAUSE_MS;
+  return {
+    threadPercent: Object.fromEntries(
+      [...times].map(([name, ms]) => [name, round((100 * ms) / wallMs, 1)]),
+    ),
+    costMs: {
+      scrape: msOf('scrape'),
+      quotaRefresh: msOf('quotaRefresh'),
+      preemptionPass: round(msOf('preemptionPass') / passes, 1),
+      whatIf: msOf('whatIf'),
+    },
+  };
+}
+
+async function workDone(api: FakeApiServer, load: Load) {
+  const jobs = [...api.all(SERVICE_JOBS)] as ServiceJobObject[];
+  const sum = (prefix: string, count: (status: ServiceJobObject['status']) => number | undefined) =>
+    jobs
+      .filter(({ metadata }) => metadata.name.startsWith(prefix))
+      .reduce((total, { status }) => total + (count(status) ?? 0), 0);
+  const since = new Date(Date.now() - USAGE_MS).toISOString();
+  const { entries } = JSON.parse(await load.text(`/api/journal?limit=1&since=${since}`)) as JournalPage;
+  return {
+    ended: { ...load.tasks.ended },
+    started: { ...load.tasks.started },
+    backlogExplained: sum('hopeless', (status) =>
+      status?.pending?.heldBack?.length ? status.pending.instances : 0,
+    ),
+    urgentRunning: sum('urgent', (status) => status?.counts?.running),
+    isJournalCurrent: entries.length > 0,
+  };
+}
+
+async function measureRestart(place: OperatorPlace, load: Load) {
+  const operator = new OperatorProcess(place);
+  await untilCaughtUp(load);
+  const { wallMs, processorMs, longestPauseProcessorMs, peakMb } = await operator.ask('read');
+  await operator.stop();
+  return {
+    seconds: round(wallMs / 1000, 1),
+    processorMs: round(processorMs, 0),
+    longestPauseProcessorMs: round(longestPauseProcessorMs, 0),
+    peakMb: round(peakMb, 0),
+  };
+}

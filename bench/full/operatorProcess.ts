@@ -1,0 +1,95 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import type { Profiler } from 'node:inspector';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { NODE_FLAGS, report } from '../harness.ts';
+
+/** Times count from the start of the process, and pauses from the previous reading. */
+export interface Reading {
+  readonly wallMs: number;
+  readonly threadMs: number;
+  readonly processorMs: number;
+  readonly peakMb: number;
+  readonly longestPauseMs: number;
+  readonly longestPauseProcessorMs: number;
+  readonly pausesOver100Ms: number;
+}
+
+interface Answers {
+  readonly read: Reading;
+  readonly liveHeapMb: number;
+  readonly startProfile: object;
+  readonly stopProfile: Profiler.Profile;
+}
+
+export interface OperatorPlace {
+  /** Contains the bundles. */
+  readonly folder: string;
+  readonly server: string;
+  readonly port: number;
+  readonly heapMb: number;
+}
+
+const SHOWN_WARNINGS = 5;
+
+/** The bundled operator in a process of its own, with `probe.mjs` loaded. */
+export class OperatorProcess {
+  readonly #child: ChildProcess;
+  warnings = 0;
+
+  constructor({ folder, server, port, heapMb }: OperatorPlace) {
+    const kubeconfig = join(folder, 'kubeconfig');
+    writeFileSync(kubeconfig, JSON.stringify(kubeconfigOf(server)));
+    const flags = {
+      kubeconfig,
+      'http-port': port,
+      'metrics-port': 0,
+      'log-level': 'warn',
+      'framework-namespace': 'apps',
+      // On a busy machine, a pause must show in the figures and not end the run.
+      'lease-seconds': 300,
+      reclaim: 'FairShare',
+      journal: join(folder, `journal-${port}.db`),
+    };
+    const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, `${value}`]);
+    const probe = [
+      '--expose-gc',
+      '--no-warnings',
+      `--import=${import.meta.resolve('./probe.mjs')}`,
+    ];
+    this.#child = fork(join(folder, 'operator.mjs'), ['--insecure-loopback', ...args], {
+      execArgv: [...probe, `--max-old-space-size=${heapMb}`, ...NODE_FLAGS],
+      env: {},
+      stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
+    });
+    createInterface(this.#child.stdout as Readable).on('line', (line) => {
+      this.warnings += 1;
+      if (this.warnings <= SHOWN_WARNINGS) report(line);
+    });
+    this.#child.on('exit', (code, signal) => {
+      if (!this.#child.killed) throw new Error(`the operator ended with ${code ?? signal}`);
+    });
+  }
+
+  async ask<Request extends keyof Answers>(request: Request): Promise<Answers[Request]> {
+    this.#child.send(request);
+    return (await once(this.#child, 'message'))[0] as Answers[Request];
+  }
+
+  async stop(): Promise<void> {
+    this.#child.kill();
+    await once(this.#child, 'exit');
+  }
+}
+
+const kubeconfigOf = (server: string) => ({
+  apiVersion: 'v1',
+  kind: 'Config',
+  clusters: [{ name: 'bench', cluster: { server, 'insecure-skip-tls-verify': true } }],
+  users: [{ name: 'bench', user: {} }],
+  contexts: [{ name: 'bench', context: { cluster: 'bench', user: 'bench' } }],
+  'current-context': 'bench',
+});
