@@ -18,7 +18,6 @@ import { COUNT, runBenchmark } from '../harness.ts';
 import { median, quantile, round } from '../statistics.ts';
 import { measureBacklog } from './hopelessBacklog.ts';
 import { type JournalLoadResult, startJournalLoad } from './journalLoad.ts';
-import { measureReads, type ReadTimes } from './measureReads.ts';
 
 // Benchmarks the operator's real allocation loop against an in-memory API server. Every agent is
 // full of tasks. One task ends at a time, and its resources are offered and used again. The
@@ -116,7 +115,6 @@ async function measure(flags: FlagValues<typeof FLAGS>): Promise<object> {
   return {
     ...(await bench.measure(rounds, pause)),
     ...(journal !== undefined && { journal: await bench.compare(rounds, pause, journal) }),
-    processorMs: await bench.reads(),
   };
 }
 
@@ -195,15 +193,6 @@ class Bench {
       if (stop !== undefined) written.push(await stop());
     }
     return { without: summaryOf(without), with: summaryOf(journaled), written };
-  }
-
-  /**
-   * Stops the loop and measures cluster-wide reads. Call it last, because the Quota that it creates
-   * would affect the rounds.
-   */
-  reads(): Promise<ReadTimes> {
-    this.#loop.stop();
-    return measureReads(this.#all, createSystemClock(), 'role-0');
   }
 
   async #play(rounds: number, pauseMs: number): Promise<void> {

@@ -1,4 +1,3 @@
-import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
@@ -7,6 +6,7 @@ import type { JournalPage } from '../../common/ports/journal.ts';
 import { WHAT_IF_RECLAIM_PATH } from '../../common/schema/http/whatIf.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
+import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../test/support/fakeApiServer.ts';
 import { agentName } from '../allocator/fullCluster.ts';
@@ -59,6 +59,7 @@ export async function measureSize(size: Size) {
   step('profiling');
   const { costMs, threadPercent } = await profileRound(operator, size);
   load.stop();
+  const warnings = operator.stopCountingWarnings();
   const work = await workDone(api, load);
   const { ended, started } = work;
   const checks = {
@@ -84,7 +85,7 @@ export async function measureSize(size: Size) {
   return {
     size: { agents, tasks: seeded.pods.length, roles: agents / AGENTS_PER_ROLE },
     ...figures,
-    operator: { ...figures.operator, liveHeapMb, warnings: operator.warnings },
+    operator: { ...figures.operator, liveHeapMb, warnings },
     work,
     restart,
     threadPercent,
@@ -184,7 +185,9 @@ async function workDone(api: FakeApiServer, load: Load) {
       .filter(({ metadata }) => metadata.name.startsWith(prefix))
       .reduce((total, { status }) => total + (count(status) ?? 0), 0);
   const since = new Date(Date.now() - USAGE_MS).toISOString();
-  const { entries } = JSON.parse(await load.text(`/api/journal?limit=1&since=${since}`)) as JournalPage;
+  const { entries } = JSON.parse(
+    await load.text(`/api/journal?limit=1&since=${since}`),
+  ) as JournalPage;
   return {
     ended: { ...load.tasks.ended },
     started: { ...load.tasks.started },

@@ -38,7 +38,8 @@ const SHOWN_WARNINGS = 5;
 /** The bundled operator in a process of its own, with `probe.mjs` loaded. */
 export class OperatorProcess {
   readonly #child: ChildProcess;
-  warnings = 0;
+  #warnings = 0;
+  #isCounting = true;
 
   constructor({ folder, server, port, heapMb }: OperatorPlace) {
     const kubeconfig = join(folder, 'kubeconfig');
@@ -66,12 +67,18 @@ export class OperatorProcess {
       stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
     });
     createInterface(this.#child.stdout as Readable).on('line', (line) => {
-      this.warnings += 1;
-      if (this.warnings <= SHOWN_WARNINGS) report(line);
+      this.#warnings += 1;
+      if (this.#isCounting && this.#warnings <= SHOWN_WARNINGS) report(line);
     });
     this.#child.on('exit', (code, signal) => {
       if (!this.#child.killed) throw new Error(`the operator ended with ${code ?? signal}`);
     });
+  }
+
+  /** Returns their number. Once the load ends, the operator rightly warns of silent agents. */
+  stopCountingWarnings(): number {
+    this.#isCounting = false;
+    return this.#warnings;
   }
 
   async ask<Request extends keyof Answers>(request: Request): Promise<Answers[Request]> {

@@ -186,6 +186,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
   return {
     ...DEFAULT_CONFIG,
     identity,
+    workSliceMs: DEFAULT_CONFIG.sliceMs,
     namespace: flags.namespace,
     offerTimeoutMs: flags.offerTimeoutSeconds * 1000,
     retentionMs: flags.retentionSeconds * 1000,

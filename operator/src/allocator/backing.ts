@@ -22,7 +22,10 @@ export const untaintedCapacityOf = (agent: AllocatorAgent): Resources =>
   backingOf(agent) === 'untainted' ? (agent.allocatable ?? agent.total) : {};
 
 /** Returns the amounts by which all guarantees exceed the capacity of the untainted agents. */
-export const excessGuarantees = ({ roles, agents }: AllocatorSnapshot): Resources =>
+export const excessGuarantees = ({
+  roles,
+  agents,
+}: Pick<AllocatorSnapshot, 'roles' | 'agents'>): Resources =>
   subtract(sumOfGuarantees(roles), sumOf(agents.map(untaintedCapacityOf)));
 
 /**

@@ -72,6 +72,7 @@ const isNoHold = ({ kind }: Allocation): boolean => kind !== 'hold';
 
 /** Like `consumptionOf`, but ignores outstanding offers, because they can be rescinded. */
 export function consumptionWithoutOffers(snapshot: AllocatorSnapshot): RoleConsumption {
+  if (snapshot.sums !== undefined) return snapshot.sums.totals().consumption;
   const known =
     withoutOffers.get(snapshot) ??
     consumptionOf({

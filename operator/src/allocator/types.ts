@@ -218,6 +218,27 @@ export interface AllocatorSnapshot {
   readonly allocations: readonly Allocation[];
   readonly filters: readonly OfferFilter[];
   readonly counts?: readonly AllocationCount[];
+  /** Not enumerable, so that a copy with other agents, roles or allocations does not have it. */
+  readonly sums?: SnapshotSums;
+}
+
+/** Figures of a snapshot that its maker knows without reading all allocations. Offers count as free. */
+export interface SnapshotSums {
+  totals(): {
+    readonly consumption: RoleConsumption;
+    /** The free resources that are not reserved. */
+    readonly free: { readonly untainted: Resources; readonly tainted: Resources };
+  };
+  readonly roomOn: (agent: AllocatorAgent) => AgentRoom;
+}
+
+/** What the tasks and holds of an agent leave free. */
+export interface AgentRoom {
+  /** Free resources, reserved ones included. */
+  readonly resources: Resources;
+  readonly revocable: Resources;
+  /** All allocations except offers. */
+  readonly taken: readonly Allocation[];
 }
 
 /** The decayed average of the resources that tasks have held, by role path. */

@@ -39,10 +39,12 @@ export type KeptRoomSources = Pick<World, 'serviceJobs' | 'pods' | 'roles' | 'qu
  * resources.
  */
 export function keptForUpdates(world: KeptRoomSources): readonly KeptRoom[] {
+  const updating = updatingAmong(world.serviceJobs.list());
+  if (updating.length === 0) return [];
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   const bound = new Set(specs.filter(hasQuota).map((spec): string => spec.path));
   if (bound.size === 0) return [];
-  return updatingAmong(world.serviceJobs.list()).flatMap((job) => {
+  return updating.flatMap((job) => {
     const held = heldBefore(job);
     if (held === undefined || !pathAndAncestors(job.spec.role).some((path) => bound.has(path)))
       return [];

@@ -75,3 +75,13 @@ describe('two objects with the same path', () => {
     expect(table.shadowed.size).toBe(0);
   });
 });
+
+test('a new status keeps the list of policies, unless other values come into effect', () => {
+  const [roles, asked] = [[role('web', 'web')], quota('web', 'web', { cpus: '1' })];
+  const { specs } = roleTableOf(roles, [asked]);
+  const written = { ...asked, status: { consumed: { cpus: '1' } } };
+  expect(roleTableOf(roles, [written]).specs).toBe(specs);
+  expect(roleTableOf(roles, [written]).quotaOf.get(rolePath('web'))).toBe(written);
+  const refused = { ...asked, status: { inEffect: { generation: 7, limits: { cpus: '2' } } } };
+  expect(roleTableOf(roles, [refused]).specs.at(-1)?.limits).toEqual({ cpus: 2000 });
+});

@@ -1,4 +1,6 @@
+import { equalJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
@@ -56,9 +58,60 @@ export function roleTableOf(
   quotas: readonly QuotaObject[],
 ): RoleTable {
   const byQuotas = tableCache.get(roles) ?? new WeakMap<readonly QuotaObject[], RoleTable>();
-  const table = byQuotas.get(quotas) ?? joinByPath(roles, quotas);
+  const known = byQuotas.get(quotas);
+  if (known !== undefined) return known;
+  const table = withNewStatuses(roles, quotas) ?? joinByPath(roles, quotas);
+  latest = { roles, quotas, table };
   tableCache.set(roles, byQuotas.set(quotas, table));
   return table;
+}
+
+let latest:
+  | {
+      readonly roles: readonly RoleObject[];
+      readonly quotas: readonly QuotaObject[];
+      readonly table: RoleTable;
+    }
+  | undefined;
+
+/**
+ * Updates the latest table if no policy has changed. Statuses are written all the time, and new
+ * `specs` would make every reader compute again what follows from them.
+ */
+function withNewStatuses(
+  roles: readonly RoleObject[],
+  quotas: readonly QuotaObject[],
+): RoleTable | undefined {
+  if (latest === undefined) return undefined;
+  const { table } = latest;
+  const roleOf = withNewVersions(table.roleOf, [latest.roles, roles], ({ spec }) => [spec.path]);
+  const quotaOf = withNewVersions(table.quotaOf, [latest.quotas, quotas], (quota) => [
+    quota.spec.role,
+    quotaInEffect(quota),
+  ]);
+  return roleOf && quotaOf && { ...table, roleOf, quotaOf };
+}
+
+function withNewVersions<T extends RoleObject | QuotaObject>(
+  winners: ReadonlyMap<RolePath, T>,
+  [before, now]: readonly [readonly T[], readonly T[]],
+  policyOf: (object: T) => readonly [path: string, ...unknown[]],
+): ReadonlyMap<RolePath, T> | undefined {
+  if (before === now) return winners;
+  if (before.length !== now.length) return undefined;
+  const inputOf = (object: T) => {
+    const { name, creationTimestamp, deletionTimestamp } = object.metadata;
+    return [name, creationTimestamp, deletionTimestamp, object.spec, policyOf(object)];
+  };
+  const updated = new Map(winners);
+  for (const [at, object] of now.entries()) {
+    const former = before[at] as T;
+    if (object === former) continue;
+    if (!equalJson(inputOf(former), inputOf(object))) return undefined;
+    const path = rolePath(policyOf(object)[0]);
+    if (winners.get(path) === former) updated.set(path, object);
+  }
+  return updated;
 }
 
 function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]): RoleTable {
@@ -133,21 +186,23 @@ export const quotaShown = (quota: QuotaObject): QuotaValues =>
 
 const NO_QUOTA: QuotaValues = { guarantees: {}, limits: {} };
 
-const valuesOf = ({
-  guarantees,
-  limits,
-  tierLimits,
-}: Pick<QuotaObject['spec'], 'guarantees' | 'limits' | 'tierLimits'>): QuotaValues => ({
-  guarantees: parseResources(guarantees),
-  limits: parseLimits(limits),
-  ...(tierLimits === undefined
-    ? {}
-    : {
-        tierLimits: Object.fromEntries(
-          tierLimits.map((tierLimit) => [tierLimit.tier, parseLimits(tierLimit.limits)]),
-        ),
-      }),
-});
+const valuesOf = memoize(
+  ({
+    guarantees,
+    limits,
+    tierLimits,
+  }: Pick<QuotaObject['spec'], 'guarantees' | 'limits' | 'tierLimits'>): QuotaValues => ({
+    guarantees: parseResources(guarantees),
+    limits: parseLimits(limits),
+    ...(tierLimits === undefined
+      ? {}
+      : {
+          tierLimits: Object.fromEntries(
+            tierLimits.map((tierLimit) => [tierLimit.tier, parseLimits(tierLimit.limits)]),
+          ),
+        }),
+  }),
+);
 
 function firstByPath<T extends RoleObject | QuotaObject>(
   objects: readonly T[],

@@ -26,6 +26,7 @@ interface JournalInputs {
   readonly world: World;
   readonly causes: ChangeCauses;
   readonly roles: RoleUseOptions['roles'];
+  readonly slicedRoles?: RoleUseOptions['slicedRoles'];
   readonly lease: UnwrittenNoteOptions['lease'];
 }
 
@@ -54,7 +55,12 @@ export class OperatorJournal {
     const record = (entry: JournalEntry): void => sink.record(entry);
     const here = { clock, scheduler: config.identity, record };
     this.source = new JournalSource({ ...here, log, causes, ownDeletions: this.#ownDeletions });
-    this.#roleUse = new RoleUseMeter({ ...here, roles, pods: world.pods });
+    this.#roleUse = new RoleUseMeter({
+      ...here,
+      roles,
+      slicedRoles: options.slicedRoles,
+      pods: world.pods,
+    });
     this.#recordMissedEnds = (signal) => {
       const caches = [world.pods, ...mezzoCaches(world)];
       if (history !== undefined) void recordMissedEnds({ ...here, history, caches, log, signal });

@@ -10,6 +10,8 @@ export interface RoleUseOptions {
   readonly clock: Clock;
   readonly scheduler: string;
   readonly roles: () => readonly Pick<RoleView, 'role' | 'allocated' | 'used' | 'unmeasured'>[];
+  /** Like `roles`, without blocking other work. */
+  readonly slicedRoles?: (() => Promise<ReturnType<RoleUseOptions['roles']>>) | undefined;
   readonly pods: Pick<CacheReader<Pod>, 'subscribe'>;
   readonly record: (entry: JournalEntry) => void;
 }
@@ -70,7 +72,7 @@ export class RoleUseMeter {
     this.#sinceMs = clock.nowMs();
     this.#sampledMs = clock.monotonicMs();
     const unsubscribe = pods.subscribe((event) => this.#observe(event));
-    const cancel = repeat(clock, SAMPLE_MS, () => this.#update());
+    const cancel = repeat(clock, SAMPLE_MS, () => void this.#update());
     this.#cancel = () => {
       unsubscribe();
       cancel();
@@ -118,18 +120,20 @@ export class RoleUseMeter {
     return Math.min(MAX_SAMPLE_GAP_MS, this.#options.clock.monotonicMs() - this.#sampledMs);
   }
 
-  #update(): void {
-    this.#sample();
+  async #update(): Promise<void> {
+    const roles = await this.#options.slicedRoles?.();
+    if (this.#cancel === undefined) return;
+    this.#sample(roles);
     const hourOf = (ms: number) => Math.floor(ms / HOUR_MS);
     if (hourOf(this.#options.clock.nowMs()) !== hourOf(this.#sinceMs)) this.#recordHour();
   }
 
-  #sample(): void {
+  #sample(roles = this.#options.roles()): void {
     const elapsedMs = this.#sinceSampleMs();
     const hours = elapsedMs / HOUR_MS;
     this.#meteredMs += elapsedMs;
     this.#sampledMs = this.#options.clock.monotonicMs();
-    for (const { role, allocated, used, unmeasured } of this.#options.roles()) {
+    for (const { role, allocated, used, unmeasured } of roles) {
       const sum = this.#sumOf(role);
       sum.sampled = plus(sum.sampled, allocated, hours);
       sum.used = plus(sum.used, used ?? {}, hours);

@@ -10,6 +10,7 @@ interface QueueOptions {
   readonly rng: Rng;
   readonly log: Logger;
   readonly metrics: Pick<Metrics, 'reconcile'>;
+  readonly sliceMs?: number | undefined;
 }
 
 const DEFAULT_CONCURRENCY = 4;
@@ -46,7 +47,7 @@ export class ControllerQueues {
 
 function createQueue(
   controller: Controller,
-  { clock, rng, log, metrics }: QueueOptions,
+  { clock, rng, log, metrics, sliceMs }: QueueOptions,
 ): WorkQueue {
   const { name, concurrency = DEFAULT_CONCURRENCY } = controller;
   return new WorkQueue({
@@ -55,6 +56,7 @@ function createQueue(
     rng,
     log: log.child({ controller: name }),
     concurrency,
+    sliceMs,
     work: async (key): Promise<WorkResult> => {
       const startedMs = clock.monotonicMs();
       try {

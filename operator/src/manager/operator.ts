@@ -115,6 +115,12 @@ export function createOperator(options: OperatorOptions): Operator {
   return new OperatorProcess(options);
 }
 
+const leaseTimesOf = ({ leaseDurationMs, renewDeadlineMs, retryPeriodMs }: OperatorConfig) => ({
+  leaseDurationMs,
+  renewDeadlineMs,
+  retryPeriodMs,
+});
+
 class OperatorProcess implements Operator {
   readonly #options: OperatorOptions;
   readonly #watches: Watches;
@@ -145,6 +151,7 @@ class OperatorProcess implements Operator {
 
   constructor(options: OperatorOptions) {
     const { kube, clock, rng, ids, log, metrics, config } = options;
+    const { quarantineMs, workSliceMs: sliceMs } = config;
     this.#options = options;
     this.usage = createUsageBoard(clock, (node, ...report) => {
       this.#controllers.suspects.heard(node);
@@ -171,9 +178,7 @@ class OperatorProcess implements Operator {
       namespace: config.namespace,
       identity: config.identity,
       address: joinHostPort(config.frameworks.advertised.ip, config.frameworks.advertised.port),
-      leaseDurationMs: config.leaseDurationMs,
-      renewDeadlineMs: config.renewDeadlineMs,
-      retryPeriodMs: config.retryPeriodMs,
+      ...leaseTimesOf(config),
       healthy: () => this.#staleWatches().length === 0,
       olderMezzo: createOlderMezzoCheck({ ...config, api: kube, clock, log }),
       onStartedLeading: () => void this.#lead(),
@@ -184,13 +189,13 @@ class OperatorProcess implements Operator {
       leadership: this.#election,
       observe: (ref, object) => this.#watches.observe(ref, object),
     });
-    const { quarantineMs } = config;
     this.#quarantine = new Quarantine({ clock, log, quarantineMs, lease: this.#election });
     this.#journal = createOperatorJournal(options, {
       lease: this.#election,
       world: this.#watches.world,
       causes: this.#watches.causes,
       roles: () => this.views.roles(),
+      slicedRoles: async () => await (this.views.sliced ?? this.views).roles(),
     });
     const journaled = this.#journal?.through(guarded) ?? guarded;
     this.#kube = quarantinedApi(journaled, () => this.#quarantine.isOn());
@@ -208,8 +213,8 @@ class OperatorProcess implements Operator {
     });
     this.#controllers = this.#createControllers();
     this.feed = this.#controllers.feed;
-    const { controllers } = this.#controllers;
-    this.#queues = new ControllerQueues(controllers, { clock, rng, log, metrics });
+    const queueing = { clock, rng, log, metrics, sliceMs };
+    this.#queues = new ControllerQueues(this.#controllers.controllers, queueing);
     this.#mesos = this.#createMesosSide();
     this.views = createViews({
       clock,

@@ -23,6 +23,8 @@ export interface OperatorConfig {
    * step.
    */
   readonly sliceMs: number;
+  /** The same for controllers and preemption passes. Unset in simulations, where work takes no time. */
+  readonly workSliceMs?: number;
   /** A cycle runs at least this often. */
   readonly safetyNetMs: number;
   readonly offerTimeoutMs: number;

@@ -3,16 +3,21 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
+import { inSlices } from '../runtime/inSlices.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
 import { clusterHealth } from '../views/gatherHealth.ts';
 import {
+  agentViewSteps,
   agentViews,
   frameworkAccesses,
+  jobViewSteps,
   jobViews,
   liveFrameworks,
+  roleViewSteps,
   roleViews,
   taskRows,
+  VIEW_SLICE_MS,
 } from '../views/gatherViews.ts';
 import { podScope } from '../views/podScope.ts';
 import type { ProcessHealth, Views } from '../views/types.ts';
@@ -36,10 +41,17 @@ export interface ViewedParts {
 export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
+  const run = <T>(steps: Generator<void, T>) => inSlices(steps, { clock, sliceMs: VIEW_SLICE_MS });
   return {
     roles: () => roleViews(input()),
     jobs: () => jobViews(input()),
     agents: () => agentViews(input()),
+    sliced: {
+      run,
+      roles: () => run(roleViewSteps(input())),
+      jobs: () => run(jobViewSteps(input())),
+      agents: () => run(agentViewSteps(input())),
+    },
     tasks: () => taskRows(input()),
     usageOf: (task) => usage.usedBy(watches.world.pods.get(task)?.metadata.uid ?? ''),
     podScope: (key) => podScope(watches.world, key),

@@ -33,6 +33,7 @@ import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
 import { readObject, substituteFor } from '../runtime/readObject.ts';
 import { Reflector } from '../runtime/reflector.ts';
+import { createPartSharing } from '../runtime/shareParts.ts';
 import { whereAllowed } from '../runtime/whereAllowed.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
 import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../tasks/agentOfPod.ts';
@@ -158,7 +159,7 @@ export class Watches {
     if (cache === undefined || !isHeld()) return;
     const gone = Promise.withResolvers<void>();
     const cancel = this.#options.clock.setTimer(withinMs, gone.resolve);
-    const stop = cache.subscribe(({ object }) => {
+    const stop = cache.subscribeToChanges(({ object }) => {
       if (object.metadata.name === key.name && !isHeld()) gone.resolve();
     });
     await gone.promise;
@@ -208,7 +209,7 @@ export class Watches {
 
   #cache<T extends KubeObject>(
     ref: ResourceRef,
-    own: Pick<CacheOptions<T>, 'decode' | 'indexers'> = {},
+    own: Pick<CacheOptions<T>, 'decode' | 'compact' | 'indexers'> = {},
   ): Cache<T> {
     const log = this.#options.log.child({ kind: ref.kind });
     const cache = new Cache<T>({
@@ -304,6 +305,7 @@ export const POD_INDEXERS = {
 export const podCacheIn = (world: () => World) => ({
   decode: (raw: KubeObject, former: Pod | undefined): Pod =>
     withGuest(world(), withEarlierEnds(raw as Pod, former), former),
+  compact: createPartSharing(),
   indexers: POD_INDEXERS,
 });
 

@@ -1,7 +1,13 @@
 import type { AgentId } from '../../../common/model/ids.ts';
-import { type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
-import type { AllocatorAgent, AllocatorSnapshot, RoleConsumption } from '../allocator/types.ts';
+import type {
+  AgentRoom,
+  AllocatorAgent,
+  AllocatorSnapshot,
+  RoleConsumption,
+} from '../allocator/types.ts';
+import { isTaken, roomBeside } from '../capacity/agentSums.ts';
 import { type KeptRoom, type KeptRoomSources, keptForUpdates } from '../capacity/keptRoom.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import type { TaskView } from '../tasks/taskView.ts';
@@ -16,14 +22,6 @@ export interface ClusterFigures {
   readonly attributesOf: (agent: AgentId) => AllocatorAgent['attributes'];
 }
 
-interface AgentRoom {
-  /** Free resources, reserved ones included. */
-  readonly resources: Resources;
-  readonly revocable: Resources;
-  /** All allocations except offers. */
-  readonly taken: AllocatorSnapshot['allocations'];
-}
-
 const figures = new WeakMap<AllocatorSnapshot, ClusterFigures>();
 const kept = new WeakMap<GatheredSnapshot, readonly KeptRoom[]>();
 
@@ -33,29 +31,30 @@ export function clusterFigures(snapshot: AllocatorSnapshot): ClusterFigures {
   return known;
 }
 
-function readFigures(snapshot: AllocatorSnapshot): ClusterFigures {
-  const byAgent = Map.groupBy(
-    snapshot.allocations.filter((allocation) => allocation.kind !== 'offer'),
-    (allocation) => allocation.agent,
-  );
+const readFigures = (snapshot: AllocatorSnapshot): ClusterFigures => ({
+  consumption: consumptionWithoutOffers(snapshot),
+  roomOn: snapshot.sums?.roomOn ?? roomsIn(snapshot),
+  attributesOf: attributesIn(snapshot),
+});
+
+function roomsIn({ allocations }: AllocatorSnapshot): ClusterFigures['roomOn'] {
+  const byAgent = Map.groupBy(allocations.filter(isTaken), (allocation) => allocation.agent);
   const rooms = new Map<AllocatorAgent, AgentRoom>();
-  const roomOn = (agent: AllocatorAgent): AgentRoom => {
-    const taken = byAgent.get(agent.id) ?? [];
-    const room = rooms.get(agent) ?? {
-      resources: subtract(agent.total, sumOf(taken.map((allocation) => allocation.resources))),
-      revocable: subtract(agent.revocable, sumOf(taken.map((allocation) => allocation.revocable))),
-      taken,
-    };
+  return (agent) => {
+    const room = rooms.get(agent) ?? roomBeside(agent, byAgent.get(agent.id) ?? []);
     rooms.set(agent, room);
     return room;
   };
-  const consumption = consumptionWithoutOffers(snapshot);
-  return { consumption, roomOn, attributesOf: attributesIn(snapshot) };
 }
 
+export const agentsById = memoize(
+  (agents: readonly AllocatorAgent[]): ReadonlyMap<AgentId, AllocatorAgent> =>
+    new Map(agents.map((agent) => [agent.id, agent])),
+);
+
 export function attributesIn({ agents }: AllocatorSnapshot): ClusterFigures['attributesOf'] {
-  const attributes = new Map(agents.map((agent) => [agent.id, agent.attributes]));
-  return (agent) => attributes.get(agent) ?? {};
+  const byId = agentsById(agents);
+  return (agent) => byId.get(agent)?.attributes ?? {};
 }
 
 /** Returns the capacity that updates had set aside for rollbacks when the snapshot was taken. */

@@ -1,15 +1,10 @@
 import type { AgentId } from '../../../common/model/ids.ts';
-import {
-  add,
-  NO_RESOURCES,
-  type Resources,
-  subtract,
-  sumOf,
-} from '../../../common/model/resources.ts';
+import { memoize } from '../../../common/model/memo.ts';
+import { add, NO_RESOURCES, type Resources, subtract } from '../../../common/model/resources.ts';
 import { excessGuarantees, freeBackingOf, isOffered } from '../allocator/backing.ts';
 import type { ClusterRoom } from '../allocator/guaranteeCheck.ts';
 import type { AllocatorAgent, AllocatorSnapshot, Backing } from '../allocator/types.ts';
-import { roomFor } from '../capacity/roomFor.ts';
+import { freeOn } from '../capacity/agentSums.ts';
 import { clusterFigures } from './clusterFigures.ts';
 
 /** The free resources that can keep guarantees, summed for each group of agents. */
@@ -30,21 +25,24 @@ export function freeRoomOf(snapshot: AllocatorSnapshot): FreeRoom {
 }
 
 function readFreeRoom(snapshot: AllocatorSnapshot): FreeRoom {
-  const { roomOn } = clusterFigures(snapshot);
-  const { agents } = snapshot;
-  const unreservedOn = (agent: AllocatorAgent): Resources =>
-    agent.reservations.length === 0
-      ? roomOn(agent).resources
-      : roomFor(agent, '', roomOn(agent).taken).resources;
-  const freeIn = (backing: Backing): Resources =>
-    sumOf(agents.filter((agent) => freeBackingOf(agent) === backing).map(unreservedOn));
+  const { agents, roles, sums } = snapshot;
+  const free = sums?.totals().free ?? freeOn(agents, clusterFigures(snapshot).roomOn);
+  const { excessFor, ...groups } = groupsOf(agents);
   return {
-    free: freeIn('untainted'),
-    tainted: { free: freeIn('tainted'), excess: excessGuarantees(snapshot) },
-    backings: new Map(agents.map((agent) => [agent.id, freeBackingOf(agent)])),
-    anywhere: agents.some((agent) => isOffered(agent) && !agent.schedulable) ? 'none' : 'untainted',
+    ...groups,
+    free: free.untainted,
+    tainted: { free: free.tainted, excess: excessFor(roles) },
   };
 }
+
+const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
+  const hasTainted = agents.some((agent) => isOffered(agent) && !agent.schedulable);
+  return {
+    excessFor: memoize((roles: AllocatorSnapshot['roles']) => excessGuarantees({ agents, roles })),
+    backings: new Map(agents.map((agent) => [agent.id, freeBackingOf(agent)])),
+    anywhere: hasTainted ? 'none' : 'untainted',
+  } as const;
+});
 
 /** Returns the sums that change when `amounts` are taken (1) or released (-1) on an agent. */
 export function freeAfter(

@@ -2,6 +2,7 @@ import type { AgentId, OfferId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { min, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { AllocatorSnapshot } from '../allocator/types.ts';
+import { agentsById } from './clusterFigures.ts';
 import {
   type ChargedTask,
   GUARANTEE_CHECKS,
@@ -44,7 +45,7 @@ export class GuaranteeGuard {
     const { snapshot, victims } = this.#input;
     if (group.tier === 'preemptible' && victims.length === 0) return true;
     this.#use ??= victims.reduce(withoutVictim, quotaUseOf(snapshot(), []));
-    this.#agents ??= new Map(snapshot().agents.map((agent) => [agent.id, agent]));
+    this.#agents ??= agentsById(snapshot().agents);
     const offer = this.#offers.get(id) as Offer;
     const agent = this.#agents.get(offer.agent);
     const reserved = min(group.resources, offer.reserved ?? {});

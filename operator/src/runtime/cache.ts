@@ -33,6 +33,8 @@ export interface CacheOptions<T extends KubeObject> {
    * stored. If it returns undefined, the object is left out.
    */
   readonly substitute?: (raw: KubeObject, error: unknown) => T | undefined;
+  /** Reduces the memory of an object in place, before it is decoded. */
+  readonly compact?: (raw: KubeObject) => void;
   /** Called once for each version of an object that cannot be decoded. */
   readonly onUnreadable?: (unreadable: Unreadable) => void;
   readonly indexers?: { readonly [name: string]: Indexer<T> };
@@ -194,6 +196,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
     this.#highestVersion = newestVersion(this.#highestVersion, version);
     // The watch has already delivered this version, or a later deletion.
     if (compareVersions(version, this.#watchVersion) <= 0) return;
+    this.#options.compact?.(raw);
     this.#put(raw);
   }
 
@@ -223,6 +226,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
     switch (event.kind) {
       case 'added':
       case 'modified':
+        this.#options.compact?.(event.object);
         this.#put(event.object);
         break;
       case 'deleted':
@@ -236,6 +240,18 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
   /** Starts a relist. The reflector must call this before it requests the first page. */
   beginRelist(): RelistStart {
     return { sequence: this.#sequence, highestVersion: this.#highestVersion };
+  }
+
+  /**
+   * Returns what a relist keeps of an item until its last page has arrived. That is the stored
+   * object if it has the same version, so that a relist does not double the memory.
+   */
+  retain(item: KubeObject): KubeObject {
+    const { metadata } = item;
+    if (this.isHeld(metadata, metadata.uid ?? '', versionOf(item)) && !this.isUnreadable(metadata))
+      return this.get(metadata) ?? item;
+    this.#options.compact?.(item);
+    return item;
   }
 
   /**

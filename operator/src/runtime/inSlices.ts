@@ -23,3 +23,43 @@ export async function inSlices<T>(
     fromMs = clock.monotonicMs();
   }
 }
+
+/** Runs all steps without a break. */
+export function atOnce<T>(steps: Generator<void, T>): T {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
+
+/** Like `Array.from`, with one item per step. */
+export function* mapInSteps<Item, T>(
+  items: Iterable<Item>,
+  map: (item: Item) => T,
+): Generator<void, T[]> {
+  const results: T[] = [];
+  for (const item of items) {
+    results.push(map(item));
+    yield;
+  }
+  return results;
+}
+
+const GROUPED_PER_STEP = 1_000;
+
+/** Like `Map.groupBy`, in steps. */
+export function* groupInSteps<Item, Key>(
+  items: readonly Item[],
+  keyOf: (item: Item) => Key,
+): Generator<void, Map<Key, Item[]>> {
+  const groups = new Map<Key, Item[]>();
+  const enter = (item: Item): void => {
+    const key = keyOf(item);
+    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
+  };
+  for (let at = 0; at < items.length; at += GROUPED_PER_STEP) {
+    items.slice(at, at + GROUPED_PER_STEP).forEach(enter);
+    yield;
+  }
+  return groups;
+}

@@ -195,7 +195,7 @@ export class Reflector<T extends KubeObject> {
   }
 
   async #listAllPages(): Promise<{ items: readonly KubeObject[]; resourceVersion: string }> {
-    const { api, ref, pageSize = PAGE_SIZE } = this.#options;
+    const { api, cache, ref, pageSize = PAGE_SIZE } = this.#options;
     const items: KubeObject[] = [];
     let continueToken: string | undefined;
     let resourceVersion: string | undefined;
@@ -209,7 +209,7 @@ export class Reflector<T extends KubeObject> {
         },
         this.#stopping.signal,
       );
-      for (const item of page.items) items.push(item);
+      for (const item of page.items) items.push(cache.retain(item));
       // All pages belong to the snapshot taken for the first page.
       resourceVersion ??= page.resourceVersion;
       continueToken = page.continueToken;

@@ -43,6 +43,8 @@ export interface WorkQueueOptions {
   readonly retry?: BackOff;
   /** A failed key waits for its full back-off, even if it is added again. */
   readonly keepsDelay?: boolean;
+  /** After working for this long in one turn of the event loop, the queue waits for the next. */
+  readonly sliceMs?: number | undefined;
 }
 
 /** Statistics for metrics and for `/livez`. */
@@ -94,6 +96,7 @@ export class WorkQueue {
   readonly #barred = new Map<string, number>();
   readonly #idle: (() => void)[] = [];
   #state: 'filling' | 'working' | 'stopped' = 'filling';
+  #sliceEndMs: number | undefined;
   #processed = 0;
   #failed = 0;
 
@@ -173,12 +176,26 @@ export class WorkQueue {
 
   #pump(): void {
     while (this.#state === 'working' && this.#running.size < this.#options.concurrency) {
+      if (this.#ready.size === 0 || this.#isSliceOver()) return;
       const key = this.#ready.shift();
       if (key === undefined) return;
       this.#running.set(key, this.#options.clock.monotonicMs());
       this.#barred.delete(key);
       void this.#runOne(key);
     }
+  }
+
+  /** Work that needs no request never lets the event loop turn by itself. */
+  #isSliceOver(): boolean {
+    const { clock, sliceMs } = this.#options;
+    if (sliceMs === undefined) return false;
+    if (this.#sliceEndMs !== undefined) return clock.monotonicMs() >= this.#sliceEndMs;
+    this.#sliceEndMs = clock.monotonicMs() + sliceMs;
+    clock.setTimer(0, () => {
+      this.#sliceEndMs = undefined;
+      this.#pump();
+    });
+    return false;
   }
 
   async #runOne(key: string): Promise<void> {

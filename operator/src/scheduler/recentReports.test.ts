@@ -33,7 +33,7 @@ function largeCluster() {
     const observedAt = isoTime(clock.nowMs() + afterMs);
     write(AGENTS, { revocable: { cpuMillis, memoryBytes: 0, observedAt } });
   };
-  const report = (group = GROUP, afterMs = 0) =>
+  const report = (group = GROUP, afterMs = 0, isNew = false) =>
     recentReport(
       {
         world: all.world,
@@ -41,7 +41,7 @@ function largeCluster() {
         coming: () => [],
         nowMs: clock.nowMs() + afterMs,
       },
-      { group, sinceMs: 0, preemptions: [] },
+      { group, sinceMs: isNew ? clock.nowMs() : 0, preemptions: [] },
     );
   beat(0);
   return { all, write, beat, report };
@@ -75,4 +75,12 @@ test('a heartbeat starts an allocation cycle only if its estimate is new or late
   beat(60_000, 500);
   beat(200_000, 500);
   expect(cycles).toBe(2);
+});
+
+test('jobs that have only begun to wait share a budget, and keep the reports that they have', () => {
+  const { report } = largeCluster();
+  const groups = Array.from({ length: 60 }, (_, at) => ({ ...GROUP, jobUid: `uid-${at}` }));
+  const explained = (waitedMs: number) =>
+    groups.filter((group) => !report(group, waitedMs, true).fits).length;
+  expect([0, 1_000, 1_000, 10_000].map(explained)).toEqual([0, 50, 50, 60]);
 });

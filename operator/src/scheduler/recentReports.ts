@@ -1,6 +1,12 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { equalJson } from '../../../common/model/hash.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
-import type { PendingReport } from '../placement/decidePendingReport.ts';
+import {
+  FIRST_PENDING_REPORT_MS,
+  type PendingReport,
+  WAITING_FOR_OFFER,
+} from '../placement/decidePendingReport.ts';
 import { type ClusterSources, explainWaiting, type WaitingGroup } from './explainWaiting.ts';
 
 /**
@@ -10,6 +16,23 @@ import { type ClusterSources, explainWaiting, type WaitingGroup } from './explai
 const MAX_AGE_MS_PER_AGENT = 60;
 /** In a smaller cluster a report is cheap, so it is always computed. */
 const MIN_AGENTS = 200;
+/**
+ * Tasks that have waited less than `YOUNG_MS` share this many visits of agents per second. Otherwise
+ * a delay would cause reports, which would add to the delay.
+ */
+const VISITS_PER_SECOND = 10_000;
+const YOUNG_MS = 10_000;
+const MAX_YOUNG = 1_000;
+const UNEXAMINED: PendingReport = { fits: true, summary: WAITING_FOR_OFFER, heldBack: [] };
+
+const budgetOf = memoize((_world: ClusterSources['world']) => ({
+  second: 0,
+  visits: 0,
+  latest: new BoundedMap<
+    string,
+    { readonly group: WaitingGroup['group']; readonly report: PendingReport }
+  >(MAX_YOUNG),
+}));
 
 interface Entry {
   readonly input: object;
@@ -24,6 +47,23 @@ const reports = new WeakMap<GatheredSnapshot, Map<string, Entry>>();
 export function recentReport(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
   const { world, nowMs } = sources;
   if (world.nodes.size < MIN_AGENTS) return explainWaiting(sources, waiting);
+  if (nowMs - waiting.sinceMs >= YOUNG_MS) return reportOfSnapshot(sources, waiting);
+  if (nowMs - waiting.sinceMs < FIRST_PENDING_REPORT_MS) return UNEXAMINED;
+  const [budget, second, { group }] = [budgetOf(world), Math.floor(nowMs / 1000), waiting];
+  const key = `${group.jobUid} ${Math.floor(waiting.sinceMs / 1000)}`;
+  if (budget.second !== second) Object.assign(budget, { second, visits: 0 });
+  if (budget.visits >= VISITS_PER_SECOND) {
+    const latest = budget.latest.get(key);
+    return latest && equalJson(latest.group, group) ? latest.report : UNEXAMINED;
+  }
+  budget.visits += world.nodes.size;
+  const report = reportOfSnapshot(sources, waiting);
+  budget.latest.set(key, { group, report });
+  return report;
+}
+
+function reportOfSnapshot(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
+  const { world, nowMs } = sources;
   const gathered = sources.snapshot();
   const byJob = reports.get(gathered) ?? new Map<string, Entry>();
   reports.set(gathered, byJob);

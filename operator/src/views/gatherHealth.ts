@@ -12,6 +12,7 @@ import { podRequests, requestsAsked } from '../tasks/podRequests.ts';
 import { podTemplateOf } from '../tasks/podTemplateOf.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { needsOf } from '../tasks/shortTemplate.ts';
+import { TERMINATING } from '../tasks/terminating.ts';
 import { decideOwedTasks, type WaitingInstances } from './decideOwedTasks.ts';
 import { type GatedGuest, gatedGuests } from './gatedGuests.ts';
 
@@ -98,7 +99,7 @@ export function clusterHealth(
       runs: status?.skipped ?? 0,
     })),
     heldTasks: world.pods
-      .list()
+      .byIndex(TERMINATING, TERMINATING)
       .filter(
         ({ metadata: { deletionTimestamp, finalizers } }) =>
           deletionTimestamp !== undefined &&

@@ -15,6 +15,7 @@ import type { UsageBoard } from '../capacity/usage.ts';
 import { ownerKeyOfPod, shownJobOf } from '../guests/shownJob.ts';
 import type { JobSizing } from '../jobs/sizing/measurements.ts';
 import type { SizingBook } from '../jobs/sizing/sizingBook.ts';
+import { atOnce, groupInSteps, mapInSteps } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
 import type { ShareBook } from '../sharing/shareBook.ts';
 import type { TaskView } from '../tasks/taskView.ts';
@@ -31,6 +32,14 @@ export interface ViewInput {
   readonly shares?: () => ShareBook | undefined;
 }
 
+/** The views read every task. Whoever needs them regularly runs their steps in slices of this time. */
+export const VIEW_SLICE_MS = 4;
+
+export const roleViews = (input: ViewInput, more?: Iterable<string>) =>
+  atOnce(roleViewSteps(input, more));
+export const jobViews = (input: ViewInput) => atOnce(jobViewSteps(input));
+export const agentViews = (input: ViewInput) => atOnce(agentViewSteps(input));
+
 const offersIn = ({ allocations }: AllocatorSnapshot) =>
   allocations.filter((allocation) => allocation.kind === 'offer');
 
@@ -38,12 +47,12 @@ const offersIn = ({ allocations }: AllocatorSnapshot) =>
  * Returns one row for each role with an object, a quota, live tasks or offers, and for each role
  * in `more`.
  */
-export function roleViews(
+export function* roleViewSteps(
   { world, gathered, usage, sizing, shares }: ViewInput,
   more: Iterable<string> = [],
-): readonly RoleView[] {
+): Generator<void, readonly RoleView[]> {
   const table = roleTableOf(world.roles.list(), world.quotas.list());
-  const tasksOf = Map.groupBy(gathered.ledger.tasks, (task): string => task.role);
+  const tasksOf = yield* groupInSteps(gathered.ledger.tasks, (task): string => task.role);
   const offersTo = Map.groupBy(offersIn(gathered.snapshot), (offer): string => offer.role);
   const reserved = reservedByRole(gathered.snapshot);
   const { consumed } = consumptionWithoutOffers(gathered.snapshot);
@@ -55,7 +64,7 @@ export function roleViews(
     guarantees: NO_RESOURCES,
     limits: NO_RESOURCES,
   }));
-  const rows = [...table.specs, ...bare].map((spec) => {
+  const rows = yield* mapInSteps([...table.specs, ...bare], (spec) => {
     const tasks = tasksOf.get(spec.path) ?? [];
     return {
       role: spec.path,
@@ -70,8 +79,9 @@ export function roleViews(
   });
   const treeSums = withSubRoles(rows);
   const total = sumOf(gathered.snapshot.agents.map((agent) => agent.total));
+  yield;
   const book = shares?.();
-  return rows.map((row) => ({
+  return yield* mapInSteps(rows, (row) => ({
     ...row,
     ...(book && { entitlement: book.entitlementOf(row.role), borrowed: book.borrowedBy(row.role) }),
     dominantSharePpm: Math.round(1e6 * dominantShare(treeSums(row.role).allocated, total).share),
@@ -98,19 +108,26 @@ function reservedByRole({ agents }: AllocatorSnapshot): ReadonlyMap<string, Reso
 const byOrigin = (tasks: readonly TaskView[]) =>
   Object.groupBy(tasks, ({ pod }) => (pod.guest === undefined ? 'own' : 'guests'));
 
-export function jobViews(input: ViewInput): readonly JobView[] {
-  const { own = [], guests = [] } = byOrigin(input.gathered.ledger.tasks);
-  return [...ownJobViews(input, own), ...ownerViews(input, guests)];
+export function* jobViewSteps(input: ViewInput): Generator<void, readonly JobView[]> {
+  const byIsOwn = yield* groupInSteps(
+    input.gathered.ledger.tasks,
+    ({ pod }) => pod.guest === undefined,
+  );
+  const own = yield* ownJobViews(input, byIsOwn.get(true) ?? []);
+  return [...own, ...(yield* ownerViews(input, byIsOwn.get(false) ?? []))];
 }
 
 /** Returns one row for each owner of guests and role, even if all its Pods are gated. */
-function ownerViews(
+function* ownerViews(
   { world, usage, sizing }: ViewInput,
   guests: readonly TaskView[],
-): readonly JobView[] {
+): Generator<void, readonly JobView[]> {
   const rowOf = ({ pod }: Pick<TaskView, 'pod'>) => `${ownerKeyOfPod(pod)}/${pod.guest?.role}`;
-  const [tasksOf, gatedOf] = [Map.groupBy(guests, rowOf), Map.groupBy(gatedGuests(world), rowOf)];
-  return [...new Set([...tasksOf.keys(), ...gatedOf.keys()])].map((row) => {
+  const [tasksOf, gatedOf] = [
+    yield* groupInSteps(guests, rowOf),
+    Map.groupBy(gatedGuests(world), rowOf),
+  ];
+  return yield* mapInSteps(new Set([...tasksOf.keys(), ...gatedOf.keys()]), (row) => {
     const [kind = '', namespace = '', job = '', ...role] = row.split('/');
     const [tasks = [], gated] = [tasksOf.get(row), gatedOf.get(row)];
     return {
@@ -125,9 +142,12 @@ function ownerViews(
   });
 }
 
-function ownJobViews({ usage, sizing }: ViewInput, own: readonly TaskView[]): readonly JobView[] {
-  const byJob = Map.groupBy(own, (task) => task.jobKey ?? `Framework//${task.framework}`);
-  return [...byJob].map(([key, tasks]) => {
+function* ownJobViews(
+  { usage, sizing }: ViewInput,
+  own: readonly TaskView[],
+): Generator<void, readonly JobView[]> {
+  const byJob = yield* groupInSteps(own, (task) => task.jobKey ?? `Framework//${task.framework}`);
+  return yield* mapInSteps(byJob, ([key, tasks]) => {
     const [kind = '', namespace = '', ...name] = key.split('/');
     return {
       kind,
@@ -143,10 +163,14 @@ function ownJobViews({ usage, sizing }: ViewInput, own: readonly TaskView[]): re
 const sizingOf = (sizing: JobSizing | undefined): Pick<JobView, 'sizing'> =>
   sizing === undefined ? {} : { sizing };
 
-export function agentViews({ world, gathered, usage }: ViewInput): readonly AgentView[] {
-  const tasksOf = Map.groupBy(gathered.ledger.tasks, (task) => task.agent);
+export function* agentViewSteps({
+  world,
+  gathered,
+  usage,
+}: ViewInput): Generator<void, readonly AgentView[]> {
+  const tasksOf = yield* groupInSteps(gathered.ledger.tasks, (task) => task.agent);
   const offersOn = Map.groupBy(offersIn(gathered.snapshot), (offer) => offer.agent);
-  return gathered.snapshot.agents.map((agent) => {
+  return yield* mapInSteps(gathered.snapshot.agents, (agent) => {
     const node = world.nodes.get({ name: agent.id });
     return {
       agent: agent.id,

@@ -3,8 +3,10 @@ import { NO_RESOURCES, type Resources, times } from '../../../common/model/resou
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';
 import type { Sums } from '../capacity/sums.ts';
+import { atOnce, mapInSteps } from '../runtime/inSlices.ts';
+import { type Labels, MetricLines } from './metricLines.ts';
 import { processFigures } from './processFigures.ts';
-import type { JobView, Views } from './types.ts';
+import type { AgentView, JobView, Views } from './types.ts';
 
 /**
  * Maximum number of jobs that get their own series. The limit keeps scrapes small. Jobs with the
@@ -28,6 +30,7 @@ export type ScrapedViews = Pick<
   | 'roles'
   | 'jobs'
   | 'agents'
+  | 'sliced'
   | 'frameworks'
   | 'clusterHealth'
   | 'processHealth'
@@ -129,10 +132,6 @@ export function createMetrics(figures = processFigures): PromMetrics {
   const streams = gauge('mezzo_open_streams');
   const behind = gauge('mezzo_journal_behind_seconds');
   let journalBehindMs = (): number => 0;
-  const state = new StateFigures(
-    (name) => (OPERATOR_METRICS[name].type === 'counter' ? counter(name) : gauge(name)),
-    figures,
-  );
 
   return {
     contentType: registry.contentType,
@@ -170,11 +169,11 @@ export function createMetrics(figures = processFigures): PromMetrics {
       journalBehindMs = behindMs;
     },
     async render(views) {
-      state.read(views);
+      const state = await new StateFigures(figures).render(views);
       behind.set(journalBehindMs() / 1000);
       const known = views.frameworks();
       for (const counted of [offers, backOffs]) await forgetOthers(counted, known);
-      return await registry.metrics();
+      return (await registry.metrics()) + state;
     },
   };
 }
@@ -189,53 +188,50 @@ async function forgetOthers(counter: Counter, known: ReadonlySet<string>): Promi
     if (!known.has(String(labels['framework']))) counter.remove(labels);
 }
 
-type Labels = { [label: string]: string };
-type StateMetric = Counter | Gauge;
-
-/** Gauges of the current state, cleared at each scrape so that removed objects leave no series. */
+/** The series of the current state, which each scrape makes anew. */
 class StateFigures {
-  readonly #create: (name: OperatorMetric) => StateMetric;
   readonly #figures: typeof processFigures;
-  readonly #known = new Map<OperatorMetric, StateMetric>();
+  readonly #lines = new MetricLines();
 
-  constructor(create: (name: OperatorMetric) => StateMetric, figures: typeof processFigures) {
-    this.#create = create;
+  constructor(figures: typeof processFigures) {
     this.#figures = figures;
   }
 
-  read(views: ScrapedViews): void {
-    for (const [name, metric] of this.#known) {
-      metric.reset();
-      // For a metric without labels, `reset` alone would set the value to zero instead of removing
-      // the series.
-      if (OPERATOR_METRICS[name].labels.length === 0) metric.remove();
-    }
+  async render(views: ScrapedViews): Promise<string> {
+    const rows = views.sliced ?? views;
+    const run: <T>(steps: Generator<void, T>) => T | Promise<T> = views.sliced?.run ?? atOnce;
     this.#set('mezzo_leader', {}, views.isLeader() ? 1 : 0);
     for (const [kind, seconds] of views.watchStalenessSeconds()) {
       this.#set('mezzo_watch_staleness_seconds', { kind }, seconds);
     }
     this.#readProcess(views.processHealth());
     this.#readCluster(views.clusterHealth());
-    for (const role of views.roles()) this.#readRole(role);
-    const jobs = views
-      .jobs()
+    const [roles, jobs, agents] = [await rows.roles(), await rows.jobs(), await rows.agents()];
+    const largest = jobs
       .filter(({ tasks }) => tasks > 0)
-      .toSorted((left, right) => cores(right.allocated) - cores(left.allocated));
-    for (const job of jobs.slice(0, JOB_SERIES_LIMIT)) {
-      const labels = { namespace: job.namespace, job: job.job, kind: job.kind, role: job.role };
-      this.#all('mezzo_job_allocated', labels, job.allocated);
-      this.#readUsage('mezzo_job', labels, job);
-      if (job.sizing !== undefined) this.#readSizing(labels, job.sizing, job.tasks);
-    }
-    for (const agent of views.agents()) {
-      const labels = { agent: agent.agent };
-      const others = otherResources(agent.allocated, agent.capacity);
-      const capacity = agent.reason === 'NodeNotReady' ? NO_RESOURCES : agent.capacity;
-      this.#all('mezzo_agent_capacity', labels, capacity, others);
-      this.#all('mezzo_agent_allocated', labels, agent.allocated, others);
-      this.#readUsage('mezzo_agent', labels, agent);
-      this.#pair('mezzo_agent_revocable', labels, agent.revocableCapacity);
-    }
+      .toSorted((left, right) => cores(right.allocated) - cores(left.allocated))
+      .slice(0, JOB_SERIES_LIMIT);
+    await run(mapInSteps(roles, (role) => this.#readRole(role)));
+    await run(mapInSteps(largest, (job) => this.#readJob(job)));
+    await run(mapInSteps(agents, (agent) => this.#readAgent(agent)));
+    return await run(this.#lines.render());
+  }
+
+  #readJob(job: JobView): void {
+    const labels = { namespace: job.namespace, job: job.job, kind: job.kind, role: job.role };
+    this.#all('mezzo_job_allocated', labels, job.allocated);
+    this.#readUsage('mezzo_job', labels, job);
+    if (job.sizing !== undefined) this.#readSizing(labels, job.sizing, job.tasks);
+  }
+
+  #readAgent(agent: AgentView): void {
+    const labels = { agent: agent.agent };
+    const others = otherResources(agent.allocated, agent.capacity);
+    const capacity = agent.reason === 'NodeNotReady' ? NO_RESOURCES : agent.capacity;
+    this.#all('mezzo_agent_capacity', labels, capacity, others);
+    this.#all('mezzo_agent_allocated', labels, agent.allocated, others);
+    this.#readUsage('mezzo_agent', labels, agent);
+    this.#pair('mezzo_agent_revocable', labels, agent.revocableCapacity);
   }
 
   #readProcess(health: ReturnType<Views['processHealth']>): void {
@@ -349,9 +345,7 @@ class StateFigures {
   }
 
   #set(name: OperatorMetric, labels: Labels, value: number): void {
-    const metric = this.#known.get(name) ?? this.#create(name);
-    this.#known.set(name, metric);
-    metric.inc(labels, value);
+    this.#lines.add(name, labels, value);
   }
 }
 

@@ -71,6 +71,13 @@ export interface Views {
   roles(): readonly RoleView[];
   jobs(): readonly JobView[];
   agents(): readonly AgentView[];
+  /** The same rows, computed without blocking other work. `run` does that for any steps. */
+  readonly sliced?: {
+    readonly run: <T>(steps: Generator<void, T>) => Promise<T>;
+    roles(): Promise<readonly RoleView[]>;
+    jobs(): Promise<readonly JobView[]>;
+    agents(): Promise<readonly AgentView[]>;
+  };
   tasks(): readonly TaskRow[];
   /** Returns one task's usage without scanning other tasks; undefined if it is not measured. */
   usageOf(task: { readonly namespace: string; readonly name: string }): Resources | undefined;

@@ -9,10 +9,24 @@ import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operat
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
+import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import { gatherSnapshot, offerAllocation } from '../../capacity/snapshot.ts';
+import { clusterFigures } from '../../placement/clusterFigures.ts';
+import { quotaUseOf } from '../../placement/quotaChecks.ts';
 import { AgentCache } from './agentCache.ts';
+import { SnapshotCache } from './snapshotCache.ts';
 
 const NODE_NAMES = ['n1', 'n2', 'n3'];
+const POLICIES = [
+  {
+    path: DEFAULT_ROLE,
+    weightMilli: 1000,
+    guarantees: { cpus: 1 },
+    limits: {},
+    tierLimits: {},
+    topLevelSharing: { reclaim: 'FairShare', afterMs: 0, minRunMs: 0 },
+  },
+] as const;
 const JOBS = ['shop', 'mail'];
 const START = '2026-01-01T00:00:00Z';
 
@@ -72,6 +86,7 @@ class ChangingCluster {
   #holds: CapacityHold[] = [];
   readonly #reservations = new Map<string, AgentReservation[]>();
   readonly #maintained = new Set<string>();
+  #snapshots: SnapshotCache | undefined;
   readonly #cache = new AgentCache({
     world: this.#all.world,
     launcher: { assumed: () => this.#assumed },
@@ -158,6 +173,22 @@ class ChangingCluster {
     const taken = records.flatMap((entry) => entry.facts.allocations);
     const words = (list: readonly unknown[]) => list.map((item) => JSON.stringify(item)).toSorted();
     expect(words(taken)).toEqual(words(allocations));
+    this.#checkSums();
+  }
+
+  /** A copy of a snapshot has no running sums, so its figures come from all allocations. */
+  #checkSums(): void {
+    this.#snapshots ??= new SnapshotCache(this.#cache);
+    const { snapshot } = this.#snapshots.now(POLICIES, []);
+    const [running, recounted] = [snapshot, { ...snapshot }].map((each) => {
+      const { consumed, preemptible = [], ...use } = quotaUseOf(each, []);
+      const sums = [consumed, preemptible].map(
+        (byRole) =>
+          new Map([...byRole].filter(([, amounts]) => Object.values(amounts).some(Boolean))),
+      );
+      return [use, sums, each.agents.map(clusterFigures(each).roomOn)];
+    });
+    expect(running).toEqual(recounted);
   }
 
   #offer(offer: OutstandingOffer): void {

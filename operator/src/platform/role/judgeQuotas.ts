@@ -1,5 +1,11 @@
 import { TIERS } from '../../../../common/model/job.ts';
-import { add, amountOf, max, type Resources } from '../../../../common/model/resources.ts';
+import {
+  add,
+  amountOf,
+  max,
+  type Resources,
+  subtract,
+} from '../../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
@@ -84,15 +90,17 @@ export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<stri
     const isNew = quota.status?.inEffect === undefined && quota.spec.force !== true;
     if (!isNew && !withoutRole.has(path)) values.set(path, quotaInEffect(quota));
   }
+  let tree: GuaranteeTree | undefined;
   for (const quota of waiting.toSorted(byAge)) {
     if (until !== undefined && verdicts.has(until)) break;
     const path = quota.spec.role;
     const asked = quotaAsked(quota);
-    const tree = new GuaranteeTree(new Map(values).set(path, asked));
+    tree ??= new GuaranteeTree(values);
+    tree.set(path, asked);
     const former = values.get(path) ?? { guarantees: {}, limits: {} };
     const verdict = judge({ path, quota, asked, former, tree }, input);
     verdicts.set(quota.metadata.name, verdict);
-    if (verdict.kind === 'inEffect' && !withoutRole.has(path)) values.set(path, asked);
+    if (verdict.kind !== 'inEffect' || withoutRole.has(path)) tree.set(path, former);
   }
   return verdicts;
 }
@@ -221,11 +229,11 @@ const format = formatQuantity;
  * guarantees, whichever is larger.
  */
 export class GuaranteeTree {
-  readonly #values: ReadonlyMap<string, QuotaValues>;
+  readonly #values: Map<string, QuotaValues>;
   readonly #below = new Map<string, Resources>();
 
   constructor(values: ReadonlyMap<string, QuotaValues>) {
-    this.#values = values;
+    this.#values = new Map(values);
     const paths = new Set([...values.keys()].flatMap((path) => pathAndAncestors(path)));
     const deepestFirst = [...paths].toSorted((left, right) => depthOf(right) - depthOf(left));
     for (const path of deepestFirst) {
@@ -233,6 +241,18 @@ export class GuaranteeTree {
       const owed = max(own, this.ofChildren(path));
       const parent = parentPath(path) ?? '';
       this.#below.set(parent, add(this.#below.get(parent) ?? {}, owed));
+    }
+  }
+
+  /** Replaces the values of one role, and corrects the sums of its ancestors. */
+  set(path: string, values: QuotaValues): void {
+    const owedTo = (role: string) =>
+      max(this.#values.get(role)?.guarantees ?? {}, this.ofChildren(role));
+    const before = pathAndAncestors(path).map((role) => [role, owedTo(role)] as const);
+    this.#values.set(path, values);
+    for (const [role, owed] of before) {
+      const parent = parentPath(role) ?? '';
+      this.#below.set(parent, subtract(add(this.ofChildren(parent), owedTo(role)), owed));
     }
   }
 

@@ -1,5 +1,6 @@
 import { TIERS } from '../../../../common/model/job.ts';
-import { amountOf, type Resources, subtract } from '../../../../common/model/resources.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { amountOf, equal, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import {
   formatQuantity,
@@ -125,11 +126,15 @@ function effectAfter(
   };
 }
 
-function treeWith(table: RoleTable, decided: QuotaObject): GuaranteeTree {
-  const { role } = decided.spec;
-  const values = new Map<string, QuotaValues>(table.specs.map((spec) => [spec.path, spec]));
-  if (!table.withoutRole.has(role)) values.set(role, quotaInEffect(decided));
-  return new GuaranteeTree(values);
+const valuesIn = (specs: RoleTable['specs']) =>
+  new Map<string, QuotaValues>(specs.map((spec) => [spec.path, spec]));
+const treeOf = memoize((specs: RoleTable['specs']) => new GuaranteeTree(valuesIn(specs)));
+
+function treeWith({ specs, withoutRole }: RoleTable, decided: QuotaObject): GuaranteeTree {
+  const [{ role }, values] = [decided.spec, quotaInEffect(decided)];
+  const counted = specs.find(({ path }) => path === role)?.guarantees ?? {};
+  if (withoutRole.has(role) || equal(counted, values.guarantees)) return treeOf(specs);
+  return new GuaranteeTree(valuesIn(specs).set(role, values));
 }
 
 function refusal(

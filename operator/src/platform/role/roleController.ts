@@ -33,7 +33,7 @@ export interface RoleControllerOptions {
   readonly world: World;
   readonly kube: KubeApi;
   readonly clock: Clock;
-  readonly roleViews: () => readonly RoleView[];
+  readonly roleViews: () => readonly RoleView[] | Promise<readonly RoleView[]>;
   /** Returns undefined while the waiting tasks are unknown. Statuses then keep their warnings. */
   readonly shares: () => ShareBook | undefined;
   /**
@@ -64,6 +64,7 @@ const PODS_PER_SECOND = 2_000;
 
 /** Maximum age of the cached totals that all statuses share. */
 const FIGURES_MS = 500;
+const VIEWS_MS_PER_POD = 0.1;
 
 /** Updates the status of Role and Quota objects. Keys: `Role/<name>` and `Quota/<name>`. */
 export function createRoleController(options: RoleControllerOptions): Controller {
@@ -73,7 +74,7 @@ export function createRoleController(options: RoleControllerOptions): Controller
     world,
     kube,
     clock,
-    roleViews: recent(options.roleViews),
+    roleViews: recentViews(options),
     consumed: recent(options.consumed),
     shares: options.shares,
     consumedNow: options.consumed,
@@ -98,6 +99,29 @@ export function createRoleController(options: RoleControllerOptions): Controller
   };
 }
 
+/** The views add up all tasks, so with many Pods they are reused longer, until a policy changes. */
+function recentViews({ world, clock, roleViews }: RoleControllerOptions): Context['roleViews'] {
+  let known: { specs: unknown; views: ReturnType<typeof roleViews>; atMs?: number } | undefined;
+  return async () => {
+    const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
+    const maxAgeMs = Math.max(
+      FIGURES_MS,
+      known?.specs === specs ? world.pods.size * VIEWS_MS_PER_POD : 0,
+    );
+    if (
+      known === undefined ||
+      (known.atMs !== undefined && clock.monotonicMs() - known.atMs >= maxAgeMs)
+    )
+      known = { specs, views: roleViews() };
+    const used = known;
+    try {
+      return await used.views;
+    } finally {
+      used.atMs ??= clock.monotonicMs();
+    }
+  };
+}
+
 const watchSpecs = (kind: string, cache: CacheReader<KubeObject>): Watch =>
   watch(cache, (event) => (isSpecChange(event) ? [`${kind}/${event.object.metadata.name}`] : []));
 
@@ -110,9 +134,10 @@ function refreshMs({ roles, quotas, pods }: World): number {
 }
 
 async function writeRole(options: Context, role: RoleObject): Promise<void> {
+  const views = await options.roleViews();
   const { shadowed } = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const figures = {
-    views: options.roleViews(),
+    views,
     winner: shadowed.get(`Role/${role.metadata.name}`),
   };
   const [book, nowIso] = [options.shares(), isoTime(options.clock.nowMs())];
