@@ -94,6 +94,7 @@ export class PodStore implements KubeApi {
     const asked = object as KubeObject as Pod;
     if (this.#pods.has(keyOf(asked.metadata)))
       throw new KubeApiError('alreadyExists', `pods "${asked.metadata.name}" already exists`);
+    if (options.dryRun === true) return object;
     this.#uids += 1;
     const uid = `${this.#uids.toString(16).padStart(8, '0')}-0000-4000-8000-000000000000`;
     const creationTimestamp = new Date().toISOString();

@@ -91,14 +91,16 @@ function runPods(pods: PodStore): void {
     const container = (state: object, ready: boolean) => [
       { name: 'task', image: 'busybox:1', ready, state },
     ];
-    setImmediate(() =>
+    // The timer starts only now. In a busy process it could otherwise fire before the Pod runs.
+    setImmediate(() => {
       pods.report(key, {
         phase: 'Running',
         startTime,
         containerStatuses: container({ running: { startedAt: startTime } }, true),
-      }),
-    );
-    setTimeout(() => {
+      });
+      setTimeout(finish, TASK_MS);
+    });
+    const finish = (): void => {
       const finishedAt = new Date().toISOString();
       const times = { startedAt: startTime, finishedAt };
       const terminated = { exitCode: 0, reason: 'Completed', ...times };
@@ -107,7 +109,7 @@ function runPods(pods: PodStore): void {
         startTime,
         containerStatuses: container({ terminated }, false),
       });
-    }, TASK_MS);
+    };
   };
 }
 
