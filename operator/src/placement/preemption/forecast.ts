@@ -153,6 +153,11 @@ export class Forecast {
 
   /** Returns what is free for the group on an agent, beside the given offers. */
   hostFor(agent: AllocatorAgent, { role }: TaskGroup, offers?: readonly Allocation[]): AgentHost {
+    if (offers === undefined && agent.reservations.length === 0 && !this.isChanged(agent.id)) {
+      // This is the case for most agents, and the index already has the sum of their tasks.
+      const resources = subtract(agent.total, this.index.stockOn(agent.id).used);
+      return { agent, role, revocable: NO_RESOURCES, resources, reserved: NO_RESOURCES };
+    }
     const taken = this.#allocations(agent.id, this.tasksOn(agent.id));
     const room = roomFor(agent, role, offers === undefined ? taken : [...taken, ...offers]);
     return { agent, role, revocable: NO_RESOURCES, ...room };
