@@ -61,7 +61,7 @@ export class ApiFront {
       else response.end(JSON.stringify(this.#answer(call, request, body as KubeObject)));
     } catch (error) {
       if (!isKubeError(error)) throw error;
-      const { status: code = 500, message } = error;
+      const { status: code, message } = error;
       const reason = error.code === 'alreadyExists' ? 'AlreadyExists' : '';
       response.writeHead(code).end(JSON.stringify({ kind: 'Status', code, reason, message }));
     }

@@ -7,6 +7,7 @@ import { WHAT_IF_RECLAIM_PATH } from '../../common/schema/http/whatIf.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { freePorts } from '../../local-cluster/support/freePorts.ts';
+import { WAITING_FOR_OFFER } from '../../operator/src/placement/decidePendingReport.ts';
 import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../test/support/fakeApiServer.ts';
 import { agentName } from '../allocator/fullCluster.ts';
@@ -51,8 +52,10 @@ export async function measureSize(size: Size) {
   await untilCaughtUp(load);
   step('warming up');
   await load.connect();
-  load.startChanges(size.changes);
+  // First come the offers to the new frameworks, the feed's snapshot and a report of every agent.
   await sleep(WARM_UP_MS);
+  load.startChanges(size.changes);
+  await sleep(USAGE_MS);
   step('measuring');
   load.startRounds();
   const figures = await measureLoad(operator, load, size.rounds);
@@ -192,7 +195,7 @@ async function workDone(api: FakeApiServer, load: Load) {
     ended: { ...load.tasks.ended },
     started: { ...load.tasks.started },
     backlogExplained: sum('hopeless', (status) =>
-      status?.pending?.heldBack?.length ? status.pending.instances : 0,
+      status?.pending?.summary.includes(WAITING_FOR_OFFER) === false ? status.pending.instances : 0,
     ),
     urgentRunning: sum('urgent', (status) => status?.counts?.running),
     isJournalCurrent: entries.length > 0,

@@ -230,6 +230,7 @@ export interface SnapshotSums {
     readonly free: { readonly untainted: Resources; readonly tainted: Resources };
   };
   readonly roomOn: (agent: AllocatorAgent) => AgentRoom;
+  withoutHolds(): AllocatorSnapshot;
 }
 
 /** What the tasks and holds of an agent leave free. */

@@ -276,6 +276,7 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
       watch(world.podSets, ({ object }) => (isPreempting(object) ? [keyOfPodSet(object)] : [])),
     ],
     delayMs: config.preemptionDelayMs,
+    sliceMs: config.workSliceMs,
     fairnessExclude: config.fairnessExclude,
   });
   const placeholders: PlaceholderController | undefined =

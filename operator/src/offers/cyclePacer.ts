@@ -1,4 +1,5 @@
 import type { CancelTimer } from '../../../common/ports/clock.ts';
+import { stretchedSliceMs } from '../runtime/inSlices.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 
 interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' | 'sliceMs'> {
@@ -64,27 +65,27 @@ export class CyclePacer {
   }
 
   /** Runs one slice of the cycle, then yields to the event loop. */
-  #slice(startedMs: number): void {
+  #slice(startedMs: number, pausedAtMs = startedMs): void {
     const { clock, sliceMs, batchMs, onDone, untilNextMs } = this.#options;
     const fromMs = clock.monotonicMs();
+    const lengthMs = stretchedSliceMs(sliceMs, fromMs - pausedAtMs);
     let isDone = this.#steps === undefined;
     let nowMs = fromMs;
-    while (!isDone && (nowMs === fromMs || nowMs - fromMs < sliceMs)) {
+    while (!isDone && (nowMs === fromMs || nowMs - fromMs < lengthMs)) {
       isDone = this.#steps?.next().done !== false;
       nowMs = clock.monotonicMs();
       if (sliceMs === 0) break;
     }
     this.#busyMs += nowMs - fromMs;
     if (!isDone) {
-      this.#batch = clock.setTimer(0, () => this.#slice(startedMs));
+      this.#batch = clock.setTimer(0, () => this.#slice(startedMs, nowMs));
       return;
     }
     this.#batch = undefined;
     if (this.#steps !== undefined) onDone(this.#busyMs);
     this.#steps = undefined;
-    // Pause for at least as long as the cycle worked, so that half of the time is left for other
-    // work.
-    this.#restUntilMs = Math.max(startedMs + batchMs, nowMs + this.#busyMs);
+    // Half of the time is left for other work, including what it has had between the slices.
+    this.#restUntilMs = Math.max(startedMs + batchMs, startedMs + 2 * this.#busyMs);
     this.#fallbackTimer?.();
     this.#fallbackTimer = clock.setTimer(untilNextMs(), () => this.trigger());
     if (this.#needsRerun) this.trigger();

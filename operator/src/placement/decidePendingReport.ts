@@ -1,6 +1,7 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
+import { freeBackingOf } from '../allocator/backing.ts';
 import { brokenConstraint } from './constraints.ts';
 import { type AgentHost, countedSentence, failedCheck, sentenceOf } from './fitChecks.ts';
 import { describeLimits, quotaVeto, requestOn } from './quotaChecks.ts';
@@ -129,11 +130,12 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
   const { occupancy } = simulation;
   const verdicts: Verdict[] = [];
   const sentences = new Map<string, Verdict['sentence']>();
+  const quotaVetoOn = quotaVetoes(simulation, group);
   for (const host of simulation.hosts) {
     const check = failedCheck(host, context);
     const veto = check?.veto(host, context);
     if (veto === undefined) {
-      const quota = isAtLimit ? undefined : quotaVeto(simulation.quota, requestOn(host, group));
+      const quota = isAtLimit ? undefined : quotaVetoOn(host);
       if (quota !== undefined)
         verdicts.push({
           host,
@@ -150,6 +152,16 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
     verdicts.push({ host, lacks, veto, sentence, ...(shortage && { ...shortage, check: veto }) });
   }
   return verdicts;
+}
+
+/** Without reservations, quotas treat all agents of one backing alike. */
+function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
+  const known = new Map<AgentHost | string, ReturnType<typeof quotaVeto>>();
+  return (host: AgentHost) => {
+    const key = host.reserved === undefined ? freeBackingOf(host.agent) : host;
+    if (!known.has(key)) known.set(key, quotaVeto(quota, requestOn(host, group)));
+    return known.get(key);
+  };
 }
 
 /** The sentence for a limit that does not apply on all agents. */

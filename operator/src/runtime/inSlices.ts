@@ -24,6 +24,12 @@ export async function inSlices<T>(
   }
 }
 
+const MAX_STRETCH = 6;
+
+/** Work that must not starve runs as long as it has waited for other work, within a bound. */
+export const stretchedSliceMs = (sliceMs: number, waitedMs: number): number =>
+  Math.min(Math.max(sliceMs, waitedMs), MAX_STRETCH * sliceMs);
+
 /** Runs all steps without a break. */
 export function atOnce<T>(steps: Generator<void, T>): T {
   for (;;) {

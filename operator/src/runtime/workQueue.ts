@@ -9,6 +9,7 @@ import {
   toOperatorError,
 } from '../../../common/system/errors.ts';
 import { FairKeys } from './fairKeys.ts';
+import { stretchedSliceMs } from './inSlices.ts';
 
 /**
  * Result of processing a key. `awaitChange` means that there is nothing to do until the key is
@@ -97,6 +98,7 @@ export class WorkQueue {
   readonly #idle: (() => void)[] = [];
   #state: 'filling' | 'working' | 'stopped' = 'filling';
   #sliceEndMs: number | undefined;
+  #waitedMs = 0;
   #processed = 0;
   #failed = 0;
 
@@ -190,9 +192,11 @@ export class WorkQueue {
     const { clock, sliceMs } = this.#options;
     if (sliceMs === undefined) return false;
     if (this.#sliceEndMs !== undefined) return clock.monotonicMs() >= this.#sliceEndMs;
-    this.#sliceEndMs = clock.monotonicMs() + sliceMs;
+    const endMs = clock.monotonicMs() + stretchedSliceMs(sliceMs, this.#waitedMs);
+    this.#sliceEndMs = endMs;
     clock.setTimer(0, () => {
       this.#sliceEndMs = undefined;
+      this.#waitedMs = this.#ready.size === 0 ? 0 : clock.monotonicMs() - endMs;
       this.#pump();
     });
     return false;

@@ -17,21 +17,18 @@ const MAX_AGE_MS_PER_AGENT = 60;
 /** In a smaller cluster a report is cheap, so it is always computed. */
 const MIN_AGENTS = 200;
 /**
- * Tasks that have waited less than `YOUNG_MS` share this many visits of agents per second. Otherwise
- * a delay would cause reports, which would add to the delay.
+ * All reports share this many visits of agents per second. Otherwise a delay would cause reports,
+ * which would add to the delay. A report is put off for no longer than `PATIENCE`.
  */
 const VISITS_PER_SECOND = 10_000;
-const YOUNG_MS = 10_000;
-const MAX_YOUNG = 1_000;
+const PATIENCE = { shortestMs: 10_000, perAgentMs: 12 };
+const MAX_REPORTS = 10_000;
 const UNEXAMINED: PendingReport = { fits: true, summary: WAITING_FOR_OFFER, heldBack: [] };
 
 const budgetOf = memoize((_world: ClusterSources['world']) => ({
   second: 0,
   visits: 0,
-  latest: new BoundedMap<
-    string,
-    { readonly group: WaitingGroup['group']; readonly report: PendingReport }
-  >(MAX_YOUNG),
+  latest: new BoundedMap<string, Entry>(MAX_REPORTS),
 }));
 
 interface Entry {
@@ -47,18 +44,19 @@ const reports = new WeakMap<GatheredSnapshot, Map<string, Entry>>();
 export function recentReport(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
   const { world, nowMs } = sources;
   if (world.nodes.size < MIN_AGENTS) return explainWaiting(sources, waiting);
-  if (nowMs - waiting.sinceMs >= YOUNG_MS) return reportOfSnapshot(sources, waiting);
   if (nowMs - waiting.sinceMs < FIRST_PENDING_REPORT_MS) return UNEXAMINED;
   const [budget, second, { group }] = [budgetOf(world), Math.floor(nowMs / 1000), waiting];
   const key = `${group.jobUid} ${Math.floor(waiting.sinceMs / 1000)}`;
   if (budget.second !== second) Object.assign(budget, { second, visits: 0 });
   if (budget.visits >= VISITS_PER_SECOND) {
     const latest = budget.latest.get(key);
-    return latest && equalJson(latest.group, group) ? latest.report : UNEXAMINED;
+    const patienceMs = Math.max(PATIENCE.shortestMs, world.nodes.size * PATIENCE.perAgentMs);
+    const last = latest && equalJson(latest.input, group) ? latest : undefined;
+    if (nowMs - (last?.atMs ?? waiting.sinceMs) < patienceMs) return last?.report ?? UNEXAMINED;
   }
   budget.visits += world.nodes.size;
   const report = reportOfSnapshot(sources, waiting);
-  budget.latest.set(key, { group, report });
+  budget.latest.set(key, { input: group, report, atMs: nowMs });
   return report;
 }
 

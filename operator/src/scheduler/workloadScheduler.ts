@@ -8,7 +8,7 @@ import {
 } from '../../../common/model/ids.ts';
 import type { JobFault } from '../../../common/model/job.ts';
 import { isWritten, type PendingTask, type TaskGroup } from '../../../common/model/job.ts';
-import { parseJobKey } from '../../../common/model/keys.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { isEmpty, subtract } from '../../../common/model/resources.ts';
 import type { CancelTimer } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -33,6 +33,7 @@ import { QueuePositions } from './queuePositions.ts';
 import { refuseMsFor, smallerGroups } from './refuseMs.ts';
 import { SpreadWaits } from './spreadWaits.ts';
 import type { StartTimes } from './startTimes.ts';
+import { keysOf, namespaceOf, taskKey } from './taskKey.ts';
 import { tolerationsOf } from './tolerationsOf.ts';
 import type { Demand, Workload } from './workload.ts';
 
@@ -236,7 +237,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     this.#admission.count(...asked);
 
   nudge(role: RolePath): void {
-    if (!this.#roles.includes(role)) return;
+    if (!setOf(this.#roles).has(role)) return;
     // Held room is on few agents, so it need not wait for the pause between requests.
     this.#options.offerHolds?.(role);
     this.#pace.ask(role);
@@ -427,8 +428,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
    * complete, and the workload's controller decides the next step.
    */
   #exists(task: PendingTask): boolean {
-    const namespace = namespaceOf(task.group.jobKey);
-    const pod = this.#options.world.pods.get({ name: task.podName, namespace });
+    const pod = this.#options.world.pods.get(keysOf(task).pod);
     const isGated = pod?.guest?.isGated === true && pod.metadata.uid === task.gatedUid;
     if (task.gatedUid === undefined ? pod === undefined : isGated) return false;
     this.#started(taskKey(task), task.group);
@@ -438,12 +438,12 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   /** Updates roles and tolerations, and requests offers for the roles of added tasks. */
   #announce(added: readonly Demand[]): void {
     const wanted = this.#wantedRoles();
-    if (wanted.some((role) => !this.#roles.includes(role))) {
+    if (wanted.some((role) => !setOf(this.#roles).has(role))) {
       this.#roles = [...new Set([...this.#roles, ...wanted])].toSorted();
       const registration = {
         id: JOBS_FRAMEWORK,
         roles: this.#roles,
-        suppressedRoles: this.#roles.filter((role) => !wanted.includes(role)),
+        suppressedRoles: this.#roles.filter((role) => !setOf(wanted).has(role)),
         capabilities: { revocable: true, gpu: true },
       };
       if (this.#roles.length === wanted.length) {
@@ -520,6 +520,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 }
 
+const setOf = memoize((roles: readonly RolePath[]) => new Set(roles));
 const NO_TOLERATIONS = JSON.stringify([]);
 
 interface LaunchingTask {
@@ -528,6 +529,3 @@ interface LaunchingTask {
   /** Time from which the task could have started. */
   readonly sinceMs: number | undefined;
 }
-
-const namespaceOf = (key: string): string => parseJobKey(key).namespace;
-const taskKey = (task: PendingTask): string => `${task.group.jobKey}#${task.podName}`;

@@ -58,7 +58,13 @@ export class SnapshotCache {
     const agents = hasAgents(present, former) ? former : present.map(({ agent }) => agent);
     const allocations = lazy(() => concat(facts.map((it) => it.allocations)));
     const positions = lazy(() => positionsOf(agents));
+    const { holds } = this.#cache;
     const sums: SnapshotSums = {
+      withoutHolds: () =>
+        this.#snapshotOf(
+          facts.map((it) => withoutHolds(it, holds)),
+          policies,
+        ),
       totals: lazy(() => this.#sums.of(facts, policies.roles)),
       roomOn(agent) {
         const here = present[positions().get(agent.id) ?? -1];
@@ -84,6 +90,11 @@ type Agents = readonly AllocatorAgent[];
 
 const hasAgents = (facts: readonly AgentFacts[], agents: Agents | undefined): agents is Agents =>
   facts.length === agents?.length && facts.every(({ agent }, at) => agent === agents[at]);
+
+function withoutHolds(facts: AgentFacts, holds: AgentCache['holds']): AgentFacts {
+  if (facts.agent !== undefined && !holds.has(facts.agent.id)) return facts;
+  return { ...facts, allocations: facts.allocations.filter(({ kind }) => kind !== 'hold') };
+}
 
 const positionsOf = memoize((agents: Agents) => new Map(agents.map(({ id }, at) => [id, at])));
 const roomOf = memoize(({ agent, allocations }: PresentFacts) =>

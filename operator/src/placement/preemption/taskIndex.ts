@@ -72,6 +72,8 @@ export class TaskIndex {
   #standingsVersion: number | undefined;
   /** The number of tasks. */
   size = 0;
+  /** Increases whenever an update changes the index. */
+  changes = 0;
 
   /** An unchanged agent must have the same array. `version` changes with any standing's rank. */
   update(
@@ -197,6 +199,7 @@ export class TaskIndex {
   }
 
   #count({ tasks, kinds }: Stock, by: 1 | -1): void {
+    this.changes += 1;
     for (const [at, task] of tasks.entries()) {
       const kind = kinds[at] as TaskKind;
       charge(kind, task, by);

@@ -40,6 +40,8 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly pace: ReclaimPace;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
   readonly delayMs: number;
+  /** After this long, a pass lets other work run before its next search. Default: never. */
+  readonly sliceMs?: number | undefined;
 }
 
 export interface PlannedTask {

@@ -222,8 +222,11 @@ export const rescindableOffers = ({ allocation }: Pick<PreemptionSources, 'alloc
 function quotaOf(gathered: GatheredSnapshot, world: World, index: TaskIndex): QuotaUse | undefined {
   const { snapshot } = gathered;
   if (!snapshot.roles.some(hasQuota)) return undefined;
-  const allocations = index.condensed(snapshot.agents);
-  return quotaUseOf({ ...snapshot, allocations }, keptAt(gathered, world));
+  const ofTasks = snapshot.sums?.withoutHolds() ?? {
+    ...snapshot,
+    allocations: index.condensed(snapshot.agents),
+  };
+  return quotaUseOf(ofTasks, keptAt(gathered, world));
 }
 
 /** Returns the group of the instance for which room is held, if the instance is pending. */

@@ -1,4 +1,5 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { sleep } from '../../../../common/ports/clock.ts';
 import { holdKey } from '../../capacity/capacityHold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
@@ -8,6 +9,7 @@ import { preemptsFromMs } from '../mayPreempt.ts';
 import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
 import { type ClusterVersion, VersionWatch } from './clusterVersion.ts';
 import { decidePause } from './decidePause.ts';
+import { decideRetryMs } from './decideRetryMs.ts';
 import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { inOneGroup } from './gangs.ts';
@@ -47,6 +49,8 @@ interface Outcome {
   readonly stopsNothing?: boolean | undefined;
   /** The number of waiting members, if the group is a gang. */
   readonly tasks?: number | undefined;
+  /** When the first and the last of consecutive searches without any result were made. */
+  readonly inVain?: { readonly firstMs: number; readonly lastMs: number } | undefined;
 }
 
 /** Looks for room for the waiting tasks, one pass at a time. */
@@ -63,6 +67,9 @@ export class PreemptionPasses {
   /** The state of the running pass. Every write outdates it. */
   #state: GatheredState | undefined;
   #reviewed: { readonly version: number; readonly atMs: number } | undefined;
+  /** True if other work has run since `#state` was read. Nothing is applied from such a state. */
+  #isAged = false;
+  #sliceStartMs = 0;
   #pass = 0;
   #claimsCheckedAt: number | undefined;
 
@@ -81,15 +88,24 @@ export class PreemptionPasses {
   async run(): Promise<void> {
     const { refusedEvictions, scheduler, claims, rooms } = this.#tools;
     this.#state = undefined;
+    this.#sliceStartMs = this.#tools.clock.monotonicMs();
     if (rooms.isEmpty) rooms.usable = new Set();
-    const waiting = scheduler.waiting();
+    let waiting = scheduler.waiting();
     if (waiting.length > 0 || claims().length > 0 || !rooms.isEmpty) {
       const version = this.#versions.read(refusedEvictions.current());
+      if (this.#isSliceOver()) {
+        await this.#yield();
+        waiting = scheduler.waiting();
+      }
       await this.#checkClaims(version);
       await this.#reviewGatherers(version);
       let contenders = this.#contenders(waiting);
       if (await this.#holdComingRoom(contenders, version)) contenders = this.#contenders(waiting);
-      await this.#decide(contenders, version);
+      if (await this.#decide(contenders, version)) {
+        await this.#yield();
+        this.#state = undefined;
+        contenders = this.#contenders(scheduler.waiting());
+      }
       await this.#tolerate(this.#gathering.begin(contenders, version.all, () => this.#gather()));
       this.#state = undefined;
     } else {
@@ -106,7 +122,22 @@ export class PreemptionPasses {
     return await write.catch((error: unknown) => void this.#errors.push(error));
   }
 
+  #isSliceOver(): boolean {
+    const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;
+    return clock.monotonicMs() - this.#sliceStartMs >= sliceMs;
+  }
+
+  async #yield(): Promise<void> {
+    const { clock, index } = this.#tools;
+    const { changes } = index;
+    await sleep(clock, 0);
+    this.#sliceStartMs = clock.monotonicMs();
+    this.#isAged = true;
+    if (index.changes !== changes) this.#state = undefined;
+  }
+
   #gather(): GatheredState {
+    if (this.#state === undefined) this.#isAged = false;
     return (this.#state ??= gatherPreemption(this.#tools, this.#tools.refusedEvictions.current()));
   }
 
@@ -215,17 +246,28 @@ export class PreemptionPasses {
     return planned.length > 0;
   }
 
-  /** Lets the groups whose last outcome may be outdated take turns, until the pass is spent. */
-  async #decide(contenders: readonly Contender[], version: ClusterVersion): Promise<void> {
+  /**
+   * Lets the groups whose last outcome may be outdated take turns, until the pass is spent. Returns
+   * true if that took more than one slice.
+   */
+  async #decide(contenders: readonly Contender[], version: ClusterVersion): Promise<boolean> {
     const hasOffers = rescindableOffers(this.#tools).length > 0;
     const unsettled = contenders.filter((contender) => this.#isDue(contender, version, hasOffers));
     const inLane = Map.groupBy(unsettled, (contender) => this.#laneOf(contender));
     this.#pass += 1;
+    let current: readonly Contender[] | undefined;
     for (const { lane, maxVisits } of LANES) {
       let spent = 0;
-      for (const contender of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
+      for (const next of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
         if (spent >= maxVisits) break;
-        if (this.#isPaused(contender)) continue;
+        if (this.#isSliceOver()) {
+          await this.#yield();
+          current = this.#contenders(this.#tools.scheduler.waiting());
+        }
+        const contender = current
+          ? current.find(({ queues }) => queues.at(-1) === next.queues.at(-1))
+          : next;
+        if (contender === undefined || this.#isPaused(contender)) continue;
         const before = this.#state?.forecast.visits ?? 0;
         const state = this.#gather();
         // The turn counts before any write, so a workload whose writes fail does not stay first.
@@ -235,6 +277,7 @@ export class PreemptionPasses {
         if (!isCurrent) this.#state = undefined;
       }
     }
+    return current !== undefined || this.#isSliceOver();
   }
 
   #laneOf({ queues, tasks }: Contender): (typeof LANES)[number]['lane'] {
@@ -247,7 +290,7 @@ export class PreemptionPasses {
     now: ClusterVersion,
     hasOffers: boolean,
   ): boolean {
-    const { scheduler, clock } = this.#tools;
+    const { scheduler, clock, world } = this.#tools;
     const outcome = this.#outcomes.get(queues.at(-1) ?? '');
     const { version, noPlan, awaitsOffers, changesAtMs = Number.POSITIVE_INFINITY } = outcome ?? {};
     const isOutdated =
@@ -258,6 +301,8 @@ export class PreemptionPasses {
       ? version?.agents === now.agents
       : version?.all === now.all;
     if (isSame && !isOutdated && !(awaitsOffers && hasOffers)) return false;
+    const retryMs = outcome?.inVain && decideRetryMs(outcome.inVain, world.nodes.size);
+    if (!isOutdated && retryMs !== undefined && clock.monotonicMs() < retryMs) return false;
     return (scheduler.rejectionOf(tasks[0].group.jobKey)?.retryAtMs ?? 0) <= clock.nowMs();
   }
 
@@ -279,10 +324,17 @@ export class PreemptionPasses {
     const { jobKey } = group;
     const turn = planRoom(this.#tools, state, contender);
     const { due, noPlan, awaitsOffers, changesAtMs } = turn;
+    if (this.#isAged && (due.length > 0 || (turn.isWhole && noPlan !== undefined))) {
+      this.#state = undefined;
+      return await this.#serve(contender, version, this.#gather());
+    }
     // An agent's refusal of a task ends by time alone.
     const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
     const queue = queues.at(-1) ?? '';
+    const lastMs = this.#tools.clock.monotonicMs();
+    const { firstMs = lastMs } = this.#outcomes.get(queue)?.inVain ?? {};
     this.#outcomes.set(queue, {
+      inVain: isSettled && noPlan && !group.gang ? { firstMs, lastMs } : undefined,
       jobKey,
       version: isSettled ? version : undefined,
       noPlan,
