@@ -115,7 +115,7 @@ operator:
   extraVolumes: []
   extraVolumeMounts: []
   # Measured: 180 MB without tasks, 560 with 10,000 on 1,000 agents, 1,100 with 100,000 on 5,000 agents.
-  # The defaults suit up to 10,000 tasks. For 100,000, request 1500m CPU and 2Gi, with a limit of 2Gi or more.
+  # The defaults suit up to 10,000 tasks. 100,000 need 1500m CPU and 2Gi, and one operator may not keep up.
   # Node's heap limit follows the container: it is half of the memory limit. See docs/concepts/scale.md.
   resources:
     requests: {cpu: 200m, memory: 512Mi}
