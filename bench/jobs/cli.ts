@@ -4,6 +4,7 @@ import type { FlagValues } from '../../common/system/commandLine.ts';
 import { bundle } from '../../images/bundle.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { CONTAINER_HEAP, COUNT, FAKE_NODES, NODE_FLAGS, report, runBenchmark } from '../harness.ts';
+import { QUIET_NODES } from '../launch/quietNodes.ts';
 import { JobFleet } from './jobFleet.ts';
 import { measureFleet } from './measureFleet.ts';
 import { measureJob } from './measureJob.ts';
@@ -27,17 +28,6 @@ const FLAGS = {
 type Flags = FlagValues<typeof FLAGS>;
 
 /**
- * Kubelets normally renew their leases every 10 s, which is 100 writes a second for 1,000 nodes.
- * Here the API server shares its cores with all other processes, so these nodes renew a tenth as
- * often.
- */
-const NODE_LEASE_SECONDS = 400;
-const QUIET_NODES = {
-  nodeLeaseSeconds: NODE_LEASE_SECONDS,
-  controllerManagerArgs: [`--node-monitor-grace-period=${2 * NODE_LEASE_SECONDS}s`],
-};
-
-/**
  * Lease duration. It is long enough for the operator to keep its lease while the benchmark loads
  * the machine.
  */
@@ -47,7 +37,10 @@ async function measure(flags: Flags): Promise<object> {
   report(`starts a cluster with ${flags.nodes} nodes`);
   const all = await OperatorCluster.start({ fakeNodes: flags.nodes, ...QUIET_NODES });
   try {
-    return { ...(await measureOn(all, flags)), nodesRenewLeaseSeconds: NODE_LEASE_SECONDS / 4 };
+    return {
+      ...(await measureOn(all, flags)),
+      nodesRenewLeaseSeconds: QUIET_NODES.nodeLeaseSeconds / 4,
+    };
   } finally {
     await all.stop();
   }
