@@ -76,11 +76,13 @@ export function answerFault(
   );
 }
 
+/** The operator's refusals that are about the request. Any other is a fault behind the console. */
+const PASSED_ON: ReadonlySet<number> = new Set([400, 404, 429]);
+
 function statusOf(error: unknown): number {
   if (error instanceof Refused) return error.status;
   if (error instanceof SessionEnded) return 401;
-  if (error instanceof OperatorRefusal)
-    return error.status === 400 || error.status === 404 ? error.status : 502;
+  if (error instanceof OperatorRefusal) return PASSED_ON.has(error.status) ? error.status : 502;
   if (error instanceof OperatorAway) return 502;
   if (error instanceof ReviewUnavailable || error instanceof KubeApiError) return 503;
   // The path cannot be decoded.

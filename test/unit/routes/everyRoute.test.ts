@@ -270,3 +270,20 @@ test('protected metrics require credentials, and health probes do not', async ()
   expect((await fetch(`${all.operator.url}/metrics`)).status).toBe(401);
   expect((await fetch(`${all.operator.url}/readyz`)).status).toBe(200);
 });
+
+test("the console passes on the operator's rate limit of what-if, and not as a fault", async () => {
+  const [{ body } = {}] = consoleRoutes(hidden)['POST /what-if'] ?? [];
+  const headers = {
+    authorization: 'Bearer admin',
+    'content-type': 'application/json',
+    'sec-fetch-site': 'same-origin',
+  };
+  const request = { method: 'POST', headers, body: JSON.stringify(body) };
+  let status = 200;
+  while (status === 200) {
+    const response = await fetch(`${all.url}/console/api/what-if`, request);
+    await response.text();
+    status = response.status;
+  }
+  expect(status).toBe(429);
+});
