@@ -88,10 +88,12 @@ export function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
   { role, jobUid }: TaskGroup,
   snapshot: AllocatorSnapshot,
+  agents = snapshot.agents,
 ): Simulation {
   return gatherSimulation({
     world,
     snapshot,
+    agents,
     kept: keptAt(current(), world),
     role,
     tasks: world.pods.byIndex('jobUid', jobUid).map(taskViewOf),

@@ -1,11 +1,11 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import { fits, min } from '../../../common/model/resources.ts';
+import { fits, min, type Resources } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
 import { roomFor } from '../capacity/roomFor.ts';
-import { allocationsOn } from '../capacity/snapshot.ts';
+import { type AgentFigures, allocationsOn } from '../capacity/snapshot.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
 import { POD_LIMIT } from '../placement/fitChecks.ts';
 import type { World } from '../runtime/world.ts';
@@ -59,6 +59,8 @@ interface Place {
   /** Monotonic times at which the old task was first seen stopping, and first seen ended. */
   readonly stoppedMs: number;
   endedMs?: number;
+  /** The room that the successor last had, and the figures from which it was computed. */
+  room?: Pick<AgentFigures, 'agent' | 'ledger'> & { readonly resources: Resources };
 }
 
 const isReplaced = ({ metadata }: Pod): boolean =>
@@ -117,11 +119,11 @@ export class KeptPlaces {
     const victims = live === undefined ? [] : [live];
     // No update has checked the quota for a guest that has grown, so it waits like a new Pod.
     if (place.old.pod.guest !== undefined && !fits(hold.resources, place.old.resources)) return [];
-    if (this.#hasRoom(hold))
+    if (this.#hasRoom(hold, place))
       return live === undefined || this.#mayHoldBeside(live, place) ? [{ hold, victims }] : [];
     const { agent, resources } = place.old;
     const part = { ...hold, agent, resources: min(hold.resources, resources) };
-    return hold.tier !== 'revocable' && this.#hasRoom(part)
+    return hold.tier !== 'revocable' && this.#hasRoom(part, place)
       ? [{ hold: part, victims, isPartial: true }]
       : [];
   }
@@ -169,13 +171,16 @@ export class KeptPlaces {
   }
 
   /** False if the successor cannot start on the agent. Its hold would only take up its quota. */
-  #hasRoom({ agent, role, jobKey, instance, resources }: CapacityHold): boolean {
+  #hasRoom({ agent, role, jobKey, instance, resources }: CapacityHold, place: Place): boolean {
     const figures = agentTakingSuccessors(this.#options.world, this.#options.allocation(), agent);
     if (figures === undefined) return false;
-    const tasks = figures.ledger.tasks.filter(
-      (task) => task.jobKey !== jobKey || task.instance !== instance,
-    );
-    const others = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
-    return fits(resources, roomFor(figures.agent, role, others).resources);
+    if (place.room?.agent !== figures.agent || place.room.ledger !== figures.ledger) {
+      const tasks = figures.ledger.tasks.filter(
+        (task) => task.jobKey !== jobKey || task.instance !== instance,
+      );
+      const others = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
+      place.room = { ...figures, ...roomFor(figures.agent, role, others) };
+    }
+    return fits(resources, place.room.resources);
   }
 }

@@ -3,7 +3,7 @@ import { isoTime } from '../../../common/model/timestamps.ts';
 import { hasReclaim } from '../allocator/sharingAt.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { allocationsOn } from '../capacity/snapshot.ts';
-import { kindsOf } from '../placement/clusterFigures.ts';
+import { agentsById, kindsOf } from '../placement/clusterFigures.ts';
 import type { Replaceable } from '../placement/decideReplaceable.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { ruleFor } from '../placement/preemption/rules.ts';
@@ -21,8 +21,12 @@ export interface Replacement {
   readonly sinceMs: number;
   /** The tasks that are next in turn. */
   readonly tasks: readonly TaskView[];
+  /** True if the successors of tasks that were stopped earlier still need room. */
+  readonly owesRoom: boolean;
   readonly preemption?: PreemptionAnswers | undefined;
 }
+
+type Decide = (simulation: Simulation) => Replaceable<TaskView>;
 
 interface Victims {
   readonly tasks: readonly TaskView[];
@@ -31,17 +35,19 @@ interface Victims {
 }
 
 /** Calls `decide` with the cluster as it is without the tasks that the successors may stop now. */
-export function roomForUpdate<Task>(
+export function roomForUpdate(
   sources: ClusterSources,
   replacement: Replacement,
-  decide: (simulation: Simulation) => Replaceable<Task>,
-): Replaceable<Task> {
+  decide: Decide,
+): Replaceable<TaskView> {
+  const inPlace = roomInPlace(sources, replacement, decide);
+  if (inPlace !== undefined) return inPlace;
   const { world, nowMs } = sources;
   const { group, sinceMs, tasks, preemption } = replacement;
   const { snapshot, ledger } = sources.snapshot();
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
   const forbidden = whyNotPreempting(role, { sinceMs, nowMs });
-  const without = (victims: Victims): Replaceable<Task> => {
+  const without = (victims: Victims): Replaceable<TaskView> => {
     const found = decide(simulateWithout(sources, group, victims.tasks));
     const { whyNotMore } = victims;
     return found.held && whyNotMore ? { ...found, held: `${found.held}; ${whyNotMore}` } : found;
@@ -65,6 +71,19 @@ export function roomForUpdate<Task>(
     ? `further tasks of other roles cannot be reclaimed before ${isoTime(changesAtMs)}`
     : undefined;
   return without({ tasks: victims, whyNotMore: noPlan?.isBlocked ? noPlan.why : later });
+}
+
+/** Tries the usual case, which reads no other agent: each successor fits where its old task runs. */
+function roomInPlace(
+  sources: ClusterSources,
+  { group, tasks, owesRoom }: Replacement,
+  decide: Decide,
+) {
+  if (owesRoom) return undefined;
+  const { snapshot } = sources.snapshot();
+  const own = new Set(tasks.flatMap(({ agent }) => agentsById(snapshot.agents).get(agent) ?? []));
+  const found = decide(simulate(sources, group, snapshot, [...own]));
+  return tasks.every((task) => found.agents?.get(task) === task.agent) ? found : undefined;
 }
 
 /** Returns the tasks of a lower tier or priority, as far as their budgets allow. */

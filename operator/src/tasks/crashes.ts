@@ -33,8 +33,10 @@ export const KILL_CODES: ReadonlySet<number> = new Set([137, 143]);
  * container has crashed.
  */
 export function lastCrashOf(pod: Pod): Crash | undefined {
-  if (isWindingDown(pod)) return undefined;
   const { metadata, spec, status } = pod;
+  const hasExits =
+    status?.containerStatuses?.some(hasExited) || status?.initContainerStatuses?.some(hasExited);
+  if (!hasExits || isWindingDown(pod)) return undefined;
   const ends = (
     statuses: readonly ContainerStatus[] = [],
     containers: readonly Container[] = [],
@@ -57,6 +59,9 @@ export function lastCrashOf(pod: Pod): Crash | undefined {
   const last = all.toSorted((left, right) => left.atMs - right.atMs).at(-1);
   return last && { ...last, count: all.reduce((sum, crash) => sum + crash.count, 0) };
 }
+
+const hasExited = ({ state, lastState }: ContainerStatus): boolean =>
+  (state?.terminated ?? lastState?.terminated) !== undefined;
 
 interface Kind {
   readonly container: Container | undefined;

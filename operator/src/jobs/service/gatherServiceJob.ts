@@ -60,7 +60,9 @@ export function gatherServiceJob(
       const { startedAt, finishedAt } = facts.status.update ?? {};
       const sinceMs = (finishedAt === undefined ? timeOf(startedAt) : undefined) ?? nowMs;
       const tasks = wish.candidates.slice(0, wish.count);
-      const found = roomForUpdate(cluster, { group, sinceMs, tasks, preemption }, (simulation) =>
+      const owesRoom = wish.leaving.length + wish.owed > 0;
+      const replacement = { group, sinceMs, tasks, owesRoom, preemption };
+      const found = roomForUpdate(cluster, replacement, (simulation) =>
         replaceableWithState(simulation, successor, wish, { spec, state: reads.state }),
       );
       if (found.unplaced !== undefined)

@@ -1,4 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { withoutHopeless } from '../../placement/refusals.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -52,7 +53,7 @@ export function decideCommon<Spec, Status>(
     readonly over?: string | undefined;
   },
 ): CommonPlan {
-  const byUid = new Map(facts.tasks.map((task) => [task.pod.metadata.uid ?? '', task]));
+  const byUid = lazy(() => new Map(facts.tasks.map((task) => [task.pod.metadata.uid ?? '', task])));
   const { former } = facts;
   const behind = former === undefined ? [] : [...(options.behind ?? [])];
   const otherTemplates = new Map(behind.map((instance) => [instance, former?.hash ?? '']));
@@ -73,7 +74,7 @@ export function decideCommon<Spec, Status>(
     jobDeleted: facts.stopping,
   });
   const viewOf = (pod: { readonly uid: string }): readonly TaskView[] => {
-    const task = byUid.get(pod.uid);
+    const task = byUid().get(pod.uid);
     return task === undefined ? [] : [task];
   };
   const job = {

@@ -130,7 +130,9 @@ export function gatherJob<T extends JobObject>(
     gathering: status.gathering,
     preemption: options.preemption,
   };
-  const mayWait = fault === undefined && mayExplain(object, placed, options.nowMs - pendingSinceMs);
+  const isReplacing = isUpdating(object) || (claimHolds === undefined && hadAllPlaced(object));
+  const isBrief = isReplacing && nowMs - pendingSinceMs < FIRST_PENDING_REPORT_MS;
+  const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed);
   return {
     kind,
     key: group.jobKey,
@@ -177,16 +179,22 @@ const withNotes = (report: PendingReport, notes: readonly string[] = []): Pendin
   notes.length === 0 ? report : { ...report, summary: [report.summary, ...notes].join('; ') };
 
 /**
- * True if instances may have been pending long enough to need a pending report. Otherwise the
- * report is skipped: it evaluates all agents, and during an update every replaced instance is
- * briefly pending.
+ * True if the status shows a running job without waiting instances. Each replaced instance of such a
+ * job is briefly pending, which is not worth a report that evaluates all agents.
+ */
+const hadAllPlaced = ({ metadata, status = {} }: JobObject): boolean =>
+  status.observedGeneration === metadata.generation &&
+  status.pending === undefined &&
+  (status.counts?.running ?? 0) > 0;
+
+/**
+ * True if instances may be pending.
  * `placed`: the job's tasks, including tasks whose Pods are being created.
  */
-function mayExplain(job: JobObject, placed: readonly TaskView[], waitedMs: number): boolean {
-  const isBrief = isUpdating(job) && waitedMs < FIRST_PENDING_REPORT_MS;
+function lacksTasks(job: JobObject, placed: readonly TaskView[]): boolean {
   const hasEnded = job.status !== undefined && 'result' in job.status;
   const live = new Set(placed.filter((task) => !task.terminal).map(({ pod }) => pod.metadata.name));
-  return !isBrief && !hasEnded && live.size < instancesOf(job);
+  return !hasEnded && live.size < instancesOf(job);
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { KeptRoom } from '../../capacity/keptRoom.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -14,13 +15,15 @@ export interface SimulationSources
   readonly kept: readonly KeptRoom[];
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
+  /** The agents on which tasks may be placed. Default: all. */
+  readonly agents?: readonly AllocatorAgent[] | undefined;
 }
 
 /** Starts a simulation in which one job may use all free resources, offered or not. */
 export function gatherSimulation(sources: SimulationSources): Simulation {
   const { snapshot, kept, role, tasks, nowMs, cluster, places } = sources;
   const { roomOn, attributesOf } = clusterFigures(snapshot);
-  const hosts = snapshot.agents.map((agent) => {
+  const hosts = (sources.agents ?? snapshot.agents).map((agent) => {
     const { resources, revocable, taken } = roomOn(agent);
     return agent.reservations.length === 0
       ? { agent, role, resources, revocable }

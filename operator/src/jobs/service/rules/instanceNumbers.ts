@@ -28,17 +28,20 @@ export function decideInstanceNumbers(input: {
   readonly live: readonly NumberedPod[];
   readonly givenUp?: ReadonlySet<number>;
 }): readonly number[] {
-  const { givenUp = new Set() } = input;
+  const { before, givenUp = new Set() } = input;
+  const isComplete = before.size === input.count && givenUp.size === 0;
+  if (isComplete && input.live.every(({ instance }) => before.has(instance)))
+    return [...before].toSorted((left, right) => left - right);
   const health = new Map<number, number>();
   for (const pod of input.live)
     health.set(pod.instance, Math.max(rankOf(pod), health.get(pod.instance) ?? 0));
   const staying = input.live.filter((pod) => healthOf(pod) > 0).map((pod) => pod.instance);
-  const known = [...new Set([...input.before, ...staying])]
+  const known = [...new Set([...before, ...staying])]
     .filter((instance) => !givenUp.has(instance))
     .toSorted(
       (left, right) =>
         (health.get(right) ?? 0) - (health.get(left) ?? 0) ||
-        Number(input.before.has(right)) - Number(input.before.has(left)) ||
+        Number(before.has(right)) - Number(before.has(left)) ||
         left - right,
     )
     .slice(0, input.count);

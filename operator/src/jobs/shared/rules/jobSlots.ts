@@ -67,10 +67,12 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
     !ended.finished.has(instance) &&
     !ended.failed.has(instance);
   const slots = slotsOf(own);
-  const releases = input.pods.map((pod) => ({
-    pod,
-    atMs: releaseAtMs(input, pod, slots.get(pod.instance), ended),
-  }));
+  const releases = input.pods
+    .filter((pod) => isTerminal(pod.state))
+    .map((pod) => ({
+      pod,
+      atMs: releaseAtMs(input, pod, slots.get(pod.instance), ended),
+    }));
   const release = releases
     .filter(({ atMs }) => atMs !== undefined && atMs <= input.nowMs)
     .map(({ pod }) => pod);
@@ -109,7 +111,10 @@ function slotsOf(own: readonly SlotPod[]): ReadonlyMap<number, Slot> {
   for (const [instance, pods] of Map.groupBy(own, (pod) => pod.instance))
     slots.set(instance, {
       instance,
-      pods: pods.toSorted((left, right) => left.generation - right.generation),
+      pods:
+        pods.length === 1
+          ? pods
+          : pods.toSorted((left, right) => left.generation - right.generation),
     });
   return slots;
 }
@@ -219,9 +224,11 @@ function killsOf(
   for (const pod of input.pods)
     if (pod.jobUidHash !== input.jobUidHash && !isTerminal(pod.state) && !pod.deleting)
       kill.push({ pod, why: 'OtherJob' });
-  const highestFirst = [...slots.values()].toSorted(
-    (left, right) => right.instance - left.instance,
-  );
+  const highestFirst = [...slots.values()]
+    .filter(
+      ({ instance, pods }) => pods.length > 1 || pods[0]?.state === 'LOST' || !isWanted(instance),
+    )
+    .toSorted((left, right) => right.instance - left.instance);
   for (const { instance, pods } of highestFirst) {
     const why = isWanted(instance) ? undefined : unwantedWhy(input, instance);
     const staying = pods.filter((pod) => !isTerminal(pod.state) && !pod.deleting);
