@@ -1,5 +1,6 @@
 import { equalJson, stableJson } from '../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { add, equal, min, type Resources, sumOf, times } from '../../../common/model/resources.ts';
 import { type Toleration, tolerates } from '../../../common/model/taints.ts';
 import { RoleSums } from '../allocator/roleSums.ts';
@@ -7,14 +8,21 @@ import type { AllocatorAgent, AllocatorSnapshot } from '../allocator/types.ts';
 import { idleReservations } from '../capacity/idleReservations.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { POD_LIMIT } from '../placement/fitChecks.ts';
+import type { RunningClass } from '../placement/preemption/taskIndex.ts';
 import {
   decideEntitlements,
   type EntitlementInput,
   type Entitlements,
 } from '../sharing/decideEntitlements.ts';
 import { ShareBook } from '../sharing/shareBook.ts';
-import { type CountedClass, classOf, mergeClasses } from '../sharing/taskClasses.ts';
-import { type IndexSources, updateIndex } from './preemption/standings.ts';
+import {
+  areSameClasses,
+  type CountedClass,
+  classOf,
+  counted,
+  mergeClasses,
+} from '../sharing/taskClasses.ts';
+import { type IndexSources, standingsIn } from './preemption/standings.ts';
 import { RunnableCounts } from './runnableCounts.ts';
 
 interface Options extends IndexSources {
@@ -50,21 +58,22 @@ export class Shares {
     const costMs = MAX_AGE.perClassMs * (this.#decided?.input.demand.length ?? 0);
     const maxAgeMs = Math.min(Math.max(costMs, MAX_AGE.shortestMs), MAX_AGE.longestMs);
     if (this.#recent === undefined || atMs - this.#recent.atMs >= maxAgeMs)
-      this.#recent = { book: this.read(), atMs };
+      this.#recent = { book: this.read(this.refresh()), atMs };
     return this.#recent.book;
   }
 
   /**
-   * Returns a new book of the current state, in which `imagined` tasks wait too. Its entitlements
+   * Returns a new book of the last `refresh`, in which `imagined` tasks wait too. Its entitlements
    * stay the same object until their input changes. `roles` may differ in reclaim policies only.
    */
   read(
+    snapshot: AllocatorSnapshot,
     imagined?: { readonly group: TaskGroup; readonly tasks: number },
     roles?: AllocatorSnapshot['roles'],
   ): ShareBook {
     const { index, waiting } = this.#options;
-    const snapshot = this.refresh();
-    const running = index.kinds().flatMap(({ classes }) => [...classes.values()]);
+    const running: RunningClass[] = [];
+    for (const { classes } of index.kinds()) for (const it of classes.values()) running.push(it);
     const groups = Map.groupBy(waiting(), ({ group }) => group);
     const wanted = Array.from(groups, ([group, { length }]) => ({ group, tasks: length }));
     if (imagined && wanted.every(({ group }) => group.jobKey !== imagined.group.jobKey))
@@ -74,10 +83,10 @@ export class Shares {
       count: group === imagined?.group ? tasks : this.runnable(group, tasks),
       tolerations: group.placement?.tolerations ?? [],
     }));
-    const staying = running.map((it) => ({ ...it, count: it.staying }));
+    const staying = running.map((it) => counted(it, it.staying));
     // An idle reservation takes up its role's share as a task that cannot be reclaimed does.
     const idle = idleReservations(
-      snapshot.agents.filter(isOpen),
+      splitAgents(snapshot.agents).reserving,
       (id) => index.stockOn(id).tasks,
     ).map(({ role, resources }) => ({
       ...classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined }),
@@ -90,16 +99,17 @@ export class Shares {
       staying,
     );
     if (this.#decided === undefined || !isSameInput(this.#decided.input, input))
-      this.#decided = { input, result: decideEntitlements(input) };
+      this.#decided = { input, result: decideEntitlements(input, this.#decided?.result) };
     return new ShareBook(roles ?? snapshot.roles, this.#decided.result, [...staying, ...idle]);
   }
 
-  /** Brings the tasks and agents up to date that `runnable` counts with. */
+  /** Brings the task index up to date, and the agents that `runnable` counts with. */
   refresh(): AllocatorSnapshot {
-    const gathered = this.#options.allocation.snapshot();
+    const { allocation, index } = this.#options;
+    const gathered = allocation.snapshot();
     const { version } = this.#options.workloads;
     if (this.#indexed?.gathered !== gathered || this.#indexed.version !== version) {
-      updateIndex(this.#options);
+      index.update(allocation.tasksByAgent(), standingsIn(this.#options), version);
       this.#counts.setAgents(gathered.snapshot.agents);
       this.#indexed = { gathered, version };
     }
@@ -124,23 +134,12 @@ export class Shares {
     for (const it of staying.filter(({ tier }) => tier === 'production'))
       production.set(it.role, add(production.get(it.role) ?? {}, amountsOf(it)));
     const reserved = new RoleSums();
-    for (const { reservations } of agents.filter(isOpen))
+    for (const { reservations } of splitAgents(agents).reserving)
       for (const { role, resources } of reservations) reserved.add(role, resources);
-    const classes = mergeClasses(demand).map(
-      ({ key, role, tier, priority, resources, minCount, count }) => ({
-        key,
-        role,
-        tier,
-        priority,
-        resources,
-        minCount,
-        count,
-      }),
-    );
     return {
       roles,
       capacity: this.#capacity(agents, demand),
-      demand: classes.filter(({ count }) => count > 0),
+      demand: mergeClasses(demand).filter(({ count }) => count > 0),
       production,
       reserved: reserved.withSubRoles(),
       fairnessExclude: this.#options.fairnessExclude,
@@ -150,11 +149,7 @@ export class Shares {
   /** A closed agent counts with its tasks, and tainted ones as far as demand tolerates them. */
   #capacity(agents: readonly AllocatorAgent[], demand: readonly ClassDemand[]): Resources {
     const { index } = this.#options;
-    const totalOf = (some: readonly AllocatorAgent[]) => sumOf(some.map(({ total }) => total));
-    const closed = Map.groupBy(
-      agents.filter((agent) => !isOpen(agent)),
-      ({ taints }) => stableJson(taints ?? null),
-    );
+    const { closed, openTotal } = splitAgents(agents);
     const parts = Array.from(closed.values(), (alike) => {
       const taints = alike[0]?.taints;
       const tolerant = demand.filter((it) => taints && tolerates(it.tolerations, taints));
@@ -164,7 +159,7 @@ export class Shares {
       const wanted = [...tolerant.map(amountsOf), ...stranded.map(({ resources }) => resources)];
       return min(totalOf(alike), sumOf(wanted));
     });
-    return sumOf([totalOf(agents.filter(isOpen)), ...parts]);
+    return sumOf([openTotal, ...parts]);
   }
 }
 
@@ -173,12 +168,26 @@ const amountsOf = ({ resources, count }: CountedClass): Resources => times(resou
 const isOpen = ({ schedulable, unschedulableReason }: AllocatorAgent): boolean =>
   schedulable || unschedulableReason === POD_LIMIT;
 
+const totalOf = (agents: readonly AllocatorAgent[]) => sumOf(agents.map(({ total }) => total));
+
+const splitAgents = memoize((agents: readonly AllocatorAgent[]) => ({
+  openTotal: totalOf(agents.filter(isOpen)),
+  reserving: agents.filter((agent) => isOpen(agent) && agent.reservations.length > 0),
+  closed: Map.groupBy(
+    agents.filter((agent) => !isOpen(agent)),
+    ({ taints }) => stableJson(taints ?? null),
+  ),
+}));
+
 function isSameInput(left: EntitlementInput, right: EntitlementInput): boolean {
-  const plain = ({ capacity, demand, production, reserved }: EntitlementInput) => [
+  const plain = ({ capacity, production, reserved }: EntitlementInput) => [
     capacity,
-    demand,
     [...production],
     [...reserved],
   ];
-  return left.roles === right.roles && equalJson(plain(left), plain(right));
+  return (
+    left.roles === right.roles &&
+    areSameClasses(left.demand, right.demand) &&
+    equalJson(plain(left), plain(right))
+  );
 }

@@ -102,9 +102,9 @@ test.each<Row>([
     expected: { a: { cpus: 6000, gpus: 1000 } },
   },
 ])('$name', ({ expected, ...input }) => {
-  expect(
-    Object.fromEntries(entitlementsOf({ demand: TWO, ...input }).ofBranch.entitled),
-  ).toMatchObject(expected);
+  const { entitled } = entitlementsOf({ demand: TWO, ...input }).ofBranch;
+  for (const [path, bound] of Object.entries(expected))
+    expect(entitled.get(path)).toMatchObject(bound);
 });
 
 test('sub-roles with half a task each use the whole share of their parent', () => {

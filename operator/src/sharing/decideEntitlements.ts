@@ -1,7 +1,9 @@
+import { memoize } from '../../../common/model/memo.ts';
 import {
   add,
   amountOf,
   capTo,
+  equal,
   max,
   min,
   type Resources,
@@ -13,6 +15,7 @@ import { comparePaths, parentPath, pathAndAncestors } from '../../../common/mode
 import type { RoleSpec } from '../allocator/types.ts';
 import { type Claimant, divide } from './divide.ts';
 import {
+  areSameClasses,
   type Bound,
   boundAfter,
   type CountedClass,
@@ -44,22 +47,35 @@ export type Cover = (typeof COVERS)[number];
 
 type ByCover<T> = { readonly [cover in Cover]: T };
 
-const byCover = <T>(of: (cover: Cover) => T): ByCover<T> => ({
-  guaranteed: of('guaranteed'),
-  base: of('base'),
-  entitled: of('entitled'),
-});
+/** Bounds by path. Each is computed when it is first read. */
+type Bounds = Pick<ReadonlyMap<string, Bound>, 'get'>;
 
 export interface Entitlements {
   readonly input: EntitlementInput;
+  /** The roles that have demand or reservations. */
+  readonly tree: Tree;
   /** The bounds of each role with its sub-roles, and of its own tasks under `ownPath`. */
-  readonly ofBranch: ByCover<ReadonlyMap<string, Bound>>;
+  readonly ofBranch: ByCover<Bounds>;
   /** The bounds of each `ownPath`, with what related roles cannot use in whole tasks. */
-  readonly ofTasks: ByCover<ReadonlyMap<string, Bound>>;
+  readonly ofTasks: ByCover<Bounds>;
 }
 
 /** A role's own tasks compete with its children as one more child, as in the allocator. */
 export const ownPath = (role: string): string => `${role}/.`;
+
+/** Returns the top-level role that contains a path. */
+export function topOf(path: string): string {
+  const slash = path.indexOf('/');
+  return slash < 0 ? path : path.slice(0, slash);
+}
+
+interface Tree {
+  /** The sub-roles of each role, sorted. The key of the top level is undefined. */
+  readonly childrenOf: ReadonlyMap<string | undefined, readonly string[]>;
+  readonly classesOf: ReadonlyMap<string, readonly CountedClass[]>;
+  readonly branches: ReadonlyMap<string, Branch>;
+  readonly tops: readonly Branch[];
+}
 
 interface Branch extends Claimant {
   readonly path: string;
@@ -75,100 +91,155 @@ interface Branch extends Claimant {
  * first, because they are never reclaimed. Then follow guarantees as far as they are wanted, and
  * weighted dominant shares up to demand and limits.
  * Guarantees: the result does not depend on which preemptible tasks run, nor on reclaim policies.
+ * `former` only saves work: its branches are reused where their input is the same.
  */
-export function decideEntitlements(input: EntitlementInput): Entitlements {
+export function decideEntitlements(input: EntitlementInput, former?: Entitlements): Entitlements {
   const { capacity, fairnessExclude } = input;
-  const tops = branchesOf(input);
+  const tree = treeOf(input, former);
   const total = resources(
     mapBound(capacity, (all, name) => (fairnessExclude.includes(name) ? 0 : all)),
   );
-  const ofBranch = byCover(() => new Map<string, Bound>());
-  const descend = (branches: readonly Branch[], parent: ByCover<Bound>): void => {
+  const guaranteed = divided(tree, {}, (budget, branches) =>
+    divide(budget, branches, total).map((part, at) => max(part, branches[at]?.guarantees ?? {})),
+  );
+  const entitled = divided(tree, capacity, (budget, branches) => divide(budget, branches, total));
+  const ifInsatiable = divided(tree, capacity, (budget, branches) => {
     const insatiable = branches.map(({ weightMilli, floors, demand }) => ({
       weightMilli,
       floors,
       demand: mapBound(demand, (_amount, name) => amountOf(capacity, name)),
     }));
-    const parts = byCover((cover) =>
-      cover === 'base'
-        ? divide(parent.base, insatiable, {})
-        : divide(parent[cover], branches, total),
-    );
-    for (const [at, { path, guarantees, children }] of branches.entries()) {
-      const { guaranteed, base, entitled } = byCover((cover) => parts[cover][at] as Bound);
-      const bounds = {
-        guaranteed: max(guaranteed, guarantees),
-        base: mapBound(base, (amount, name) => Math.min(amount, amountOf(entitled, name))),
-        entitled,
-      };
-      for (const cover of COVERS) ofBranch[cover].set(path, bounds[cover]);
-      if (children.length > 0) descend(children, { ...bounds, base });
-    }
+    return divide(budget, insatiable, {});
+  });
+  const base: Bounds = {
+    get(path) {
+      const [part, most = {}] = [ifInsatiable.get(path), entitled.get(path)];
+      return part && mapBound(part, (amount, name) => Math.min(amount, amountOf(most, name)));
+    },
   };
-  descend(tops, { guaranteed: {}, base: capacity, entitled: capacity });
-  // A base share is not widened, because it must not hold against a sibling's base share.
-  const ofTasks = byCover((cover) =>
-    cover === 'base' ? ofBranch.base : inWholeTasks(tops, ofBranch[cover]),
-  );
-  return { input, ofBranch, ofTasks };
+  return {
+    input,
+    tree,
+    ofBranch: { guaranteed, base, entitled },
+    // A base share is not widened, because it must not hold against a sibling's base share.
+    ofTasks: {
+      guaranteed: inWholeTasks(tree, guaranteed),
+      base,
+      entitled: inWholeTasks(tree, entitled),
+    },
+  };
 }
 
-/** Builds the tree of the roles that have demand or reservations, and returns its top level. */
-function branchesOf(input: EntitlementInput): readonly Branch[] {
-  const specs = new Map(input.roles.map((spec): [string, RoleSpec] => [spec.path, spec]));
-  const classesOf = Map.groupBy(mergeClasses(input.demand), ({ role }): string => role);
-  const paths = new Set([...classesOf.keys(), ...input.reserved.keys()].flatMap(pathAndAncestors));
-  const childrenOf = Map.groupBy([...paths].sort(comparePaths), parentPath);
+/** Divides `budget` from the root down, along the paths that are read. */
+function divided(
+  { branches, tops }: Tree,
+  budget: Bound,
+  among: (budget: Bound, siblings: readonly Branch[]) => readonly Bound[],
+): Bounds {
+  const bounds = new Map<string, Bound>();
+  function get(path: string): Bound | undefined {
+    if (bounds.has(path)) return bounds.get(path);
+    const parent = parentPath(path);
+    const siblings = parent === undefined ? tops : (branches.get(parent)?.children ?? []);
+    if (siblings[0] === undefined || bounds.has(siblings[0].path)) return undefined;
+    const parts = among(parent === undefined ? budget : (get(parent) as Bound), siblings);
+    for (const [at, sibling] of siblings.entries()) bounds.set(sibling.path, parts[at] as Bound);
+    return bounds.get(path);
+  }
+  return { get };
+}
 
-  function ownBranch(role: string, wanted: readonly CountedClass[]): Branch {
-    const above = pathAndAncestors(role).flatMap((path) => specs.get(path) ?? []);
-    const classes = wanted.map((taskClass) => withinLimits(taskClass, above, input));
-    const fixed = input.production.get(role) ?? {};
-    const ofTiers = Array.from(
-      Map.groupBy(classes, ({ tier }) => tier),
-      ([tier, inTier]) =>
-        above.reduce(
-          (sum, { tierLimits }) => capTo(sum, tierLimits?.[tier] ?? {}),
-          sumOf(inTier.map((it) => times(it.resources, it.count))),
-        ),
-    );
-    const demand = max(fixed, sumOf(ofTiers));
-    const floors = [fixed, fixed] as const;
-    const path = ownPath(role);
-    return { path, weightMilli: 1000, guarantees: {}, children: [], demand, floors, classes };
+const specsByPath = memoize(
+  (roles: readonly RoleSpec[]) =>
+    new Map(roles.map((spec): [string, RoleSpec] => [spec.path, spec])),
+);
+
+function treeOf(input: EntitlementInput, former: Entitlements | undefined): Tree {
+  const classesOf = Map.groupBy(input.demand, ({ role }): string => role);
+  const childrenOf =
+    former &&
+    haveSameKeys(classesOf, former.tree.classesOf) &&
+    haveSameKeys(input.reserved, former.input.reserved)
+      ? former.tree.childrenOf
+      : childrenAbove([...classesOf.keys(), ...input.reserved.keys()]);
+  const isComparable =
+    former?.input.roles === input.roles && equal(former.input.capacity, input.capacity);
+  const hasSameInput = (path: string): boolean =>
+    isComparable &&
+    areSameClasses(classesOf.get(path) ?? [], former.tree.classesOf.get(path) ?? []) &&
+    equal(input.production.get(path) ?? {}, former.input.production.get(path) ?? {}) &&
+    equal(input.reserved.get(path) ?? {}, former.input.reserved.get(path) ?? {});
+  const branches = new Map<string, Branch>();
+
+  function build(path: string): Branch {
+    const children = (childrenOf.get(path) ?? []).map(build);
+    const [own, known] = [classesOf.get(path), former?.tree.branches.get(path)];
+    const isKnown =
+      known?.children.length === children.length + (own ? 1 : 0) &&
+      children.every((child, at) => child === known.children[at]) &&
+      hasSameInput(path);
+    if (own && !isKnown) children.push(ownBranch(input, path, mergeClasses(own)));
+    const branch = isKnown ? known : branchOf(input, path, children);
+    branches.set(path, branch);
+    return branch;
   }
 
-  function branchOf(path: string): Branch {
-    const { weightMilli = 1000, guarantees = {}, limits = {} } = specs.get(path) ?? {};
-    const own = classesOf.get(path);
-    const children = (childrenOf.get(path) ?? []).map(branchOf);
-    if (own !== undefined) children.push(ownBranch(path, own));
-    const sum = (of: (child: Branch) => Resources) => sumOf(children.map(of));
-    const fixed = max(
-      input.reserved.get(path) ?? {},
-      sum(({ floors }) => floors[0]),
-    );
-    const demand = max(
-      fixed,
-      capTo(
-        sum((child) => child.demand),
-        limits,
-      ),
-    );
-    const floor = max(
-      fixed,
-      min(
-        demand,
-        max(
-          guarantees,
-          sum(({ floors }) => floors[1]),
-        ),
-      ),
-    );
-    return { path, weightMilli, guarantees, children, demand, floors: [fixed, floor] };
-  }
+  return { classesOf, childrenOf, branches, tops: (childrenOf.get(undefined) ?? []).map(build) };
+}
 
-  return (childrenOf.get(undefined) ?? []).map(branchOf);
+const haveSameKeys = (left: ReadonlyMap<string, unknown>, right: ReadonlyMap<string, unknown>) =>
+  left.size === right.size && [...left.keys()].every((key) => right.has(key));
+
+const childrenAbove = (roles: readonly string[]): Tree['childrenOf'] =>
+  Map.groupBy([...new Set(roles.flatMap(pathAndAncestors))].sort(comparePaths), parentPath);
+
+function ownBranch(input: EntitlementInput, role: string, wanted: readonly CountedClass[]): Branch {
+  const above = pathAndAncestors(role).flatMap((path) => specsByPath(input.roles).get(path) ?? []);
+  const classes = wanted.map((taskClass) => withinLimits(taskClass, above, input));
+  const fixed = input.production.get(role) ?? {};
+  const ofTiers = Array.from(
+    Map.groupBy(classes, ({ tier }) => tier),
+    ([tier, inTier]) =>
+      above.reduce(
+        (sum, { tierLimits }) => capTo(sum, tierLimits?.[tier] ?? {}),
+        sumOf(inTier.map((it) => times(it.resources, it.count))),
+      ),
+  );
+  const demand = max(fixed, sumOf(ofTiers));
+  const floors = [fixed, fixed] as const;
+  const path = ownPath(role);
+  return { path, weightMilli: 1000, guarantees: {}, children: [], demand, floors, classes };
+}
+
+function branchOf(input: EntitlementInput, path: string, children: readonly Branch[]): Branch {
+  const {
+    weightMilli = 1000,
+    guarantees = {},
+    limits = {},
+  } = specsByPath(input.roles).get(path) ?? {};
+  const sum = (of: (child: Branch) => Resources) => sumOf(children.map(of));
+  const fixed = max(
+    input.reserved.get(path) ?? {},
+    sum(({ floors }) => floors[0]),
+  );
+  const demand = max(
+    fixed,
+    capTo(
+      sum((child) => child.demand),
+      limits,
+    ),
+  );
+  const floor = max(
+    fixed,
+    min(
+      demand,
+      max(
+        guarantees,
+        sum(({ floors }) => floors[1]),
+      ),
+    ),
+  );
+  return { path, weightMilli, guarantees, children, demand, floors: [fixed, floor] };
 }
 
 /** Leaves out the tasks of a class that could not run even if it had the cluster to itself. */
@@ -188,10 +259,7 @@ function withinLimits(
  * Returns the bound of each role's own tasks. What the roles of a branch cannot use in whole tasks
  * goes to those that can; otherwise twelve sub-roles with half a task each would get nothing.
  */
-function inWholeTasks(
-  tops: readonly Branch[],
-  bounds: ReadonlyMap<string, Bound>,
-): ReadonlyMap<string, Bound> {
+function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
   interface Leaf {
     readonly path: string;
     readonly classes: readonly CountedClass[];
@@ -221,5 +289,11 @@ function inWholeTasks(
     return leaves;
   }
 
-  return new Map(tops.flatMap(leavesOf).map(({ path, bound }) => [path, bound]));
+  const under = memoize((top: Branch) => new Map(leavesOf(top).map((it) => [it.path, it.bound])));
+  return {
+    get(path) {
+      const top = branches.get(topOf(path));
+      return top && under(top).get(path);
+    },
+  };
 }

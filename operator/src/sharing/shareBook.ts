@@ -8,13 +8,14 @@ import {
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../allocator/types.ts';
-import { COVERS, type Cover, type Entitlements, ownPath } from './decideEntitlements.ts';
-import { type CountedClass, type Filling, fill, type TaskClass } from './taskClasses.ts';
+import { COVERS, type Cover, type Entitlements, ownPath, topOf } from './decideEntitlements.ts';
+import { type CountedClass, counted, type Filling, fill, type TaskClass } from './taskClasses.ts';
 
 /** Compares the tasks of each role with its entitlement, while tasks are removed and placed. */
 export class ShareBook {
   readonly roles: readonly RoleSpec[];
   readonly entitlements: Entitlements;
+  readonly #unread: Map<string, readonly CountedClass[]>;
   readonly #classes = new Map<string, Map<string, CountedClass>>();
   readonly #held = new Map<string, Resources>();
   readonly #fillings = new Map<string, { [cover in Cover]?: Filling }>();
@@ -27,33 +28,45 @@ export class ShareBook {
   ) {
     this.roles = roles;
     this.entitlements = entitlements;
+    this.#unread = Map.groupBy(running, ({ role }) => topOf(role));
+  }
+
+  /** Enters the running tasks of the top-level role that contains a path, on first use. */
+  #read(path: string): void {
+    const running = this.#unread.size === 0 ? undefined : this.#unread.get(topOf(path));
+    if (running === undefined) return;
+    this.#unread.delete(topOf(path));
     for (const taskClass of running) this.change(taskClass, taskClass.count);
   }
 
   /** Adds tasks of a class, or removes them if `by` is negative. */
   change(taskClass: TaskClass, by: number): void {
     const { role, key } = taskClass;
+    this.#read(role);
     const classes = this.#classes.get(role) ?? new Map<string, CountedClass>();
     const size = max(taskClass.resources, classes.get(key)?.resources ?? {});
-    classes.set(key, { ...taskClass, resources: size, count: this.countOf(taskClass) + by });
+    classes.set(key, counted(taskClass, (classes.get(key)?.count ?? 0) + by, size));
     this.#classes.set(role, classes);
     this.#fillings.delete(role);
     const amounts = times(taskClass.resources, Math.abs(by));
     for (const path of pathAndAncestors(ownPath(role)))
-      this.#held.set(path, (by > 0 ? add : subtract)(this.heldBy(path), amounts));
+      this.#held.set(path, (by > 0 ? add : subtract)(this.#held.get(path) ?? {}, amounts));
   }
 
   countOf({ role, key }: TaskClass): number {
+    this.#read(role);
     return this.#classes.get(role)?.get(key)?.count ?? 0;
   }
 
   *classes(): Generator<CountedClass> {
+    for (const top of this.#unread.keys()) this.#read(top);
     for (const ofRole of this.#classes.values())
       for (const taskClass of ofRole.values()) if (taskClass.count > 0) yield taskClass;
   }
 
   /** Returns the resources of the tasks of a role and its sub-roles, or of an `ownPath`. */
   heldBy(path: string): Resources {
+    this.#read(path);
     return this.#held.get(path) ?? {};
   }
 
@@ -73,6 +86,7 @@ export class ShareBook {
 
   /** Returns the tasks of a role that are within a bound, or within one inside it. */
   covered(role: string, cover: Cover): Filling {
+    this.#read(role);
     const fillings = this.#fillings.get(role) ?? {};
     this.#fillings.set(role, fillings);
     const inner = COVERS[COVERS.indexOf(cover) - 1];

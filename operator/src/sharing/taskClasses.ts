@@ -1,5 +1,5 @@
 import { type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
-import { amountOf, isDevice, max, type Resources } from '../../../common/model/resources.ts';
+import { amountOf, equal, isDevice, max, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
 
 /** Tasks that are interchangeable in their role's entitlement. A gang is a class of its own. */
@@ -23,15 +23,35 @@ export function classOf(
 
 export const sizeKey = (size: Resources): string => Object.entries(size).map(String).sort().join();
 
+/** Returns a copy of a class with this count, and without any further fields. */
+export const counted = (
+  { key, role, tier, priority, resources, minCount }: TaskClass,
+  count: number,
+  size = resources,
+): CountedClass => ({ key, role, tier, priority, resources: size, minCount, count });
+
 /** Adds up the counts of equal classes. In an update, a gang has the size of its larger template. */
-export const mergeClasses = (classes: readonly CountedClass[]): CountedClass[] =>
-  Array.from(Map.groupBy(classes, ({ key }) => key).values(), (same) =>
-    same.reduce((sum, { count, resources }) => ({
-      ...sum,
-      resources: max(sum.resources, resources),
-      count: sum.count + count,
-    })),
-  );
+export function mergeClasses(classes: readonly CountedClass[]): CountedClass[] {
+  const byKey = new Map<string, CountedClass>();
+  for (const next of classes) {
+    const sum = byKey.get(next.key);
+    const size = sum && max(sum.resources, next.resources);
+    byKey.set(next.key, counted(sum ?? next, (sum?.count ?? 0) + next.count, size));
+  }
+  return [...byKey.values()];
+}
+
+export const areSameClasses = (left: readonly CountedClass[], right: readonly CountedClass[]) =>
+  left.length === right.length &&
+  left.every(({ key, count, minCount, resources }, at) => {
+    const other = right[at] as CountedClass;
+    return (
+      key === other.key &&
+      count === other.count &&
+      minCount === other.minCount &&
+      equal(resources, other.resources)
+    );
+  });
 
 export const usesDevices = ({ resources }: TaskClass): boolean =>
   Object.keys(resources).some(isDevice);

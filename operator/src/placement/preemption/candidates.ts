@@ -1,18 +1,18 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import { isEmpty, shortfall, sumOf } from '../../../../common/model/resources.ts';
 import { comparePaths, isWithin } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { checksReading, type FitContext, failedCheck, sentenceOf } from '../fitChecks.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
-import { fitsWhenEmpty } from '../roomWhenEmpty.ts';
 import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import type { Obstacle } from './obstacle.ts';
 import type { Rights } from './rights.ts';
-import { screenAgents } from './screenAgents.ts';
+import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
 import { type PreemptionState } from './state.ts';
 import type { TaskKind } from './taskIndex.ts';
@@ -48,15 +48,20 @@ export const isReachable = (agent: AllocatorAgent | undefined): boolean =>
   agent.unschedulableReason !== 'NodeNotReady' &&
   agent.unschedulableReason !== 'AgentSuspect';
 
-/** Returns the agents that could run a task of the group if they had no other tasks. */
-export function agentsFor(forecast: Forecast, group: TaskGroup): readonly AllocatorAgent[] {
-  const context = forecast.contextOf(group);
-  forecast.visits += forecast.agents.size;
-  return [...forecast.agents.values()].filter((agent) => fitsWhenEmpty(agent, context));
+/** Yields `first` together with a batch of `rest`, and then the further batches. */
+function* batchesOf({ first, rest }: Screening): Generator<readonly AllocatorAgent[]> {
+  let [batch, count] = [[...first], 0];
+  for (const agent of rest) {
+    batch.push(agent);
+    if (++count % BATCH > 0) continue;
+    yield batch;
+    batch = [];
+  }
+  yield batch;
 }
 
 interface Scope {
-  /** The result of `agentsFor`, or a part of it. */
+  /** The result of `Forecast.agentsFor`, or a part of it. */
   readonly agents: readonly AllocatorAgent[];
   readonly rights: Rights;
   readonly heedsBudgets?: boolean;
@@ -141,15 +146,15 @@ export class Candidates {
   ): Generator<AllocatorAgent> {
     if (this.#agents.length === 0) return;
     const veto = quotaVeto(this.forecast.quota, this.group);
-    const { first, rest } = screenAgents(this.#state, this.group, this.#agents, {
+    const screening = screenAgents(this.#state, this.group, this.#agents, {
       kinds: this.#kinds,
       limitOf: veto?.limitOf,
       lacks: (name) => fail(tooLittle(name)),
     });
     this.forecast.visits += this.#agents.length;
-    for (let from = 0; from === 0 || from < rest.length; from += BATCH) {
+    for (const batch of batchesOf(screening)) {
       const ranked: { readonly agent: AllocatorAgent; readonly damage: Damage }[] = [];
-      for (const agent of [...(from === 0 ? first : []), ...rest.slice(from, from + BATCH)]) {
+      for (const agent of batch) {
         if (isSkipped(agent)) continue;
         const estimate = this.#estimates.get(agent.id) ?? this.#estimate(agent, veto);
         this.#estimates.set(agent.id, estimate);
@@ -221,9 +226,12 @@ export class Candidates {
     const victims: TaskView[] = [];
     const [scarce] = Object.keys(shortfall(lacks, sumOf(left.map(({ resources }) => resources))));
     if (scarce !== undefined) return tooLittle(scarce);
+    const damageOf = memoize((task: TaskView) => this.#state.order.damageOf([task]));
     while (!isEmpty(lacks)) {
       const easing = veto === undefined || victims.length > 0 ? [] : left.filter(veto.isEasedBy);
-      const next = this.#mostPromising(easing.length > 0 ? easing : left, lacks, 1)[0] as TaskView;
+      const { task: next } = (easing.length > 0 ? easing : left)
+        .map((task) => optionOf(task, lacks, damageOf(task)))
+        .reduce((best, option) => (byPromise(option, best) < 0 ? option : best));
       victims.push(next);
       lacks = shortfall(lacks, next.resources);
       if (!isEmpty(lacks)) left = left.filter((task) => task !== next);

@@ -4,7 +4,6 @@ import { hasQuota } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { quotaVeto } from '../quotaChecks.ts';
-import { agentsFor } from './candidates.ts';
 import { type Delay, delayOn, offersUnderQuota } from './delay.ts';
 import { domainsOf, draftGang } from './draftGang.ts';
 import { type Drafted, draftRoom, type Wanted } from './draftRoom.ts';
@@ -46,7 +45,8 @@ export function decidePreemption(
   const { forecast } = state;
   if (wanted.tasks <= 0)
     return { plans: [], noPlan: undefined, changesAtMs: Number.POSITIVE_INFINITY };
-  const agents = agentsFor(forecast, group).filter(({ id }) => wanted.agents?.has(id) ?? true);
+  const possible = forecast.agentsFor(group);
+  const agents = wanted.agents ? possible.filter(({ id }) => wanted.agents?.has(id)) : possible;
   const { drafts, rules, noPlan, changesAtMs } =
     wanted.whole === undefined
       ? draftRoom(state, group, wanted, agents)

@@ -1,19 +1,22 @@
 import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import { isEmpty, min, NO_RESOURCES, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
-import { classOf } from '../../sharing/taskClasses.ts';
+import { classOf, type TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { agentsById } from '../clusterFigures.ts';
 import { type AgentHost, type FitContext, POD_LIMIT } from '../fitChecks.ts';
 import { termMatchesPod } from '../podRules/podAffinity.ts';
 import { type QuotaUse, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
 import { unusedDevices } from '../scarceDevices.ts';
 import { seenPodOf } from '../seenPod.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
+import { PossibleAgents } from './possibleAgents.ts';
 import type { TaskIndex } from './taskIndex.ts';
 
 export interface ForecastInput
@@ -23,9 +26,16 @@ export interface ForecastInput
   readonly index: TaskIndex;
   /** The offers that may be rescinded. */
   readonly offers: readonly RescindableOffer[];
-  /** Set while reclaim is on. The forecast changes it as tasks are removed and placed. */
-  readonly shares?: ShareBook | undefined;
+  readonly possibleAgents?: PossibleAgents;
+  /**
+   * Set while reclaim is on, and called when a decision first needs the book. The forecast changes
+   * the book as tasks are removed and placed.
+   */
+  readonly shares?: (() => ShareBook) | undefined;
 }
+
+/** The cost of a decision in a large cluster, in visits, even if no agent has to be examined. */
+const MIN_GROUP_VISITS = 200;
 
 export interface RescindableOffer extends Allocation {
   readonly id: OfferId;
@@ -62,9 +72,12 @@ export class Forecast {
   readonly #steps: TaskView[] = [];
   /** Counts the promised tasks, and the leaving tasks too. */
   #quotaNow: QuotaUse | undefined;
+  #shares: ShareBook | undefined;
+  /** The changes that `#shares` does not have yet. */
+  readonly #unbooked: (readonly [TaskClass, 1 | -1])[] = [];
 
   constructor(input: ForecastInput) {
-    this.agents = new Map(input.agents.map((agent) => [agent.id, withoutPodLimit(agent)]));
+    this.agents = agentsById(withoutPodLimits(input.agents));
     this.#input = input;
     this.index = input.index;
     this.visits = input.agents.length;
@@ -84,7 +97,24 @@ export class Forecast {
   }
 
   get shares(): ShareBook | undefined {
-    return this.#input.shares;
+    this.#shares ??= this.#input.shares?.();
+    for (const change of this.#unbooked.splice(0)) this.#shares?.change(...change);
+    return this.#shares;
+  }
+
+  #book(taskClass: TaskClass, by: 1 | -1): void {
+    const [lastClass, lastBy] = this.#unbooked.at(-1) ?? [];
+    if (this.#shares !== undefined) this.#shares.change(taskClass, by);
+    else if (lastClass === taskClass && lastBy === -by) this.#unbooked.pop();
+    else this.#unbooked.push([taskClass, by]);
+  }
+
+  /** Returns the agents that could run a task of the group if they had no other tasks. */
+  agentsFor(group: TaskGroup): readonly AllocatorAgent[] {
+    const { possibleAgents = new PossibleAgents(), agents: all } = this.#input;
+    const { agents, visits } = possibleAgents.of(withoutPodLimits(all), this.contextOf(group));
+    this.visits += Math.max(visits, Math.min(all.length, MIN_GROUP_VISITS));
+    return agents;
   }
 
   /** Returns the tasks of a job that are not being deleted, and will not be. */
@@ -226,7 +256,7 @@ export class Forecast {
       agent: allocation.agent,
       reserved: allocation.reserved ?? NO_RESOURCES,
     };
-    if (!placed.isPartial) this.shares?.change(classOf(group, group), by);
+    if (!placed.isPartial) this.#book(classOf(group, group), by);
     this.#quotaNow &&= withTask(this.#quotaNow, task, by);
     if (group.placement?.podAffinity.length) this.#attached[by === 1 ? 'add' : 'delete'](placed);
     this.#simulation.nominate(group, task.agent, by, task);
@@ -283,14 +313,19 @@ export class Forecast {
   #flip(task: TaskView): boolean {
     const isGone = !this.#gone.delete(task);
     if (isGone) this.#gone.add(task);
-    if (!task.deleting) this.shares?.change(this.index.classOf(task), isGone ? -1 : 1);
+    if (!task.deleting) this.#book(this.index.classOf(task), isGone ? -1 : 1);
     return isGone;
   }
 }
 
 /** An agent that is closed only by its Pod limit opens when a task ends. `places` has the limit. */
-function withoutPodLimit(agent: AllocatorAgent): AllocatorAgent {
-  if (agent.unschedulableReason !== POD_LIMIT) return agent;
-  const { unschedulableReason: _reason, ...rest } = agent;
-  return { ...rest, schedulable: true };
-}
+const withoutPodLimits = memoize((agents: readonly AllocatorAgent[]) =>
+  agents.map((agent) => (agent.unschedulableReason === POD_LIMIT ? opened(agent) : agent)),
+);
+
+const opened = memoize(
+  ({ unschedulableReason: _reason, ...rest }: AllocatorAgent): AllocatorAgent => ({
+    ...rest,
+    schedulable: true,
+  }),
+);

@@ -1,5 +1,7 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { Taker } from '../../sharing/taker.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { type Level, Taker } from '../../sharing/taker.ts';
 import { classOf, type TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type PreemptionRule, ruleFor } from './rules.ts';
@@ -29,7 +31,7 @@ const TAKER_VISITS = 20;
 /** Returns whether any task may be a victim of the group `now`, without examining single tasks. */
 export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
   const rights = new Rights(state, group, { ...terms, isLastResort: true });
-  const now = rights.kinds().length > 0;
+  const now = rights.hasKinds();
   return { now, changesAtMs: rights.changesAtMs, isPaced: rights.isPaced };
 }
 
@@ -45,14 +47,12 @@ export class Rights {
   readonly #terms: Terms;
 
   constructor(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
-    const { shares } = state.forecast;
+    const shares =
+      group.tier === 'preemptible' || group.onlyReclaims ? state.forecast.shares : undefined;
     this.#state = state;
     this.#group = group;
     this.#terms = terms;
-    this.taker =
-      shares && (group.tier === 'preemptible' || group.onlyReclaims)
-        ? new Taker(shares, classOf(group, group))
-        : undefined;
+    this.taker = shares && new Taker(shares, classOf(group, group));
   }
 
   /** Whether the instance may reclaim for a guarantee at some level. */
@@ -64,10 +64,7 @@ export class Rights {
 
   /** Whether the instance may reclaim for a guarantee or a fair share at some level. */
   get isOwed(): boolean {
-    return (
-      this.isGuaranteed ||
-      this.taker?.levels.some((it) => it.isEntitled && it.sharing.reclaim === 'FairShare') === true
-    );
+    return this.taker?.levels.some(isOwedAt) === true;
   }
 
   /** A fair share waits for borrowed tasks that are only too young. A guarantee does not. */
@@ -77,18 +74,33 @@ export class Rights {
 
   /** Returns the kinds among whose staying tasks there may be victims. */
   kinds(): readonly TaskKind[] {
+    return this.#kindsInReach().filter((kind) => this.#mayHaveVictims(kind));
+  }
+
+  /** A taker examines all kinds, because each may lower `changesAtMs`. */
+  hasKinds(): boolean {
+    if (this.taker !== undefined) return this.kinds().length > 0;
+    return this.#kindsInReach().some((kind) => this.#mayHaveVictims(kind));
+  }
+
+  /** Below production, victims are in the own role, or under the highest role that owes something. */
+  #kindsInReach(): readonly TaskKind[] {
     const { forecast } = this.#state;
-    const kinds = forecast.index.kinds();
-    const { isOwed } = this;
-    if (this.taker !== undefined) forecast.visits += TAKER_VISITS + (isOwed ? kinds.length : 0);
-    return kinds.filter(({ rank, staying, classes }) => {
-      if (staying === 0 || this.#terms.stopsNothing) return false;
-      if (this.taker === undefined) return ruleFor(this.#group, rank) !== undefined;
-      if (!isOwed && rank.role !== this.#group.role) return false;
-      return [...classes.values()].some(
-        (it) => it.staying > 0 && this.#ruleForClass(it) !== undefined,
-      );
-    });
+    const all = forecast.index.kinds();
+    if (this.#terms.stopsNothing) return [];
+    if (this.taker === undefined && this.#group.tier === 'production') return all;
+    const { parent } = this.taker?.levels.findLast(isOwedAt) ?? { parent: this.#group.role };
+    const kinds = parent === undefined ? all : (kindsByBranch(all).get(parent) ?? []);
+    if (this.taker !== undefined) forecast.visits += TAKER_VISITS + kinds.length;
+    return kinds;
+  }
+
+  #mayHaveVictims({ rank, staying, classes }: TaskKind): boolean {
+    if (staying === 0) return false;
+    if (this.taker === undefined) return ruleFor(this.#group, rank) !== undefined;
+    return [...classes.values()].some(
+      (it) => it.staying > 0 && this.#ruleForClass(it) !== undefined,
+    );
   }
 
   ruleFor(task: TaskView): PreemptionRule | undefined {
@@ -129,3 +141,15 @@ export class Rights {
     return false;
   }
 }
+
+const isOwedAt = ({ isGuaranteed, isEntitled, sharing: { reclaim } }: Level): boolean =>
+  (isGuaranteed && reclaim !== 'Never') || (isEntitled && reclaim === 'FairShare');
+
+/** Lists the kinds of each role with those of its sub-roles. */
+const kindsByBranch = memoize((kinds: readonly TaskKind[]) => {
+  const byPath = new Map<string, TaskKind[]>();
+  for (const kind of kinds)
+    for (const path of pathAndAncestors(kind.rank.role))
+      if (byPath.get(path)?.push(kind) === undefined) byPath.set(path, [kind]);
+  return byPath;
+});

@@ -2,6 +2,7 @@ import { type AgentId, agentId, JOBS_FRAMEWORK, rolePath } from '../../../../com
 import type { TaskGroup, Tier } from '../../../../common/model/job.ts';
 import {
   add,
+  fits,
   max,
   NO_RESOURCES,
   type Resources,
@@ -55,10 +56,19 @@ export interface Stock {
   readonly largest: Resources;
   /** The roles of those of them whose job has no `sla.minAvailable`. */
   readonly roles: readonly string[];
-  readonly kinds: readonly TaskKind[];
+  /** The entry of each task, in the same order. */
+  readonly entries: readonly Entry[];
 }
 
-const NO_STOCK: Stock = { tasks: [], used: {}, lower: {}, largest: {}, roles: [], kinds: [] };
+/** How a task is counted. The entry stays the same while the task and its standing do. */
+interface Entry {
+  readonly task: TaskView;
+  readonly kind: TaskKind;
+  readonly running: RunningClass;
+  readonly standing: Standing;
+}
+
+const NO_STOCK: Stock = { tasks: [], used: {}, lower: {}, largest: {}, roles: [], entries: [] };
 
 /**
  * The running tasks by agent, rank and job. It is kept from one pass to the next and reads only the
@@ -67,8 +77,10 @@ const NO_STOCK: Stock = { tasks: [], used: {}, lower: {}, largest: {}, roles: []
 export class TaskIndex {
   readonly #stocks = new Map<AgentId, Stock>();
   readonly #kinds = new Map<string, TaskKind>();
-  readonly #byJob = new Map<string | undefined, Set<TaskView>>();
-  #classes = new WeakMap<TaskView, RunningClass>();
+  readonly #byJob = new Map<string | undefined, Map<TaskView, Entry>>();
+  #kindList: readonly TaskKind[] | undefined;
+  /** Classes that lost their last task in this update. They keep `newestMs` if they get another. */
+  readonly #emptied: Entry[] = [];
   #standingsVersion: number | undefined;
   /** The number of tasks. */
   size = 0;
@@ -81,23 +93,20 @@ export class TaskIndex {
     standingOf: (task: TaskView) => Standing,
     version: number,
   ): void {
-    const isReranked = version !== this.#standingsVersion;
+    if (version !== this.#standingsVersion) this.#dropReranked(standingOf);
     this.#standingsVersion = version;
-    for (const [agent, stock] of this.#stocks) {
-      if (!isReranked && tasksByAgent.get(agent) === stock.tasks) continue;
-      this.#count(stock, -1);
+    tasksByAgent.forEach((tasks, agent) => {
+      if (this.stockOn(agent).tasks !== tasks) this.#setTasks(agent, tasks, standingOf);
+    });
+    for (const agent of this.#stocks.size > tasksByAgent.size ? this.#stocks.keys() : []) {
+      if (tasksByAgent.has(agent)) continue;
+      this.#setTasks(agent, [], standingOf);
       this.#stocks.delete(agent);
     }
-    if (isReranked) this.#classes = new WeakMap();
-    for (const [agent, tasks] of this.#stocks.size < tasksByAgent.size ? tasksByAgent : []) {
-      if (this.#stocks.has(agent)) continue;
-      const stock = this.#read(tasks, standingOf);
-      this.#count(stock, 1);
-      this.#stocks.set(agent, stock);
-    }
-    for (const [key, { tasks, classes }] of this.#kinds) {
-      if (tasks.size === 0) this.#kinds.delete(key);
-      for (const [id, { count }] of classes) if (count === 0) classes.delete(id);
+    for (const { kind, running } of this.#emptied.splice(0)) {
+      if (running.count === 0) kind.classes.delete(running.id);
+      if (kind.tasks.size === 0 && this.#kinds.delete(kindKey(kind.rank, kind.chargedTier)))
+        this.#kindList = undefined;
     }
   }
 
@@ -105,21 +114,22 @@ export class TaskIndex {
     return this.#stocks.get(agent) ?? NO_STOCK;
   }
 
+  /** Returns the same array until a kind is added or removed. */
   kinds(): readonly TaskKind[] {
-    return [...this.#kinds.values()];
+    return (this.#kindList ??= [...this.#kinds.values()]);
   }
 
   /** Assumes: the task is in the index. */
   classOf(task: TaskView): RunningClass {
-    return this.#classes.get(task) as RunningClass;
+    return this.#byJob.get(task.jobUid)?.get(task)?.running as RunningClass;
   }
 
   tasksOfJob(jobUid: string | undefined): readonly TaskView[] {
-    return [...(this.#byJob.get(jobUid) ?? [])];
+    return [...(this.#byJob.get(jobUid)?.keys() ?? [])];
   }
 
   agentsOfJob(jobUid: string): readonly AgentId[] {
-    return Array.from(this.#byJob.get(jobUid) ?? [], ({ agent }) => agent);
+    return this.tasksOfJob(jobUid).map(({ agent }) => agent);
   }
 
   /**
@@ -133,13 +143,13 @@ export class TaskIndex {
     const allocations: Allocation[] = [];
     for (const agent of agents) {
       const { id, reservations } = agent;
-      const { tasks, kinds, used } = this.stockOn(id);
+      const { entries, used } = this.stockOn(id);
       if (reservations.length === 0 && backingOf(agent) === 'untainted')
         allocations.push({ ...base, agent: id, role: NOBODY, resources: used });
       else
-        for (const [at, task] of tasks.entries()) {
+        for (const { task, kind } of entries) {
           allocations.push(taskAllocation(task));
-          charge(rest.get(kinds[at] as TaskKind) as TaskKind, task, -1);
+          charge(rest.get(kind) as TaskKind, task, -1);
         }
     }
     for (const { rank, chargedTier: tier, resources, revocable } of rest.values())
@@ -147,44 +157,60 @@ export class TaskIndex {
     return allocations;
   }
 
-  #read(tasks: readonly TaskView[], standingOf: (task: TaskView) => Standing): Stock {
-    const lower = tasks.filter((task) => !task.deleting && standingOf(task).tier !== 'production');
-    const amounts = lower.map(({ resources }) => resources);
-    const unbound = lower.filter((task) => standingOf(task).spare === Number.POSITIVE_INFINITY);
-    return {
-      tasks,
-      used: sumOf(tasks.map(({ resources }) => resources)),
-      lower: sumOf(amounts),
-      largest: amounts.reduce(max, NO_RESOURCES),
-      roles: [...new Set(unbound.map(({ role }) => role))],
-      kinds: tasks.map((task) => this.#classify(task, standingOf(task))),
-    };
+  /** Removes the tasks of the jobs whose standing has changed, so that they are read again. */
+  #dropReranked(standingOf: (task: TaskView) => Standing): void {
+    const outdated: TaskView[] = [];
+    for (const entries of this.#byJob.values()) {
+      let checked: Entry | undefined;
+      for (const entry of entries.values()) {
+        const { task, running, standing } = entry;
+        if (running === checked?.running && isAlike(standing, checked.standing)) continue;
+        if (isAlike(standing, standingOf(task))) checked = entry;
+        else outdated.push(task);
+      }
+    }
+    for (const [agent, tasks] of Map.groupBy(outdated, (task) => task.agent)) {
+      const others = this.stockOn(agent).tasks.filter((task) => !tasks.includes(task));
+      this.#setTasks(agent, others, standingOf);
+    }
   }
 
-  #classify(task: TaskView, standing: Standing): TaskKind {
+  #setTasks(agent: AgentId, tasks: readonly TaskView[], standingOf: (task: TaskView) => Standing) {
+    const former = this.stockOn(agent);
+    for (const [at, task] of former.tasks.entries())
+      if (!tasks.includes(task)) this.#count(former.entries[at] as Entry, -1);
+    const entries = tasks.map((task) => {
+      const at = former.tasks.indexOf(task);
+      return at < 0 ? this.#enter(task, standingOf(task)) : (former.entries[at] as Entry);
+    });
+    this.#stocks.set(agent, stockOf(tasks, entries));
+    this.changes += 1;
+  }
+
+  #enter(task: TaskView, standing: Standing): Entry {
     const kind = this.#kindOf(standing, task.tier);
-    const known = this.#classes.get(task);
-    if (known !== undefined && kind.classes.get(known.id) === known) return kind;
     const taskClass = classOf(standing, task);
     const { tolerations = [] } = task.pod.spec;
     const id = `${taskClass.key} ${taskClass.minCount} ${standing.gang && sizeKey(task.resources)} ${tolerations.map(({ key }) => key).join()}`;
     const running = kind.classes.get(id) ?? {
-      ...taskClass,
       id,
       tolerations,
       count: 0,
       staying: 0,
       newestMs: 0,
+      ...taskClass,
     };
     running.newestMs = Math.max(running.newestMs, task.createdAtMs);
     kind.classes.set(id, running);
-    this.#classes.set(task, running);
-    return kind;
+    const entry = { task, kind, running, standing };
+    this.#count(entry, 1);
+    return entry;
   }
 
   #kindOf({ role, tier, priority }: Rank, chargedTier: Tier): TaskKind {
-    const key = `${role} ${tier} ${priority} ${chargedTier}`;
     const rank = { role, tier, priority };
+    const key = kindKey(rank, chargedTier);
+    if (!this.#kinds.has(key)) this.#kindList = undefined;
     const kind = this.#kinds.get(key) ?? {
       rank,
       chargedTier,
@@ -198,20 +224,44 @@ export class TaskIndex {
     return kind;
   }
 
-  #count({ tasks, kinds }: Stock, by: 1 | -1): void {
-    this.changes += 1;
-    for (const [at, task] of tasks.entries()) {
-      const kind = kinds[at] as TaskKind;
-      charge(kind, task, by);
-      this.size += by;
-      this.classOf(task).count += by;
-      if (!task.deleting) this.classOf(task).staying += by;
-      const ofJob = this.#byJob.get(task.jobUid) ?? new Set();
-      for (const members of [kind.tasks, ofJob]) members[by === 1 ? 'add' : 'delete'](task);
-      if (ofJob.size > 0) this.#byJob.set(task.jobUid, ofJob);
-      else this.#byJob.delete(task.jobUid);
-    }
+  #count(entry: Entry, by: 1 | -1): void {
+    const { task, kind, running } = entry;
+    charge(kind, task, by);
+    this.size += by;
+    running.count += by;
+    if (!task.deleting) running.staying += by;
+    if (running.count === 0) this.#emptied.push(entry);
+    kind.tasks[by === 1 ? 'add' : 'delete'](task);
+    const ofJob = this.#byJob.get(task.jobUid) ?? new Map<TaskView, Entry>();
+    if (by === 1) ofJob.set(task, entry);
+    else ofJob.delete(task);
+    if (ofJob.size > 0) this.#byJob.set(task.jobUid, ofJob);
+    else this.#byJob.delete(task.jobUid);
   }
+}
+
+const kindKey = ({ role, tier, priority }: Rank, chargedTier: Tier): string =>
+  `${role} ${tier} ${priority} ${chargedTier}`;
+
+const isAlike = (left: Standing, right: Standing): boolean =>
+  left.role === right.role &&
+  left.tier === right.tier &&
+  left.priority === right.priority &&
+  left.gang?.minCount === right.gang?.minCount &&
+  Number.isFinite(left.spare) === Number.isFinite(right.spare);
+
+function stockOf(tasks: readonly TaskView[], entries: readonly Entry[]): Stock {
+  const lower = entries.filter((it) => it.kind.rank.tier !== 'production' && !it.task.deleting);
+  const amounts = lower.map(({ running }) => running.resources);
+  const unbound = lower.filter(({ standing }) => !Number.isFinite(standing.spare));
+  return {
+    tasks,
+    entries,
+    used: sumOf(entries.map(({ running }) => running.resources)),
+    lower: sumOf(amounts),
+    largest: amounts.reduce((most, it) => (fits(it, most) ? most : max(most, it)), NO_RESOURCES),
+    roles: unbound.map(({ kind }) => kind.rank.role),
+  };
 }
 
 const NOBODY = rolePath('');

@@ -1,5 +1,6 @@
 import { dominantShare } from '../../../../common/model/dominantShare.ts';
 import { TIER_RANK } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import {
   add,
   amountOf,
@@ -47,6 +48,8 @@ export class VictimOrder {
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
   readonly #shares = new Map<string, readonly number[]>();
   #held: { readonly byRole: Map<string, Resources>; readonly total: Resources } | undefined;
+  /** The losses that `#held` does not have yet. */
+  readonly #unsummed: (readonly [TaskView, 1 | -1])[] = [];
   #unsortedLosses = 0;
   #places: ReadonlyMap<string, number> | undefined;
 
@@ -58,7 +61,7 @@ export class VictimOrder {
   ) {
     this.#wasRefused = wasRefused;
     this.#forecast = forecast;
-    this.#roles = new Map(roles.map((role) => [role.path, role]));
+    this.#roles = specsByPath(roles);
     this.standingOf = standingOf;
   }
 
@@ -87,10 +90,7 @@ export class VictimOrder {
   /** Notes that a task will end (1) or stay after all (-1), for its role's share and its job. */
   noteLoss(task: TaskView, by: 1 | -1): void {
     if (isServing(task)) this.#lost.set(task.jobUid, (this.#lost.get(task.jobUid) ?? 0) + by);
-    this.#held ??= this.#sumTasks();
-    const { byRole } = this.#held;
-    for (const path of pathAndAncestors(ownPath(task.role)))
-      byRole.set(path, (by === 1 ? subtract : add)(byRole.get(path) ?? {}, task.resources));
+    this.#unsummed.push([task, by]);
     this.#unsortedLosses += 1;
     if (this.#unsortedLosses * ROLES_PER_LOSS >= (this.#places?.size ?? 0)) {
       [this.#places, this.#unsortedLosses] = [undefined, 0];
@@ -189,7 +189,12 @@ export class VictimOrder {
   }
 
   #sharesOf(role: string): readonly number[] {
+    const known = this.#shares.get(role);
+    if (known !== undefined) return known;
     const { byRole, total } = (this.#held ??= this.#sumTasks());
+    for (const [task, by] of this.#unsummed.splice(0))
+      for (const path of pathAndAncestors(ownPath(task.role)))
+        byRole.set(path, (by === 1 ? subtract : add)(byRole.get(path) ?? {}, task.resources));
     const shareOf = (path: string): number => {
       const { weightMilli = 1000, guarantees = {} } = this.#roles.get(path) ?? {};
       const held = byRole.get(path) ?? {};
@@ -199,8 +204,7 @@ export class VictimOrder {
       );
       return dominantShare(held, total).share / weightMilli - (isGuaranteed ? 1 : 0);
     };
-    const shares =
-      this.#shares.get(role) ?? pathAndAncestors(ownPath(role)).map(shareOf).toReversed();
+    const shares = pathAndAncestors(ownPath(role)).map(shareOf).toReversed();
     this.#shares.set(role, shares);
     return shares;
   }
@@ -218,10 +222,17 @@ export class VictimOrder {
     for (const { rank, resources } of index.kinds()) sums.add(ownPath(rank.role), resources);
     return {
       byRole: new Map(sums.withSubRoles()),
-      total: sumOf(Array.from(agents.values(), ({ total }) => total)),
+      total: totalOf(agents),
     };
   }
 }
+
+const specsByPath = memoize(
+  (roles: readonly RoleSpec[]) => new Map(roles.map((role) => [role.path, role])),
+);
+const totalOf = memoize((agents: Forecast['agents']) =>
+  sumOf(Array.from(agents.values(), ({ total }) => total)),
+);
 
 /** A node's clock may be wrong, so it measures only the time from the Pod's arrival to its start. */
 function startOf({ pod, createdAtMs, startedAtMs }: TaskView): number {

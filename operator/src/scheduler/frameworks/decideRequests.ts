@@ -6,7 +6,6 @@ import type { InverseRequest } from '../../allocator/inverseOfferBook.ts';
 import { sharingAt } from '../../allocator/sharingAt.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
-import { agentsFor } from '../../placement/preemption/candidates.ts';
 import type { Forecast } from '../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../placement/preemption/obstacle.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
@@ -50,7 +49,7 @@ export function decideRequests(
     pathAndAncestors(role).every(
       (path) => isWithin(group.role, path) || fits(guaranteesOf(book, path), book.heldBy(path)),
     );
-  const agents = agentsFor(forecast, group).filter(({ id }) => forecast.tasksOn(id).some(isAsked));
+  const agents = forecast.agentsFor(group).filter(({ id }) => forecast.tasksOn(id).some(isAsked));
   for (const agent of agents.slice(0, MAX_AGENTS)) {
     const tasks = inTheWay(forecast, group, agent, { isAsked, keepsGuarantees });
     if (tasks === undefined) continue;

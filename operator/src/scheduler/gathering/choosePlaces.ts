@@ -7,7 +7,6 @@ import {
   type PlacesInput,
 } from '../../placement/gathering/decidePlaces.ts';
 import { precedes } from '../../placement/gathering/rules.ts';
-import { agentsFor } from '../../placement/preemption/candidates.ts';
 import { domainsOf } from '../../placement/preemption/draftGang.ts';
 import type { GatheredState } from '../preemption/gatherPreemption.ts';
 import type { JudgedGatherer } from './gatheredPlaces.ts';
@@ -88,7 +87,7 @@ function placesBeside(
   const holders = new Map(
     gatherers.flatMap((it) => it.places.map(({ hold }) => [hold.agent, it.group] as const)),
   );
-  const possible = agentsFor(forecast, group);
+  const possible = forecast.agentsFor(group);
   const rivals = new Set(possible.flatMap(({ id }) => holders.get(id) ?? []));
   if (gang && [...rivals].some((rival) => isForming(state, rival))) return undefined;
   const agents = possible.filter(({ id }) => !holders.has(id) && !wanted.avoided.has(id));

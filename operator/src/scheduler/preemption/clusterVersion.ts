@@ -14,28 +14,33 @@ export interface ClusterVersion {
 /** Detects changes between passes, so that a cluster at rest costs no decisions. */
 export class VersionWatch {
   readonly #sources: PreemptionSources;
+  #podChanges = 0;
   #agents: readonly unknown[] = [];
   #rest: readonly unknown[] = [];
   #version: ClusterVersion = { agents: 0, all: 0 };
 
   constructor(sources: PreemptionSources) {
     this.#sources = sources;
+    sources.world.pods.subscribeToChanges(() => {
+      this.#podChanges += 1;
+    });
   }
 
   read(refusedEvictions: Refusals): ClusterVersion {
-    const { world, workloads, allocation, clock, claims, shares } = this.#sources;
-    const { snapshot, ledger } = allocation.snapshot();
-    const agents = [world.namespaces.list(), ...snapshot.agents];
+    const { world, workloads, index, clock, claims, shares } = this.#sources;
+    const snapshot = shares.refresh();
+    const agents = [world.namespaces.list(), snapshot.agents];
+    const promised = claims();
     const rest = [
-      world.pods.list(),
-      ledger.tasks.length,
+      this.#podChanges,
+      index.size,
       world.budgets.list(),
       snapshot.roles,
       workloads.version,
       JSON.stringify(keptForUpdates(world)),
       leavingTasks(world, clock.nowMs()).length,
-      ...claims().map(({ hold }) => `${hold.jobKey}#${hold.instance}@${hold.agent}`),
-      ...claims().map(({ hold, home }) => home && pendingGroupOf(workloads, hold) === undefined),
+      ...promised.map(({ hold }) => `${hold.jobKey}#${hold.instance}@${hold.agent}`),
+      ...promised.map(({ hold, home }) => home && pendingGroupOf(workloads, hold) === undefined),
       refusedEvictions,
       hasReclaim(snapshot.roles) && shares.now().entitlements,
       ...workloads.gathering().flatMap(({ object, pending }) => [object, pending.length]),

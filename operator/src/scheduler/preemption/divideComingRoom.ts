@@ -41,6 +41,7 @@ export function divideComingRoom(
 ): readonly PlannedTask[] {
   const { forecast, gathered } = state;
   const leaving = forecast.leaving();
+  if (leaving.length === 0) return [];
   const order = new RoleOrder(shares, sumOf(leaving.map(({ resources }) => resources)));
   for (const { role, resources, revocable } of leaving)
     order.credit(role, add(resources, revocable));

@@ -16,6 +16,7 @@ import { isReachable } from '../../placement/preemption/candidates.ts';
 import { delayOn } from '../../placement/preemption/delay.ts';
 import { Forecast, type Placed } from '../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../placement/preemption/obstacle.ts';
+import type { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import { expectEnd, type PreemptionState } from '../../placement/preemption/state.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { MAX_WAIT_MS, VictimOrder } from '../../placement/preemption/victimOrder.ts';
@@ -33,10 +34,11 @@ import type { Shares } from '../shares.ts';
 import type { Workloads } from '../workload.ts';
 import { STUCK } from './decidePause.ts';
 import { homeStateOf } from './homes.ts';
-import { type IndexSources, updateIndex } from './standings.ts';
+import { type IndexSources, standingsIn } from './standings.ts';
 
 export interface PreemptionSources extends IndexSources {
   readonly shares: Shares;
+  readonly possibleAgents: PossibleAgents;
   readonly rooms: GatheredRooms;
   /** All room that is promised: by preemptions, by updates, and after rescinded offers. */
   readonly claims: () => readonly Claim[];
@@ -68,17 +70,19 @@ export interface GatheredState extends PreemptionState {
 export function gatherPreemption(
   sources: PreemptionSources,
   refusals: Refusals,
-  imagined?: Parameters<Shares['read']>[0],
+  imagined?: Parameters<Shares['read']>[1],
   imaginedRoles?: readonly RoleSpec[],
 ): GatheredState {
   const { world, allocation, clock } = sources;
   const gathered = withRoles(allocation.snapshot(), imaginedRoles);
   const nowMs = clock.nowMs();
-  const standingOf = updateIndex(sources);
+  const current = sources.shares.refresh();
   const { roles } = gathered.snapshot;
-  const shares = hasReclaim(roles) ? sources.shares.read(imagined, roles) : undefined;
+  const shares = hasReclaim(roles)
+    ? () => sources.shares.read(current, imagined, roles)
+    : undefined;
   const forecast = forecastOf(sources, gathered, shares);
-  const order = new VictimOrder(forecast, roles, standingOf, refusals.wasRefused);
+  const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
   const state = { forecast, order, budgets: new Budgets(world.budgets.list(), refusals.answers) };
   const all = sources.claims();
   const unspent = new Set(allocation.unspent(all.map(({ hold }) => hold)));
@@ -191,15 +195,16 @@ const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
   forecast.tasksOn(task.agent).includes(task);
 
 function forecastOf(
-  { world, allocation, clock, index }: PreemptionSources,
+  { world, allocation, clock, index, possibleAgents }: PreemptionSources,
   gathered: GatheredSnapshot,
-  shares: ShareBook | undefined,
+  shares: (() => ShareBook) | undefined,
 ): Forecast {
-  const { ledger, snapshot } = gathered;
+  const { snapshot } = gathered;
   const tasksOf = (jobUid: string) => world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
   return new Forecast({
     agents: snapshot.agents,
     index,
+    possibleAgents,
     shares,
     quota: quotaOf(gathered, world, index),
     cluster: allocation.cluster(),
@@ -208,7 +213,7 @@ function forecastOf(
       left(agent) {
         const node = world.nodes.get({ name: agent });
         const limit = node === undefined ? Number.POSITIVE_INFINITY : podLimitOf(node);
-        return limit - (ledger.podCount.get(agent) ?? 0);
+        return limit - (allocation.lastFigures(agent)?.ledger.podCount.get(agent) ?? 0);
       },
     },
     offers: rescindableOffers({ allocation }).map((offer) => ({ ...offer, kind: 'offer' })),

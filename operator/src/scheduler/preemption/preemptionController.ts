@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
@@ -6,6 +7,7 @@ import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/h
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
 import { type Decision } from '../../placement/preemption/decidePreemption.ts';
+import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
@@ -29,7 +31,7 @@ import { RefusedEvictions } from './refusedEvictions.ts';
 import { taskShareOf } from './taskShare.ts';
 
 export interface PreemptionOptions
-  extends Omit<PlanTools, 'refusedEvictions' | 'index' | 'shares' | 'pace'> {
+  extends Omit<PlanTools, 'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents'> {
   /** The resources that do not count in dominant shares. */
   readonly fairnessExclude?: readonly string[];
   /** If omitted, nothing is reclaimed for external frameworks, and they get no notice. */
@@ -70,6 +72,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   const tools = {
     ...options,
     index,
+    possibleAgents: possibleAgentsIn(options.world),
     shares: new Shares({
       ...options,
       index,
@@ -102,6 +105,16 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     propose: (group, besides, tasks = 1, replaced) =>
       proposeRoom(tools, group, { besides, tasks, replaced }),
   };
+}
+
+function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {
+  const possible = new PossibleAgents();
+  nodes.subscribeToChanges((event) => {
+    if (event.kind !== 'modified') return;
+    const [before, now] = [event.previous, event.object].map((it) => [it.metadata.labels, it.spec]);
+    if (!equalJson(before, now)) possible.clear();
+  });
+  return possible;
 }
 
 /** Takes the next step of each open preemption of a workload, and stores them in one write. */
@@ -156,13 +169,14 @@ async function drive(
 }
 
 function withShareAfter(
-  { allocation }: PlanTools,
+  { shares, index }: PlanTools,
   { role }: Workload,
   steps: readonly Preemption[],
 ) {
   if (steps.every(({ phase }) => phase !== 'Completed')) return steps;
-  const { ledger, snapshot } = allocation.snapshot();
-  const shareAfter = taskShareOf(role, ledger.tasks, snapshot.agents);
+  const { agents } = shares.refresh();
+  const held = index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
+  const shareAfter = taskShareOf(role, held, agents);
   return steps.map((step) => (step.phase === 'Completed' ? { ...step, shareAfter } : step));
 }
 

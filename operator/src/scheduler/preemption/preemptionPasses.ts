@@ -9,7 +9,6 @@ import { preemptsFromMs } from '../mayPreempt.ts';
 import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
 import { type ClusterVersion, VersionWatch } from './clusterVersion.ts';
 import { decidePause } from './decidePause.ts';
-import { decideRetryMs } from './decideRetryMs.ts';
 import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { inOneGroup } from './gangs.ts';
@@ -49,8 +48,6 @@ interface Outcome {
   readonly stopsNothing?: boolean | undefined;
   /** The number of waiting members, if the group is a gang. */
   readonly tasks?: number | undefined;
-  /** When the first and the last of consecutive searches without any result were made. */
-  readonly inVain?: { readonly firstMs: number; readonly lastMs: number } | undefined;
 }
 
 /** Looks for room for the waiting tasks, one pass at a time. */
@@ -290,7 +287,7 @@ export class PreemptionPasses {
     now: ClusterVersion,
     hasOffers: boolean,
   ): boolean {
-    const { scheduler, clock, world } = this.#tools;
+    const { scheduler, clock } = this.#tools;
     const outcome = this.#outcomes.get(queues.at(-1) ?? '');
     const { version, noPlan, awaitsOffers, changesAtMs = Number.POSITIVE_INFINITY } = outcome ?? {};
     const isOutdated =
@@ -301,8 +298,6 @@ export class PreemptionPasses {
       ? version?.agents === now.agents
       : version?.all === now.all;
     if (isSame && !isOutdated && !(awaitsOffers && hasOffers)) return false;
-    const retryMs = outcome?.inVain && decideRetryMs(outcome.inVain, world.nodes.size);
-    if (!isOutdated && retryMs !== undefined && clock.monotonicMs() < retryMs) return false;
     return (scheduler.rejectionOf(tasks[0].group.jobKey)?.retryAtMs ?? 0) <= clock.nowMs();
   }
 
@@ -331,10 +326,7 @@ export class PreemptionPasses {
     // An agent's refusal of a task ends by time alone.
     const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
     const queue = queues.at(-1) ?? '';
-    const lastMs = this.#tools.clock.monotonicMs();
-    const { firstMs = lastMs } = this.#outcomes.get(queue)?.inVain ?? {};
     this.#outcomes.set(queue, {
-      inVain: isSettled && noPlan && !group.gang ? { firstMs, lastMs } : undefined,
       jobKey,
       version: isSettled ? version : undefined,
       noPlan,

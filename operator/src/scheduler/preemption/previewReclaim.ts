@@ -88,12 +88,14 @@ function plansFor(
   }
   const first = wantedOf(tools, state, group, tasks.length);
   return state.gathered.beside(splitGatherers(tools, state, group).kept, () => {
-    const members = first.whole ? decidePreemption(state, group, first).plans : [];
-    if (first.whole && members.length === 0) return [];
+    const all = { tasks: tasks.length, maxVisits: MAX_GROUP_VISITS };
+    if (first.whole === undefined) return decidePreemption(state, group, all).plans;
+    const members = decidePreemption(state, group, first).plans;
+    if (members.length === 0) return [];
     const started = { ...first.whole, members: members.map(({ agent }) => agent.id) };
     const [domain = []] = domainsOf(state.forecast, [...state.forecast.agents.values()], started);
     const agents = new Set(domain.map(({ id }) => id));
-    const rest = { agents, tasks: tasks.length - members.length, maxVisits: MAX_GROUP_VISITS };
+    const rest = { ...all, agents, tasks: tasks.length - members.length };
     return [...members, ...decidePreemption(state, group, rest).plans];
   });
 }

@@ -12,23 +12,16 @@ export interface IndexSources {
   readonly workloads: Workloads;
   readonly allocation: Pick<
     AllocationState,
-    'snapshot' | 'offers' | 'cluster' | 'unspent' | 'tasksByAgent' | 'shareTree'
+    'snapshot' | 'offers' | 'cluster' | 'unspent' | 'tasksByAgent' | 'shareTree' | 'lastFigures'
   >;
   readonly index: TaskIndex;
-}
-
-/** Brings the index up to the last snapshot, and returns the standings by which it is sorted. */
-export function updateIndex(sources: IndexSources): (task: TaskView) => Standing {
-  const standingOf = standingsIn(sources);
-  sources.index.update(sources.allocation.tasksByAgent(), standingOf, sources.workloads.version);
-  return standingOf;
 }
 
 /**
  * A changed tier or priority applies at once, even to running tasks. The exception is whether a
  * task is revocable, which is fixed when its Pod is created.
  */
-function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => Standing {
+export function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => Standing {
   const byJob = new Map<string, Standing | undefined>();
   const ofJob = (jobKey: string, jobUid: string): Standing | undefined => {
     const workload = workloads.get(jobKey);

@@ -1,0 +1,62 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import type { FitContext } from '../fitChecks.ts';
+import { groupPlacement } from '../groupPlacement.ts';
+import { fitsWhenEmpty } from '../roomWhenEmpty.ts';
+
+/** A shape takes up to 9 bytes for each agent. */
+const MAX_SHAPES = 256;
+
+interface Verdicts {
+  readonly all: readonly AllocatorAgent[];
+  /** 1 at the position of each agent of `all` that is in `possible`. */
+  readonly fits: Uint8Array;
+  readonly possible: readonly AllocatorAgent[];
+}
+
+/** Returns a key of all that `fitsWhenEmpty` reads of a group. */
+function shapeOf(group: TaskGroup): string {
+  const { tolerations, nodeSelector, nodeAffinity, os, labels } = groupPlacement(group);
+  const rules = [tolerations, nodeSelector, nodeAffinity, os, labels['kubernetes.io/os']];
+  return JSON.stringify([group.resources, group.constraints, rules]);
+}
+
+/**
+ * Caches which agents could run a shape of task if they were empty. It is kept from one pass to the
+ * next, and examines an agent again only after the agent has changed.
+ */
+export class PossibleAgents {
+  readonly #byShape = new BoundedMap<string, Verdicts>(MAX_SHAPES);
+
+  /** Must be called when the labels or taints of a node change, which its agent may not show. */
+  clear(): void {
+    this.#byShape.clear();
+  }
+
+  /** Returns the possible agents among `all`, and the number of agents that it had to examine. */
+  of(all: readonly AllocatorAgent[], context: FitContext) {
+    const shape = shapeOf(context.group);
+    let verdicts = this.#byShape.get(shape);
+    let visits = 0;
+    if (verdicts?.all !== all) {
+      const fits = new Uint8Array(all.length);
+      const ofShape = { ...context, refusals: undefined };
+      for (let at = 0; at < all.length; at += 1) {
+        const agent = all[at] as AllocatorAgent;
+        const known = verdicts?.all[at] === agent ? verdicts.fits[at] : undefined;
+        if (known === undefined) visits += 1;
+        fits[at] = known ?? Number(fitsWhenEmpty(agent, ofShape));
+      }
+      verdicts = { all, fits, possible: all.filter((_agent, at) => fits[at] === 1) };
+    }
+    this.#byShape.set(shape, verdicts);
+    const { refusals } = context;
+    const agents = refusals?.size
+      ? verdicts.possible.filter(
+          (agent) => !refusals.has(agent.id) || fitsWhenEmpty(agent, context),
+        )
+      : verdicts.possible;
+    return { agents, visits };
+  }
+}
