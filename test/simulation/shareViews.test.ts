@@ -123,7 +123,7 @@ describe('what-if for reclaim', () => {
     guarantee('2');
     await addJob('org/late', spec);
     const before = livePods();
-    expect(operator.whatIfReclaim({ reclaim, role: 'org' })?.victims).toMatchObject(
+    expect((await operator.whatIfReclaim({ reclaim, role: 'org' }))?.victims).toMatchObject(
       Array.from({ length: stops }, () => ({ role: 'org/first', forJob: 'ServiceJob/apps/late' })),
     );
     await settle();
@@ -137,8 +137,8 @@ describe('what-if for reclaim', () => {
     setSharing({ reclaim: 'FairShare' });
     await addJob('org/first');
     await addJob('org/late');
-    expect(operator.whatIfReclaim({ reclaim: 'FairShare' })?.victims).toEqual([]);
+    expect((await operator.whatIfReclaim({ reclaim: 'FairShare' }))?.victims).toEqual([]);
     await addJob('other');
-    expect(operator.whatIfReclaim({ reclaim: 'FairShare' })?.victims).toHaveLength(4);
+    expect((await operator.whatIfReclaim({ reclaim: 'FairShare' }))?.victims).toHaveLength(4);
   });
 });

@@ -94,7 +94,7 @@ export interface AppOptions {
   /** Evaluates a hypothetical job. If absent, what-if requests are not supported. */
   readonly whatIf?: (imagined: ImaginedJob) => Promise<WhatIf>;
   /** Returns undefined while the waiting tasks are unknown. */
-  readonly whatIfReclaim?: (policy: ImaginedPolicy) => ReclaimPreview | undefined;
+  readonly whatIfReclaim?: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
   /** Absent if usage data is not available. */
   readonly usage?: Pick<UsageBoard, 'usedBy'>;
   /** Absent if there is no feed for the console. */

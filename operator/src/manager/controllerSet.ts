@@ -179,7 +179,10 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, allocation, usage, sizing, clock, log, config, epoch }),
     whatIf: (imagined) =>
-      whatIf({ world, kube, clock, allocation, preemption, ...podSettings }, imagined),
+      whatIf(
+        { world, kube, clock, allocation, preemption, sliceMs: config.workSliceMs, ...podSettings },
+        imagined,
+      ),
   };
 }
 

@@ -75,7 +75,7 @@ export interface Operator {
   /** Predicts what would happen to a job; most precise on the leader. */
   readonly whatIf: ControllerSet['whatIf'];
   /** Returns undefined while this process does not know the waiting tasks. */
-  readonly whatIfReclaim: (policy: ImaginedPolicy) => ReclaimPreview | undefined;
+  readonly whatIfReclaim: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
   readonly views: Views;
   /** The data feed that the console reads. */
   readonly feed: ControllerSet['feed'];

@@ -40,9 +40,9 @@ export class AllocationState {
     return this.#parts.roles();
   }
 
-  /** The tasks of the last `snapshot`. An agent's list stays the same array until it changes. */
-  tasksByAgent(): ReadonlyMap<AgentId, readonly TaskView[]> {
-    return this.#parts.agentCache.tasksByAgent();
+  /** The tasks of an agent as last read. The list stays the same array until it changes. */
+  tasksOn(agent: AgentId): readonly TaskView[] {
+    return this.#parts.agentCache.record(agent)?.ledger.tasks ?? [];
   }
 
   /** The cached capacity and allocations of each agent; cheaper than `snapshot`. */

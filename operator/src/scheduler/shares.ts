@@ -1,4 +1,5 @@
 import { equalJson, stableJson } from '../../../common/model/hash.ts';
+import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { add, equal, min, type Resources, sumOf, times } from '../../../common/model/resources.ts';
@@ -6,7 +7,6 @@ import { type Toleration, tolerates } from '../../../common/model/taints.ts';
 import { RoleSums } from '../allocator/roleSums.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../allocator/types.ts';
 import { idleReservations } from '../capacity/idleReservations.ts';
-import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { POD_LIMIT } from '../placement/fitChecks.ts';
 import type { RunningClass } from '../placement/preemption/taskIndex.ts';
 import {
@@ -38,18 +38,21 @@ export interface ClassDemand extends CountedClass {
 
 /** Readers other than the passes get a book of at most this age, which grows with its cost. */
 const MAX_AGE = { shortestMs: 1_000, perClassMs: 2, longestMs: 10_000 } as const;
+const AGENTS_PER_STEP = 25;
 
 /** Reads the running and the waiting tasks, and keeps the entitlements that follow from them. */
 export class Shares {
   readonly #options: Options;
   readonly #counts: RunnableCounts;
-  #indexed: { readonly gathered: GatheredSnapshot; readonly version: number } | undefined;
+  /** The agents whose tasks may differ from those in the index. */
+  readonly #outdated = new Set<AgentId>();
   #decided: { readonly input: EntitlementInput; readonly result: Entitlements } | undefined;
   #recent: { readonly book: ShareBook; readonly atMs: number } | undefined;
 
   constructor(options: Options) {
     this.#options = options;
     this.#counts = new RunnableCounts(options.clock, options.allocation);
+    options.allocation.followAgents((agent) => this.#outdated.add(agent));
   }
 
   /** Returns a recent book, which its readers share and must not change. */
@@ -105,15 +108,26 @@ export class Shares {
 
   /** Brings the task index up to date, and the agents that `runnable` counts with. */
   refresh(): AllocatorSnapshot {
-    const { allocation, index } = this.#options;
-    const gathered = allocation.snapshot();
-    const { version } = this.#options.workloads;
-    if (this.#indexed?.gathered !== gathered || this.#indexed.version !== version) {
-      index.update(allocation.tasksByAgent(), standingsIn(this.#options), version);
-      this.#counts.setAgents(gathered.snapshot.agents);
-      this.#indexed = { gathered, version };
+    const { snapshot } = this.#options.allocation.snapshot();
+    this.#index([...this.#outdated]);
+    this.#counts.setAgents(snapshot.agents);
+    return snapshot;
+  }
+
+  /** Does most of the work of the next `refresh`, in short steps. */
+  *catchUp(): Generator<void, void> {
+    const agents = [...this.#outdated];
+    for (let at = 0; at < agents.length; at += AGENTS_PER_STEP) {
+      this.#index(agents.slice(at, at + AGENTS_PER_STEP));
+      yield;
     }
-    return gathered.snapshot;
+  }
+
+  #index(agents: readonly AgentId[]): void {
+    const { allocation, index, workloads } = this.#options;
+    const tasks = agents.map((agent) => [agent, allocation.tasksOn(agent)] as const);
+    index.update(tasks, standingsIn(this.#options), workloads.version);
+    for (const agent of agents) this.#outdated.delete(agent);
   }
 
   /** Returns how many waiting tasks of a group could run if their workload had the cluster alone. */

@@ -3,6 +3,7 @@ import { rolePath } from '../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { LABEL } from '../../../common/model/labels.ts';
+import { lazy } from '../../../common/model/memo.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ROLES } from '../../../common/schema/mezzoKinds.ts';
@@ -118,7 +119,7 @@ const workloads: Workloads = {
 };
 
 /** Starts the real allocation cycle, scheduler and preemption controller, with empty memory. */
-function startLeader() {
+function startLeader(sliceMs?: number) {
   const { world, kube } = all;
   const { signal } = new AbortController();
   const shared = {
@@ -175,6 +176,7 @@ function startLeader() {
     transientHolds: new TransientHolds(clock),
     watches: [],
     delayMs: 0,
+    sliceMs,
   });
   const explain = (waiting: WaitingGroup) =>
     explainWaiting(
@@ -267,4 +269,26 @@ test("a new leader resumes a preemption from the workload's records, and holds t
   leader.scheduler.sync(demo.key);
   await clock.advance(100);
   expect([rival.pod, demo.pod?.spec.nodeName]).toEqual([undefined, 'node-1']);
+});
+
+test('a sliced pass stops no task if room comes free after it has read the cluster', async () => {
+  leader.stop();
+  leader = startLeader(0);
+  const draft = await open('draft', 'production');
+  const demo = await open('demo', 'production');
+  const pass = () => Promise.all([leader.preemption.consider(), clock.advance(1)]);
+  await pass();
+  leader.stop();
+  // The index reads the new tier first, and the search next. A node joins after that slice.
+  const join = lazy(() => clock.setTimer(0, () => all.node('node-2', { cpu: '4', memory: '8Gi' })));
+  let reads = 0;
+  Object.defineProperty(draft, 'tier', {
+    get() {
+      if (++reads > 1) join();
+      return 'preemptible';
+    },
+  });
+  Object.assign(workloads, { version: workloads.version + 1 });
+  await pass();
+  expect([all.world.nodes.size, demo.records.preemptions]).toEqual([2, []]);
 });

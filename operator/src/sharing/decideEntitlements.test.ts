@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Resources } from '../../../common/model/resources.ts';
 import { roleWith } from '../../../test/support/preemptionState.ts';
 import { entitlementsOf, tasksOf } from '../../../test/support/shareBooks.ts';
-import { type EntitlementInput, ownPath } from './decideEntitlements.ts';
+import { decideEntitlements, type EntitlementInput, ownPath } from './decideEntitlements.ts';
 
 const ALL = 100;
 
@@ -114,4 +114,14 @@ test('sub-roles with half a task each use the whole share of their parent', () =
     Math.floor((ofTasks.entitled.get(ownPath(role))?.['cpus'] ?? 0) / 1000),
   );
   expect(whole.toSorted((left, right) => left - right).join('')).toBe('000000111111');
+});
+
+test('builds only the branches of changed roles again, with the same result', () => {
+  const others = [tasksOf('a/y', 3), tasksOf('b', ALL)];
+  const former = entitlementsOf({ demand: [tasksOf('a/x', 1), ...others] });
+  const input = { ...former.input, demand: [tasksOf('a/x', 2), ...others] };
+  const { tree } = decideEntitlements(input, former);
+  expect(tree).toEqual(decideEntitlements(input).tree);
+  const rebuilt = [...tree.branches].filter(([path, it]) => it !== former.tree.branches.get(path));
+  expect(rebuilt.map(([path]) => path)).toEqual(['a/x', 'a']);
 });

@@ -43,7 +43,7 @@ beforeEach(async () => {
   api = await ApiHarness.start({
     journal: { read: () => Promise.resolve({ entries: [entry, gap] }) },
     whatIf: () => Promise.resolve({ running: 0, wanted: 0, asked: 0, starts: [] }),
-    whatIfReclaim: () => ({ victims: [{ ...victim, forJob }], truncated: false }),
+    whatIfReclaim: () => Promise.resolve({ victims: [{ ...victim, forJob }], truncated: false }),
     operatorApi: { ...operatorApi, access },
   });
 });

@@ -29,7 +29,7 @@ export async function answerReclaim(
     sendError(response, 400, `No Role has the path ${role}; kubectl get mrole lists the paths`);
     return;
   }
-  const preview = context.whatIfReclaim?.(policy.data);
+  const preview = await context.whatIfReclaim?.(policy.data);
   if (preview === undefined)
     sendError(response, 503, 'The leader has not read all jobs yet; retry later');
   else await sendVisible(context, caller, preview);

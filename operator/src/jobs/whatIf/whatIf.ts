@@ -16,6 +16,7 @@ import { decideStarts } from '../../placement/decideStarts.ts';
 import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
 import type { Decision } from '../../placement/preemption/decidePreemption.ts';
 import type { Simulation } from '../../placement/simulation.ts';
+import { inSlices } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
 import { preemptsFromMs } from '../../scheduler/mayPreempt.ts';
 import type { PreemptionController } from '../../scheduler/preemption/preemptionController.ts';
@@ -46,6 +47,8 @@ export interface WhatIfOptions {
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
   readonly clusterPicksUser?: boolean | undefined;
+  /** After this long, other work runs before the search for victims. Default: never. */
+  readonly sliceMs?: number | undefined;
 }
 
 /**
@@ -59,7 +62,7 @@ const MAX_EVALUATED_MEMBERS = 500;
  * Predicts what the cluster would do with a job now, using the same functions as for existing jobs.
  */
 export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Promise<WhatIf> {
-  const { world, clock, allocation } = options;
+  const { world, clock, allocation, sliceMs = Number.POSITIVE_INFINITY } = options;
   const { kind, job, mayReadClaims, hidesOtherNamespaces = false } = imagined;
   const { namespace = '', uid } = job.metadata;
   const claims = mayReadClaims
@@ -132,10 +135,8 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     pending: pending.map((task) => ({ ...task, group: single })),
     claims,
   };
-  return allOrNone(
-    { ...counts, ...startOrPreempt(options, simulation, { ...request, hidesOtherNamespaces }) },
-    together,
-  );
+  const steps = startOrPreempt(options, simulation, { ...request, hidesOtherNamespaces });
+  return allOrNone({ ...counts, ...(await inSlices(steps, { clock, sliceMs })) }, together);
 }
 
 /** Explains why the claims keep a gang from starting `together` instances. */
@@ -145,11 +146,11 @@ function whyNotTogether(claims: ClaimsVerdict | undefined, together: number): st
 }
 
 /** Places the instances, and plans preemptions for those without room. */
-function startOrPreempt(
+function* startOrPreempt(
   options: WhatIfOptions,
   simulation: Simulation,
   { hidesOtherNamespaces, ...request }: StartRequest & { readonly hidesOtherNamespaces: boolean },
-): Pick<WhatIf, 'starts' | 'why' | 'heldBack' | 'preempts'> {
+): Generator<void, Pick<WhatIf, 'starts' | 'why' | 'heldBack' | 'preempts'>> {
   const nowMs = options.clock.nowMs();
   const { agents, next, whyNot } = startClaimed(simulation, request);
   const starts = [...Map.groupBy(agents, (agent) => agent)].map(([agent, placed]) => ({
@@ -162,6 +163,7 @@ function startOrPreempt(
     nowMs,
   );
   if (fromMs === undefined) return { starts, ...whyNot };
+  yield;
   const decision = options.preemption.propose(
     next.group,
     agents,

@@ -119,10 +119,6 @@ export class AgentCache {
     this.#invalid.add(agent);
   }
 
-  tasksByAgent(): ReadonlyMap<AgentId, Ledger['tasks']> {
-    return new Map(Array.from(this.#records, ([agent, { ledger }]) => [agent, ledger.tasks]));
-  }
-
   /** Detects changes that come without an event. */
   detectChanges(): void {
     const nowMs = this.#sources.clock.nowMs();

@@ -16,6 +16,8 @@ export interface PlacesInput {
    * it never ends, as a service does.
    */
   readonly endOf: (task: TaskView) => number | undefined;
+  /** False if `endOf` is undefined for all tasks of the agent. */
+  readonly hasEnding: (agent: AllocatorAgent) => boolean;
 }
 
 /** The agents on which room comes free without stopping a task, one entry for each instance. */
@@ -41,23 +43,37 @@ export function decidePlaces(
   agents: readonly AllocatorAgent[],
   count: number,
 ): Places {
-  const unusedOn = ({ agent }: Slot): number =>
-    input.forecast.unusedDevicesOn(agent.id, input.group);
-  const slots = agents
-    .flatMap((agent) => slotsOn(input, agent, count))
-    .sort(
+  const slots = agents.flatMap((agent) => slotsOn(input, agent, count));
+  return checkPlaces(input, bestFirst(input, slots), count);
+}
+
+/** Returns the agents that `decidePlaces` would try, and `spare` more. Each step reads one agent. */
+export function* shortlistPlaces(
+  input: PlacesInput,
+  agents: readonly AllocatorAgent[],
+  { count, spare }: { readonly count: number; readonly spare: number },
+): Generator<void, readonly AllocatorAgent[]> {
+  const slots: Slot[] = [];
+  for (const agent of agents) {
+    // No further slot of an agent is better than its first.
+    slots.push(...slotsOn(input, agent, 1));
+    yield;
+  }
+  return bestFirst(input, slots).slice(0, 2 * count + MAX_FAILURES + spare);
+}
+
+function bestFirst({ forecast, group }: PlacesInput, slots: readonly Slot[]): AllocatorAgent[] {
+  const unusedOn = ({ agent }: Slot): number => forecast.unusedDevicesOn(agent.id, group);
+  return slots
+    .toSorted(
       (left, right) =>
         left.expectedMs - right.expectedMs ||
         left.lack - right.lack ||
         right.oldestMs - left.oldestMs ||
         unusedOn(left) - unusedOn(right) ||
         comparePaths(left.agent.id, right.agent.id),
-    );
-  return checkPlaces(
-    input,
-    slots.map(({ agent }) => agent),
-    count,
-  );
+    )
+    .map(({ agent }) => agent);
 }
 
 /**
@@ -175,7 +191,7 @@ interface Slot {
 function slotsOn(input: PlacesInput, agent: AllocatorAgent, most: number): readonly Slot[] {
   const { forecast, group } = input;
   const free = forecast.hostFor(agent, group).resources;
-  const ending = byEnd(input, forecast.tasksOn(agent.id)).reverse();
+  const ending = byEnd(input, input.hasEnding(agent) ? forecast.tasksOn(agent.id) : []).reverse();
   const slots: Slot[] = [];
   for (let room = free, expectedMs = 0, oldestMs = input.nowMs; slots.length < most; ) {
     const needed = times(group.resources, slots.length + 1);

@@ -22,9 +22,8 @@ export function isOvertaken(
   const ownTurnMs = index
     .tasksOfJob(group.jobUid)
     .reduce((latest, task) => Math.max(latest, task.createdAtMs), sinceMs);
-  const kinds = index.kinds();
-  forecast.visits += kinds.length;
-  return kinds.some(({ rank, classes }) => {
+  return index.kinds().some(({ rank, classes }) => {
+    forecast.visits += 1;
     const isOwn = rank.role === group.role;
     const hasStarted = [...classes.values()].some(
       (it) => it.newestMs > (isOwn ? ownTurnMs : sinceMs) && !fits(needed, it.resources),

@@ -2,7 +2,7 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { isEmpty, shortfall, sumOf } from '../../../../common/model/resources.ts';
-import { comparePaths, isWithin } from '../../../../common/model/rolePaths.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { checksReading, type FitContext, failedCheck, sentenceOf } from '../fitChecks.ts';
@@ -15,7 +15,6 @@ import type { Rights } from './rights.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
 import { type PreemptionState } from './state.ts';
-import type { TaskKind } from './taskIndex.ts';
 import { compareDamage, type Damage } from './victimOrder.ts';
 
 type Failure = Pick<Obstacle, 'code' | 'sentence'>;
@@ -77,7 +76,6 @@ export class Candidates {
   readonly #heedsBudgets: boolean;
   readonly #context: FitContext;
   #rights: Rights;
-  #kinds: readonly TaskKind[];
   readonly #agents: readonly AllocatorAgent[];
   readonly #estimates = new Map<AgentId, Estimate | Failure>();
   /** The possible victims beyond one agent, by obstacle and topology domain. */
@@ -95,7 +93,6 @@ export class Candidates {
     this.#context = this.forecast.contextOf(group);
     this.#agents = agents;
     this.#rights = rights;
-    this.#kinds = rights.kinds();
   }
 
   withoutBudgets(): Candidates {
@@ -109,7 +106,6 @@ export class Candidates {
   /** Forgets what is known about agents whose tasks have changed, and turns to the next task. */
   refresh(agents: readonly AgentId[], rights: Rights): void {
     this.#rights = rights;
-    this.#kinds = rights.kinds();
     for (const agent of agents) this.#estimates.delete(agent);
     this.#remote.clear();
   }
@@ -141,16 +137,19 @@ export class Candidates {
    * the others to `fail`, and leaves out those that `isSkipped` names when their turn comes.
    */
   *promisingAgents(
-    fail: (failure: Failure) => void,
+    fail: (failure: Failure, agents?: number) => void,
     isSkipped: (agent: AllocatorAgent) => boolean,
   ): Generator<AllocatorAgent> {
+    // This also notes in the rights when further tasks become victims.
+    const hasKinds = this.#rights.hasKinds();
     if (this.#agents.length === 0) return;
     const veto = quotaVeto(this.forecast.quota, this.group);
     const screening = screenAgents(this.#state, this.group, this.#agents, {
-      kinds: this.#kinds,
+      rights: this.#rights,
+      takesLower: hasKinds && this.group.tier === 'production',
       limitOf: veto?.limitOf,
-      lacks: (name) => fail(tooLittle(name)),
     });
+    for (const [name, agents] of screening.lacking) fail(tooLittle(name), agents);
     this.forecast.visits += this.#agents.length;
     for (const batch of batchesOf(screening)) {
       const ranked: { readonly agent: AllocatorAgent; readonly damage: Damage }[] = [];
@@ -251,9 +250,7 @@ export class Candidates {
     lacks,
   }: Obstacle): ReadonlyMap<string | undefined, readonly TaskView[]> {
     const { forecast } = this;
-    const ranked = this.#kinds
-      .filter(({ rank }) => limitOf === undefined || isWithin(rank.role, limitOf))
-      .flatMap((kind) => [...kind.tasks]);
+    const ranked = this.#rights.kinds(limitOf).flatMap((kind) => [...kind.tasks]);
     forecast.visits += TASK_VISITS * ranked.length;
     // The search may have removed tasks that it will put back, so `easing` checks what is gone.
     const tasks = ranked.filter(

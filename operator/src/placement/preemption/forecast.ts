@@ -1,7 +1,14 @@
 import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import { isEmpty, min, NO_RESOURCES, subtract, sumOf } from '../../../../common/model/resources.ts';
+import {
+  isEmpty,
+  min,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
@@ -183,9 +190,8 @@ export class Forecast {
 
   /** Returns what is free for the group on an agent, beside the given offers. */
   hostFor(agent: AllocatorAgent, { role }: TaskGroup, offers?: readonly Allocation[]): AgentHost {
-    if (offers === undefined && agent.reservations.length === 0 && !this.isChanged(agent.id)) {
-      // This is the case for most agents, and the index already has the sum of their tasks.
-      const resources = subtract(agent.total, this.index.stockOn(agent.id).used);
+    if (offers === undefined && agent.reservations.length === 0) {
+      const resources = subtract(agent.total, this.#usedOn(agent.id));
       return { agent, role, revocable: NO_RESOURCES, resources, reserved: NO_RESOURCES };
     }
     const taken = this.#allocations(agent.id, this.tasksOn(agent.id));
@@ -300,6 +306,15 @@ export class Forecast {
       this.#gone.size > 0 &&
       quotaVeto(this.#quotaNow, requestOn(this.hostFor(agent, group), group)) !== undefined
     );
+  }
+
+  /** Starts from the sum that the index has, which holds for most agents. */
+  #usedOn(agent: AgentId): Resources {
+    const { used } = this.index.stockOn(agent);
+    if (!this.isChanged(agent)) return used;
+    const placed = this.#placedOn.get(agent) ?? [];
+    const leaving = sumOf(this.leavingFrom(agent).map(({ resources }) => resources));
+    return subtract(sumOf([used, ...placed.map(({ resources }) => resources)]), leaving);
   }
 
   #allocations(agent: AgentId, tasks: readonly TaskView[]): readonly Allocation[] {

@@ -1,6 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { type Level, Taker } from '../../sharing/taker.ts';
 import { classOf, type TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -45,6 +45,7 @@ export class Rights {
   readonly #state: PreemptionState;
   readonly #group: TaskGroup;
   readonly #terms: Terms;
+  #kinds: readonly TaskKind[] | undefined;
 
   constructor(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
     const shares =
@@ -72,9 +73,25 @@ export class Rights {
     return this.isGuaranteed || (this.isOwed && !Number.isFinite(changesAtMs));
   }
 
-  /** Returns the kinds among whose staying tasks there may be victims. */
-  kinds(): readonly TaskKind[] {
-    return this.#kindsInReach().filter((kind) => this.#mayHaveVictims(kind));
+  /**
+   * Returns the kinds among whose staying tasks there may be victims, in all roles or `within` one.
+   * For a taker, the first call fixes the answer.
+   */
+  kinds(within?: string): readonly TaskKind[] {
+    if (this.taker === undefined && within !== undefined) {
+      const inBranch = kindsByBranch(this.#state.forecast.index.kinds()).get(within) ?? [];
+      return inBranch.filter((kind) => this.#mayHaveVictims(kind));
+    }
+    this.#kinds ??= this.#kindsInReach().filter((kind) => this.#mayHaveVictims(kind));
+    return within === undefined
+      ? this.#kinds
+      : this.#kinds.filter(({ rank }) => isWithin(rank.role, within));
+  }
+
+  /** Returns those of `kinds` that have the group's own tier. */
+  kindsInTier(): readonly TaskKind[] {
+    const { role, tier } = this.#group;
+    return this.kinds(this.taker ? undefined : role).filter(({ rank }) => rank.tier === tier);
   }
 
   /** A taker examines all kinds, because each may lower `changesAtMs`. */
@@ -96,7 +113,7 @@ export class Rights {
   }
 
   #mayHaveVictims({ rank, staying, classes }: TaskKind): boolean {
-    if (staying === 0) return false;
+    if (staying === 0 || this.#terms.stopsNothing) return false;
     if (this.taker === undefined) return ruleFor(this.#group, rank) !== undefined;
     return [...classes.values()].some(
       (it) => it.staying > 0 && this.#ruleForClass(it) !== undefined,

@@ -34,10 +34,10 @@ type Failures = Map<string, { readonly sentence: Sentence; agents: number }>;
 export function searchAgents(candidates: Candidates): Found | Failures {
   const { group, forecast } = candidates;
   const failures: Failures = new Map();
-  const fail = ({ code, sentence }: Pick<Obstacle, 'code' | 'sentence'>): void => {
+  const fail = ({ code, sentence }: Pick<Obstacle, 'code' | 'sentence'>, agents = 1): void => {
     const row = failures.get(code);
-    if (row === undefined) failures.set(code, { sentence, agents: 1 });
-    else row.agents += 1;
+    if (row === undefined) failures.set(code, { sentence, agents });
+    else row.agents += agents;
   };
   const walls = new Walls(candidates);
   let best: Found | undefined;

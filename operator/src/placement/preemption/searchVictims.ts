@@ -56,7 +56,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
     stepsLeft = Math.min(stepsLeft, MAX_STEPS.improving);
   }
 
-  function descend(chosen: readonly TaskView[]): void {
+  function descend(chosen: readonly TaskView[], roles = 0): void {
     stepsLeft -= 1;
     const obstacle = search.obstacle();
     if (obstacle === undefined) return accept(chosen);
@@ -73,11 +73,12 @@ export function searchVictims(search: VictimSearch): SearchResult {
     const ordered = mostPromisingFirst(allowed, obstacle.lacks, (task) =>
       search.damageOf([...chosen, task]),
     );
+    const leastOf = lowerBounds(obstacle, ordered, { count: chosen.length, roles });
     for (const { task, damage } of ordered) {
       if (stepsLeft <= 0) break;
-      if (excluded.has(task) || !isBetter(damage)) continue;
+      if (excluded.has(task) || !isBetter(damage) || !isBetter(leastOf(task, damage))) continue;
       forecast.toggle(task);
-      descend([...chosen, task]);
+      descend([...chosen, task], damage[ROLES]);
       forecast.undo();
       // All sets with this task were tried, and a task of the same kind would be no better.
       for (const other of allowed) if (kindOf(other) === kindOf(task)) excluded.add(other);
@@ -123,6 +124,31 @@ function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly T
 
 /** The position of the number of victims in a `Damage`. */
 export const COUNT = 5;
+/** The position of the sum of their roles' places. */
+const ROLES = 6;
+
+/**
+ * Returns a lower bound for the damage of all sufficient sets that begin with an option. It counts
+ * the victims that a missing resource will still cost, so that most sets need not be tried.
+ */
+function lowerBounds(
+  { code, lacks }: Obstacle,
+  options: readonly Option[],
+  chosen: { readonly count: number; readonly roles: number },
+): (task: TaskView, damage: Damage) => Damage {
+  const [check, name = ''] = code.split(':');
+  // The members of a gang do not count one by one.
+  const isAdditive = options.every(({ damage }) => damage[COUNT] === chosen.count + 1);
+  if (check !== 'Insufficient' || !isAdditive) return (_task, damage) => damage;
+  const largest = Math.max(...options.map(({ task }) => amountOf(task.resources, name)));
+  const place = Math.min(...options.map(({ damage }) => damage[ROLES] ?? 0)) - chosen.roles;
+  return (task, damage) => {
+    const further = Math.ceil((amountOf(lacks, name) - amountOf(task.resources, name)) / largest);
+    if (further <= 0) return damage;
+    const roles = (damage[ROLES] ?? 0) + further * place;
+    return [...damage.slice(0, COUNT), chosen.count + 1 + further, roles, Number.NEGATIVE_INFINITY];
+  };
+}
 
 /** A task as the next victim. */
 export interface Option {

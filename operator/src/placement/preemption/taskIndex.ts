@@ -87,22 +87,15 @@ export class TaskIndex {
   /** Increases whenever an update changes the index. */
   changes = 0;
 
-  /** An unchanged agent must have the same array. `version` changes with any standing's rank. */
+  /** Replaces the tasks of the given agents. `version` changes with any standing's rank. */
   update(
-    tasksByAgent: ReadonlyMap<AgentId, readonly TaskView[]>,
+    tasksByAgent: Iterable<readonly [AgentId, readonly TaskView[]]>,
     standingOf: (task: TaskView) => Standing,
     version: number,
   ): void {
-    if (version !== this.#standingsVersion) this.#dropReranked(standingOf);
+    if (version !== this.#standingsVersion) this.#rerank(standingOf);
     this.#standingsVersion = version;
-    tasksByAgent.forEach((tasks, agent) => {
-      if (this.stockOn(agent).tasks !== tasks) this.#setTasks(agent, tasks, standingOf);
-    });
-    for (const agent of this.#stocks.size > tasksByAgent.size ? this.#stocks.keys() : []) {
-      if (tasksByAgent.has(agent)) continue;
-      this.#setTasks(agent, [], standingOf);
-      this.#stocks.delete(agent);
-    }
+    for (const [agent, tasks] of tasksByAgent) this.#setTasks(agent, tasks, standingOf);
     for (const { kind, running } of this.#emptied.splice(0)) {
       if (running.count === 0) kind.classes.delete(running.id);
       if (kind.tasks.size === 0 && this.#kinds.delete(kindKey(kind.rank, kind.chargedTier)))
@@ -122,6 +115,17 @@ export class TaskIndex {
   /** Assumes: the task is in the index. */
   classOf(task: TaskView): RunningClass {
     return this.#byJob.get(task.jobUid)?.get(task)?.running as RunningClass;
+  }
+
+  /** Returns a test for the agents that have a task of one of the kinds, for about so many calls. */
+  agentsWith(kinds: readonly TaskKind[], calls: number): (agent: AgentId) => boolean {
+    if (kinds.length === 0) return () => false;
+    if (kinds.reduce((sum, { tasks }) => sum + tasks.size, 0) > calls) {
+      const wanted = new Set(kinds);
+      return (agent) => this.stockOn(agent).entries.some(({ kind }) => wanted.has(kind));
+    }
+    const ids = new Set(kinds.flatMap(({ tasks }) => Array.from(tasks, ({ agent }) => agent)));
+    return (agent) => ids.has(agent);
   }
 
   tasksOfJob(jobUid: string | undefined): readonly TaskView[] {
@@ -157,8 +161,8 @@ export class TaskIndex {
     return allocations;
   }
 
-  /** Removes the tasks of the jobs whose standing has changed, so that they are read again. */
-  #dropReranked(standingOf: (task: TaskView) => Standing): void {
+  /** Enters the tasks again whose standing has changed. */
+  #rerank(standingOf: (task: TaskView) => Standing): void {
     const outdated: TaskView[] = [];
     for (const entries of this.#byJob.values()) {
       let checked: Entry | undefined;
@@ -170,20 +174,27 @@ export class TaskIndex {
       }
     }
     for (const [agent, tasks] of Map.groupBy(outdated, (task) => task.agent)) {
-      const others = this.stockOn(agent).tasks.filter((task) => !tasks.includes(task));
-      this.#setTasks(agent, others, standingOf);
+      const all = this.stockOn(agent).tasks;
+      this.#setTasks(
+        agent,
+        all.filter((task) => !tasks.includes(task)),
+        standingOf,
+      );
+      this.#setTasks(agent, all, standingOf);
     }
   }
 
   #setTasks(agent: AgentId, tasks: readonly TaskView[], standingOf: (task: TaskView) => Standing) {
     const former = this.stockOn(agent);
+    if (tasks === former.tasks || tasks.length + former.tasks.length === 0) return;
     for (const [at, task] of former.tasks.entries())
       if (!tasks.includes(task)) this.#count(former.entries[at] as Entry, -1);
     const entries = tasks.map((task) => {
       const at = former.tasks.indexOf(task);
       return at < 0 ? this.#enter(task, standingOf(task)) : (former.entries[at] as Entry);
     });
-    this.#stocks.set(agent, stockOf(tasks, entries));
+    if (tasks.length === 0) this.#stocks.delete(agent);
+    else this.#stocks.set(agent, stockOf(tasks, entries));
     this.changes += 1;
   }
 

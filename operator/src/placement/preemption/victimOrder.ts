@@ -10,13 +10,12 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import { RoleSums } from '../../allocator/roleSums.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { ownPath } from '../../sharing/decideEntitlements.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Forecast } from './forecast.ts';
-import type { Standing } from './taskIndex.ts';
+import type { Standing, TaskKind } from './taskIndex.ts';
 
 /** A waiting task gets other room, if there is any, rather than wait longer for a task to end. */
 export const MAX_WAIT_MS = 120_000;
@@ -47,9 +46,9 @@ export class VictimOrder {
   readonly #lostMembers = new Map<string | undefined, number>();
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
   readonly #shares = new Map<string, readonly number[]>();
-  #held: { readonly byRole: Map<string, Resources>; readonly total: Resources } | undefined;
+  readonly #held = new Map<string, Resources>();
   /** The losses that `#held` does not have yet. */
-  readonly #unsummed: (readonly [TaskView, 1 | -1])[] = [];
+  #unsummed: (readonly [TaskView, 1 | -1])[] = [];
   #unsortedLosses = 0;
   #places: ReadonlyMap<string, number> | undefined;
 
@@ -189,44 +188,63 @@ export class VictimOrder {
   }
 
   #sharesOf(role: string): readonly number[] {
-    const known = this.#shares.get(role);
-    if (known !== undefined) return known;
-    const { byRole, total } = (this.#held ??= this.#sumTasks());
-    for (const [task, by] of this.#unsummed.splice(0))
-      for (const path of pathAndAncestors(ownPath(task.role)))
-        byRole.set(path, (by === 1 ? subtract : add)(byRole.get(path) ?? {}, task.resources));
-    const shareOf = (path: string): number => {
-      const { weightMilli = 1000, guarantees = {} } = this.#roles.get(path) ?? {};
-      const held = byRole.get(path) ?? {};
-      const isGuaranteed = Object.keys(guarantees).some(
-        (name) =>
-          (name in held || isEmpty(held)) && amountOf(held, name) <= amountOf(guarantees, name),
-      );
-      return dominantShare(held, total).share / weightMilli - (isGuaranteed ? 1 : 0);
-    };
-    const shares = pathAndAncestors(ownPath(role)).map(shareOf).toReversed();
+    const shares = this.#shares.get(role) ?? this.#pathsOf(role).map((path) => this.#shareOf(path));
     this.#shares.set(role, shares);
     return shares;
   }
 
-  #orderRoles(): ReadonlyMap<string, number> {
-    const roles = [...new Set(this.#forecast.index.kinds().map(({ rank }) => rank.role))].sort(
-      (left, right) => this.compareShares(right, left) || comparePaths(left, right),
-    );
-    return new Map(roles.map((role, place) => [role, place]));
+  #pathsOf(role: string): readonly string[] {
+    return pathsByRole(this.#forecast.index.kinds()).get(role) ?? pathsDownTo(role);
   }
 
-  #sumTasks() {
-    const { index, agents } = this.#forecast;
-    const sums = new RoleSums();
-    for (const { rank, resources } of index.kinds()) sums.add(ownPath(rank.role), resources);
-    return {
-      byRole: new Map(sums.withSubRoles()),
-      total: totalOf(agents),
-    };
+  #shareOf(path: string): number {
+    const { weightMilli = 1000, guarantees = {} } = this.#roles.get(path) ?? {};
+    const held = this.#heldNow().get(path) ?? {};
+    let isGuaranteed = false;
+    for (const name in guarantees)
+      isGuaranteed ||=
+        (name in held || isEmpty(held)) && amountOf(held, name) <= amountOf(guarantees, name);
+    return (
+      dominantShare(held, totalOf(this.#forecast.agents)).share / weightMilli -
+      (isGuaranteed ? 1 : 0)
+    );
+  }
+
+  #orderRoles(): ReadonlyMap<string, number> {
+    const roles = Array.from(pathsByRole(this.#forecast.index.kinds()).keys(), (role) => ({
+      role,
+      shares: this.#sharesOf(role),
+    })).sort(
+      (left, right) =>
+        compareDamage(right.shares, left.shares) || comparePaths(left.role, right.role),
+    );
+    return new Map(roles.map(({ role }, place) => [role, place]));
+  }
+
+  /** Returns what each role and each `ownPath` holds after the losses. */
+  #heldNow(): ReadonlyMap<string, Resources> {
+    if (this.#held.size === 0)
+      for (const { rank, resources } of this.#forecast.index.kinds())
+        this.#charge(rank.role, resources, add);
+    for (const [{ role, resources }, by] of this.#unsummed)
+      this.#charge(role, resources, by === 1 ? subtract : add);
+    this.#unsummed = [];
+    return this.#held;
+  }
+
+  #charge(role: string, resources: Resources, adjust: typeof add): void {
+    for (const path of this.#pathsOf(role))
+      this.#held.set(path, adjust(this.#held.get(path) ?? {}, resources));
   }
 }
 
+const pathsDownTo = (role: string) => pathAndAncestors(ownPath(role)).toReversed();
+const pathsByRole = memoize(
+  (kinds: readonly TaskKind[]) =>
+    new Map<string, readonly string[]>(
+      kinds.map(({ rank: { role } }) => [role, pathsDownTo(role)]),
+    ),
+);
 const specsByPath = memoize(
   (roles: readonly RoleSpec[]) => new Map(roles.map((role) => [role.path, role])),
 );

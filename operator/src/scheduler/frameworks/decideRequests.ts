@@ -37,7 +37,7 @@ export function decideRequests(
   const { shares: book } = forecast;
   if (book === undefined) return [];
   const guarantors = guarantorsOf(book, group);
-  const askedFromMs = ({ role }: TaskView): number => {
+  const askedFromMs = ({ role }: Pick<TaskView, 'role'>): number => {
     const parent = pathAndAncestors(role).find((path) => isWithin(group.role, path));
     const { reclaim, afterMs, minRunMs } = sharingAt(book.roles, parent);
     const isOwed = reclaim !== 'Never' && guarantors.some((path) => !isWithin(role, path));
@@ -49,8 +49,15 @@ export function decideRequests(
     pathAndAncestors(role).every(
       (path) => isWithin(group.role, path) || fits(guaranteesOf(book, path), book.heldBy(path)),
     );
-  const agents = forecast.agentsFor(group).filter(({ id }) => forecast.tasksOn(id).some(isAsked));
-  for (const agent of agents.slice(0, MAX_AGENTS)) {
+  const { index, agents } = forecast;
+  const kinds = index
+    .kinds()
+    .filter(({ chargedTier, rank }) => chargedTier === 'production' && askedFromMs(rank) <= nowMs);
+  const hasKind = index.agentsWith(kinds, agents.size);
+  let examined = 0;
+  for (const agent of forecast.agentsFor(group)) {
+    if (!hasKind(agent.id) || !forecast.tasksOn(agent.id).some(isAsked)) continue;
+    if (++examined > MAX_AGENTS) break;
     const tasks = inTheWay(forecast, group, agent, { isAsked, keepsGuarantees });
     if (tasks === undefined) continue;
     return Array.from(

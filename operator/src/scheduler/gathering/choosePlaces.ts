@@ -5,6 +5,7 @@ import {
   decidePlaces,
   type Places,
   type PlacesInput,
+  shortlistPlaces,
 } from '../../placement/gathering/decidePlaces.ts';
 import { precedes } from '../../placement/gathering/rules.ts';
 import { domainsOf } from '../../placement/preemption/draftGang.ts';
@@ -22,6 +23,8 @@ interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
   readonly stopsNothing: boolean;
   /** Agents on which the workload has gathered in vain. */
   readonly avoided: ReadonlySet<AgentId>;
+  /** The result of `shortlistAgents`. */
+  readonly shortlist?: ReadonlySet<AgentId> | undefined;
 }
 
 /** Whether the group is a gang of which no member runs. */
@@ -31,6 +34,30 @@ const isForming = ({ forecast }: GatheredState, { gang, jobUid }: TaskGroup): bo
 export interface Choice extends Places {
   /** The gatherers that must give up their places for these. */
   readonly displaced: readonly JudgedGatherer[];
+}
+
+/**
+ * Returns the only agents that `choosePlaces` needs to read, or undefined for all. The cluster may
+ * change between the steps, because `choosePlaces` checks each place.
+ */
+export function* shortlistAgents(
+  state: GatheredState,
+  group: TaskGroup,
+  wanted: Wanted,
+): Generator<void, Wanted['shortlist']> {
+  const { forecast, gathered } = state;
+  const gang = isForming(state, group) ? group.gang : undefined;
+  if (gang?.topologyKey !== undefined || forecast.agents.size <= MAX_AGENTS) return undefined;
+  const agents = yield* shortlistPlaces(
+    placesInput(state, group, wanted),
+    forecast.agentsFor(group),
+    {
+      count: gang?.minCount ?? Math.min(wanted.tasks, MAX_AGENTS),
+      spare: wanted.avoided.size + gathered.gatherers.flatMap(({ places }) => places).length,
+    },
+  );
+  forecast.forget(group);
+  return new Set(agents.map(({ id }) => id));
 }
 
 /** Chooses where to gather room for a group, if need be in place of gatherers that it precedes. */
@@ -90,7 +117,9 @@ function placesBeside(
   const possible = forecast.agentsFor(group);
   const rivals = new Set(possible.flatMap(({ id }) => holders.get(id) ?? []));
   if (gang && [...rivals].some((rival) => isForming(state, rival))) return undefined;
-  const agents = possible.filter(({ id }) => !holders.has(id) && !wanted.avoided.has(id));
+  const agents = possible.filter(
+    ({ id }) => !holders.has(id) && !wanted.avoided.has(id) && (wanted.shortlist?.has(id) ?? true),
+  );
   const input = placesInput(state, group, wanted);
   const [best] = domainsOf(forecast, agents, { topologyKey: gang?.topologyKey, members: [] })
     .map((domain) => decidePlaces(input, domain, count))

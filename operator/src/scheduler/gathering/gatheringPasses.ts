@@ -11,8 +11,9 @@ import { boundAfter, countCovered } from '../../sharing/taskClasses.ts';
 import type { PlanTools } from '../preemption/applyPlans.ts';
 import type { Contender } from '../preemption/decideTurns.ts';
 import type { GatheredState } from '../preemption/gatherPreemption.ts';
+import type { Pass } from '../preemption/pass.ts';
 import type { Gathering } from '../workload.ts';
-import { type Choice, choosePlaces } from './choosePlaces.ts';
+import { type Choice, choosePlaces, shortlistAgents } from './choosePlaces.ts';
 import { PROGRESS_MS } from './decideReview.ts';
 import { placeKey } from './gatheredRooms.ts';
 import { describeGathering, encodePlaces } from './records.ts';
@@ -76,45 +77,35 @@ export class GatheringPasses {
   }
 
   /** Begins to gather room for the first contender that is due and has places. */
-  async begin(
-    contenders: readonly Contender[],
-    version: number,
-    gather: () => GatheredState,
-  ): Promise<void> {
+  async begin(pass: Pass, version: number): Promise<void> {
     const { clock, workloads } = this.#tools;
+    if (pass.isSliceOver) await pass.yield();
     const nowMs = clock.nowMs();
-    const due = this.#due(contenders, version);
+    const due = this.#due(pass.contenders(), version);
     if (due.length === 0) return;
-    const state = gather();
-    const { forecast } = state;
-    const maxVisits = forecast.visits + MAX_VISITS;
+    const first = this.#firstInLine(pass.state(), pass.contenders());
+    const maxVisits = pass.visits + MAX_VISITS;
     const endOf = endsIn(workloads, nowMs);
-    const first = this.#firstInLine(state, contenders);
-    const search = ({ tasks, stopsNothing = false }: Contender): Choice | undefined => {
-      const { group } = tasks[0];
+    for (const next of due.sort(inTurn(pass.state()))) {
+      const { tasks, stopsNothing = false } = next;
+      const { group, sinceMs } = tasks[0];
+      if (pass.visits >= maxVisits) return;
+      if (pass.isSliceOver) await pass.yield();
+      this.#searches.set(group.jobKey, { version, atMs: nowMs });
+      const isStarving = isOvertaken(pass.state(), group, Math.max(sinceMs, nowMs - PROGRESS_MS));
+      if (!isStarving && next !== first) continue;
       const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
-      const places = choosePlaces(state, group, {
-        tasks: this.#count(tasks),
-        stopsNothing,
-        avoided,
-        endOf,
-        nowMs,
-      });
-      forecast.forget(group);
-      return places;
-    };
-    for (const contender of due.sort(inTurn(state))) {
-      const [task] = contender.tasks;
-      if (forecast.visits >= maxVisits) return;
-      this.#searches.set(task.group.jobKey, { version, atMs: nowMs });
-      const isStarving = isOvertaken(
-        state,
-        task.group,
-        Math.max(task.sinceMs, nowMs - PROGRESS_MS),
-      );
-      const places = isStarving || contender === first ? search(contender) : undefined;
-      if (places === undefined || !isWorthIt(places, isStarving, nowMs)) continue;
-      return await this.#save(state, contender.tasks, places);
+      const wanted = { tasks: tasks.length, stopsNothing, avoided, endOf, nowMs };
+      const shortlist = await pass.run(shortlistAgents(pass.state(), group, wanted));
+      if (shortlist?.size === 0) continue;
+      pass.refresh();
+      const waiting = pass.latest(next)?.tasks;
+      if (waiting === undefined) continue;
+      const [count, state] = [this.#count(waiting), pass.state()];
+      const places = choosePlaces(state, group, { ...wanted, tasks: count, shortlist });
+      state.forecast.forget(group);
+      if (places !== undefined && isWorthIt(places, isStarving, nowMs))
+        return await this.#save(state, waiting, places);
     }
   }
 
@@ -127,8 +118,6 @@ export class GatheringPasses {
       ...workloads.gathering().map(({ key }) => key),
       ...claims().map(({ hold }) => hold.jobKey),
     ]);
-    if (contenders.some(({ tasks }) => nowMs - tasks[0].sinceMs >= GATHER_AFTER_MS))
-      shares.refresh();
     const searches = this.#searches;
     this.#searches = new Map();
     return contenders.filter(({ tasks: [{ group, sinceMs }], tasks }) => {

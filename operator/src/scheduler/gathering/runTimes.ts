@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { lazy, memoize } from '../../../../common/model/memo.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { PlacesInput } from '../../placement/gathering/decidePlaces.ts';
 import { Rights, type Terms } from '../../placement/preemption/rights.ts';
@@ -28,6 +29,11 @@ export function endsIn(
   };
 }
 
+/** Caches the tasks of each agent that end by themselves, for all searches of a pass. */
+const endingBy = memoize((endOf: PlacesInput['endOf']) =>
+  memoize((tasks: readonly TaskView[]) => tasks.filter((task) => endOf(task) !== undefined)),
+);
+
 /**
  * Returns the input of the search for places. A service that the group may reclaim is not in its
  * way: tasks that end before their minimum run time would otherwise shield it for ever.
@@ -45,8 +51,15 @@ export function placesInput(
   // The answer changes as the search removes tasks, because only so many are borrowed.
   const mayReclaim = (task: TaskView): boolean =>
     rights.isOwed && rights.ruleFor(task) !== undefined && !state.budgets.limitOf(task.pod);
+  const { forecast } = state;
+  const { index } = forecast;
+  const hasVictims = lazy(() =>
+    index.agentsWith(rights.isOwed ? rights.kinds() : [], forecast.agents.size),
+  );
+  const endingAmong = endingBy(endOf);
   return {
-    forecast: state.forecast,
+    forecast,
+    hasEnding: ({ id }) => hasVictims()(id) || endingAmong(index.stockOn(id).tasks).length > 0,
     group,
     nowMs,
     endOf: (task) => endOf(task) ?? (mayReclaim(task) ? Number.POSITIVE_INFINITY : undefined),

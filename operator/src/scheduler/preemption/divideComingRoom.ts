@@ -32,7 +32,7 @@ export function productionRivals(
 /**
  * Divides the room of terminating tasks among production roles by their weighted shares, as offers
  * would. Production work holds such room before it is free, so it is never offered.
- * Output: the plans that need a hold. All plans are promised in the forecast.
+ * Output: the plans, which are promised in the forecast. Those that await tasks need a hold.
  */
 export function divideComingRoom(
   state: GatheredState,
@@ -61,7 +61,7 @@ export function divideComingRoom(
       const [plan] = decidePreemption(state, task.group, { tasks: 1, stopsNothing: true }).plans;
       if (plan === undefined || queue.length === 0) queues.delete(queue);
       if (plan !== undefined) order.charge(task.group.role, task.group.resources);
-      if (plan?.awaitsTasks) planned.push({ task, plan });
+      if (plan !== undefined) planned.push({ task, plan });
     }
   });
   return planned;

@@ -18,7 +18,6 @@ import { Forecast, type Placed } from '../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../placement/preemption/obstacle.ts';
 import type { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import { expectEnd, type PreemptionState } from '../../placement/preemption/state.ts';
-import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { MAX_WAIT_MS, VictimOrder } from '../../placement/preemption/victimOrder.ts';
 import { type QuotaUse, quotaUseOf } from '../../placement/quotaChecks.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
@@ -74,14 +73,13 @@ export function gatherPreemption(
   imaginedRoles?: readonly RoleSpec[],
 ): GatheredState {
   const { world, allocation, clock } = sources;
-  const gathered = withRoles(allocation.snapshot(), imaginedRoles);
   const nowMs = clock.nowMs();
   const current = sources.shares.refresh();
-  const { roles } = gathered.snapshot;
+  const roles = imaginedRoles ?? current.roles;
   const shares = hasReclaim(roles)
     ? () => sources.shares.read(current, imagined, roles)
     : undefined;
-  const forecast = forecastOf(sources, gathered, shares);
+  const forecast = forecastOf(sources, roles, shares);
   const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
   const state = { forecast, order, budgets: new Budgets(world.budgets.list(), refusals.answers) };
   const all = sources.claims();
@@ -110,9 +108,6 @@ export function gatherPreemption(
   const homes = enterHomes(forecast, open, sources.workloads);
   return { ...state, claims, partial, ...homes, gathered: enterGatherers(forecast, open, sources) };
 }
-
-const withRoles = (gathered: GatheredSnapshot, roles: readonly RoleSpec[] | undefined) =>
-  roles ? { ...gathered, snapshot: { ...gathered.snapshot, roles } } : gathered;
 
 const PARTIAL = { isPartial: true };
 
@@ -196,9 +191,10 @@ const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
 
 function forecastOf(
   { world, allocation, clock, index, possibleAgents }: PreemptionSources,
-  gathered: GatheredSnapshot,
+  roles: readonly RoleSpec[],
   shares: (() => ShareBook) | undefined,
 ): Forecast {
+  const gathered = allocation.snapshot();
   const { snapshot } = gathered;
   const tasksOf = (jobUid: string) => world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
   return new Forecast({
@@ -206,7 +202,7 @@ function forecastOf(
     index,
     possibleAgents,
     shares,
-    quota: quotaOf(gathered, world, index),
+    quota: quotaOf({ world, index }, gathered, roles),
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
     places: {
@@ -224,14 +220,20 @@ function forecastOf(
 export const rescindableOffers = ({ allocation }: Pick<PreemptionSources, 'allocation'>) =>
   allocation.offers().filter(({ framework }) => framework !== JOBS_FRAMEWORK);
 
-function quotaOf(gathered: GatheredSnapshot, world: World, index: TaskIndex): QuotaUse | undefined {
-  const { snapshot } = gathered;
-  if (!snapshot.roles.some(hasQuota)) return undefined;
-  const ofTasks = snapshot.sums?.withoutHolds() ?? {
-    ...snapshot,
-    allocations: index.condensed(snapshot.agents),
-  };
-  return quotaUseOf(ofTasks, keptAt(gathered, world));
+/** `roles` may differ from those of the snapshot in their reclaim policies. */
+function quotaOf(
+  { world, index }: Pick<PreemptionSources, 'world' | 'index'>,
+  gathered: GatheredSnapshot,
+  roles: readonly RoleSpec[],
+): QuotaUse | undefined {
+  if (!roles.some(hasQuota)) return undefined;
+  const { agents, sums, roles: actual } = gathered.snapshot;
+  // The sums have the preemptible tasks only while reclaim is on.
+  const ofTasks =
+    sums && hasReclaim(roles) === hasReclaim(actual)
+      ? sums.withoutHolds()
+      : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
+  return { ...quotaUseOf(ofTasks, keptAt(gathered, world)), roles };
 }
 
 /** Returns the group of the instance for which room is held, if the instance is pending. */

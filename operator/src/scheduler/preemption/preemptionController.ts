@@ -10,6 +10,7 @@ import { type Decision } from '../../placement/preemption/decidePreemption.ts';
 import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
+import { inSlices } from '../../runtime/inSlices.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
@@ -48,7 +49,7 @@ export interface PreemptionController extends Controller {
   whyNot(key: string): string | undefined;
   /** Returns the entitlements of the roles and what they hold, as of the last seconds. */
   shares(): ShareBook;
-  previewReclaim(policy: ImaginedPolicy): ReclaimPreview;
+  previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
   /**
    * Returns the decision for tasks of a group, and changes nothing. `besides` are the agents on
    * which other tasks of the group would start now.
@@ -67,7 +68,7 @@ export type PreemptionAnswers = Pick<PreemptionController, 'whyNot' | 'propose' 
 const CHECK_MS = 1_000;
 
 export function createPreemptionController(options: PreemptionOptions): PreemptionController {
-  const { scheduler, fairnessExclude = [] } = options;
+  const { scheduler, clock, fairnessExclude = [], sliceMs = Number.POSITIVE_INFINITY } = options;
   const index = new TaskIndex();
   const tools = {
     ...options,
@@ -100,7 +101,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     },
     whyNot: (key) => passes.whyNot(key),
     shares: () => tools.shares.now(),
-    previewReclaim: (policy) => previewReclaim(tools, policy),
+    previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
     reconcile: (key) => drive(tools, key),
     propose: (group, besides, tasks = 1, replaced) =>
       proposeRoom(tools, group, { besides, tasks, replaced }),

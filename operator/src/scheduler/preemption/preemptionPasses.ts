@@ -1,5 +1,4 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { sleep } from '../../../../common/ports/clock.ts';
 import { holdKey } from '../../capacity/capacityHold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
@@ -14,12 +13,12 @@ import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { inOneGroup } from './gangs.ts';
 import {
   type GatheredState,
-  gatherPreemption,
   leavingTasks,
   pendingGroupOf,
   rescindableOffers,
 } from './gatherPreemption.ts';
-import { planRoom } from './planRoom.ts';
+import { Pass } from './pass.ts';
+import { planRoom, type Turn } from './planRoom.ts';
 import { abandon, openPreemptions } from './records.ts';
 
 /**
@@ -61,12 +60,7 @@ export class PreemptionPasses {
   readonly #whyByJob = new Map<string, string>();
   readonly #errors: unknown[] = [];
   readonly #gathering: GatheringPasses;
-  /** The state of the running pass. Every write outdates it. */
-  #state: GatheredState | undefined;
   #reviewed: { readonly version: number; readonly atMs: number } | undefined;
-  /** True if other work has run since `#state` was read. Nothing is applied from such a state. */
-  #isAged = false;
-  #sliceStartMs = 0;
   #pass = 0;
   #claimsCheckedAt: number | undefined;
 
@@ -83,28 +77,20 @@ export class PreemptionPasses {
 
   /** Errors: the first failed write, after all other workloads have had their turn. */
   async run(): Promise<void> {
-    const { refusedEvictions, scheduler, claims, rooms } = this.#tools;
-    this.#state = undefined;
-    this.#sliceStartMs = this.#tools.clock.monotonicMs();
+    const { refusedEvictions, scheduler, claims, rooms, shares } = this.#tools;
+    const pass = new Pass(this.#tools, () => this.#contenders(scheduler.waiting()));
+    await pass.run(shares.catchUp());
     if (rooms.isEmpty) rooms.usable = new Set();
-    let waiting = scheduler.waiting();
-    if (waiting.length > 0 || claims().length > 0 || !rooms.isEmpty) {
+    if (!rooms.isEmpty || claims().length > 0 || scheduler.waiting().length > 0) {
       const version = this.#versions.read(refusedEvictions.current());
-      if (this.#isSliceOver()) {
-        await this.#yield();
-        waiting = scheduler.waiting();
-      }
-      await this.#checkClaims(version);
-      await this.#reviewGatherers(version);
-      let contenders = this.#contenders(waiting);
-      if (await this.#holdComingRoom(contenders, version)) contenders = this.#contenders(waiting);
-      if (await this.#decide(contenders, version)) {
-        await this.#yield();
-        this.#state = undefined;
-        contenders = this.#contenders(scheduler.waiting());
-      }
-      await this.#tolerate(this.#gathering.begin(contenders, version.all, () => this.#gather()));
-      this.#state = undefined;
+      if (pass.isSliceOver) await pass.yield();
+      await this.#checkClaims(pass, version);
+      await this.#reviewGatherers(pass, version);
+      if (pass.isSliceOver) await pass.yield();
+      await this.#holdComingRoom(pass, version);
+      await this.#decide(pass, version);
+      await this.#tolerate(this.#gathering.begin(pass, version.all));
+      if (pass.isSliceOver) await pass.yield();
     } else {
       this.#contenders([]);
       this.#tools.transientHolds.homeStates = new Map();
@@ -119,37 +105,18 @@ export class PreemptionPasses {
     return await write.catch((error: unknown) => void this.#errors.push(error));
   }
 
-  #isSliceOver(): boolean {
-    const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;
-    return clock.monotonicMs() - this.#sliceStartMs >= sliceMs;
-  }
-
-  async #yield(): Promise<void> {
-    const { clock, index } = this.#tools;
-    const { changes } = index;
-    await sleep(clock, 0);
-    this.#sliceStartMs = clock.monotonicMs();
-    this.#isAged = true;
-    if (index.changes !== changes) this.#state = undefined;
-  }
-
-  #gather(): GatheredState {
-    if (this.#state === undefined) this.#isAged = false;
-    return (this.#state ??= gatherPreemption(this.#tools, this.#tools.refusedEvictions.current()));
-  }
-
-  async #reviewGatherers({ all: version }: ClusterVersion): Promise<void> {
+  async #reviewGatherers(pass: Pass, { all: version }: ClusterVersion): Promise<void> {
     const { rooms, clock } = this.#tools;
     const atMs = clock.monotonicMs();
     const isRecent = this.#reviewed?.version === version && atMs - this.#reviewed.atMs < REVIEW_MS;
     if (rooms.isEmpty || isRecent) return;
-    const isCurrent = await this.#tolerate(this.#gathering.review(this.#gather()));
+    const isCurrent = await this.#tolerate(this.#gathering.review(pass.state()));
     this.#reviewed = isCurrent === true ? { version, atMs } : undefined;
-    if (isCurrent !== true) this.#state = undefined;
+    if (isCurrent !== true) pass.dropState();
   }
 
   /** Gives up the room that will not come. */
-  async #checkClaims(version: ClusterVersion): Promise<void> {
+  async #checkClaims(pass: Pass, version: ClusterVersion): Promise<void> {
     const { transientHolds, claims, scheduler, allocation, workloads } = this.#tools;
     const transient = transientHolds.list();
     const unspent = new Set(allocation.unspent(transient));
@@ -158,7 +125,7 @@ export class PreemptionPasses {
         transientHolds.delete(hold);
     if (claims().length === 0) transientHolds.homeStates = new Map();
     if (this.#claimsCheckedAt === version.all || claims().length === 0) return;
-    const state = this.#gather();
+    const state = pass.state();
     const [premature, broken] = [new Set<string>(), new Map<string, Map<number, string>>()];
     for (const [hold, claim] of state.claims) {
       // A broken claim holds its room until it is abandoned, and must not be used meanwhile.
@@ -180,7 +147,7 @@ export class PreemptionPasses {
     for (const [jobKey, reasons] of broken)
       await this.#tolerate(abandon(this.#tools, jobKey, reasons));
     this.#claimsCheckedAt = this.#errors.length === 0 ? version.all : undefined;
-    if (broken.size > 0) this.#state = undefined;
+    if (broken.size > 0) pass.dropState();
   }
 
   /** Returns the groups with tasks that need room, and forgets all other groups. */
@@ -217,64 +184,69 @@ export class PreemptionPasses {
     return contenders;
   }
 
-  /** Returns true if tasks have got room that other tasks are leaving by themselves. */
-  async #holdComingRoom(
-    contenders: readonly Contender[],
-    version: ClusterVersion,
-  ): Promise<boolean> {
+  /** Gives tasks the room that other tasks are leaving by themselves. */
+  async #holdComingRoom(pass: Pass, version: ClusterVersion): Promise<void> {
     const { world, clock, claims, workloads, allocation } = this.#tools;
     const promised = claims();
     const claimed = new Set(promised.flatMap(({ victims }) => victims));
-    if (leavingTasks(world, clock.nowMs()).every((task) => claimed.has(task))) return false;
+    if (leavingTasks(world, clock.nowMs()).every((task) => claimed.has(task))) return;
     const hasOwnRoom = new Set([
       ...promised.flatMap(({ hold, isPartial }) => (isPartial ? hold.jobKey : [])),
       ...workloads.gathering().map(({ key }) => key),
     ]);
     const rivals = productionRivals(
-      contenders.filter((it) => this.#isDue(it, version, false)),
+      pass.contenders().filter((it) => this.#isDue(it, version, false)),
       hasOwnRoom,
     );
-    if (rivals.length === 0) return false;
-    const state = this.#gather();
-    const planned = divideComingRoom(state, rivals, allocation.shareTree());
-    this.#state = undefined;
+    if (rivals.length === 0) return;
+    pass.refresh();
+    const state = pass.state();
+    const promises = divideComingRoom(state, rivals, allocation.shareTree());
+    if (promises.length > 0) pass.dropState();
+    const planned = promises.filter(({ plan }) => plan.awaitsTasks);
     for (const ofJob of Map.groupBy(planned, ({ task }) => task.group.jobKey).values())
       await this.#tolerate(applyPlans(this.#tools, ofJob, state));
-    return planned.length > 0;
+    if (planned.length > 0) pass.dropContenders();
   }
 
-  /**
-   * Lets the groups whose last outcome may be outdated take turns, until the pass is spent. Returns
-   * true if that took more than one slice.
-   */
-  async #decide(contenders: readonly Contender[], version: ClusterVersion): Promise<boolean> {
+  /** Lets the groups whose last outcome may be outdated take turns, until the pass is spent. */
+  async #decide(pass: Pass, version: ClusterVersion): Promise<void> {
     const hasOffers = rescindableOffers(this.#tools).length > 0;
-    const unsettled = contenders.filter((contender) => this.#isDue(contender, version, hasOffers));
+    const unsettled = pass
+      .contenders()
+      .filter((contender) => this.#isDue(contender, version, hasOffers));
     const inLane = Map.groupBy(unsettled, (contender) => this.#laneOf(contender));
     this.#pass += 1;
-    let current: readonly Contender[] | undefined;
     for (const { lane, maxVisits } of LANES) {
-      let spent = 0;
+      const before = pass.visits;
       for (const next of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
-        if (spent >= maxVisits) break;
-        if (this.#isSliceOver()) {
-          await this.#yield();
-          current = this.#contenders(this.#tools.scheduler.waiting());
-        }
-        const contender = current
-          ? current.find(({ queues }) => queues.at(-1) === next.queues.at(-1))
-          : next;
-        if (contender === undefined || this.#isPaused(contender)) continue;
-        const before = this.#state?.forecast.visits ?? 0;
-        const state = this.#gather();
-        // The turn counts before any write, so a workload whose writes fail does not stay first.
-        for (const queue of contender.queues) this.#turns.set(queue, this.#pass);
-        const isCurrent = await this.#serve(contender, version, state);
-        spent += state.forecast.visits - before;
-        if (!isCurrent) this.#state = undefined;
+        if (pass.visits - before >= maxVisits) break;
+        if (pass.isSliceOver) await pass.yield();
+        // New production work is likely to get victims, and would have to search again.
+        if (lane === 'production' && !this.#outcomes.has(next.queues.at(-1) ?? '')) pass.refresh();
+        await this.#takeTurn(pass, next, version);
       }
     }
-    return current !== undefined || this.#isSliceOver();
+  }
+
+  async #takeTurn(pass: Pass, next: Contender, version: ClusterVersion): Promise<void> {
+    const contender = pass.latest(next);
+    if (contender === undefined || this.#isPaused(contender)) return;
+    // The turn counts before any write, so a workload whose writes fail does not stay first.
+    for (const queue of contender.queues) this.#turns.set(queue, this.#pass);
+    const state = pass.state();
+    const turn = planRoom(this.#tools, state, contender);
+    if (pass.isAged && (turn.due.length > 0 || this.#uselessOf(contender, turn).length > 0)) {
+      pass.dropState();
+      if (pass.isSliceOver) await pass.yield();
+      pass.refresh();
+      await this.#takeTurn(pass, contender, version);
+    } else if (!(await this.#serve(contender, turn, { state, version }))) pass.dropState();
+  }
+
+  /** Returns the open preemptions of a gang that cannot start. */
+  #uselessOf({ tasks }: Contender, { isWhole, noPlan }: Turn) {
+    return isWhole && noPlan ? openPreemptions(this.#tools.workloads, tasks[0].group.jobKey) : [];
   }
 
   #laneOf({ queues, tasks }: Contender): (typeof LANES)[number]['lane'] {
@@ -308,21 +280,16 @@ export class PreemptionPasses {
     return why !== undefined;
   }
 
-  /** Decides about one group, and applies the plans. Returns false if `state` is outdated then. */
+  /** Notes the outcome of a turn, and applies its plans. Returns false if `state` is outdated then. */
   async #serve(
     contender: Contender,
-    version: ClusterVersion,
-    state: GatheredState,
+    turn: Turn,
+    { state, version }: { readonly state: GatheredState; readonly version: ClusterVersion },
   ): Promise<boolean> {
     const { queues, tasks, stopsNothing } = contender;
     const { group } = tasks[0];
     const { jobKey } = group;
-    const turn = planRoom(this.#tools, state, contender);
     const { due, noPlan, awaitsOffers, changesAtMs } = turn;
-    if (this.#isAged && (due.length > 0 || (turn.isWhole && noPlan !== undefined))) {
-      this.#state = undefined;
-      return await this.#serve(contender, version, this.#gather());
-    }
     // An agent's refusal of a task ends by time alone.
     const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
     const queue = queues.at(-1) ?? '';
@@ -335,7 +302,7 @@ export class PreemptionPasses {
       stopsNothing,
       tasks: group.gang && tasks.length,
     });
-    const useless = turn.isWhole && noPlan ? openPreemptions(this.#tools.workloads, jobKey) : [];
+    const useless = this.#uselessOf(contender, turn);
     if (useless.length > 0) {
       const why = 'cannot start, because other members of its gang have lost their room';
       await this.#tolerate(

@@ -26,15 +26,20 @@ import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
 /**
  * Returns the tasks that a reclaim policy would stop at its level of the tree, once all waits and
  * minimum run times are over. It changes nothing, and searches as long as one group of a pass may.
+ * Each step decides one group.
  * Does not: predict what frameworks would reclaim, because their demand is unknown.
  */
-export function previewReclaim(tools: PlanTools, policy: ImaginedPolicy): ReclaimPreview {
+export function* previewReclaim(
+  tools: PlanTools,
+  policy: ImaginedPolicy,
+): Generator<void, ReclaimPreview> {
   const roles = withPolicy(tools.allocation.snapshot().snapshot.roles, policy);
   const state = gatherPreemption(tools, tools.refusedEvictions.current(), undefined, roles);
   const isSpent = (): boolean => state.forecast.visits >= MAX_GROUP_VISITS;
-  const found: ReclaimVictim[] = [];
+  const found = new Map<string, ReclaimVictim>();
   for (const tasks of waitingGroups(tools, state)) {
     if (isSpent()) break;
+    yield;
     const { group } = tasks[0] as PendingTask;
     for (const { rule, victims } of plansFor(tools, state, tasks)) {
       if (rule !== 'ReclaimGuarantee' && rule !== 'ReclaimFairShare') continue;
@@ -42,10 +47,10 @@ export function previewReclaim(tools: PlanTools, policy: ImaginedPolicy): Reclai
         ({ role }) => role !== group.role && commonAncestor(role, group.role) === policy.role,
       );
       for (const { key, role, agent } of isAtLevel ? victims : [])
-        found.push({ pod: key, role, agent, rule, forJob: group.jobKey });
+        found.set(key, { pod: key, role, agent, rule, forJob: group.jobKey });
     }
   }
-  return { victims: found, truncated: isSpent() };
+  return { victims: [...found.values()], truncated: isSpent() };
 }
 
 function withPolicy(roles: readonly RoleSpec[], { reclaim, role }: ImaginedPolicy) {

@@ -12,7 +12,14 @@ export interface IndexSources {
   readonly workloads: Workloads;
   readonly allocation: Pick<
     AllocationState,
-    'snapshot' | 'offers' | 'cluster' | 'unspent' | 'tasksByAgent' | 'shareTree' | 'lastFigures'
+    | 'snapshot'
+    | 'offers'
+    | 'cluster'
+    | 'unspent'
+    | 'tasksOn'
+    | 'followAgents'
+    | 'shareTree'
+    | 'lastFigures'
   >;
   readonly index: TaskIndex;
 }

@@ -1,0 +1,45 @@
+import { expect, test } from '@jest/globals';
+import {
+  agentWith,
+  preemptionState,
+  runningTask,
+  waitingGroup,
+} from '../../../../test/support/preemptionState.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { decidePreemption } from './decidePreemption.ts';
+import { PossibleAgents } from './possibleAgents.ts';
+import { TaskIndex } from './taskIndex.ts';
+
+const [SMALL, LARGE] = [agentWith('B', { cpus: 1 }), agentWith('A', { cpus: 12 })];
+const TASKS = Array.from({ length: 12 }, (_, at) =>
+  runningTask(`task-${at}`, { cpus: 1 }, { role: `team-${at}` }),
+);
+
+test('only a changed agent is examined again for a known shape of task', () => {
+  const { forecast } = preemptionState({ agents: [LARGE, SMALL], tasks: [] });
+  const contextOf = (jobUid: string) => forecast.contextOf(waitingGroup({ cpus: 4 }, { jobUid }));
+  const possible = new PossibleAgents();
+  expect(possible.of([LARGE, SMALL], contextOf('one'))).toEqual({ agents: [LARGE], visits: 2 });
+  const agents = [LARGE, { ...SMALL, total: LARGE.total }];
+  expect(possible.of(agents, contextOf('other'))).toEqual({ agents, visits: 1 });
+});
+
+test('the index reads only the new tasks of a changed agent', () => {
+  const index = new TaskIndex();
+  let reads = 0;
+  const standingOf = (task: TaskView) => ({ ...task, spare: ++reads });
+  index.update([[LARGE.id, TASKS.slice(0, 11)]], standingOf, 0);
+  index.update([[LARGE.id, TASKS.slice(2)]], standingOf, 0);
+  expect([reads, index.kinds().length, index.stockOn(LARGE.id).used]).toEqual([
+    12,
+    10,
+    { cpus: 10 },
+  ]);
+});
+
+test('the search skips the sets of victims that cannot be better', () => {
+  const state = preemptionState({ agents: [LARGE], tasks: TASKS });
+  const { plans } = decidePreemption(state, waitingGroup({ cpus: 4 }), { tasks: 1 });
+  expect(plans[0]?.victims).toHaveLength(4);
+  expect(state.forecast.visits).toBeLessThan(1_000);
+});
