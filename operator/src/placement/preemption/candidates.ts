@@ -1,7 +1,7 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import { isEmpty, shortfall, sumOf } from '../../../../common/model/resources.ts';
+import { fits, isEmpty, shortfall, sumOf } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -10,7 +10,7 @@ import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
 import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
-import type { Obstacle } from './obstacle.ts';
+import { type Obstacle, obstacleOn } from './obstacle.ts';
 import type { Rights } from './rights.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
@@ -38,6 +38,8 @@ const BATCH = 200;
 const TASK_VISITS = 2;
 const MAX_SHORTLIST = 2 * MAX_VICTIMS;
 const MIN_PER_GROUP = 16;
+/** After this many agents whose free room is not ideal, all agents are compared. */
+const MAX_FREE_FAILURES = 32;
 
 const OF_PODS = checksReading('podCount', 'otherPods');
 
@@ -50,7 +52,7 @@ export const isReachable = (agent: AllocatorAgent | undefined): boolean =>
 /** Yields `first` together with a batch of `rest`, and then the further batches. */
 function* batchesOf({ first, rest }: Screening): Generator<readonly AllocatorAgent[]> {
   let [batch, count] = [[...first], 0];
-  for (const agent of rest) {
+  for (const agent of rest()) {
     batch.push(agent);
     if (++count % BATCH > 0) continue;
     yield batch;
@@ -80,6 +82,9 @@ export class Candidates {
   readonly #estimates = new Map<AgentId, Estimate | Failure>();
   /** The possible victims beyond one agent, by obstacle and topology domain. */
   readonly #remote = new Map<string, ReadonlyMap<string | undefined, readonly TaskView[]>>();
+  #screening: (Screening & { readonly veto: QuotaVeto | undefined }) | undefined;
+  /** The agents that may still have free room, by id. */
+  #roomy: Set<AllocatorAgent> | undefined;
 
   constructor(
     state: PreemptionState,
@@ -108,6 +113,7 @@ export class Candidates {
     this.#rights = rights;
     for (const agent of agents) this.#estimates.delete(agent);
     this.#remote.clear();
+    this.#screening = undefined;
   }
 
   limitOf(task: TaskView): EvictionLimit | undefined {
@@ -132,6 +138,43 @@ export class Candidates {
     return [...this.#state.order.damageOf([], delay), forecast.unusedDevicesOn(agent.id, group)];
   }
 
+  /** Returns an agent on which the task could start now, if no other agent can be better. */
+  freeAgent(): AllocatorAgent | undefined {
+    const { forecast, group } = this;
+    this.#roomy ??= new Set(
+      (this.#screening ??= this.#screen()).first.toSorted((left, right) =>
+        comparePaths(left.id, right.id),
+      ),
+    );
+    const none = this.#state.order.damageOf([]);
+    let failures = 0;
+    for (const agent of this.#roomy) {
+      forecast.visits += 1;
+      if (!fits(group.resources, forecast.hostFor(agent, group).resources))
+        this.#roomy.delete(agent);
+      else if (
+        !obstacleOn(forecast, group, agent) &&
+        compareDamage(this.damageOn(agent, []), none) === 0
+      )
+        return agent;
+      else if (++failures === MAX_FREE_FAILURES) break;
+    }
+    return undefined;
+  }
+
+  #screen() {
+    // This also notes in the rights when further tasks become victims.
+    const hasKinds = this.#rights.hasKinds();
+    const veto = this.#agents.length === 0 ? undefined : quotaVeto(this.forecast.quota, this.group);
+    this.forecast.visits += this.#agents.length;
+    const screening = screenAgents(this.#state, this.group, this.#agents, {
+      rights: this.#rights,
+      takesLower: hasKinds && this.group.tier === 'production',
+      limitOf: veto?.limitOf,
+    });
+    return { ...screening, veto };
+  }
+
   /**
    * Yields the agents on which victims may free enough resources, the most promising first. Reports
    * the others to `fail`, and leaves out those that `isSkipped` names when their turn comes.
@@ -140,17 +183,9 @@ export class Candidates {
     fail: (failure: Failure, agents?: number) => void,
     isSkipped: (agent: AllocatorAgent) => boolean,
   ): Generator<AllocatorAgent> {
-    // This also notes in the rights when further tasks become victims.
-    const hasKinds = this.#rights.hasKinds();
-    if (this.#agents.length === 0) return;
-    const veto = quotaVeto(this.forecast.quota, this.group);
-    const screening = screenAgents(this.#state, this.group, this.#agents, {
-      rights: this.#rights,
-      takesLower: hasKinds && this.group.tier === 'production',
-      limitOf: veto?.limitOf,
-    });
-    for (const [name, agents] of screening.lacking) fail(tooLittle(name), agents);
-    this.forecast.visits += this.#agents.length;
+    const screening = (this.#screening ??= this.#screen());
+    const { veto, lacking } = screening;
+    for (const [name, agents] of lacking) fail(tooLittle(name), agents);
     for (const batch of batchesOf(screening)) {
       const ranked: { readonly agent: AllocatorAgent; readonly damage: Damage }[] = [];
       for (const agent of batch) {

@@ -9,7 +9,7 @@ export interface Screening {
   /** The agents that may have room without victims, or that the sums cannot judge. */
   readonly first: readonly AllocatorAgent[];
   /** The agents that need victims: the fewest first, then by the share of their roles. */
-  readonly rest: Iterable<AllocatorAgent>;
+  readonly rest: () => Iterable<AllocatorAgent>;
   /** By resource, the number of agents on which even all possible victims free too little. */
   readonly lacking: ReadonlyMap<string, number>;
 }
@@ -59,7 +59,7 @@ export function screenAgents(
       if (byCount.get(count)?.push(agent) === undefined) byCount.set(count, [agent]);
     }
   }
-  return { first, lacking, rest: inOrder(state, byCount, last) };
+  return { first, lacking, rest: () => inOrder(state, byCount, last) };
 }
 
 /** Sorts the agents with one number of victims only when the search comes to them. */

@@ -33,6 +33,8 @@ type Failures = Map<string, { readonly sentence: Sentence; agents: number }>;
 /** Finds the agent on which one more task does the least damage. */
 export function searchAgents(candidates: Candidates): Found | Failures {
   const { group, forecast } = candidates;
+  const free = candidates.freeAgent();
+  if (free !== undefined) return { agent: free, victims: [], damage: [] };
   const failures: Failures = new Map();
   const fail = ({ code, sentence }: Pick<Obstacle, 'code' | 'sentence'>, agents = 1): void => {
     const row = failures.get(code);

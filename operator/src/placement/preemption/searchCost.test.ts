@@ -43,3 +43,10 @@ test('the search skips the sets of victims that cannot be better', () => {
   expect(plans[0]?.victims).toHaveLength(4);
   expect(state.forecast.visits).toBeLessThan(1_000);
 });
+
+test('tasks that have free room share one screening, and no running task is read for them', () => {
+  const agents = Array.from({ length: 100 }, (_, at) => agentWith(`free-${at}`, { cpus: 1 }));
+  const state = preemptionState({ agents: [LARGE, ...agents], tasks: TASKS });
+  expect(decidePreemption(state, waitingGroup({ cpus: 1 }), { tasks: 10 }).plans).toHaveLength(10);
+  expect(state.forecast.visits).toBeLessThan(400);
+});

@@ -1,4 +1,5 @@
 import { sleep } from '../../../../common/ports/clock.ts';
+import { stretchedSliceMs } from '../../runtime/inSlices.ts';
 import type { PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
@@ -16,6 +17,7 @@ export class Pass {
   #contenders: { readonly all: readonly Contender[]; readonly slice: number } | undefined;
   #slice = 0;
   #sliceStartMs: number;
+  #waitedMs = 0;
   #formerVisits = 0;
 
   constructor(tools: PlanTools, readContenders: () => readonly Contender[]) {
@@ -72,7 +74,9 @@ export class Pass {
   /** True after half of the slice, because the next decision may take the other half. */
   get isSliceOver(): boolean {
     const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;
-    return clock.monotonicMs() - this.#sliceStartMs >= sliceMs / 2;
+    return (
+      clock.monotonicMs() - this.#sliceStartMs >= stretchedSliceMs(sliceMs / 2, this.#waitedMs)
+    );
   }
 
   /** Like `inSlices`, but continues the pass's current slice. */
@@ -86,8 +90,10 @@ export class Pass {
 
   async yield(): Promise<void> {
     const { clock } = this.#tools;
+    const fromMs = clock.monotonicMs();
     await sleep(clock, 0);
     this.#slice += 1;
     this.#sliceStartMs = clock.monotonicMs();
+    this.#waitedMs = this.#sliceStartMs - fromMs;
   }
 }

@@ -222,8 +222,8 @@ export class PreemptionPasses {
       for (const next of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
         if (pass.visits - before >= maxVisits) break;
         if (pass.isSliceOver) await pass.yield();
-        // New production work is likely to get victims, and would have to search again.
-        if (lane === 'production' && !this.#outcomes.has(next.queues.at(-1) ?? '')) pass.refresh();
+        // The first production group is likely to get victims, and would have to search again.
+        if (lane === 'production' && pass.visits === before) pass.refresh();
         await this.#takeTurn(pass, next, version);
       }
     }
