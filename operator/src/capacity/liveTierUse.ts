@@ -6,9 +6,10 @@ import { liveTaskOf } from './ledger.ts';
 
 /** Returns the use of each tier by the cached Pods, and keeps the result up to date. */
 export function liveTierUse(pods: CacheReader<Pod>): TierUse {
+  const listed = pods.list();
   // The cache may still deliver events for changes that the list already shows.
-  const counted = new WeakSet(pods.list());
-  const use = new Map(tierUseOf(pods.list().flatMap((pod) => liveTaskOf(pod) ?? [])));
+  const counted = new WeakSet(listed);
+  const use = new Map(tierUseOf(listed.flatMap((pod) => liveTaskOf(pod) ?? [])));
   const count = (pod: Pod, adjust: typeof add): void => {
     const task = liveTaskOf(pod);
     if (task !== undefined) chargeTier(use, task, adjust);

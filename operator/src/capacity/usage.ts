@@ -31,11 +31,18 @@ const MAX_AGE_MS = 60_000;
  */
 const MAX_NODES = 10_000;
 
+/** Where the usage of a Pod is stored. */
+interface Place {
+  readonly uid: string;
+  readonly report: NodeReport;
+  at: number;
+}
+
 interface NodeReport {
   atMs: number;
-  uids: readonly string[];
+  places: readonly Place[];
   /**
-   * CPU and memory for each uid, overwritten by each report. Keeping the reports themselves would
+   * CPU and memory for each place, overwritten by each report. Keeping the reports themselves would
    * move all of them into the old generation of the heap.
    */
   amounts: Float64Array;
@@ -45,7 +52,7 @@ interface NodeReport {
 
 const emptyReport = (): NodeReport => ({
   atMs: 0,
-  uids: [],
+  places: [],
   amounts: new Float64Array(),
   isIndexed: true,
 });
@@ -57,34 +64,46 @@ function copyAmounts(pods: readonly PodUsage[], amounts: Float64Array): void {
   }
 }
 
-const hasSamePods = (before: readonly string[], now: readonly PodUsage[]): boolean =>
-  before.length === now.length && now.every((pod, at) => pod.uid === before[at]);
+const hasSamePods = (before: readonly Place[], now: readonly PodUsage[]): boolean =>
+  before.length === now.length && now.every((pod, at) => pod.uid === before[at]?.uid);
+
+function unindex(index: Map<string, Place>, gone: Iterable<Place>): void {
+  for (const place of gone) if (index.get(place.uid) === place) index.delete(place.uid);
+}
+
+/** Changes the index, which is large and so slow, only for the Pods that came or left. */
+function reindex(index: Map<string, Place>, report: NodeReport, pods: readonly PodUsage[]): void {
+  if (!report.isIndexed) unindex(index, report.places);
+  const former = new Map(report.isIndexed ? report.places.map((it) => [it.uid, it]) : []);
+  const enter = (uid: string): Place => {
+    const other = index.get(uid)?.report;
+    if (other !== undefined) other.isIndexed = false;
+    const place = { uid, report, at: 0 };
+    index.set(uid, place);
+    return place;
+  };
+  report.isIndexed = true;
+  report.places = pods.map(({ uid }, at) => {
+    const place = former.get(uid) ?? enter(uid);
+    former.delete(uid);
+    place.at = at;
+    return place;
+  });
+  unindex(index, former.values());
+  if (report.amounts.length < 2 * pods.length) report.amounts = new Float64Array(2 * pods.length);
+}
 
 export function createUsageBoard(
   clock: Clock,
   onReport: UsageBoard['report'] = () => undefined,
 ): UsageBoard {
   const nodes = new Map<string, NodeReport>();
-  const places = new Map<string, { readonly report: NodeReport; readonly at: number }>();
-  const unindex = (report: NodeReport): void => {
-    for (const uid of report.uids) if (places.get(uid)?.report === report) places.delete(uid);
-  };
-  const reindex = (report: NodeReport, pods: readonly PodUsage[]): void => {
-    unindex(report);
-    for (const [at, { uid }] of pods.entries()) {
-      const former = places.get(uid)?.report;
-      if (former !== undefined) former.isIndexed = false;
-      places.set(uid, { report, at });
-    }
-    report.uids = pods.map(({ uid }) => uid);
-    report.amounts = new Float64Array(2 * pods.length);
-    report.isIndexed = true;
-  };
+  const places = new Map<string, Place>();
   const dropOldest = (): void => {
     const [oldest] = nodes;
     if (oldest === undefined) return;
     nodes.delete(oldest[0]);
-    unindex(oldest[1]);
+    unindex(places, oldest[1].places);
   };
   return {
     report(node, pods, nodeMillis) {
@@ -94,7 +113,7 @@ export function createUsageBoard(
       if (nodes.size >= MAX_NODES) dropOldest();
       nodes.set(node, report);
       // Most reports list the same Pods as the last one, and so leave the index as it is.
-      if (!report.isIndexed || !hasSamePods(report.uids, pods)) reindex(report, pods);
+      if (!report.isIndexed || !hasSamePods(report.places, pods)) reindex(places, report, pods);
       report.atMs = clock.monotonicMs();
       copyAmounts(pods, report.amounts);
       onReport(node, pods, nodeMillis);

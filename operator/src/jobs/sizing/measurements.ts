@@ -1,5 +1,5 @@
 import { processNamesOf } from '../../../../common/model/processes/runnerLayout.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
+import { min, type Resources } from '../../../../common/model/resources.ts';
 import type { PodUsage } from '../../capacity/usage.ts';
 import { RUNNER_NEEDS } from '../../tasks/runnerPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -77,7 +77,10 @@ export function recordSample(
     },
     { nowMs, periodMs },
   );
-  return isRun || !isSteady ? ALWAYS_READ : ceilingOf(task, entry.history.peaks[0]?.used ?? {});
+  if (isRun) return ALWAYS_READ;
+  const peak = entry.history.peaks[0]?.used ?? {};
+  // The startup phase may be over by the next report.
+  return ceilingOf(task, isSteady ? peak : min(peak, entry.history.starts[0] ?? {}));
 }
 
 export const sizingOf = (entry: Measurements): JobSizing => ({

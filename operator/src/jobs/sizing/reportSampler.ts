@@ -33,8 +33,11 @@ export interface Reading {
   readonly isFull: boolean;
 }
 
-/** Records a report, and returns the ceilings by uid. A Pod without a ceiling is not measured. */
-type Reader = (reading: Reading) => ReadonlyMap<string, Ceiling>;
+/**
+ * Records the Pods that are not in `ceilings`, and adds their ceilings, by uid. A Pod that gets no
+ * ceiling is not measured.
+ */
+type Reader = (reading: Reading, ceilings: Map<string, Ceiling>) => void;
 
 /** What is known of the last report of a node that was read. */
 interface LastRead {
@@ -42,10 +45,11 @@ interface LastRead {
   /** The node's CPU usage from which it counts as full. */
   readonly fullMillis: number;
   readonly wasFull: boolean;
-  /** The reported Pods; undefined after a change of the node or of one of its Pods. */
-  uids: readonly string[] | undefined;
+  readonly uids: readonly string[];
+  /** True after a change of the node or of one of its Pods, reported or not. */
+  hasChanged: boolean;
   /** CPU and memory for each uid. A flat array of numbers is the fastest to compare. */
-  readonly ceilings: readonly number[];
+  readonly ceilings: number[];
 }
 
 /** Above this share of its CPU, a node counts as full. */
@@ -55,9 +59,9 @@ const FULL_THRESHOLD = 0.95;
 export const fractionOf = (key: string): number => Number.parseInt(shortHash(key, 4), 36) / 36 ** 4;
 
 /**
- * Selects the reports that sizing must read: one sample per node and interval, and every report
- * that may raise a peak. A large cluster sends a thousand reports a second, and few of them differ
- * enough from the previous report to matter.
+ * Selects the reports that sizing must read: one sample per node and interval, and from other
+ * reports the Pods that may raise a peak. A large cluster sends a thousand reports a second, and few
+ * Pods differ enough from the previous report to matter.
  * Does not: ever unsubscribe; it lives as long as the caches.
  */
 export class ReportSampler {
@@ -69,7 +73,7 @@ export class ReportSampler {
   constructor({ pods, nodes }: Pick<World, 'pods' | 'nodes'>, intervalMs: number) {
     this.#nodes = nodes;
     this.#intervalMs = intervalMs;
-    const readNextOn = (pod: Pod): void => this.#readNext(agentOfPod(pod) ?? '');
+    const readNextOn = (pod: Pod): void => this.#readNext(agentOfPod(pod) ?? '', pod.metadata.uid);
     pods.subscribeToChanges(({ object }) => readNextOn(object));
     nodes.subscribeToChanges(({ kind, object }) => {
       if (kind === 'deleted') this.#last.delete(object.metadata.name);
@@ -86,16 +90,25 @@ export class ReportSampler {
     const cpus = node === undefined ? 0 : (nodeCapacity(node)['cpus'] ?? 0);
     const fullMillis = cpus > 0 ? FULL_THRESHOLD * cpus : Number.POSITIVE_INFINITY;
     const isFull = busyMillis(report) >= fullMillis;
-    const byUid = read({ isSample, isFull });
+    const readsAll = isSample || (isFull && !last.wasFull);
+    const byUid = readsAll ? new Map<string, Ceiling>() : ceilingsThatHold(report, last);
+    read({ isSample, isFull }, byUid);
     if (node === undefined) return;
-    const uids = report.pods.map(({ uid }) => uid);
+    const uids = report.pods.map(({ uid }, at) => sameOr(last?.uids[at], uid));
     const ceilings: number[] = [];
     for (const uid of uids) {
       const { cpuMillis, memoryBytes } = byUid.get(uid) ?? NEVER_READ;
       ceilings.push(cpuMillis, memoryBytes);
     }
     const nextSampleMs = isSample ? this.#sampleAfter(report.node, nowMs) : last.nextSampleMs;
-    this.#last.set(report.node, { nextSampleMs, fullMillis, wasFull: isFull, uids, ceilings });
+    this.#last.set(report.node, {
+      nextSampleMs,
+      fullMillis,
+      wasFull: isFull,
+      uids,
+      ceilings,
+      hasChanged: false,
+    });
   }
 
   /** Staggered, so that nodes are not all sampled at the same time. */
@@ -104,9 +117,12 @@ export class ReportSampler {
     return nowMs - sinceMs + this.#intervalMs;
   }
 
-  #readNext(node: string): void {
+  #readNext(node: string, uid = ''): void {
     const last = this.#last.get(node);
-    if (last !== undefined) last.uids = undefined;
+    if (last === undefined) return;
+    last.hasChanged = true;
+    const at = last.uids.indexOf(uid);
+    if (at >= 0) last.ceilings[2 * at] = ALWAYS_READ.cpuMillis;
   }
 }
 
@@ -116,10 +132,30 @@ const busyMillis = ({ pods, nodeMillis }: UsageReport): number =>
     pods.reduce((sum, pod) => sum + pod.cpuMillis, 0),
   );
 
+/** Prefers the stored copy of a text, so that the parsed copy is collected while it is young. */
+const sameOr = (stored: string | undefined, parsed: string): string =>
+  stored === parsed ? stored : parsed;
+
+/** Returns the ceilings of the Pods that need not be read. */
+function ceilingsThatHold({ pods }: UsageReport, last: LastRead): Map<string, Ceiling> {
+  const places = new Map(last.uids.map((uid, at) => [uid, 2 * at]));
+  const holding = new Map<string, Ceiling>();
+  for (const pod of pods) {
+    const at = places.get(pod.uid);
+    if (at === undefined) continue;
+    const cpuMillis = last.ceilings[at] ?? 0;
+    const memoryBytes = last.ceilings[at + 1] ?? 0;
+    if (pod.cpuMillis <= cpuMillis && pod.memoryBytes <= memoryBytes)
+      holding.set(pod.uid, { cpuMillis, memoryBytes });
+  }
+  return holding;
+}
+
 function isBelowCeilings(report: UsageReport, last: LastRead): boolean {
   const { uids, ceilings, wasFull, fullMillis } = last;
   return (
-    uids?.length === report.pods.length &&
+    !last.hasChanged &&
+    uids.length === report.pods.length &&
     report.pods.every(
       ({ uid, cpuMillis, memoryBytes }, at) =>
         uid === uids[at] &&

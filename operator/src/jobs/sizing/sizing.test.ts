@@ -431,6 +431,16 @@ describe('between two samples', () => {
     report(pod, { cpus: 100 });
     expect(changed).toEqual(['ServiceJob apps/shop']);
   });
+  test('a new Pod is read once, and its neighbours are not', async () => {
+    const used = [await sampled(), instance({ instance: 1 })].map(({ metadata: { uid = '' } }) => {
+      return { uid, cpuMillis: 90, memoryBytes: MIB };
+    });
+    await clock.advance(0);
+    const reads = jest.spyOn(all.world.serviceJobs, 'get');
+    book.observe('node-1', used);
+    book.observe('node-1', used);
+    expect(reads).toHaveBeenCalledTimes(1);
+  });
   test('a report below the peaks reads no Pods', async () => {
     const pod = await sampled();
     const reads = jest.spyOn(all.world.pods, 'byIndex');

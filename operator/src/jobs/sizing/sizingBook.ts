@@ -21,7 +21,13 @@ import {
   sizingOf,
   suggestionOf,
 } from './measurements.ts';
-import { type Ceiling, fractionOf, type Reading, ReportSampler } from './reportSampler.ts';
+import {
+  type Ceiling,
+  fractionOf,
+  type Reading,
+  ReportSampler,
+  type UsageReport,
+} from './reportSampler.ts';
 import { highestOf, PERIODS, type Peak, usualUse, withTime } from './rules/useHistory.ts';
 import { historyOf, type MeasuredUsage, measuredOf } from './sizingStatus.ts';
 
@@ -122,24 +128,23 @@ export class SizingBook {
 
   /** Adds a node agent's report. `nodeMillis` is the node's total CPU usage. */
   observe(node: string, pods: readonly PodUsage[], nodeMillis = 0): void {
-    this.#sampler.maybeRead(
-      { node, pods, nodeMillis },
-      this.#options.clock.monotonicMs(),
-      (reading) => this.#read(node, pods, reading),
+    const report = { node, pods, nodeMillis };
+    this.#sampler.maybeRead(report, this.#options.clock.monotonicMs(), (reading, ceilings) =>
+      this.#read(report, reading, ceilings),
     );
   }
 
-  #read(node: string, pods: readonly PodUsage[], reading: Reading): ReadonlyMap<string, Ceiling> {
+  #read({ node, pods }: UsageReport, reading: Reading, ceilings: Map<string, Ceiling>): void {
     const { world, clock } = this.#options;
     this.#sinceMs ??= clock.nowMs();
     const usage = new Map(pods.map((pod) => [pod.uid, pod]));
-    const ceilings = new Map<string, Ceiling>();
     const seen = new Map<string, Subject>();
     for (const pod of world.pods.byIndex('node', node)) {
+      const { uid = '' } = pod.metadata;
+      if (ceilings.has(uid)) continue;
       const task = chargedTaskOf(pod);
       // Revocable tasks request no resources that could be freed for other tasks.
       if (task?.jobKey === undefined || task.tier === 'revocable') continue;
-      const { uid = '' } = pod.metadata;
       const used = usage.get(uid);
       const sample = { task, used, reading, nowMs: clock.nowMs() };
       if (pod.guest !== undefined) {
@@ -158,7 +163,6 @@ export class SizingBook {
     }
     const nowMs = clock.monotonicMs();
     for (const subject of seen.values()) this.#maybeReport(subject, nowMs);
-    return ceilings;
   }
 
   /**

@@ -60,7 +60,8 @@ export class SuspectAgents {
     } else if (world.nodes.get({ name: agent }) === undefined) return;
     else this.#reports.set(agent, { agent, lastMs, intervalMs: undefined });
     this.#stopChecks ??= repeat(clock, CHECK_MS, () => this.#check());
-    if (this.#suspects.has(agent)) this.#check();
+    if (this.#suspects.has(agent))
+      this.#replace(new Set([...this.#suspects].filter((other) => other !== agent)));
   }
 
   #check(): void {

@@ -1,3 +1,4 @@
+import { lazy } from '../../../../common/model/memo.ts';
 import { type Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -8,9 +9,9 @@ import {
   ROLES,
   type RoleObject,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { type TierUse, tierUseOf } from '../../allocator/tierCheck.ts';
+import type { TierUse } from '../../allocator/tierCheck.ts';
 import { liveCapacity } from '../../capacity/agents.ts';
-import { ledgerOf } from '../../capacity/ledger.ts';
+import { liveTierUse } from '../../capacity/liveTierUse.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
@@ -79,7 +80,7 @@ export function createRoleController(options: RoleControllerOptions): Controller
     shares: options.shares,
     consumedNow: options.consumed,
     capacity: recent(() => liveCapacity(world, agentsInMaintenance(world, clock.nowMs()))),
-    tierUse: recent(() => tierUseNow(world)),
+    tierUse: lazy(() => liveTierUse(world.pods)),
   };
   return {
     name: 'role',
@@ -155,13 +156,12 @@ async function writeQuota(
   quota: QuotaObject,
 ): Promise<QuotaVerdict['kind'] | undefined> {
   const { world } = options;
-  const tierUse = isDecided(quota) ? options.tierUse : () => tierUseNow(world);
   const figures = {
     table: roleTableOf(options.world.roles.list(), options.world.quotas.list()),
     consumed: isDecided(quota) ? options.consumed() : options.consumedNow(),
     capacity: options.capacity(),
     ...(world.quotas.list().some(({ spec }) => spec.tierLimits !== undefined)
-      ? { tierUse: tierUse() }
+      ? { tierUse: options.tierUse() }
       : {}),
   };
   const verdict = judgeQuotas(figures, quota.metadata.name).get(quota.metadata.name);
@@ -172,5 +172,3 @@ async function writeQuota(
   await writeStatus<QuotaObject>(options.kube, QUOTAS, quota, status);
   return verdict?.kind;
 }
-
-const tierUseNow = ({ pods }: World): TierUse => tierUseOf(ledgerOf(pods.list(), []).tasks);
