@@ -3,6 +3,7 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import type { Controller } from '../runtime/controller.ts';
+import type { TurnBudget } from '../runtime/turnBudget.ts';
 import { WorkQueue, type WorkQueueStats, type WorkResult } from '../runtime/workQueue.ts';
 
 interface QueueOptions {
@@ -10,7 +11,7 @@ interface QueueOptions {
   readonly rng: Rng;
   readonly log: Logger;
   readonly metrics: Pick<Metrics, 'reconcile'>;
-  readonly sliceMs?: number | undefined;
+  readonly budget?: TurnBudget | undefined;
 }
 
 const DEFAULT_CONCURRENCY = 4;
@@ -47,7 +48,7 @@ export class ControllerQueues {
 
 function createQueue(
   controller: Controller,
-  { clock, rng, log, metrics, sliceMs }: QueueOptions,
+  { clock, rng, log, metrics, budget }: QueueOptions,
 ): WorkQueue {
   const { name, concurrency = DEFAULT_CONCURRENCY } = controller;
   return new WorkQueue({
@@ -56,7 +57,7 @@ function createQueue(
     rng,
     log: log.child({ controller: name }),
     concurrency,
-    sliceMs,
+    budget,
     work: async (key): Promise<WorkResult> => {
       const startedMs = clock.monotonicMs();
       try {

@@ -27,6 +27,7 @@ import { LeaderElection } from '../runtime/leaderElection.ts';
 import { createOlderMezzoCheck } from '../runtime/otherMezzo.ts';
 import { Quarantine, quarantinedApi } from '../runtime/quarantine.ts';
 import { readBackApi } from '../runtime/readBack.ts';
+import { turnBudgetOf } from '../runtime/turnBudget.ts';
 import { repeatPasses } from '../scheduler/preemption/repeatPasses.ts';
 import { monitorTransitions } from '../tasks/monitorTransitions.ts';
 import type { Views } from '../views/types.ts';
@@ -121,6 +122,9 @@ const leaseTimesOf = ({ leaseDurationMs, renewDeadlineMs, retryPeriodMs }: Opera
   retryPeriodMs,
 });
 
+const budgetOf = ({ clock, config }: OperatorOptions) =>
+  config.workSliceMs === undefined ? undefined : turnBudgetOf(clock);
+
 class OperatorProcess implements Operator {
   readonly #options: OperatorOptions;
   readonly #watches: Watches;
@@ -151,7 +155,7 @@ class OperatorProcess implements Operator {
 
   constructor(options: OperatorOptions) {
     const { kube, clock, rng, ids, log, metrics, config } = options;
-    const { quarantineMs, workSliceMs: sliceMs } = config;
+    const { quarantineMs } = config;
     this.#options = options;
     this.usage = createUsageBoard(clock, (node, ...report) => {
       this.#controllers.suspects.heard(node);
@@ -213,7 +217,7 @@ class OperatorProcess implements Operator {
     });
     this.#controllers = this.#createControllers();
     this.feed = this.#controllers.feed;
-    const queueing = { clock, rng, log, metrics, sliceMs };
+    const queueing = { clock, rng, log, metrics, budget: budgetOf(options) };
     this.#queues = new ControllerQueues(this.#controllers.controllers, queueing);
     this.#mesos = this.#createMesosSide();
     this.views = createViews({

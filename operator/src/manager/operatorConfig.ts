@@ -23,7 +23,10 @@ export interface OperatorConfig {
    * step.
    */
   readonly sliceMs: number;
-  /** The same for controllers and preemption passes. Unset in simulations, where work takes no time. */
+  /**
+   * The same for preemption passes. Unset in simulations, where work takes no time; controllers
+   * then ignore the `TurnBudget` too.
+   */
   readonly workSliceMs?: number;
   /** A cycle runs at least this often. */
   readonly safetyNetMs: number;

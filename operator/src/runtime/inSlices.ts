@@ -1,4 +1,5 @@
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
+import { turnBudgetOf } from './turnBudget.ts';
 
 export interface Slices {
   readonly clock: Clock;
@@ -6,7 +7,7 @@ export interface Slices {
    * The steps yield to the event loop after about this long. With 0, they yield after every step.
    */
   readonly sliceMs: number;
-  /** Pause between slices. Defaults to one turn of the event loop. */
+  /** Pause between slices. By default the steps wait for their turn in the `TurnBudget`. */
   readonly restMs?: number;
 }
 
@@ -15,14 +16,20 @@ export async function inSlices<T>(
   steps: Generator<void, T>,
   { clock, sliceMs, restMs = 0 }: Slices,
 ): Promise<T> {
-  for (let fromMs = clock.monotonicMs(); ; ) {
+  const budget = turnBudgetOf(clock);
+  for (let fromMs = clock.monotonicMs(), isShared = false; ; ) {
     const step = steps.next();
     if (step.done === true) return step.value;
-    if (clock.monotonicMs() - fromMs < sliceMs) continue;
-    await sleep(clock, restMs);
+    if (clock.monotonicMs() - fromMs < sliceMs && (!isShared || budget.hasTime())) continue;
+    isShared = restMs === 0;
+    await (isShared ? nextSlice(clock) : sleep(clock, restMs));
     fromMs = clock.monotonicMs();
   }
 }
+
+/** Resolves in a later turn of the event loop, when background work may continue. */
+export const nextSlice = (clock: Clock): Promise<void> =>
+  new Promise((resolve) => turnBudgetOf(clock).wait(resolve));
 
 const MAX_STRETCH = 6;
 

@@ -282,12 +282,3 @@ describe('stop', () => {
     expect(queue.stats().longestRunningMs).toBe(90_000);
   });
 });
-
-test('a queue whose slice is over continues in the next turn of the event loop', async () => {
-  const { queue, clock, started } = new Bench({ sliceMs: 0, concurrency: 3 });
-  for (const key of ['a', 'b', 'c']) queue.add(key);
-  queue.start();
-  expect(started).toEqual(['a']);
-  await clock.advance(5);
-  expect(started).toEqual(['a', 'b', 'c']);
-});

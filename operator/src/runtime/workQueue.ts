@@ -9,7 +9,7 @@ import {
   toOperatorError,
 } from '../../../common/system/errors.ts';
 import { FairKeys } from './fairKeys.ts';
-import { stretchedSliceMs } from './inSlices.ts';
+import type { TurnBudget } from './turnBudget.ts';
 
 /**
  * Result of processing a key. `awaitChange` means that there is nothing to do until the key is
@@ -44,8 +44,8 @@ export interface WorkQueueOptions {
   readonly retry?: BackOff;
   /** A failed key waits for its full back-off, even if it is added again. */
   readonly keepsDelay?: boolean;
-  /** After working for this long in one turn of the event loop, the queue waits for the next. */
-  readonly sliceMs?: number | undefined;
+  /** When this has no time left, the queue waits for a later turn of the event loop. */
+  readonly budget?: TurnBudget | undefined;
 }
 
 /** Statistics for metrics and for `/livez`. */
@@ -97,8 +97,7 @@ export class WorkQueue {
   readonly #barred = new Map<string, number>();
   readonly #idle: (() => void)[] = [];
   #state: 'filling' | 'working' | 'stopped' = 'filling';
-  #sliceEndMs: number | undefined;
-  #waitedMs = 0;
+  #awaitsTurn = false;
   #processed = 0;
   #failed = 0;
 
@@ -189,17 +188,15 @@ export class WorkQueue {
 
   /** Work that needs no request never lets the event loop turn by itself. */
   #isSliceOver(): boolean {
-    const { clock, sliceMs } = this.#options;
-    if (sliceMs === undefined) return false;
-    if (this.#sliceEndMs !== undefined) return clock.monotonicMs() >= this.#sliceEndMs;
-    const endMs = clock.monotonicMs() + stretchedSliceMs(sliceMs, this.#waitedMs);
-    this.#sliceEndMs = endMs;
-    clock.setTimer(0, () => {
-      this.#sliceEndMs = undefined;
-      this.#waitedMs = this.#ready.size === 0 ? 0 : clock.monotonicMs() - endMs;
+    const { budget } = this.#options;
+    if (this.#awaitsTurn) return true;
+    if (budget === undefined || budget.hasTime()) return false;
+    this.#awaitsTurn = true;
+    budget.wait(() => {
+      this.#awaitsTurn = false;
       this.#pump();
     });
-    return false;
+    return true;
   }
 
   async #runOne(key: string): Promise<void> {

@@ -30,7 +30,7 @@ export interface FeedOptions {
 
 /** Interval of updates. */
 const EVERY_MS = 1_000;
-/** Maximum time for which an update blocks the event loop, and also the pause after each slice. */
+/** Maximum time for which an update blocks the event loop. */
 const SLICE_MS = 4;
 /** Maximum number of changes published in one batch. */
 const MAX_CHANGES_PER_BATCH = 1_000;
@@ -120,7 +120,7 @@ export class FeedRun {
   async #pass(): Promise<void> {
     const { clock, log } = this.#options;
     try {
-      await inSlices(this.#refresh(), { clock, sliceMs: SLICE_MS, restMs: SLICE_MS });
+      await inSlices(this.#refresh(), { clock, sliceMs: SLICE_MS });
       this.#publishChanges();
     } catch (error) {
       // The object with the error is skipped; the others stay marked.
