@@ -5,7 +5,7 @@ import { bundle } from '../../images/bundle.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { CONTAINER_HEAP, COUNT, FAKE_NODES, NODE_FLAGS, report, runBenchmark } from '../harness.ts';
 import { QUIET_NODES } from '../launch/quietNodes.ts';
-import { JobFleet } from './jobFleet.ts';
+import { JobFleet, LATER_WARM_UP } from './jobFleet.ts';
 import { measureFleet } from './measureFleet.ts';
 import { measureJob } from './measureJob.ts';
 import { measureStart } from './measureStart.ts';
@@ -62,14 +62,18 @@ async function measureOn(
     });
   const withFleet = async <T>(
     turn: (fleet: JobFleet, on: OperatorCluster) => Promise<T>,
+    warmUp?: number,
   ): Promise<T> => {
-    const fleet = await JobFleet.on(all, size, startOperator);
-    return await turn(fleet, all).finally(() => fleet.close());
+    const fleet = await JobFleet.on(all, size, startOperator, warmUp);
+    const result = await turn(fleet, all).finally(() => fleet.close());
+    report(`turn ended after ${Math.round(process.uptime())} s: ${JSON.stringify(result)}`);
+    return result;
   };
   await all.make(ROLES, 'web', { path: 'web' });
   const figures = await withFleet<{ ratioRaw: number }>(isOneJob ? measureJob : measureFleet);
   const ratiosRaw = [figures.ratioRaw];
-  while (ratiosRaw.length < turns) ratiosRaw.push((await withFleet(measureStart)).ratioRaw);
+  while (ratiosRaw.length < turns)
+    ratiosRaw.push((await withFleet(measureStart, LATER_WARM_UP)).ratioRaw);
   return { ratiosRaw, ...figures };
 }
 

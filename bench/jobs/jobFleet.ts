@@ -19,7 +19,12 @@ import {
   type PodObject,
   podsOf,
 } from '../launch/benchPods.ts';
-import { readRequests, requestsWhenIdle } from '../launch/operatorRequests.ts';
+import {
+  type Requests,
+  readRequests,
+  requestsWhenIdle,
+  writesIn,
+} from '../launch/operatorRequests.ts';
 import { until, untilNone } from '../launch/until.ts';
 
 export interface FleetSize {
@@ -29,17 +34,16 @@ export interface FleetSize {
 }
 
 const SMALL = { resources: { cpus: '10m', mem: '16Mi' } };
-/**
- * Maximum number of waits for the operator to become idle at startup, while it creates an Agent for
- * every node.
- */
-const MAX_RESTS_AT_FIRST = 100;
+/** Maximum number of waits for the operator to become idle. */
+const MAX_RESTS = 100;
 /**
  * Size of the warm-up job. This job makes the API server's watch buffers grow. A new API server has
  * small buffers, and closes watches that fall behind. kwok then relists all Pods and reports each
  * start twice, which would slow down the first measurement.
  */
-const WARM_UP = { jobs: 1, instances: 1_500 };
+const MAX_WARM_UP = 1_500;
+/** In later turns the API server is warm, and only the new operator is not. */
+export const LATER_WARM_UP = 300;
 /**
  * Interval for polling the operator's count of created Pods. It is long enough that polling has no
  * measurable cost.
@@ -78,16 +82,17 @@ export class JobFleet {
     all: OperatorCluster,
     size: FleetSize,
     startOperator: () => Promise<OperatorProcess>,
+    warmUp = MAX_WARM_UP,
   ): Promise<JobFleet> {
     const operator = await startOperator();
-    const rested = () => requestsWhenIdle(operator.metricsUrl, MAX_RESTS_AT_FIRST);
-    await rested();
+    const instances = Math.min(warmUp, size.jobs * size.instances);
+    const first = new JobFleet(all, startOperator, { jobs: 1, instances }, operator);
+    await first.untilIdle();
     report('warms up');
-    const first = new JobFleet(all, startOperator, WARM_UP, operator);
     await first.start();
     await first.delete();
     first.close();
-    await rested();
+    await first.untilIdle();
     return new JobFleet(all, startOperator, size, operator);
   }
 
@@ -97,6 +102,15 @@ export class JobFleet {
 
   close(): void {
     this.asking.agent.destroy();
+  }
+
+  /**
+   * Waits until the operator writes only the figures of Agents. It spreads those over minutes, and
+   * they count against the next phase.
+   */
+  async untilIdle(): Promise<void> {
+    const urgentWrites = (sent: Requests) => writesIn(sent) - (sent.get('update agents') ?? 0);
+    await requestsWhenIdle(this.#operator.metricsUrl, MAX_RESTS, urgentWrites);
   }
 
   /** Creates the jobs; resolves when every instance is running. */

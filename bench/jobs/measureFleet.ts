@@ -1,12 +1,15 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { report } from '../harness.ts';
 import { cpuMsOf } from '../launch/cpuClock.ts';
-import { readRequests, requestsWhenIdle, writesIn } from '../launch/operatorRequests.ts';
+import { readRequests, writesIn } from '../launch/operatorRequests.ts';
 import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
-import { MAX_RESTS } from './measureJob.ts';
 import { measured, memoryOf } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
+
+/** A start or an update is over when the last instance has been ready for this long. */
+const WATCH_MS = 10_000;
 
 /**
  * Starts the jobs, replaces their Pods, restarts the operator and deletes the jobs. Then creates
@@ -14,14 +17,15 @@ import { measureRaw, prepareRaw } from './rawPods.ts';
  */
 export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
   const { dir } = all.cluster;
-  const rested = () => requestsWhenIdle(fleet.operator.metricsUrl, MAX_RESTS);
   await prepareRaw(all);
   const start = await measured(fleet, dir, 'start');
-  await rested();
+  await sleep(WATCH_MS);
+  await fleet.untilIdle();
   const update = await measured(fleet, dir, 'update');
   const { peakMb } = memoryOf(fleet.operator.process.pid);
-  await rested();
-  const restart = await restarted(fleet, rested);
+  await sleep(WATCH_MS);
+  await fleet.untilIdle();
+  const restart = await restarted(fleet);
   const pods = await fleet.pods();
   const deletion = await measured(fleet, dir, 'delete');
   const raw = await measureRaw(fleet, all, pods);
@@ -53,12 +57,12 @@ export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
 }
 
 /** Restarts the operator and measures the restart. Throws if the new operator writes to any Pod. */
-async function restarted(fleet: JobFleet, rested: () => Promise<unknown>) {
+async function restarted(fleet: JobFleet) {
   const readyMs = await fleet.restart();
   report(`restart: ready after ${round(readyMs / 1_000)} s`);
   const { pid } = fleet.operator.process;
   const cpuMs = cpuMsOf(pid) ?? 0;
-  await rested();
+  await fleet.untilIdle();
   const requests = await readRequests(fleet.operator.metricsUrl);
   const writes = [...requests.keys()].filter((name) =>
     /^(?:create|update|patch|delete) pods/.test(name),

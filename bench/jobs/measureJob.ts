@@ -1,15 +1,8 @@
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
-import { requestsWhenIdle } from '../launch/operatorRequests.ts';
 import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
 import { measured, memoryOf } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
-
-/**
- * Maximum number of waits for the operator to become idle. A job's status is written some time
- * after its last Pod changes.
- */
-export const MAX_RESTS = 8;
 
 /**
  * Creates the jobs, waits for all instances, deletes the jobs and waits until their Pods are gone.
@@ -18,10 +11,10 @@ export const MAX_RESTS = 8;
 export async function measureJob(fleet: JobFleet, all: OperatorCluster) {
   const { dir } = all.cluster;
   await prepareRaw(all);
-  const { metricsUrl, process: child } = fleet.operator;
+  const { process: child } = fleet.operator;
   const idle = memoryOf(child.pid);
   const start = await measured(fleet, dir, 'start');
-  await requestsWhenIdle(metricsUrl, MAX_RESTS);
+  await fleet.untilIdle();
   const running = memoryOf(child.pid);
   const pods = await fleet.pods();
   const deletion = await measured(fleet, dir, 'delete');

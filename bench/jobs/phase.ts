@@ -21,7 +21,7 @@ export interface Phase {
 const SAMPLE_MS = 1_000;
 
 /**
- * Applies a change to all instances and measures it. Reports the duration immediately, because a
+ * Applies a change to all instances and measures it. Reports the result immediately, because a
  * later phase may fail.
  */
 export async function measured(
@@ -37,14 +37,15 @@ export async function measured(
   const startedMs = performance.now();
   await fleet[change]().finally(() => cores.stop());
   const seconds = round((performance.now() - startedMs) / 1_000);
-  report(`${change}: ${instances} instances in ${seconds} s`);
-  return {
+  const phase = {
     seconds,
     cpu: cpuPerTask(cpu, readCpu(dir), instances),
     requests: requestsPerTask(requests, await readRequests(operator.metricsUrl), instances),
     server: requestsPerTask(server, await readServerRequests(fleet.asking), instances),
     operatorCores: cores.median(),
   };
+  report(`${change} of ${instances} instances: ${JSON.stringify(phase)}`);
+  return phase;
 }
 
 /** Samples how many cores a process uses. */

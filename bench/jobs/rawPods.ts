@@ -74,8 +74,9 @@ async function timed(
   const startedMs = performance.now();
   await work();
   const seconds = round((performance.now() - startedMs) / 1_000);
-  report(`raw ${what}: the same Pods in ${seconds} s`);
-  return { seconds, cpu: cpuPerTask(cpu, readCpu(cluster.dir), count) };
+  const phase = { seconds, cpu: cpuPerTask(cpu, readCpu(cluster.dir), count) };
+  report(`raw ${what} of the same Pods: ${JSON.stringify(phase)}`);
+  return phase;
 }
 
 /**

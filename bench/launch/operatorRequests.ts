@@ -51,12 +51,16 @@ export function writesIn(requests: Requests): number {
  * Waits until the operator stops writing, for at most `maxWaits` pauses. Returns its request
  * counts.
  */
-export async function requestsWhenIdle(metricsUrl: string, maxWaits: number): Promise<Requests> {
+export async function requestsWhenIdle(
+  metricsUrl: string,
+  maxWaits: number,
+  countWrites = writesIn,
+): Promise<Requests> {
   let before = await readRequests(metricsUrl);
   for (let rests = 0; rests < maxWaits; rests += 1) {
     await sleep(REST_MS);
     const after = await readRequests(metricsUrl);
-    if (writesIn(after) === writesIn(before)) return after;
+    if (countWrites(after) === countWrites(before)) return after;
     before = after;
   }
   return before;
