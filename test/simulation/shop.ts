@@ -4,7 +4,8 @@ import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
 import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
-import { directClient } from '../support/fakeApi/directTransport.ts';
+import { SlowTransport } from '../support/fakeApi/directTransport.ts';
+import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
 import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
 import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
@@ -76,6 +77,8 @@ export class Shop {
   breaks: (pod: Pod) => boolean = () => false;
   /** Returns the API server's error message if it should forbid this call from the operator. */
   refusal: (what: string, identity: string) => string | undefined = () => undefined;
+  /** The time that the API server needs for each call of the operator. */
+  callMs = 0;
   /** Admission hook for new objects of the kinds in `ADMITTED`. Throws to reject an object. */
   admit: (ref: ResourceRef, object: KubeObject) => void = () => undefined;
   /** Changes a new Pod, as a mutating webhook does. */
@@ -138,7 +141,9 @@ export class Shop {
   start(identity: string): ProcessClock {
     const clock = this.clock.forProcess();
     const rng = createSeededRng(identity);
-    const kube = directClient(this.all.api, 'test', (what) => this.refusal(what, identity));
+    const refusal = (what: string) => this.refusal(what, identity);
+    const transport = new SlowTransport(this.clock, refusal, () => this.callMs);
+    const kube = new FakeKubeClient(this.all.api, 'test', transport);
     const webhook: Webhook = {
       post: (url, question) => {
         this.asked.push(question);

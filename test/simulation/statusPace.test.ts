@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { KEY, Shop } from './shop.ts';
@@ -56,5 +57,24 @@ test('while many jobs are updated, each instance costs one status write', async 
     await directClient(shop.all.api).patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
   const before = writesPerJob();
   await shop.until('updated', () => jobs().every(({ status }) => status?.update?.finishedAt));
+  expect(writesPerJob() - before).toBeCloseTo(instances + 1, 0);
+});
+
+test('with an overloaded API server, instances wait for their update before they are stopped', async () => {
+  const instances = 2;
+  const { shop, names, jobs, writesPerJob } = await manyJobs(55, instances);
+  let maxStopped = 0;
+  shop.all.api.onCommit(() => {
+    const stopped = [...shop.all.api.all(PODS)].filter(
+      ({ metadata }) => metadata.deletionTimestamp,
+    );
+    maxStopped = Math.max(maxStopped, stopped.length);
+  });
+  shop.callMs = 40;
+  const change = { spec: { template: { image: 'good:2' } } };
+  for (const name of names) shop.all.api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
+  const before = writesPerJob();
+  await shop.until('updated', () => jobs().every(({ status }) => status?.update?.finishedAt));
+  expect(maxStopped).toBeLessThan(names.length / 2);
   expect(writesPerJob() - before).toBeCloseTo(instances + 1, 0);
 });

@@ -49,7 +49,7 @@ export const UpdateStatus = z
     pulsedAt: time('When that value was first seen.').optional(),
     replaced: text(
       MAX_RANGES_LENGTH,
-      'Instances that the update has stopped and not yet replaced, as ranges: 0-3,5.',
+      'Instances that the update has chosen to stop and not yet replaced, as ranges: 0-3,5.',
     ).optional(),
     waiting: text(
       MAX_RANGES_LENGTH,

@@ -1,6 +1,6 @@
 import type { PriorityClasses } from '../../../common/model/job.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
-import type { Controller } from '../runtime/controller.ts';
+import type { Channel, Controller } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import { ProbeResults } from '../tasks/probeResults.ts';
 import type { RunnerSource } from '../tasks/runnerPod.ts';
@@ -10,12 +10,14 @@ import type { PreparationOptions } from './service/prepareServiceJobs.ts';
 import { createServiceJobController } from './service/serviceJobController.ts';
 import type { JobContext } from './shared/jobContext.ts';
 import { PodTrials } from './shared/podTrials.ts';
+import { RestartTurns } from './shared/restartTurns.ts';
 import { StatusPace } from './shared/statusPace.ts';
 
 interface Options
-  extends Omit<JobContext, 'snapshot' | 'pace' | 'trials' | 'probes'>,
+  extends Omit<JobContext, 'snapshot' | 'pace' | 'turns' | 'trials' | 'probes'>,
     PreparationOptions {
   readonly allocation: Pick<AllocationState, 'snapshot'>;
+  readonly jobChanges: Channel;
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
   readonly clusterPicksUser?: boolean | undefined;
@@ -34,6 +36,7 @@ export function createJobControllers(options: Options): readonly Controller[] {
     ...shared,
     snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),
     pace: new StatusPace(clock),
+    turns: new RestartTurns(clock, jobChanges.send),
     trials,
     probes: new ProbeResults(kube, clock),
   };

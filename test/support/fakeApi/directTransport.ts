@@ -1,4 +1,5 @@
 import type { Clock } from '../../../common/ports/clock.ts';
+import { sleep } from '../../../common/ports/clock.ts';
 import type { WatchEnd } from '../../../common/ports/kubeApi.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 import { kubeError } from './errors.ts';
@@ -74,6 +75,26 @@ export class DirectTransport implements Transport {
       signal.addEventListener('abort', onAbort, { once: true });
       ends.push(() => signal.removeEventListener('abort', onAbort));
     });
+  }
+}
+
+/** A perfect network to a server that answers one call after the other, each in `callMs`. */
+export class SlowTransport extends DirectTransport {
+  readonly #clock: Clock;
+  readonly #callMs: () => number;
+  #busyUntilMs = 0;
+
+  constructor(clock: Clock, refusal: Authorizer, callMs: () => number) {
+    super(clock, refusal);
+    this.#clock = clock;
+    this.#callMs = callMs;
+  }
+
+  override exchange<T>(exchange: Exchange<T>): Promise<T> {
+    if (this.#callMs() === 0) return super.exchange(exchange);
+    const nowMs = this.#clock.monotonicMs();
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + this.#callMs();
+    return sleep(this.#clock, this.#busyUntilMs - nowMs).then(() => super.exchange(exchange));
   }
 }
 

@@ -2586,7 +2586,7 @@ spec:
                       type: string
                       maxLength: 64
                     replaced:
-                      description: 'Instances that the update has stopped and not yet replaced, as ranges: 0-3,5.'
+                      description: 'Instances that the update has chosen to stop and not yet replaced, as ranges: 0-3,5.'
                       type: string
                       maxLength: 400000
                     waiting:

@@ -9,6 +9,8 @@ export type StallVerdict =
   | { readonly kind: 'Failed'; readonly cause: string };
 
 const DEFAULT_MAX_WAIT_SECONDS = 3600;
+/** An instance that has room stalls its update only after waiting this long for an offer. */
+const MAX_OFFER_WAIT_MS = 10_000;
 
 /**
  * Decides whether an update has waited too long. The timer restarts whenever the update makes
@@ -44,7 +46,9 @@ export function roomStall(
   if (arrived > 0 && live.every((task) => task.templateHash === facts.templateHash))
     return undefined;
   const { maxWaitSeconds = DEFAULT_MAX_WAIT_SECONDS } = facts.spec.update ?? {};
-  const detail = held ?? facts.rejection?.message ?? facts.pendingReport?.summary;
+  const { pendingReport: report, nowMs, pendingSinceMs } = facts;
+  const awaitsOffer = report?.fits === true && nowMs - pendingSinceMs < MAX_OFFER_WAIT_MS;
+  const detail = held ?? facts.rejection?.message ?? (awaitsOffer ? undefined : report?.summary);
   // Every replaced instance waits briefly for its offer, which is not worth a status write.
   if (detail === undefined) return undefined;
   return {

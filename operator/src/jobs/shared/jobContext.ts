@@ -12,6 +12,7 @@ import type { ProbeResults } from '../../tasks/probeResults.ts';
 import { type GatherOptions, type Prepared } from './gatherJob.ts';
 import type { JobWorkloads } from './jobWorkloads.ts';
 import type { PodTrials } from './podTrials.ts';
+import type { RestartTurns } from './restartTurns.ts';
 import type { StatusPace } from './statusPace.ts';
 import type { JobFacts, JobPlan } from './types.ts';
 
@@ -28,6 +29,7 @@ export interface JobContext {
   readonly retentionMs: number;
   readonly lateCreates: GatherOptions['lateCreates'];
   readonly pace: StatusPace;
+  readonly turns: RestartTurns;
   readonly trials: PodTrials;
   readonly probes: ProbeResults;
   /** Keys (`kind/namespace/name`) of jobs whose state in memory has changed. */

@@ -88,6 +88,7 @@ async function reconcileKey<T extends JobObject>(
     options.workloads.setPending(jobKey, []);
     options.forget?.(key);
     options.pace.forget(jobKey);
+    options.turns.end(jobKey);
   }
   const orphans = orphanedTasks(options, jobKey, object);
   const isSettled = orphans.every((task) => decideOrphan(task, options.clock.nowMs()) === 'leave');

@@ -1,5 +1,6 @@
 import type { JobFault } from '../../../../common/model/job.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { claimedVolumesOf } from '../../../../common/schema/instanceClaims.ts';
@@ -31,10 +32,10 @@ import { droppedCondition, withDropped } from './decideDropped.ts';
 import { withRemarks } from './decideKept.ts';
 import { executeKill } from './executeKill.ts';
 import { type GatherOptions, gatherJob, type Prepared, tasksOf } from './gatherJob.ts';
-import type { JobContext, JobControllerOptions } from './jobContext.ts';
+import type { FactsOf, JobContext, JobControllerOptions } from './jobContext.ts';
 import { demandOf, isCalled, setPending } from './jobDemand.ts';
 import { CONCURRENT_STOPS } from './orphanedTasks.ts';
-import type { JobFacts } from './types.ts';
+import type { JobFacts, JobPlan, KillOrder } from './types.ts';
 import { updateJobStatus } from './updateJobStatus.ts';
 import { withPosition } from './withPosition.ts';
 
@@ -90,12 +91,58 @@ export async function reconcileJob<T extends JobObject>(
     facts.key,
     plan.demand.map((slot) => demandOf(options, facts, slot)),
   );
-  const restMs = Math.max(
-    REST_FACTOR * (options.clock.monotonicMs() - fromMs),
-    options.pace.restMs(),
-  );
+  const decidedInMs = options.clock.monotonicMs() - fromMs;
   const reported = withPosition(plan, () => options.scheduler.positionOf(facts.key));
   const statusMs = await updateJobStatus(options, object, facts.key, reported);
+  const awaitsTurn = plan.kills.some(beginsRestart) && !options.turns.take(jobKey);
+  const kills = awaitsTurn ? plan.kills.filter((kill) => !beginsRestart(kill)) : plan.kills;
+  const bindingMs = await writeTasks(
+    options,
+    { object, facts, prepared },
+    { ...plan, kills },
+  ).finally(() => {
+    if (!awaitsTurn) options.turns.end(jobKey);
+  });
+  if (plan.isExpired === true && object.metadata.deletionTimestamp === undefined) {
+    if (owesNotices(options.world, object, facts.nowMs)) return AWAIT_NOTICES;
+    await options.kube.delete(
+      options.ref,
+      { name: facts.name, namespace: facts.namespace },
+      { uid: facts.uid, propagationPolicy: 'Background' },
+    );
+  }
+  // The rest of the reconcile is done. Throw anyway: otherwise the permission would count as
+  // granted, and the job would retry immediately.
+  if (prepared === undefined)
+    throw new OperatorError(
+      'forbidden',
+      forbidden?.message ?? 'missing permission to read an object',
+    );
+  const checkMs = plan.demand.length === 0 ? undefined : pendingReportMs(facts, options.world);
+  const retryMs = (facts.fault ?? prepared.refusal)?.retryAtMs;
+  const stallMs = stallsAtMs(options.kind, plan.status.conditions);
+  const probeMs = prepared.probes?.dueAtMs;
+  const wakes = [plan.wakeAtMs, statusMs, checkMs, retryMs, stallMs, probeMs, bindingMs];
+  // A job that rested during its turn would delay all jobs behind it.
+  const restMs = awaitsTurn ? 0 : Math.max(REST_FACTOR * decidedInMs, options.pace.restMs());
+  return { ...nextCheck(options, wakes.reduce(earliest, undefined)), restMs };
+}
+
+const beginsRestart = ({ intent, task }: KillOrder): boolean =>
+  intent === 'restart' && task.pod.metadata.annotations?.[ANNOTATION.intent] === undefined;
+
+interface ReconciledJob<T extends JobObject> {
+  readonly object: T;
+  readonly facts: FactsOf<T>;
+  readonly prepared: Prepared | undefined;
+}
+
+/** Stops, releases and hands over a job's tasks. Returns when to check its unbound Pods again. */
+async function writeTasks<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  { object, facts, prepared }: ReconciledJob<T>,
+  plan: Pick<JobPlan<unknown>, 'kills' | 'releases'>,
+): Promise<number | undefined> {
   // The reason for a deletion can be recorded only until the kubelet's final update.
   const unexplained = facts.tasks.filter(({ pod }) => isUnexplainedDeletion(pod));
   const explain = async ({ pod }: TaskView): Promise<void> =>
@@ -129,27 +176,7 @@ export async function reconcileJob<T extends JobObject>(
     () => tryEach(steps, (step) => step(), CONCURRENT_STOPS),
   ];
   await tryEach(phases, (phase) => phase());
-  if (plan.isExpired === true && object.metadata.deletionTimestamp === undefined) {
-    if (owesNotices(options.world, object, facts.nowMs)) return AWAIT_NOTICES;
-    await options.kube.delete(
-      options.ref,
-      { name: facts.name, namespace: facts.namespace },
-      { uid: facts.uid, propagationPolicy: 'Background' },
-    );
-  }
-  // The rest of the reconcile is done. Throw anyway: otherwise the permission would count as
-  // granted, and the job would retry immediately.
-  if (prepared === undefined)
-    throw new OperatorError(
-      'forbidden',
-      forbidden?.message ?? 'missing permission to read an object',
-    );
-  const checkMs = plan.demand.length === 0 ? undefined : pendingReportMs(facts, options.world);
-  const retryMs = (facts.fault ?? prepared.refusal)?.retryAtMs;
-  const stallMs = stallsAtMs(options.kind, plan.status.conditions);
-  const probeMs = prepared.probes?.dueAtMs;
-  const wakes = [plan.wakeAtMs, statusMs, checkMs, retryMs, stallMs, probeMs, binding.wakeAtMs];
-  return { ...nextCheck(options, wakes.reduce(earliest, undefined)), restMs };
+  return binding.wakeAtMs;
 }
 
 const PENDING_REPORT_MS = 10_000;

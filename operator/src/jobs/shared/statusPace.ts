@@ -46,6 +46,11 @@ const INTERVALS = {
   /** A job that has started is reported at once: deployments wait for that. */
   started: { shortestMs: 0, perJobMs: 0, longestMs: 0 },
   /**
+   * Interval for an update that is replacing instances. It counts from their stop, which may come
+   * long after the write that recorded them: see `RestartTurns`.
+   */
+  replacing: { shortestMs: 1_000, perJobMs: 80, longestMs: 9_000, awaitsWrite: true },
+  /**
    * Interval for an update whose replaced instances run again. It awaits the write that records the
    * next instances, which follows after the watch of 10 s.
    */
@@ -193,10 +198,10 @@ function intervalFor(before: PacedStatus, next: PacedStatus): Interval {
     return INTERVALS.queued;
   if (isStarting(before) && isStarting(next)) return INTERVALS.starting;
   if (isStarting(before) && hasReason(next, 'AllInstancesRunning')) return INTERVALS.started;
-  const isReplaced = before.update?.replaced !== undefined && next.update?.replaced === undefined;
-  return isReplaced && before.counts?.running === next.counts?.running
+  if (before.update?.replaced === undefined) return INTERVALS.figures;
+  return next.update?.replaced === undefined && before.counts?.running === next.counts?.running
     ? INTERVALS.replaced
-    : INTERVALS.figures;
+    : INTERVALS.replacing;
 }
 
 const hasReason = ({ conditions = [] }: JobStatus, wanted: string): boolean =>
