@@ -19,6 +19,8 @@ const DEFAULT_CONCURRENCY = 4;
 /** Runs controllers, each on its own work queue. */
 export class ControllerQueues {
   readonly #queues: ReadonlyMap<Controller, WorkQueue>;
+  readonly #unwatch: (() => void)[] = [];
+  #isStopped = false;
 
   constructor(controllers: readonly Controller[], options: QueueOptions) {
     this.#queues = new Map(
@@ -26,19 +28,25 @@ export class ControllerQueues {
     );
   }
 
-  /**
-   * Enqueues all existing objects and starts reconciling. Returns a function that stops
-   * reconciling.
-   */
-  start(): () => void {
-    const stops = [...this.#queues].flatMap(([{ watches }, queue]) =>
-      watches.map((watch) => watch((key) => queue.add(key))),
-    );
+  /** Enqueues all existing objects, and from then on their changes. Each watch is one step. */
+  *fill(): Generator<void, void> {
+    for (const [{ watches }, queue] of this.#queues)
+      for (const watch of watches) {
+        if (this.#isStopped) return;
+        this.#unwatch.push(watch((key) => queue.add(key)));
+        yield;
+      }
+  }
+
+  /** Starts reconciling. */
+  start(): void {
     for (const queue of this.#queues.values()) queue.start();
-    return () => {
-      for (const stop of stops) stop();
-      for (const queue of this.#queues.values()) void queue.stop();
-    };
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const unwatch of this.#unwatch.splice(0)) unwatch();
+    for (const queue of this.#queues.values()) void queue.stop();
   }
 
   stats(): readonly (WorkQueueStats & { readonly controller: string })[] {

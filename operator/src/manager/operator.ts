@@ -23,6 +23,7 @@ import { triggerOnChanges } from '../offers/triggerOnChanges.ts';
 import type { Unreadable } from '../runtime/cache.ts';
 import { EventRecorder } from '../runtime/eventRecorder.ts';
 import { createGuardedApi } from '../runtime/guardedApi.ts';
+import { inSlices } from '../runtime/inSlices.ts';
 import { LeaderElection } from '../runtime/leaderElection.ts';
 import { createOlderMezzoCheck } from '../runtime/otherMezzo.ts';
 import { Quarantine, quarantinedApi } from '../runtime/quarantine.ts';
@@ -308,7 +309,13 @@ class OperatorProcess implements Operator {
     const { world } = this.#watches;
     const { loop, audit, preemption } = this.#controllers;
     this.#quarantine.resume();
-    if (!(await this.#watches.refresh()) || this.#stopping.signal.aborted) return;
+    if (!(await this.#watches.refresh())) return;
+    // Several watches read every Pod, and the lease must be renewed in between.
+    await inSlices(this.#queues.fill(), {
+      clock,
+      sliceMs: config.workSliceMs ?? Number.POSITIVE_INFINITY,
+    });
+    if (this.#stopping.signal.aborted) return;
     this.#acting = true;
     this.#electedMs = clock.nowMs();
     this.#journal?.start();
@@ -316,9 +323,9 @@ class OperatorProcess implements Operator {
     this.#stops = [
       monitorTransitions(world.pods, metrics, log),
       triggerOnChanges(world, () => loop.trigger()),
-      this.#queues.start(),
       repeatPasses(preemption, clock, log),
     ];
+    this.#queues.start();
     loop.start();
     audit.start();
     this.#mesos.start(this.#election.epoch() ?? 0);
@@ -335,6 +342,7 @@ class OperatorProcess implements Operator {
     this.#acting = false;
     this.#electedMs = undefined;
     for (const stop of this.#stops) stop();
+    this.#queues.stop();
     this.#mesos.stop();
     this.#controllers.loop.stop();
     this.#controllers.audit.stop();

@@ -10,6 +10,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { EventList, NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import { ControllerQueues } from '../manager/controllerQueues.ts';
+import { atOnce } from '../runtime/inSlices.ts';
 import { createNoticeController } from './noticeController.ts';
 import { owesNotices } from './owesNotices.ts';
 import { MAX_WAITING, ReceiverQueue } from './receiverQueue.ts';
@@ -53,7 +54,9 @@ class Scene {
       kube,
       recorder,
     });
-    new ControllerQueues([controller], ports).start();
+    const queues = new ControllerQueues([controller], ports);
+    atOnce(queues.fill());
+    queues.start();
   }
 
   get role() {
