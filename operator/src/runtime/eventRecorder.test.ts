@@ -89,11 +89,20 @@ describe('EventRecorder', () => {
       recorder.record(preempted('batch-3'));
       await clock.advance(1_000);
     }
-    await clock.advance(5 * 60_000);
+    await clock.advance(30_000);
     const events = await stored();
     expect(events).toHaveLength(1);
     expect(events[0]?.series?.count).toBe(100);
-    expect(server.resourceVersion - before).toBe(3);
+    expect(server.resourceVersion - before).toBe(5);
+  });
+
+  test('hundreds of repeating events cause few writes', async () => {
+    const { clock, recorder } = setUp();
+    for (let round = 0; round < 10; round += 1) {
+      for (let job = 0; job < 200; job += 1) recorder.record(preempted(`batch-${job}`));
+      await clock.advance(10_000);
+    }
+    expect(recorder.stats().written).toBeLessThan(200 + 110);
   });
 
   test('creates a separate event for a different note, a different object, or after a quiet period', async () => {

@@ -47,7 +47,7 @@ interface Series {
   lastMonotonicMs: number;
   stored: boolean;
   queued: boolean;
-  nextWriteMonotonicMs: number;
+  writtenMonotonicMs: number;
 }
 
 /** Each reason of an object has its own budget, so that a burst hides no other kind of event. */
@@ -62,8 +62,12 @@ const MAX_SERIES = 4_096;
  * Source: client-go events v1.
  */
 const SERIES_QUIET_MS = 6 * 60_000;
-/** Minimum intervals before the first update of the count, and between later ones. */
-const SERIES_WRITE_MS = { first: 30_000, later: 5 * 60_000 } as const;
+/**
+ * The minimum interval between two writes of a series. It grows with the number of series that
+ * wait, so that together they cause about one write per second.
+ */
+const seriesPauseMs = (waiting: number): number =>
+  Math.min(Math.max(30_000, waiting * 1_000), 5 * 60_000);
 const ATTEMPTS = 3;
 const RETRY_MS = 1_000;
 
@@ -100,7 +104,8 @@ export class EventRecorder {
     series.count += 1;
     series.lastMs = clock.nowMs();
     series.lastMonotonicMs = monotonicMs;
-    this.#enqueue(series, Math.max(0, series.nextWriteMonotonicMs - monotonicMs));
+    const dueMs = series.writtenMonotonicMs + seriesPauseMs(this.#timers.size);
+    this.#enqueue(series, Math.max(0, dueMs - monotonicMs));
   }
 
   stats(): EventRecorderStats {
@@ -145,7 +150,7 @@ export class EventRecorder {
       lastMonotonicMs: 0,
       stored: false,
       queued: false,
-      nextWriteMonotonicMs: 0,
+      writtenMonotonicMs: Number.NEGATIVE_INFINITY,
     };
     this.#series.set(key, series);
     return series;
@@ -182,8 +187,7 @@ export class EventRecorder {
       const series = this.#queue.shift();
       if (series === undefined) return;
       series.queued = false;
-      const pauseMs = SERIES_WRITE_MS[series.stored ? 'later' : 'first'];
-      series.nextWriteMonotonicMs = this.#options.clock.monotonicMs() + pauseMs;
+      series.writtenMonotonicMs = this.#options.clock.monotonicMs();
       await this.#write(series);
     }
   }

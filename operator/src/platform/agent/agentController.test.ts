@@ -189,3 +189,19 @@ test('in a large cluster, changed figures are written in turns, and a changed co
   await clock.advance(3_000);
   expect([await countWith(1), await countWith(2)]).toEqual([119, 1]);
 });
+
+test('in a large cluster, agents whose Pods change are refreshed within seconds, ten at a time', async () => {
+  const names = Array.from({ length: 120 }, (_, index) => `large-${index}`);
+  for (const name of names) all.node(name, { cpu: '4', memory: '8Gi', pods: '20' });
+  const { keys } = operator.watch();
+  const refreshed = async () => {
+    keys.length = 0;
+    await clock.advance(2_000);
+    return keys.filter((key) => key.startsWith('agent '));
+  };
+  for (const [instance, agent] of names.slice(0, 11).entries())
+    all.pod(taskPod({ instance, agent }));
+  expect(await refreshed()).toHaveLength(10);
+  expect(await refreshed()).toEqual(['agent large-10']);
+  expect(await refreshed()).toEqual([]);
+});

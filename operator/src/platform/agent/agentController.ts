@@ -31,6 +31,7 @@ import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
+import { ChangedAgents } from './changedAgents.ts';
 import { decideNodeLabels } from './decideNodeLabels.ts';
 import { type LostOptions, maybeDeclareLost } from './declareLost.ts';
 import { FigureTurns } from './figureTurns.ts';
@@ -72,6 +73,7 @@ const refreshMs = ({ world }: LostOptions, node: Node): number =>
 export function createAgentController(options: AgentControllerOptions): Controller {
   const { nodes, agents } = options.world;
   const turns = new FigureTurns();
+  const changed = new ChangedAgents(options.world, options.clock);
   let leadsSinceMs: number | undefined;
   return {
     name: 'agent',
@@ -79,9 +81,11 @@ export function createAgentController(options: AgentControllerOptions): Controll
       watch(nodes, (event) => (isNodeChange(event) ? ownKey(event) : [])),
       watch(agents, (event) => (isCapacityChange(event) ? ownKey(event) : [])),
       watch(options.suspectChanges, (agent) => [agent]),
+      changed.watch,
     ],
     async reconcile(name) {
       leadsSinceMs ??= options.clock.monotonicMs();
+      changed.forget(name);
       const node = options.world.nodes.get({ name });
       if (node === undefined) {
         turns.forget(name);

@@ -4,8 +4,8 @@ import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 type AgentStatus = NonNullable<AgentObject['status']>;
 
 /** Number of turns that may be taken together. A cluster with at most as many nodes never waits. */
-const BURST = 100;
-const TURN_MS = 200;
+export const BURST = 100;
+export const TURN_MS = 200;
 /** In a very large cluster the turns are shorter, so that every agent gets one within this time. */
 const MAX_ROUND_MS = 300_000;
 

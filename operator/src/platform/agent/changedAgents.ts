@@ -1,0 +1,51 @@
+import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import type { Watch } from '../../runtime/controller.ts';
+import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { BURST, TURN_MS } from './figureTurns.ts';
+
+/** The changes of this time share one refresh. */
+const BATCH_MS = 2_000;
+
+/**
+ * Refreshes agents soon after their Pods have changed, at the rate of `FigureTurns`. In a large
+ * cluster, the periodic refresh alone would show a single change late.
+ */
+export class ChangedAgents {
+  readonly #world: Pick<World, 'pods' | 'nodes'>;
+  readonly #clock: Clock;
+  /** Node names, the oldest change first. */
+  readonly #changed = new Set<string>();
+
+  constructor(world: Pick<World, 'pods' | 'nodes'>, clock: Clock) {
+    this.#world = world;
+    this.#clock = clock;
+  }
+
+  readonly watch: Watch = (enqueue) => {
+    let cancel: CancelTimer | undefined;
+    const release = (): void => {
+      for (const name of [...this.#changed].slice(0, BATCH_MS / TURN_MS)) {
+        this.forget(name);
+        enqueue(name);
+      }
+      cancel = this.#changed.size === 0 ? undefined : this.#clock.setTimer(BATCH_MS, release);
+    };
+    const { pods, nodes } = this.#world;
+    const unsubscribe = pods.subscribeToChanges(({ object }) => {
+      const name = agentOfPod(object) ?? '';
+      if (nodes.size <= BURST || nodes.get({ name }) === undefined) return;
+      this.#changed.add(name);
+      cancel ??= this.#clock.setTimer(BATCH_MS, release);
+    });
+    return () => {
+      unsubscribe();
+      cancel?.();
+    };
+  };
+
+  /** Must be called when an agent is refreshed, for whatever reason. */
+  forget(name: string): void {
+    this.#changed.delete(name);
+  }
+}
