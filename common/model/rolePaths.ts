@@ -13,7 +13,7 @@ export function pathAndAncestors(path: string): readonly string[] {
 
 /** True for the role itself and for every role below it. */
 export function isWithin(role: string, ancestor: string): boolean {
-  return role === ancestor || role.startsWith(`${ancestor}/`);
+  return role === ancestor || (role[ancestor.length] === '/' && role.startsWith(ancestor));
 }
 
 /**

@@ -11,6 +11,9 @@ import type { RoleSpec } from '../allocator/types.ts';
 import { COVERS, type Cover, type Entitlements, ownPath, topOf } from './decideEntitlements.ts';
 import { type CountedClass, counted, type Filling, fill, type TaskClass } from './taskClasses.ts';
 
+/** Whether a class is beyond each bound, for the takers whose paths part from its own at `parent`. */
+type Excesses = { readonly parent: string | undefined } & { [cover in Cover]?: boolean };
+
 /** Compares the tasks of each role with its entitlement, while tasks are removed and placed. */
 export class ShareBook {
   readonly roles: readonly RoleSpec[];
@@ -19,6 +22,9 @@ export class ShareBook {
   readonly #classes = new Map<string, Map<string, CountedClass>>();
   readonly #held = new Map<string, Resources>();
   readonly #fillings = new Map<string, { [cover in Cover]?: Filling }>();
+  readonly #excesses = new Map<TaskClass, Excesses[]>();
+  /** The keys of `#excesses`, by top-level role. */
+  readonly #judgedUnder = new Map<string, TaskClass[]>();
 
   /** `running` has the tasks that are not being stopped. */
   constructor(
@@ -48,9 +54,26 @@ export class ShareBook {
     classes.set(key, counted(taskClass, (classes.get(key)?.count ?? 0) + by, size));
     this.#classes.set(role, classes);
     this.#fillings.delete(role);
+    for (const judged of this.#judgedUnder.get(topOf(role))?.splice(0) ?? [])
+      this.#excesses.delete(judged);
     const amounts = times(taskClass.resources, Math.abs(by));
     for (const path of pathAndAncestors(ownPath(role)))
       this.#held.set(path, (by > 0 ? add : subtract)(this.#held.get(path) ?? {}, amounts));
+  }
+
+  /** Returns the cache that all takers share, until a task under the same top-level role changes. */
+  excessesOf(victim: TaskClass, parent: string | undefined): Excesses {
+    let all = this.#excesses.get(victim);
+    if (all === undefined) {
+      const top = topOf(victim.role);
+      this.#read(top);
+      this.#excesses.set(victim, (all = []));
+      if (this.#judgedUnder.get(top)?.push(victim) === undefined)
+        this.#judgedUnder.set(top, [victim]);
+    }
+    let excesses = all.find((it) => it.parent === parent);
+    if (excesses === undefined) all.push((excesses = { parent }));
+    return excesses;
   }
 
   countOf({ role, key }: TaskClass): number {

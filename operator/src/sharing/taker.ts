@@ -78,11 +78,11 @@ export class Taker {
   ): ReclaimRule | undefined {
     const { isGuaranteed, isEntitled, isBase } = this.levelTo(victim.role);
     if (policy === 'Never' || victim.tier !== 'preemptible') return undefined;
-    if (!(isGuaranteed || isEntitled) || !this.#isBeyondGuarantees(victim)) return undefined;
-    if (isGuaranteed) return 'ReclaimGuarantee';
+    if (isGuaranteed) return this.#isBeyond(victim, 'guaranteed') ? 'ReclaimGuarantee' : undefined;
+    if (!isEntitled || policy !== 'FairShare') return undefined;
     // Free room that is too scattered to use counts in entitlements, so it can hide all borrowing.
     const isDue = this.isBorrowed(victim) || (isBase && this.#isBeyond(victim, 'base'));
-    return policy === 'FairShare' && isDue ? 'ReclaimFairShare' : undefined;
+    return isDue && this.#isBeyond(victim, 'guaranteed') ? 'ReclaimFairShare' : undefined;
   }
 
   /** Whether a task of another role is beyond the entitlements of that role and of its branch. */
@@ -91,11 +91,17 @@ export class Taker {
   }
 
   #isBeyond(victim: TaskClass, cover: Cover): boolean {
+    const known = this.#book.excessesOf(victim, this.levelTo(victim.role).parent);
+    return (known[cover] ??=
+      cover === 'guaranteed'
+        ? this.#isBeyondGuarantees(victim)
+        : this.#isBeyondShare(victim, cover));
+  }
+
+  #isBeyondShare(victim: TaskClass, cover: Cover): boolean {
     const branch = this.pathsTo(victim.role).at(-1) as string;
-    return (
-      this.#book.exceeds(victim, cover) &&
-      this.#isAbove(victim, branch, this.#book.entitlements.ofBranch[cover].get(branch) ?? {})
-    );
+    const bound = this.#book.entitlements.ofBranch[cover].get(branch) ?? {};
+    return this.#isAbove(victim, branch, bound) && this.#book.exceeds(victim, cover);
   }
 
   /** Returns the branches that contain another role and not the instance, from the lowest up. */
@@ -117,14 +123,14 @@ export class Taker {
 
   /** Whether a branch exceeds a bound in a resource of the task, or the bound cannot cover it. */
   #isAbove(victim: TaskClass, path: string, bound: Bound): boolean {
-    const named = Object.keys(victim.resources).filter((name) => name in bound);
     // The members of a gang go together, so those that are gone already still count.
     const gone = Math.max(0, victim.minCount - this.#book.countOf(victim));
-    const left = boundAfter(boundAfter(bound, this.#book.heldBy(path)), victim.resources, gone);
+    const held = this.#book.heldBy(path);
+    const named = Object.keys(victim.resources).filter((name) => name in bound);
+    const isExceeded = (name: string): boolean =>
+      amountOf(held, name) + gone * amountOf(victim.resources, name) > amountOf(bound, name);
     return (
-      named.length === 0 ||
-      usesUnnamedDevice(victim.resources, bound) ||
-      named.some((name) => amountOf(left, name) < 0)
+      named.length === 0 || named.some(isExceeded) || usesUnnamedDevice(victim.resources, bound)
     );
   }
 

@@ -201,6 +201,7 @@ export class Candidates {
       );
       for (const { agent } of ranked) if (!isSkipped(agent)) yield agent;
     }
+    this.#rights.noteYoungOn(screening.short);
   }
 
   /** Returns the tasks that the group may preempt and whose end eases the obstacle on the agent. */
@@ -253,9 +254,10 @@ export class Candidates {
     const { forecast, group } = this;
     const host = forecast.hostFor(agent, group);
     let lacks = shortfall(group.resources, host.resources);
-    let left = isEmpty(lacks)
-      ? []
-      : this.#victimsOn(agent).filter((task) => this.limitOf(task)?.left !== 0);
+    let left = (isEmpty(lacks) ? [] : forecast.index.stockOn(agent.id).entries)
+      .filter(({ kind, task }) => this.#rights.covers(kind) && !forecast.isGone(task))
+      .map(({ task }) => task)
+      .filter((task) => this.#mayStop(task) && this.limitOf(task)?.left !== 0);
     forecast.visits += TASK_VISITS * forecast.tasksOn(agent.id).length;
     const victims: TaskView[] = [];
     const [scarce] = Object.keys(shortfall(lacks, sumOf(left.map(({ resources }) => resources))));

@@ -1,3 +1,4 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
@@ -27,6 +28,7 @@ export interface Terms {
 const PACE_CHECK_MS = 2_000;
 /** The cost of reading an instance's standing, in visits of a task. */
 const TAKER_VISITS = 20;
+const KINDS_PER_STEP = 50;
 
 /** Returns whether any task may be a victim of the group `now`, without examining single tasks. */
 export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
@@ -45,6 +47,7 @@ export class Rights {
   readonly #state: PreemptionState;
   readonly #group: TaskGroup;
   readonly #terms: Terms;
+  #kindSet: ReadonlySet<TaskKind> | undefined;
   #kinds: readonly TaskKind[] | undefined;
 
   constructor(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
@@ -82,16 +85,37 @@ export class Rights {
       const inBranch = kindsByBranch(this.#state.forecast.index.kinds()).get(within) ?? [];
       return inBranch.filter((kind) => this.#mayHaveVictims(kind));
     }
-    this.#kinds ??= this.#kindsInReach().filter((kind) => this.#mayHaveVictims(kind));
+    if (this.#kinds === undefined) {
+      const inReach = this.#kindsInReach();
+      if (this.taker !== undefined) this.#state.forecast.visits += TAKER_VISITS + inReach.length;
+      this.#kinds = inReach.filter((kind) => this.#mayHaveVictims(kind));
+    }
     return within === undefined
       ? this.#kinds
       : this.#kinds.filter(({ rank }) => isWithin(rank.role, within));
+  }
+
+  /** Judges the kinds in steps. The book keeps the results, which makes the next search short. */
+  static *prepare(state: PreemptionState, group: TaskGroup, terms: Terms): Generator<void, void> {
+    if (state.forecast.shares === undefined) return;
+    yield;
+    const rights = new Rights(state, group, { ...terms, isLastResort: true });
+    for (const [at, kind] of rights.#kindsInReach().entries()) {
+      if (at % KINDS_PER_STEP === 0) yield;
+      rights.#mayHaveVictims(kind);
+    }
   }
 
   /** Returns those of `kinds` that have the group's own tier. */
   kindsInTier(): readonly TaskKind[] {
     const { role, tier } = this.#group;
     return this.kinds(this.taker ? undefined : role).filter(({ rank }) => rank.tier === tier);
+  }
+
+  /** False if no task of the kind is a victim. It is cheaper than `ruleFor`, which reads a Pod. */
+  covers(kind: TaskKind): boolean {
+    if (this.taker === undefined) return this.#mayHaveVictims(kind);
+    return (this.#kindSet ??= new Set(this.kinds())).has(kind);
   }
 
   /** A taker examines all kinds, because each may lower `changesAtMs`. */
@@ -107,17 +131,27 @@ export class Rights {
     if (this.#terms.stopsNothing) return [];
     if (this.taker === undefined && this.#group.tier === 'production') return all;
     const { parent } = this.taker?.levels.findLast(isOwedAt) ?? { parent: this.#group.role };
-    const kinds = parent === undefined ? all : (kindsByBranch(all).get(parent) ?? []);
-    if (this.taker !== undefined) forecast.visits += TAKER_VISITS + kinds.length;
-    return kinds;
+    return parent === undefined ? all : (kindsByBranch(all).get(parent) ?? []);
   }
 
   #mayHaveVictims({ rank, staying, classes }: TaskKind): boolean {
     if (staying === 0 || this.#terms.stopsNothing) return false;
     if (this.taker === undefined) return ruleFor(this.#group, rank) !== undefined;
-    return [...classes.values()].some(
-      (it) => it.staying > 0 && this.#ruleForClass(it) !== undefined,
-    );
+    if (rank.tier !== 'preemptible' && rank.role !== this.#group.role) return false;
+    for (const it of classes.values())
+      if (it.staying > 0 && this.#ruleForClass(it) !== undefined) return true;
+    return false;
+  }
+
+  /** Sets `changesAtMs` if a task on one of the agents is only too young. See `hasLastResort`. */
+  noteYoungOn(agents: readonly { readonly id: AgentId }[]): void {
+    const { forecast } = this.#state;
+    for (const { id } of this.taker && this.#terms.times ? agents : []) {
+      if (Number.isFinite(this.changesAtMs)) return;
+      const { entries } = forecast.index.stockOn(id);
+      forecast.visits += entries.length;
+      for (const { kind, task } of entries) if (this.covers(kind)) this.ruleFor(task);
+    }
   }
 
   ruleFor(task: TaskView): PreemptionRule | undefined {
@@ -142,10 +176,12 @@ export class Rights {
       const rule = ruleFor(this.#group, victim);
       return rule !== undefined && taker.outranks(victim) ? rule : undefined;
     }
+    const dueMs = times && times.sinceMs + taker.levelTo(victim.role).sharing.afterMs;
+    // The instance has not waited long enough, and one such victim has been noted already.
+    if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;
     const rule = taker.ruleFor(victim);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
-    const { afterMs } = taker.levelTo(victim.role).sharing;
-    if (times !== undefined && !this.#hasCome(times.sinceMs + afterMs)) return undefined;
+    if (dueMs !== undefined && !this.#hasCome(dueMs)) return undefined;
     if (rule === 'ReclaimGuarantee' || fairShareVictims > 0) return rule;
     this.isPaced = true;
     this.#hasCome((times?.nowMs ?? 0) + PACE_CHECK_MS);

@@ -1,5 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { amountOf } from '../../../../common/model/resources.ts';
+import { amountOf, isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Rights } from './rights.ts';
 import { type PreemptionState } from './state.ts';
@@ -12,6 +12,8 @@ export interface Screening {
   readonly rest: () => Iterable<AllocatorAgent>;
   /** By resource, the number of agents on which even all possible victims free too little. */
   readonly lacking: ReadonlyMap<string, number>;
+  /** Those of these agents that have possible victims in the group's own tier. */
+  readonly short: readonly AllocatorAgent[];
 }
 
 interface ScreenOptions {
@@ -31,35 +33,41 @@ export function screenAgents(
 ): Screening {
   const { forecast } = state;
   const { index } = forecast;
-  const inTier = index.agentsWith(rights.kindsInTier(), agents.length);
+  const peers = rights.kindsInTier();
+  const inTier = peers.length === 0 ? () => NO_RESOURCES : index.amountsIn(peers);
   const limited = limitOf === undefined ? [] : rights.kinds(limitOf);
   const underLimit = index.agentsWith(limited, agents.length);
   const lacking = new Map<string, number>();
   const first: AllocatorAgent[] = [];
+  const short: AllocatorAgent[] = [];
   const last: AllocatorAgent[] = [];
   const byCount = new Map<number, AllocatorAgent[]>();
   for (const agent of agents) {
-    const { used, lower, largest } = index.stockOn(agent.id);
+    const stock = index.stockOn(agent.id);
     let count = 0;
     let scarce: string | undefined;
     for (const name in group.resources) {
       const missing =
-        amountOf(group.resources, name) + amountOf(used, name) - amountOf(agent.total, name);
+        amountOf(group.resources, name) + amountOf(stock.used, name) - amountOf(agent.total, name);
       if (missing <= 0) continue;
-      if (!takesLower || missing > amountOf(lower, name)) scarce ??= name;
-      else count = Math.max(count, Math.ceil(missing / amountOf(largest, name)));
+      const beyondLower = missing - (takesLower ? amountOf(stock.lower, name) : 0);
+      if (beyondLower <= 0)
+        count = Math.max(count, Math.ceil(missing / amountOf(stock.largest, name)));
+      else if (beyondLower <= amountOf(inTier(stock), name)) count = Number.POSITIVE_INFINITY;
+      else scarce ??= name;
     }
     if (forecast.isChanged(agent.id) || agent.reservations.length > 0) first.push(agent);
-    else if (scarce !== undefined && !inTier(agent.id))
+    else if (scarce !== undefined) {
       lacking.set(scarce, (lacking.get(scarce) ?? 0) + 1);
-    else if (scarce !== undefined) last.push(agent);
+      if (!isEmpty(inTier(stock))) short.push(agent);
+    } else if (!Number.isFinite(count)) last.push(agent);
     else if (count === 0) first.push(agent);
     else {
       if (limited.length > 0 && !underLimit(agent.id)) count += 1;
       if (byCount.get(count)?.push(agent) === undefined) byCount.set(count, [agent]);
     }
   }
-  return { first, lacking, rest: () => inOrder(state, byCount, last) };
+  return { first, lacking, short, rest: () => inOrder(state, byCount, last) };
 }
 
 /** Sorts the agents with one number of victims only when the search comes to them. */

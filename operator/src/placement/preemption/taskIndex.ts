@@ -1,5 +1,6 @@
 import { type AgentId, agentId, JOBS_FRAMEWORK, rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import {
   add,
   fits,
@@ -68,6 +69,7 @@ interface Entry {
   readonly standing: Standing;
 }
 
+const MAX_CACHED_AMOUNTS = 4;
 const NO_STOCK: Stock = { tasks: [], used: {}, lower: {}, largest: {}, roles: [], entries: [] };
 
 /**
@@ -78,6 +80,8 @@ export class TaskIndex {
   readonly #stocks = new Map<AgentId, Stock>();
   readonly #kinds = new Map<string, TaskKind>();
   readonly #byJob = new Map<string | undefined, Map<TaskView, Entry>>();
+  #amounts: { readonly kinds: readonly TaskKind[]; readonly of: (stock: Stock) => Resources }[] =
+    [];
   #kindList: readonly TaskKind[] | undefined;
   /** Classes that lost their last task in this update. They keep `newestMs` if they get another. */
   readonly #emptied: Entry[] = [];
@@ -126,6 +130,23 @@ export class TaskIndex {
     }
     const ids = new Set(kinds.flatMap(({ tasks }) => Array.from(tasks, ({ agent }) => agent)));
     return (agent) => ids.has(agent);
+  }
+
+  /** Returns a function that adds up a stock's tasks of these kinds. Equal questions share its cache. */
+  amountsIn(kinds: readonly TaskKind[]): (stock: Stock) => Resources {
+    const known = this.#amounts.find(
+      (it) => it.kinds.length === kinds.length && it.kinds.every((kind, at) => kind === kinds[at]),
+    );
+    if (known !== undefined) return known.of;
+    const wanted = new Set(kinds);
+    const of = memoize(({ entries }: Stock) => {
+      let sum = NO_RESOURCES;
+      for (const { kind, running } of entries)
+        if (wanted.has(kind)) sum = add(sum, running.resources);
+      return sum;
+    });
+    this.#amounts = [{ kinds, of }, ...this.#amounts].slice(0, MAX_CACHED_AMOUNTS);
+    return of;
   }
 
   tasksOfJob(jobUid: string | undefined): readonly TaskView[] {

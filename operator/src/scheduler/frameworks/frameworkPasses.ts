@@ -12,7 +12,8 @@ import { evictionRefusal } from '../../tasks/taskWrites.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import { type PlannedTask, type PlanTools, record } from '../preemption/applyPlans.ts';
 import { finished } from '../preemption/decideStep.ts';
-import { type GatheredState, gatherPreemption } from '../preemption/gatherPreemption.ts';
+import type { GatheredState } from '../preemption/gatherPreemption.ts';
+import { Pass } from '../preemption/pass.ts';
 import { saveChanges } from '../preemption/records.ts';
 import type { FrameworkWants, Want } from './frameworkWants.ts';
 import {
@@ -128,13 +129,41 @@ export class FrameworkPasses {
       .filter((owed) => this.#isDue(owed))
       .sort((left, right) => left.triedAtMs - right.triedAtMs);
     if (due.length === 0) return;
-    const state = gatherPreemption(tools, tools.refusedEvictions.current());
+    const pass = new Pass(tools, () => []);
     for (const owed of due.slice(0, MAX_SEARCHES)) {
       owed.triedAtMs = tools.clock.nowMs();
-      const planned = planOffer(tools, state, owed.want, this.#termsOf(owed));
-      if (typeof planned === 'object') await this.#apply(owed.want, planned, state);
-      if (planned !== undefined) return;
+      if (await this.#trySizes(pass, owed)) return;
     }
+  }
+
+  /** Makes room for the first size that can get it. Returns false if none can. */
+  async #trySizes(pass: Pass, owed: Owed): Promise<boolean> {
+    const tools = this.#tools;
+    const plan = (want: Want, at: number) => {
+      const size = this.#sizesOf(want, pass.state())[at];
+      return size && planOffer(tools, pass.state(), want, { size, terms: this.#termsOf(owed) });
+    };
+    for (const at of this.#sizesOf(owed.want, pass.state()).keys()) {
+      if (pass.isSliceOver) await pass.yield();
+      let want: Want | undefined = owed.want;
+      let planned = plan(want, at);
+      if (typeof planned === 'object' && pass.hasYielded) {
+        await pass.yield();
+        pass.refresh();
+        want = this.#parts.wants
+          .refresh(!tools.rooms.isEmpty)
+          .find(({ id, role }) => id === owed.want.id && role === owed.want.role);
+        planned = want && plan(want, at);
+      }
+      if (want === undefined) return true;
+      if (typeof planned === 'object') await this.#apply(want, planned, pass.state());
+      if (planned !== undefined) return true;
+    }
+    return false;
+  }
+
+  #sizesOf(want: Want, { forecast }: GatheredState) {
+    return sizesOwed(want, forecast.shares ?? this.#tools.shares.now(), forecast.quota);
   }
 
   #termsOf({ want, sinceMs }: Owed): Terms {

@@ -46,25 +46,22 @@ export function sizesOwed(want: Want, book: ShareBook, quota?: QuotaUse): readon
 }
 
 /**
- * Plans room for the first size that can get it, and promises it in the forecast. Returns `free` if
+ * Plans room for an offer of this size, and promises it in the forecast. Returns `free` if
  * that room needs no hold, because the allocator will offer it anyway.
  */
 export function planOffer(
   tools: PlanTools,
   state: GatheredState,
   want: Want,
-  terms: Terms,
+  { size, terms }: { readonly size: Resources; readonly terms: Terms },
 ): PlannedTask | 'free' | undefined {
-  const { forecast, gathered } = state;
-  for (const size of sizesOwed(want, forecast.shares ?? tools.shares.now(), forecast.quota)) {
-    const task = standInOf(want.object, want.role, size);
-    const { usable, kept } = splitGatherers(tools, state, task.group);
-    if (usable.length === 0 && !hasVictims(state, task.group, terms).now) continue;
-    const wanted = { ...terms, tasks: 1, agents: want.reach.agents };
-    const [plan] = gathered.beside(kept, () => decidePreemption(state, task.group, wanted)).plans;
-    if (plan === undefined) continue;
-    const inTheWay = plan.victims.length + plan.rescind.length + usable.length;
-    return inTheWay > 0 || plan.awaitsTasks ? { task, plan } : 'free';
-  }
-  return undefined;
+  const { gathered } = state;
+  const task = standInOf(want.object, want.role, size);
+  const { usable, kept } = splitGatherers(tools, state, task.group);
+  if (usable.length === 0 && !hasVictims(state, task.group, terms).now) return undefined;
+  const wanted = { ...terms, tasks: 1, agents: want.reach.agents };
+  const [plan] = gathered.beside(kept, () => decidePreemption(state, task.group, wanted)).plans;
+  if (plan === undefined) return undefined;
+  const inTheWay = plan.victims.length + plan.rescind.length + usable.length;
+  return inTheWay > 0 || plan.awaitsTasks ? { task, plan } : 'free';
 }

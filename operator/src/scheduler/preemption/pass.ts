@@ -1,5 +1,4 @@
-import { sleep } from '../../../../common/ports/clock.ts';
-import { stretchedSliceMs } from '../../runtime/inSlices.ts';
+import { nextSlice, stretchedSliceMs } from '../../runtime/inSlices.ts';
 import type { PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
@@ -65,6 +64,10 @@ export class Pass {
     return [this.#state, this.#contenders].some((it) => it && it.slice !== this.#slice);
   }
 
+  get hasYielded(): boolean {
+    return this.#slice > 0;
+  }
+
   /** Drops what has aged, so that it is read again. */
   refresh(): void {
     if (this.#state?.slice !== this.#slice) this.dropState();
@@ -91,7 +94,7 @@ export class Pass {
   async yield(): Promise<void> {
     const { clock } = this.#tools;
     const fromMs = clock.monotonicMs();
-    await sleep(clock, 0);
+    await nextSlice(clock);
     this.#slice += 1;
     this.#sliceStartMs = clock.monotonicMs();
     this.#waitedMs = this.#sliceStartMs - fromMs;

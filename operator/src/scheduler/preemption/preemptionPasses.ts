@@ -2,6 +2,7 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { holdKey } from '../../capacity/capacityHold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
+import { Rights } from '../../placement/preemption/rights.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { GatheringPasses } from '../gathering/gatheringPasses.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
@@ -224,9 +225,18 @@ export class PreemptionPasses {
         if (pass.isSliceOver) await pass.yield();
         // The first production group is likely to get victims, and would have to search again.
         if (lane === 'production' && pass.visits === before) pass.refresh();
+        if (lane === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
         await this.#takeTurn(pass, next, version);
       }
     }
+  }
+
+  async #prepareReclaim(
+    pass: Pass,
+    { tasks: [{ group, sinceMs }], stopsNothing = false }: Contender,
+  ) {
+    const times = { sinceMs, nowMs: this.#tools.clock.nowMs() };
+    await pass.run(Rights.prepare(pass.state(), group, { stopsNothing, times }));
   }
 
   async #takeTurn(pass: Pass, next: Contender, version: ClusterVersion): Promise<void> {
