@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 
 const BURST = 25;
 const REFILL_MS = 5 * 60_000;
@@ -11,10 +11,12 @@ const MAX_SUBJECTS = 4_096;
  */
 export class EventBudget {
   readonly #clock: Clock;
-  readonly #spent = new BoundedMap<string, { tokens: number; atMs: number }>(MAX_SUBJECTS);
+  /** A subject is forgotten when its budget is full again. */
+  readonly #spent: ExpiringCache<{ readonly tokens: number; readonly atMs: number }>;
 
   constructor(clock: Clock) {
     this.#clock = clock;
+    this.#spent = new ExpiringCache(clock, MAX_SUBJECTS);
   }
 
   /** False when the budget of this subject is exhausted. */
@@ -22,7 +24,8 @@ export class EventBudget {
     const nowMs = this.#clock.monotonicMs();
     const held = this.#spent.get(subject) ?? { tokens: BURST, atMs: nowMs };
     const tokens = Math.min(BURST, held.tokens + (nowMs - held.atMs) / REFILL_MS);
-    this.#spent.set(subject, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs });
+    const left = tokens >= 1 ? tokens - 1 : tokens;
+    this.#spent.set(subject, { tokens: left, atMs: nowMs }, (BURST - left) * REFILL_MS);
     return tokens >= 1;
   }
 }

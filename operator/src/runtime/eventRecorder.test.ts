@@ -96,6 +96,15 @@ describe('EventRecorder', () => {
     expect(server.resourceVersion - before).toBe(5);
   });
 
+  test('forgets the events that can no longer be repeated', async () => {
+    const { clock, recorder } = setUp();
+    for (let minute = 0; minute < 60; minute += 1) {
+      recorder.record(preempted(`run-${minute}`));
+      await clock.advance(60_000);
+    }
+    expect(recorder.stats().series).toBe(6);
+  });
+
   test('hundreds of repeating events cause few writes', async () => {
     const { clock, recorder } = setUp();
     for (let round = 0; round < 10; round += 1) {

@@ -1,4 +1,3 @@
-import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
@@ -6,6 +5,7 @@ import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { EVENTS } from '../../../common/schema/kubeKinds.ts';
 import { pauseAfter } from '../../../common/system/errors.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { EventBudget } from './eventBudget.ts';
 import {
   type EventInput,
@@ -44,7 +44,6 @@ interface Series {
   count: number;
   writtenCount: number;
   lastMs: number;
-  lastMonotonicMs: number;
   stored: boolean;
   queued: boolean;
   writtenMonotonicMs: number;
@@ -77,7 +76,7 @@ const RETRY_MS = 1_000;
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
-  readonly #series = new BoundedMap<string, Series>(MAX_SERIES);
+  readonly #series: ExpiringCache<Series>;
   readonly #queue: Series[] = [];
   readonly #budget: EventBudget;
   readonly #timers = new Map<Series, CancelTimer>();
@@ -88,6 +87,7 @@ export class EventRecorder {
 
   constructor(options: EventRecorderOptions) {
     this.#options = options;
+    this.#series = new ExpiringCache(options.clock, MAX_SERIES);
     this.#budget = new EventBudget(options.clock);
   }
 
@@ -96,14 +96,15 @@ export class EventRecorder {
     const { clock } = this.#options;
     this.#options.onEvent?.(input);
     const monotonicMs = clock.monotonicMs();
-    const series = this.#continued(input, monotonicMs) ?? this.#begin(input);
+    const key = seriesKey(input);
+    const series = this.#series.get(key) ?? this.#begin(key, input);
     if (series === undefined) {
       this.#dropped += 1;
       return;
     }
     series.count += 1;
     series.lastMs = clock.nowMs();
-    series.lastMonotonicMs = monotonicMs;
+    this.#series.set(series.key, series, SERIES_QUIET_MS);
     const dueMs = series.writtenMonotonicMs + seriesPauseMs(this.#timers.size);
     this.#enqueue(series, Math.max(0, dueMs - monotonicMs));
   }
@@ -127,33 +128,19 @@ export class EventRecorder {
     await this.#draining;
   }
 
-  #continued(input: EventInput, nowMs: number): Series | undefined {
-    const key = seriesKey(input);
-    const series = this.#series.get(key);
-    if (series === undefined || nowMs - series.lastMonotonicMs > SERIES_QUIET_MS) return undefined;
-    // Move the series to the end of the map, so that the least recently repeated series is evicted
-    // first.
-    this.#series.set(key, series);
-    return series;
-  }
-
-  #begin(input: EventInput): Series | undefined {
+  #begin(key: string, input: EventInput): Series | undefined {
     if (!this.#budget.spend(subjectKey(input))) return undefined;
-    const key = seriesKey(input);
-    const series: Series = {
+    return {
       key,
       name: eventName(input.regarding.name, this.#options.ids.uuid()),
       input,
       count: 0,
       writtenCount: 0,
       lastMs: 0,
-      lastMonotonicMs: 0,
       stored: false,
       queued: false,
       writtenMonotonicMs: Number.NEGATIVE_INFINITY,
     };
-    this.#series.set(key, series);
-    return series;
   }
 
   #enqueue(series: Series, delayMs: number): void {
