@@ -6,7 +6,7 @@ import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
-import { clusterHealth } from '../views/gatherHealth.ts';
+import { clusterHealth, clusterHealthSteps } from '../views/gatherHealth.ts';
 import {
   agentViewSteps,
   agentViews,
@@ -42,12 +42,20 @@ export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
   const run = <T>(steps: Generator<void, T>) => inSlices(steps, { clock, sliceMs: VIEW_SLICE_MS });
+  function* healthSteps() {
+    const { snapshot } = input().gathered;
+    yield;
+    const consumption = consumptionWithoutOffers(snapshot);
+    yield;
+    return yield* clusterHealthSteps(watches.world, consumption, clock.nowMs());
+  }
   return {
     roles: () => roleViews(input()),
     jobs: () => jobViews(input()),
     agents: () => agentViews(input()),
     sliced: {
       run,
+      clusterHealth: () => run(healthSteps()),
       roles: () => run(roleViewSteps(input())),
       jobs: () => run(jobViewSteps(input())),
       agents: () => run(agentViewSteps(input())),

@@ -7,6 +7,7 @@ import { liveCapacity, SILENT_REASONS } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import { GuaranteeTree } from '../platform/role/judgeQuotas.ts';
+import { atOnce } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
 import { podRequests, requestsAsked } from '../tasks/podRequests.ts';
 import { podTemplateOf } from '../tasks/podTemplateOf.ts';
@@ -71,19 +72,33 @@ const SUSPECT: ReadonlySet<string> = new Set(['AgentSuspect']);
 /** A Pod counts as stuck if it still exists this long after it should have been removed. */
 const HELD_MS = 10 * 60_000;
 
-export function clusterHealth(
+/** Runs all steps without a break. */
+export const clusterHealth = (...input: Parameters<typeof clusterHealthSteps>): ClusterHealth =>
+  atOnce(clusterHealthSteps(...input));
+
+export function* clusterHealthSteps(
   world: World,
   consumption: RoleConsumption,
   nowMs: number,
-): ClusterHealth {
+): Generator<void, ClusterHealth> {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   const values = new Map(specs.map((spec) => [spec.path, spec]));
   const gated = gatedGuests(world);
+  yield;
   const demands = [
     ...demandsOfJobs(world),
     ...gated.filter(({ needsRoom }) => needsRoom).map(demandOfGuest),
   ];
+  yield;
+  const capacity = liveCapacity(world, agentsInMaintenance(world, nowMs));
+  yield;
+  const agents = {
+    silentAgents: agentsWith(world, SILENT),
+    suspectAgents: agentsWith(world, SUSPECT),
+  };
+  yield;
   return {
+    ...agents,
     waiting: waitingTasks(demands, nowMs),
     refusedPods: refusedPods(gated),
     // Guarantees do not cover revocable tasks.
@@ -92,7 +107,7 @@ export function clusterHealth(
       demands.filter(({ tier }) => tier !== 'revocable'),
     ),
     guaranteed: new GuaranteeTree(values).ofAll(),
-    liveCapacity: liveCapacity(world, agentsInMaintenance(world, nowMs)),
+    liveCapacity: capacity,
     missedRuns: world.cronJobs.list().map(({ metadata, status }) => ({
       namespace: metadata.namespace ?? '',
       cronJob: metadata.name,
@@ -106,8 +121,6 @@ export function clusterHealth(
           finalizers?.includes(TASK_FINALIZER) === true &&
           nowMs - (timeOf(deletionTimestamp) ?? nowMs) > HELD_MS,
       ).length,
-    silentAgents: agentsWith(world, SILENT),
-    suspectAgents: agentsWith(world, SUSPECT),
   };
 }
 

@@ -40,8 +40,10 @@ export const roleViews = (input: ViewInput, more?: Iterable<string>) =>
 export const jobViews = (input: ViewInput) => atOnce(jobViewSteps(input));
 export const agentViews = (input: ViewInput) => atOnce(agentViewSteps(input));
 
-const offersIn = ({ allocations }: AllocatorSnapshot) =>
-  allocations.filter((allocation) => allocation.kind === 'offer');
+function* offersIn({ allocations }: AllocatorSnapshot) {
+  const byKind = yield* groupInSteps(allocations, ({ kind }) => kind);
+  return byKind.get('offer') ?? [];
+}
 
 /**
  * Returns one row for each role with an object, a quota, live tasks or offers, and for each role
@@ -52,10 +54,13 @@ export function* roleViewSteps(
   more: Iterable<string> = [],
 ): Generator<void, readonly RoleView[]> {
   const table = roleTableOf(world.roles.list(), world.quotas.list());
-  const tasksOf = yield* groupInSteps(gathered.ledger.tasks, (task): string => task.role);
-  const offersTo = Map.groupBy(offersIn(gathered.snapshot), (offer): string => offer.role);
-  const reserved = reservedByRole(gathered.snapshot);
+  // Read first, because the running sums are cheapest for the newest snapshot.
   const { consumed } = consumptionWithoutOffers(gathered.snapshot);
+  yield;
+  const tasksOf = yield* groupInSteps(gathered.ledger.tasks, (task): string => task.role);
+  const offersTo = Map.groupBy(yield* offersIn(gathered.snapshot), (offer): string => offer.role);
+  const reserved = reservedByRole(gathered.snapshot);
+  yield;
   const unlisted = new Set<string>([...tasksOf.keys(), ...offersTo.keys(), ...more]);
   for (const spec of table.specs) unlisted.delete(spec.path);
   const bare = [...unlisted].map((path) => ({
@@ -169,7 +174,7 @@ export function* agentViewSteps({
   usage,
 }: ViewInput): Generator<void, readonly AgentView[]> {
   const tasksOf = yield* groupInSteps(gathered.ledger.tasks, (task) => task.agent);
-  const offersOn = Map.groupBy(offersIn(gathered.snapshot), (offer) => offer.agent);
+  const offersOn = Map.groupBy(yield* offersIn(gathered.snapshot), (offer) => offer.agent);
   return yield* mapInSteps(gathered.snapshot.agents, (agent) => {
     const node = world.nodes.get({ name: agent.id });
     return {

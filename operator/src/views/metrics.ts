@@ -205,7 +205,7 @@ class StateFigures {
       this.#set('mezzo_watch_staleness_seconds', { kind }, seconds);
     }
     this.#readProcess(views.processHealth());
-    this.#readCluster(views.clusterHealth());
+    this.#readCluster(await rows.clusterHealth());
     const [roles, jobs, agents] = [await rows.roles(), await rows.jobs(), await rows.agents()];
     const largest = jobs
       .filter(({ tasks }) => tasks > 0)

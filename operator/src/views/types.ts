@@ -74,6 +74,7 @@ export interface Views {
   /** The same rows, computed without blocking other work. `run` does that for any steps. */
   readonly sliced?: {
     readonly run: <T>(steps: Generator<void, T>) => Promise<T>;
+    clusterHealth(): Promise<ClusterHealth>;
     roles(): Promise<readonly RoleView[]>;
     jobs(): Promise<readonly JobView[]>;
     agents(): Promise<readonly AgentView[]>;

@@ -143,6 +143,8 @@ function borrowerCauses(
 }
 
 const weightedShares = new WeakMap<Entitlements, Entitlements>();
+/** The next computation reuses its unchanged branches. */
+let latestShares: Entitlements | undefined;
 
 /** Returns what the entitlement would be if running production tasks did not come first. */
 function weightedShareOf({ entitlements }: ShareBook, path: string): Resources {
@@ -151,8 +153,9 @@ function weightedShareOf({ entitlements }: ShareBook, path: string): Resources {
     weightedShares.get(entitlements) ??
     (input.production.size === 0
       ? entitlements
-      : decideEntitlements({ ...input, production: new Map() }));
+      : decideEntitlements({ ...input, production: new Map() }, latestShares));
   weightedShares.set(entitlements, shares);
+  latestShares = shares;
   return shares.ofBranch.entitled.get(path) ?? {};
 }
 
