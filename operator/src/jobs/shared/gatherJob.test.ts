@@ -330,6 +330,12 @@ describe('(describe) the search for the reason why a job is pending', () => {
     expect(gather(updated('now'), 100).summary).toContain('there are no agents');
   });
 
+  test('runs for a running job only after a lost instance has been pending for a second', () => {
+    const running = { ...job({ role: '*' }), status: { counts: { running: 1 } } };
+    expect(gather(running, 100)).toEqual(NOT);
+    expect(gather(running, 1_000).summary).toContain('there are no agents');
+  });
+
   test('runs only for instances whose Pods are not being created yet', () => {
     const pod = (name: string): Pod => ({
       metadata: { name, namespace: 'apps', labels: { [LABEL.jobUid]: 'uid-shop' } },
