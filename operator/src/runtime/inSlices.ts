@@ -7,7 +7,7 @@ export interface Slices {
    * The steps yield to the event loop after about this long. With 0, they yield after every step.
    */
   readonly sliceMs: number;
-  /** Pause between slices. By default the steps wait for their turn in the `TurnBudget`. */
+  /** Pause between slices. By default the `TurnBudget` starts and ends all slices but the first. */
   readonly restMs?: number;
 }
 
@@ -20,8 +20,8 @@ export async function inSlices<T>(
   for (let fromMs = clock.monotonicMs(), isShared = false; ; ) {
     const step = steps.next();
     if (step.done === true) return step.value;
-    if (clock.monotonicMs() - fromMs < sliceMs && (!isShared || budget.hasTime())) continue;
-    isShared = restMs === 0;
+    if (isShared ? budget.hasTime() : clock.monotonicMs() - fromMs < sliceMs) continue;
+    isShared = restMs === 0 && sliceMs > 0;
     await (isShared ? nextSlice(clock) : sleep(clock, restMs));
     fromMs = clock.monotonicMs();
   }

@@ -57,6 +57,6 @@ test('queues and walks take turns, and together work for 4 ms in each', async ()
   expect(await turnsBeside(0)).toEqual(['aaaa', 'bbbb', 'wwww', 'aaaa', 'bbbb']);
 });
 
-test('they keep a third of the time when other work makes the turns long', async () => {
-  expect((await turnsBeside(12)).slice(1, 4)).toEqual(['bbbbbb', 'wwwwww', 'aaaaaa']);
+test('they share a third of the time when other work makes the turns long', async () => {
+  expect((await turnsBeside(30)).at(-1)).toBe('aaaaabbbbbwwwww');
 });

@@ -1,8 +1,8 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 
 const TURN_MS = 4;
-/** Other work may take twice as long as the budget. Beyond that the budget grows, up to this. */
-const MAX_TURN_MS = 24;
+/** Under overload the budget grows to half of the time since the last one ended, up to this. */
+const MAX_TURN_MS = 100;
 
 /**
  * The time that all queues and sliced walks together may take in one turn of the event loop. Watch
@@ -14,10 +14,12 @@ export class TurnBudget {
   readonly #clock: Clock;
   /** Each queue or walk has at most one entry. */
   readonly #waiting: (() => void)[] = [];
-  /** Undefined until somebody works in this turn. */
-  #endMs: number | undefined;
-  /** When the first worker of this turn had to stop. */
-  #stoppedMs: number | undefined;
+  /** False until somebody works in this turn. */
+  #isOpen = false;
+  #endMs = 0;
+  /** Each worker's part of the budget, and the end of the present worker's part. */
+  #partMs = TURN_MS;
+  #partEndMs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -25,12 +27,14 @@ export class TurnBudget {
 
   /** Returns whether the caller may take a step now. If not, it must call `wait`. */
   hasTime(): boolean {
-    return (this.#endMs !== undefined || this.#waiting.length === 0) && this.#claim();
+    if (this.#waiting.length === 0) return this.#leftMs() > 0;
+    return this.#isOpen && this.#clock.monotonicMs() < this.#partEndMs;
   }
 
   /** Calls `resume` in a later turn that has time left. */
   wait(resume: () => void): void {
-    this.#stoppedMs ??= this.#clock.monotonicMs();
+    // Idle time is no waiting time.
+    if (!this.#isOpen && this.#waiting.length === 0) this.#endMs = this.#clock.monotonicMs();
     this.#waiting.push(resume);
     this.#planResume();
   }
@@ -38,21 +42,26 @@ export class TurnBudget {
   /** Each worker has a timer, because promises run between timers, and their time must count. */
   #planResume(): void {
     this.#clock.setTimer(0, () => {
-      if (this.#claim()) this.#waiting.shift()?.();
-      else this.#planResume();
+      const leftMs = this.#leftMs();
+      if (leftMs <= 0) return this.#planResume();
+      this.#partEndMs = this.#clock.monotonicMs() + Math.min(leftMs, this.#partMs);
+      this.#waiting.shift()?.();
     });
   }
 
-  #claim(): boolean {
+  /** The first call in a turn starts its budget. */
+  #leftMs(): number {
     const nowMs = this.#clock.monotonicMs();
-    if (this.#endMs !== undefined) return nowMs < this.#endMs;
-    const waitedMs = this.#waiting.length === 0 ? 0 : nowMs - (this.#stoppedMs ?? nowMs);
-    this.#endMs = nowMs + Math.min(Math.max(TURN_MS, waitedMs / 2), MAX_TURN_MS);
-    this.#stoppedMs = undefined;
-    this.#clock.setTimer(0, () => {
-      this.#endMs = undefined;
-    });
-    return true;
+    if (!this.#isOpen) {
+      const waitedMs = this.#waiting.length === 0 ? 0 : nowMs - this.#endMs;
+      this.#endMs = nowMs + Math.min(Math.max(TURN_MS, waitedMs / 2), MAX_TURN_MS);
+      this.#partMs = Math.max(TURN_MS, (this.#endMs - nowMs) / (this.#waiting.length || 1));
+      this.#isOpen = true;
+      this.#clock.setTimer(0, () => {
+        this.#isOpen = false;
+      });
+    }
+    return this.#endMs - nowMs;
   }
 }
 

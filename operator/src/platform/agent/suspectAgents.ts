@@ -60,8 +60,11 @@ export class SuspectAgents {
     } else if (world.nodes.get({ name: agent }) === undefined) return;
     else this.#reports.set(agent, { agent, lastMs, intervalMs: undefined });
     this.#stopChecks ??= repeat(clock, CHECK_MS, () => this.#check());
-    if (this.#suspects.has(agent))
-      this.#replace(new Set([...this.#suspects].filter((other) => other !== agent)));
+    if (!this.#suspects.has(agent)) return;
+    const others = new Set(this.#suspects);
+    others.delete(agent);
+    this.#suspects = others;
+    this.changes.send(agent);
   }
 
   #check(): void {

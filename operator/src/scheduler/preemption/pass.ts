@@ -1,4 +1,5 @@
-import { nextSlice, stretchedSliceMs } from '../../runtime/inSlices.ts';
+import { nextSlice } from '../../runtime/inSlices.ts';
+import { turnBudgetOf } from '../../runtime/turnBudget.ts';
 import type { PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
@@ -16,7 +17,6 @@ export class Pass {
   #contenders: { readonly all: readonly Contender[]; readonly slice: number } | undefined;
   #slice = 0;
   #sliceStartMs: number;
-  #waitedMs = 0;
   #formerVisits = 0;
 
   constructor(tools: PlanTools, readContenders: () => readonly Contender[]) {
@@ -74,12 +74,11 @@ export class Pass {
     if (this.#contenders?.slice !== this.#slice) this.dropContenders();
   }
 
-  /** True after half of the slice, because the next decision may take the other half. */
+  /** True after half of the slice, as the next decision may take the rest; later under overload. */
   get isSliceOver(): boolean {
     const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;
-    return (
-      clock.monotonicMs() - this.#sliceStartMs >= stretchedSliceMs(sliceMs / 2, this.#waitedMs)
-    );
+    if (clock.monotonicMs() - this.#sliceStartMs < sliceMs / 2) return false;
+    return sliceMs === 0 || this.#slice === 0 || !turnBudgetOf(clock).hasTime();
   }
 
   /** Like `inSlices`, but continues the pass's current slice. */
@@ -93,10 +92,8 @@ export class Pass {
 
   async yield(): Promise<void> {
     const { clock } = this.#tools;
-    const fromMs = clock.monotonicMs();
     await nextSlice(clock);
     this.#slice += 1;
     this.#sliceStartMs = clock.monotonicMs();
-    this.#waitedMs = this.#sliceStartMs - fromMs;
   }
 }
