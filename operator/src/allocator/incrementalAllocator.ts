@@ -31,6 +31,7 @@ import type {
   OfferFilter,
   PlannedOffer,
   RoleSpec,
+  RunOptions,
 } from './types.ts';
 import { sumOfGuarantees } from './unmetGuarantees.ts';
 
@@ -67,7 +68,7 @@ const NOTHING: AgentFacts = { agent: undefined, allocations: [] };
  * A run normally visits only the agents that changed. It visits all agents after a change to a
  * framework, role or filter. While any quota is set, it visits all agents after any change,
  * because every agent counts against quotas.
- * Guarantees: after a run, `allocate` would offer nothing more for a snapshot of the same facts.
+ * Guarantees: after a run without `demands`, `allocate` would offer nothing more for the same facts.
  * The same facts, order and seeds give the same plans.
  * Assumes: a run's offers stay outstanding until `setAgent` replaces them; nothing is changed
  * during a run.
@@ -339,7 +340,7 @@ export class IncrementalAllocator {
   }
 
   /** Starts a run over the agents that are due; nothing may be changed until it is complete. */
-  begin(options: Pick<AllocateOptions, 'nowMs' | 'seed'>): AllocationRun {
+  begin(options: RunOptions): AllocationRun {
     this.#assertNotRunning();
     this.#revision += 1;
     const core = this.#core;

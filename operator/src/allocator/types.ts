@@ -136,6 +136,22 @@ export interface AllocatorFramework {
   readonly tolerations?: readonly RoleToleration[];
 }
 
+/** The offers that Mezzo's own scheduler can use in one role. Its holds are offered regardless. */
+export interface RoleDemand {
+  /** An agent must have this much free, counting revocable resources. */
+  readonly smallest: Resources;
+  /** If set, an agent must have one of these values. */
+  readonly anyOf?: readonly { readonly attribute: string; readonly values: readonly string[] }[];
+  /** If set, a run offers the role at most so many agents, and the next run continues. */
+  readonly maxOffers?: number;
+}
+
+export type RoleDemands = ReadonlyMap<RolePath, RoleDemand>;
+
+export interface RunOptions extends Pick<AllocateOptions, 'nowMs' | 'seed'> {
+  readonly demands?: RoleDemands | undefined;
+}
+
 /**
  * A toleration of a framework's tasks in one role. An offer counts towards the role's guarantee, so
  * a role must not be offered an agent that only the tasks of another role can use.

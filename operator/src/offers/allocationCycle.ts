@@ -1,4 +1,4 @@
-import type { AgentId } from '../../../common/model/ids.ts';
+import { type AgentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { compareOffers } from '../allocator/describePlan.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import type {
@@ -165,10 +165,11 @@ export class AllocationCycle {
   }
 
   *#offer(unavailable: ReadonlyMap<string, Unavailability>): Generator<void, void> {
-    const { options, updater } = this.#parts;
+    const { options, updater, connected } = this.#parts;
     this.#number += 1;
     this.#offered = 0;
-    const run = updater.begin({ nowMs: options.clock.nowMs(), seed: this.#number });
+    const demands = connected.callbacks(JOBS_FRAMEWORK)?.demands?.();
+    const run = updater.begin({ nowMs: options.clock.nowMs(), seed: this.#number, demands });
     const steps = options.sliceMs === 0 ? 1 : RUN_STEPS;
     for (let isDone = false; !isDone; ) {
       isDone = run.step(steps);

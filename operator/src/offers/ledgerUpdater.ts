@@ -23,6 +23,7 @@ import type {
   OfferFilter,
   PlannedOffer,
   RoleSpec,
+  RunOptions,
 } from '../allocator/types.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { AgentCache } from './agents/agentCache.ts';
@@ -178,7 +179,7 @@ export class LedgerUpdater {
     }
   }
 
-  begin(run: Pick<AllocateOptions, 'nowMs' | 'seed'>): AllocationRun {
+  begin(run: RunOptions): AllocationRun {
     const { pastUse } = this.#options;
     const intervalMs = (this.#specs?.length ?? 0) * PAST_USE_MS_PER_ROLE;
     if (pastUse !== undefined && Math.abs(run.nowMs - this.#pastUseAtMs) >= intervalMs) {

@@ -7,7 +7,7 @@ import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { RoleConstraints } from '../allocator/offerConstraints.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
-import type { RoleToleration } from '../allocator/types.ts';
+import type { RoleDemands, RoleToleration } from '../allocator/types.ts';
 import type { PodPlaces } from '../capacity/podPlaces.ts';
 import type { SeenCluster } from '../placement/podRules/seen.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
@@ -52,6 +52,8 @@ export interface FrameworkRegistration {
  */
 export interface FrameworkCallbacks {
   onOffers(offers: readonly Offer[]): void;
+  /** Called before each run, for Mezzo's own scheduler only. */
+  demands?(): RoleDemands;
   /** The offer has ended: rescinded (quota, agent lost, preemption) or timed out. */
   onRescind(offer: OfferId): void;
   /**

@@ -7,9 +7,14 @@ const REST_MS_PER_OFFER = 0.5;
 const MIN_REST_MS = 50;
 /** Maximum pause. After this time, declined resources are offered again anyway. */
 const MAX_REST_MS = 5_000;
+/**
+ * The spare agents that one request may choose from, and that all requests of a second share.
+ * Source: kube-scheduler's `minFeasibleNodesToFind`.
+ */
+const CHOICES = { most: 100, fewest: 8, perSecond: 500 };
 
 /**
- * Rate-limits requests for offers by pausing after many offers. Each request makes the allocator
+ * Rate-limits requests for offers by pausing after many offers. A request may make the allocator
  * offer all agents again. Without a limit, that would use a whole core while hundreds of jobs are
  * changing.
  */
@@ -20,6 +25,8 @@ export class OfferPace {
   readonly #late = new Set<RolePath>();
   #restUntilMs = Number.NEGATIVE_INFINITY;
   #requestedMs = Number.NEGATIVE_INFINITY;
+  /** The requests per second: a sum in which each request fades with its age. */
+  #rate = { value: 0, atMs: 0 };
 
   constructor(clock: Clock, revive: (roles: readonly RolePath[]) => void) {
     this.#clock = clock;
@@ -36,8 +43,20 @@ export class OfferPace {
     this.#restUntilMs = Math.min(restedMs, nowMs + MAX_REST_MS);
   }
 
+  /** Returns how many spare agents a request is offered now; undefined if all of them. */
+  choicesAmong(agents: number): number | undefined {
+    if (agents <= CHOICES.most) return undefined;
+    const share = Math.floor(CHOICES.perSecond / this.#rateAt(this.#clock.monotonicMs()));
+    return Math.max(CHOICES.fewest, Math.min(CHOICES.most, share));
+  }
+
+  #rateAt(nowMs: number): number {
+    return this.#rate.value * Math.exp((this.#rate.atMs - nowMs) / 1000);
+  }
+
   ask(role: RolePath): void {
     const nowMs = this.#clock.monotonicMs();
+    this.#rate = { value: this.#rateAt(nowMs) + 1, atMs: nowMs };
     // Jobs that find no room are offered all agents every few seconds. These offers must not delay
     // the request of a new job.
     if (nowMs - this.#requestedMs >= MAX_REST_MS)

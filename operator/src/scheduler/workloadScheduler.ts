@@ -12,6 +12,7 @@ import { memoize } from '../../../common/model/memo.ts';
 import { isEmpty, subtract } from '../../../common/model/resources.ts';
 import type { CancelTimer } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
+import type { RoleDemands } from '../allocator/types.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
 import { decideAnswer } from '../placement/decideAnswer.ts';
@@ -31,6 +32,7 @@ import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
 import { QueuePositions } from './queuePositions.ts';
 import { refuseMsFor, smallerGroups } from './refuseMs.ts';
+import { RoleQueues } from './roleQueues.ts';
 import { SpreadWaits } from './spreadWaits.ts';
 import type { StartTimes } from './startTimes.ts';
 import { keysOf, namespaceOf, taskKey } from './taskKey.ts';
@@ -107,6 +109,8 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions, JobShareSour
 const MAX_LAUNCHING = 500;
 /** More tasks are placed when the number of launches in flight drops to this value. */
 const NEXT_LAUNCHING = MAX_LAUNCHING / 2;
+/** So many roles without tasks stay subscribed. Each change of the subscription reads all its roles. */
+const MAX_IDLE_ROLES = 32;
 const REJECTION_BASE_MS = 2_000;
 /**
  * Maximum back-off of the probe: the single task that is retried when a workload's Pods are
@@ -142,8 +146,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   readonly #options: WorkloadSchedulerOptions;
   /** The workloads with pending tasks, as of their last `sync`. */
   readonly #queued = new Map<string, Workload>();
-  /** The task groups in each workload's demand. Tasks with the same template share a group. */
-  readonly #groupsByWorkload = new Map<string, ReadonlySet<TaskGroup>>();
+  readonly #byRole = new RoleQueues();
   /** Launched tasks whose Pod is not in the cache yet, by `taskKey`. */
   readonly #launching = new Map<string, LaunchingTask>();
   readonly #rejections = new Map<string, Rejection>();
@@ -188,20 +191,19 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const before = this.#queued.get(key)?.pending;
     const workload = this.#options.workloads.get(key);
     const demand = workload?.pending ?? [];
+    const formerGroups = this.#byRole.groupsOf(key);
+    // The Pod of a pending task may have been deleted.
+    for (const { role } of formerGroups) this.#byRole.touch(role);
     if (demand === before || (before === undefined && demand.length === 0)) return;
-    const formerGroups = [...(this.#groupsByWorkload.get(key) ?? [])];
-    if (workload === undefined || demand.length === 0) {
-      this.#queued.delete(key);
-      this.#groupsByWorkload.delete(key);
-    } else {
-      this.#queued.set(key, workload);
-      this.#groupsByWorkload.set(key, new Set(demand.map(({ task }) => task.group)));
-    }
+    if (workload === undefined || demand.length === 0) this.#queued.delete(key);
+    else this.#queued.set(key, workload);
+    this.#byRole.set(key, demand);
     this.#options.starts.want(key, demand);
     this.#forgetRejections(key, before ?? [], demand);
-    const smaller = new Set(smallerGroups(this.#groupsByWorkload.get(key) ?? [], formerGroups));
+    const smaller = new Set(smallerGroups(this.#byRole.groupsOf(key), formerGroups));
     const added = addedTo(demand, before ?? [], smaller);
     if (added.length > 0 || demand.length !== before?.length) this.#announce(added);
+    this.#suppressIdle(formerGroups.map(({ role }) => role));
     this.#planWake(demand);
   }
 
@@ -243,6 +245,13 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     this.#pace.ask(role);
   }
 
+  demands(): RoleDemands {
+    return this.#byRole.demands(
+      (task) => this.#launching.has(taskKey(task)) || this.#exists(task),
+      this.#pace.choicesAmong(this.#options.world.nodes.size),
+    );
+  }
+
   onOffers(offers: readonly Offer[]): void {
     this.#inbox.push(...offers);
     if (this.#drainPlanned) return;
@@ -278,8 +287,12 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   #endLaunch(task: string): void {
-    if (!this.#launching.delete(task) || this.#launching.size !== NEXT_LAUNCHING) return;
-    for (const role of this.#wantedRoles()) this.nudge(role);
+    const launched = this.#launching.get(task);
+    if (launched === undefined) return;
+    this.#launching.delete(task);
+    this.#byRole.touch(launched.task.group.role);
+    if (this.#launching.size !== NEXT_LAUNCHING) return;
+    for (const role of this.#byRole.roles()) this.nudge(role);
   }
 
   onLaunchFailed(task: string, failure: LaunchFailure): void {
@@ -322,7 +335,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const { placements, shared, unusable = [], passedOver, revived = [] } = this.#place(offers);
     for (const hold of unusable) this.#options.onUnusable?.(hold);
     const placed = Map.groupBy(placements, (placement) => placement.offer);
-    const usualMsOf = refuseMsFor(this.#groups());
+    const usualMsOf = refuseMsFor(this.#byRole.groups());
     const refuseMsOf = (offer: Offer): number =>
       shared?.has(offer.id) ? 0 : (passedOver?.get(offer.id) ?? usualMsOf(offer));
     const unused = offers.filter(
@@ -333,7 +346,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       this.#options.scheduling.decline(JOBS_FRAMEWORK, ids, refuseMs);
     }
     for (const role of revived) this.#pace.ask(role);
-    this.#suppressIdle();
+    this.#suppressIdle([...new Set(offers.map(({ role }) => role))]);
   }
 
   /** Evaluates the cluster only if tasks are pending and more may be launched. */
@@ -386,6 +399,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       if (task === undefined) continue;
       const sinceMs = this.#options.starts.sinceOf(task);
       this.#launching.set(verdict.task, { task, agent: offer.agent, sinceMs });
+      this.#byRole.touch(offer.role);
     }
     return true;
   }
@@ -416,7 +430,9 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const nowMs = this.#options.clock.nowMs();
     return (demand) => {
       const key = taskKey(demand.task);
-      if (this.#exists(demand.task) || this.#launching.has(key)) return false;
+      const exists = this.#exists(demand.task);
+      if (exists) this.#started(key, demand.task.group);
+      if (exists || this.#launching.has(key)) return false;
       return (
         (demand.notBeforeMs ?? 0) <= nowMs && (this.#rejections.get(key)?.untilMs ?? 0) <= nowMs
       );
@@ -429,21 +445,20 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
    */
   #exists(task: PendingTask): boolean {
     const pod = this.#options.world.pods.get(keysOf(task).pod);
-    const isGated = pod?.guest?.isGated === true && pod.metadata.uid === task.gatedUid;
-    if (task.gatedUid === undefined ? pod === undefined : isGated) return false;
-    this.#started(taskKey(task), task.group);
-    return true;
+    if (task.gatedUid === undefined) return pod !== undefined;
+    return pod?.guest?.isGated !== true || pod.metadata.uid !== task.gatedUid;
   }
 
   /** Updates roles and tolerations, and requests offers for the roles of added tasks. */
   #announce(added: readonly Demand[]): void {
-    const wanted = this.#wantedRoles();
+    const wanted = this.#byRole.roles();
     if (wanted.some((role) => !setOf(this.#roles).has(role))) {
-      this.#roles = [...new Set([...this.#roles, ...wanted])].toSorted();
+      const idle = this.#roles.filter((role) => !this.#byRole.has(role)).slice(0, MAX_IDLE_ROLES);
+      this.#roles = [...idle, ...wanted].toSorted();
       const registration = {
         id: JOBS_FRAMEWORK,
         roles: this.#roles,
-        suppressedRoles: this.#roles.filter((role) => !setOf(wanted).has(role)),
+        suppressedRoles: idle,
         capabilities: { revocable: true, gpu: true },
       };
       if (this.#roles.length === wanted.length) {
@@ -460,26 +475,16 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
    * taints. Each offer is still checked against each workload's own tolerations.
    */
   #tolerate(): void {
-    const tolerations = tolerationsOf(this.#groups());
+    const tolerations = tolerationsOf(this.#byRole.groups());
     const tolerated = JSON.stringify([...tolerations.keys()].toSorted());
     if (tolerated === this.#tolerated) return;
     this.#tolerated = tolerated;
     this.#options.scheduling.tolerate(JOBS_FRAMEWORK, [...tolerations.values()]);
   }
 
-  #suppressIdle(): void {
-    const wanted = new Set(this.#wantedRoles());
-    const idle = this.#roles.filter((role) => !wanted.has(role));
+  #suppressIdle(roles: readonly RolePath[]): void {
+    const idle = roles.filter((role) => !this.#byRole.has(role) && setOf(this.#roles).has(role));
     if (idle.length > 0) this.#options.scheduling.suppress(JOBS_FRAMEWORK, idle);
-  }
-
-  #wantedRoles(): readonly RolePath[] {
-    return [...new Set([...this.#groups()].map((group) => group.role))];
-  }
-
-  /** The groups of all pending tasks. */
-  *#groups(): Generator<TaskGroup> {
-    for (const groups of this.#groupsByWorkload.values()) yield* groups;
   }
 
   /**
@@ -501,7 +506,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     this.#wakeAtMs = nextMs;
     this.#wake = this.#options.clock.setTimer(nextMs - nowMs, () => {
       this.#wakeAtMs = Number.POSITIVE_INFINITY;
-      for (const role of this.#wantedRoles()) this.nudge(role);
+      for (const role of this.#byRole.roles()) this.nudge(role);
       this.#planWake(this.#demand());
     });
   }

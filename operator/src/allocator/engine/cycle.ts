@@ -2,6 +2,7 @@ import { tolerates } from '../../../../common/model/taints.ts';
 import { Openness } from './agentTable.ts';
 import type { VectorColumn } from './columns.ts';
 import type { ConstraintTable } from './constraintTable.ts';
+import { DemandTable } from './demandTable.ts';
 import { Draft } from './draft.ts';
 import type { Ledger } from './ledger.ts';
 import { PlanBook } from './planBook.ts';
@@ -24,6 +25,7 @@ export type Stage = 'guarantees' | 'rest';
 export class Cycle {
   readonly book: PlanBook;
   readonly draft: Draft;
+  readonly demands: DemandTable;
   readonly #ledger: Ledger;
   readonly #constraints: ConstraintTable;
   readonly #free: VectorColumn;
@@ -41,6 +43,7 @@ export class Cycle {
     this.#constraints = constraints;
     this.book = new PlanBook(ledger);
     this.draft = new Draft(ledger);
+    this.demands = new DemandTable(ledger);
     this.#free = ledger.space.column();
     this.#room = ledger.space.column();
     this.#held = ledger.space.column();
@@ -61,6 +64,7 @@ export class Cycle {
     this.#ledger.refreshClosed();
     if (this.isExhausted(agent)) return;
     filters.refresh(agent);
+    if (!this.demands.isEmpty) this.#sumFree(agent);
     if (!this.#hasUnblocked()) return;
     this.#visitRoles();
   }
@@ -157,7 +161,7 @@ export class Cycle {
     for (let at = 0; at < group.size; at++) {
       const client = shuffled?.[at] ?? group.at(at);
       if (filters.blocked.has(agent, client)) continue;
-      if (!this.isVisible(client, agent)) continue;
+      if (!this.#wants(client) || !this.isVisible(client, agent)) continue;
       const isFit =
         this.#stage === 'guarantees' ? this.#fitGuarantee(client) : this.#fitRest(client);
       if (!isFit) continue;
@@ -167,6 +171,17 @@ export class Cycle {
         return false;
     }
     return false;
+  }
+
+  /** A demand applies neither to a hold, nor to the rest of an agent that the first stage has granted. */
+  #wants(client: number): boolean {
+    const agent = this.#agent;
+    return (
+      this.demands.isEmpty ||
+      this.demands.wants(client, agent, this.#free.data) ||
+      this.book.has(client, agent) ||
+      this.#ledger.hasHold(agent, client)
+    );
   }
 
   /** Frameworks of a role have equal weights, so a plain shuffle is enough. */
@@ -304,6 +319,7 @@ export class Cycle {
     const { stride } = space;
     const agent = this.#agent;
     const { pieces } = this.draft;
+    if (!this.demands.isEmpty && !this.book.has(client, agent)) this.demands.countOffer(client);
     const grant = this.book.grant(client, agent);
     const hasHolds = (ledger.agents.holds[agent] as number) > 0;
     for (let at = 0; at < pieces.count; at++) {
@@ -326,21 +342,28 @@ export class Cycle {
   isExhausted(agent: number): boolean {
     const { agents, pools, space, minimums } = this.#ledger;
     const { stride } = space;
+    const first = agents.firstPool[agent] as number;
+    if (pools.next[first] === NONE && agents.overdrawn[agent] === 0)
+      return minimums.satisfiedMask(pools.free.data, first * stride) === 0;
+    return minimums.satisfiedMask(this.#sumFree(agent), 0) === 0;
+  }
+
+  #sumFree(agent: number): Float64Array {
+    const { agents, pools, space } = this.#ledger;
+    const { stride } = space;
     const sum = this.#free.data;
     const free = pools.free.data;
     const first = agents.firstPool[agent] as number;
-    if (pools.next[first] === NONE && agents.overdrawn[agent] === 0)
-      return minimums.satisfiedMask(free, first * stride) === 0;
     this.#free.clear(0);
     for (let pool = first; pool !== NONE; pool = pools.next[pool] as number)
       for (let k = 0; k < stride; k++)
         sum[k] = (sum[k] as number) + Math.max(0, free[pool * stride + k] as number);
-    return minimums.satisfiedMask(sum, 0) === 0;
+    return sum;
   }
 
   /**
-   * Whether any eligible client could still be offered something here, that is, its decline filters
-   * do not cover all of the agent's free resources.
+   * Whether any eligible client could still be offered something here: it wants the agent, and its
+   * decline filters do not cover all of the agent's free resources.
    */
   #hasUnblocked(): boolean {
     const { clients, filters } = this.#ledger;
@@ -350,7 +373,8 @@ export class Cycle {
     for (let word = 0; word < eligible.length; word++) {
       const isInTable = word < blocked.words && from + word < blocked.data.length;
       const refused = isInTable ? (blocked.data[from + word] as number) : 0;
-      if (((eligible[word] as number) & ~refused) !== 0) return true;
+      for (let bits = (eligible[word] as number) & ~refused; bits !== 0; bits &= bits - 1)
+        if (this.#wants(word * 32 + 31 - Math.clz32(bits & -bits))) return true;
     }
     return false;
   }

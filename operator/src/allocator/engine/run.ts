@@ -1,6 +1,6 @@
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
-import type { AllocateOptions, PlannedOffer } from '../types.ts';
+import type { PlannedOffer, RunOptions } from '../types.ts';
 import { Openness } from './agentTable.ts';
 import { filterRows } from './columns.ts';
 import type { Core } from './core.ts';
@@ -41,11 +41,7 @@ export class Run {
   #at = 0;
 
   /** The run calls `deliver` with each offer, after all offers have been decided. */
-  constructor(
-    core: Core,
-    options: Pick<AllocateOptions, 'nowMs' | 'seed'>,
-    deliver: (offer: PlannedOffer) => void,
-  ) {
+  constructor(core: Core, options: RunOptions, deliver: (offer: PlannedOffer) => void) {
     this.#core = core;
     this.#deliver = deliver;
     this.#rng = createSeededRng(String(options.seed));
@@ -54,6 +50,7 @@ export class Run {
       // Mesos does not reallocate when a filter expires; it waits for its allocation timer.
       if (core.options.mode === 'mezzo') core.due(agent);
     });
+    if (core.cycle.demands.start(options.demands)) core.dueAll();
     this.#seesAll = core.isAllDue;
     core.cycle.start(this.#rng);
   }

@@ -1,0 +1,77 @@
+import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import type { RoleDemand, RoleDemands } from '../types.ts';
+import type { VectorColumn } from './columns.ts';
+import type { Ledger } from './ledger.ts';
+
+interface Entry {
+  readonly anyOf: RoleDemand['anyOf'];
+  offersLeft: number;
+}
+
+/**
+ * What the clients of Mezzo's own scheduler can use in the current run. Without it, a freed agent
+ * would spend one cycle with each role whose tasks do not fit, and one task would be offered every agent.
+ */
+export class DemandTable {
+  readonly #ledger: Ledger;
+  readonly #smallest: VectorColumn;
+  /** By client. A client without an entry can use anything. */
+  #entries: (Entry | undefined)[] = [];
+  #demands: RoleDemands | undefined;
+  #wasCutShort = false;
+
+  constructor(ledger: Ledger) {
+    this.#ledger = ledger;
+    this.#smallest = ledger.space.column();
+  }
+
+  /** Begins a run. Returns true if a client may now want an agent that an earlier run passed over. */
+  start(demands: RoleDemands | undefined): boolean {
+    const { space, frameworks, clients } = this.#ledger;
+    let mayWantMore = this.#wasCutShort;
+    this.#wasCutShort = false;
+    this.#entries = demands?.size ? Array<undefined>(clients.rowCount).fill(undefined) : [];
+    for (const [role, demand] of demands ?? []) {
+      const client = frameworks.get(JOBS_FRAMEWORK)?.clients.get(role);
+      if (client === undefined) continue;
+      const { smallest, anyOf, maxOffers = Number.POSITIVE_INFINITY } = demand;
+      mayWantMore ||= maxOffers > 0 && demand !== this.#demands?.get(role);
+      this.#smallest.ensure(client);
+      // A resource that no agent has must not widen the vectors.
+      for (let k = 0; k < space.stride; k++)
+        this.#smallest.data[client * space.stride + k] = smallest[space.names[k] ?? ''] ?? 0;
+      this.#entries[client] = { anyOf, offersLeft: maxOffers };
+    }
+    this.#demands = demands;
+    return mayWantMore;
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.length === 0;
+  }
+
+  /** Whether the client may have a use for an agent on which the vector `free` is free. */
+  wants(client: number, agent: number, free: Float64Array): boolean {
+    const entry = this.#entries[client];
+    if (entry === undefined) return true;
+    if (entry.offersLeft <= 0) return false;
+    const { space, agents } = this.#ledger;
+    const smallest = this.#smallest.data;
+    for (let k = 0; k < space.stride; k++)
+      if ((smallest[client * space.stride + k] as number) > (free[k] as number)) return false;
+    return entry.anyOf === undefined || hasAny(agents.facts[agent]?.attributes ?? {}, entry.anyOf);
+  }
+
+  countOffer(client: number): void {
+    const entry = this.#entries[client];
+    if (entry === undefined) return;
+    entry.offersLeft -= 1;
+    if (entry.offersLeft === 0) this.#wasCutShort = true;
+  }
+}
+
+const hasAny = (
+  attributes: Readonly<Record<string, string>>,
+  rules: NonNullable<RoleDemand['anyOf']>,
+): boolean =>
+  rules.some(({ attribute, values }) => values.includes(attributes[attribute] as string));
