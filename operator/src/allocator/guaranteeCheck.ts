@@ -1,4 +1,5 @@
 import type { RolePath } from '../../../common/model/ids.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { keptOnTainted } from './backing.ts';
@@ -75,11 +76,12 @@ interface Standing {
 interface Standings {
   readonly roles: RoleConsumption['roles'];
   readonly byKey: Map<string, Standing>;
-  readonly byResource: Map<string, KeptGuarantees>;
 }
 
 /** Callers check one consumption for many roles and agents, so each figure is computed once. */
 const standings = new WeakMap<RoleConsumption['consumed'], Standings>();
+/** The figures of the last check, by resource. The next consumption usually differs in a few roles. */
+const lastKept = memoize((_roles: RoleConsumption['roles']) => new Map<string, KeptGuarantees>());
 
 function standingOf(
   { consumption, isPreemptible = false }: ClusterRoom,
@@ -89,15 +91,16 @@ function standingOf(
   const { roles, consumed } = consumption;
   let cached = standings.get(consumed);
   if (cached?.roles !== roles) {
-    cached = { roles, byKey: new Map(), byResource: new Map() };
+    cached = { roles, byKey: new Map() };
     standings.set(consumed, cached);
   }
   const key = `${role} ${resource} ${isPreemptible}`;
   const known = cached.byKey.get(key);
   if (known !== undefined) return known;
-  const kept = cached.byResource.get(resource) ?? new KeptGuarantees(consumption, resource);
+  const kept = lastKept(roles).get(resource) ?? new KeptGuarantees(consumption, resource);
+  lastKept(roles).set(resource, kept);
+  kept.moveTo(consumption);
   const standing = readStanding(kept, role, isPreemptible);
-  cached.byResource.set(resource, kept);
   cached.byKey.set(key, standing);
   return standing;
 }

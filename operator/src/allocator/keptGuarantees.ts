@@ -1,5 +1,5 @@
 import { amountOf } from '../../../common/model/resources.ts';
-import { parentPath } from '../../../common/model/rolePaths.ts';
+import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { hasReclaim, sharingAt } from './sharingAt.ts';
 import type { RoleConsumption, RoleSpec } from './types.ts';
 import { guaranteedRoles, UnmetResource } from './unmetGuarantees.ts';
@@ -29,7 +29,7 @@ const NOTHING: Figures = { open: 0, unlent: 0, spare: 0 };
  */
 export class KeptGuarantees {
   readonly unmet: UnmetResource;
-  readonly #consumption: RoleConsumption;
+  #consumption: RoleConsumption;
   readonly #name: string;
   readonly #ofRole = new Map<string | undefined, Figures>();
   readonly #ofChildren = new Map<string | undefined, Figures>();
@@ -45,10 +45,21 @@ export class KeptGuarantees {
    * Reads the consumption of some roles again, after the caller has changed it in place. `paths`
    * must include their ancestors.
    */
-  refresh(paths: Iterable<string>): void {
+  refresh(paths: readonly string[]): void {
     for (const path of paths) this.#ofRole.delete(path);
-    this.unmet.forget();
+    this.unmet.refresh(this.#consumption.consumed, paths);
     this.#sumChildren(undefined);
+  }
+
+  /** Continues with another consumption of the same roles, and reads only those that differ. */
+  moveTo(consumption: RoleConsumption): void {
+    const before = this.#consumption;
+    this.#consumption = consumption;
+    const changed = [
+      ...differences(before.consumed, consumption.consumed),
+      ...differences(before.preemptible, consumption.preemptible),
+    ];
+    if (consumption !== before) this.refresh(changed.flatMap((path) => pathAndAncestors(path)));
   }
 
   /** Returns the amount that the children of `path`, other than `except`, keep from a task. */
@@ -104,4 +115,14 @@ export class KeptGuarantees {
     });
     return sum;
   }
+}
+
+type ByRole = RoleConsumption['consumed'] | undefined;
+
+function differences(before: ByRole, now: ByRole): readonly string[] {
+  const paths: string[] = [];
+  if (before === now) return paths;
+  for (const [path, amounts] of now ?? []) if (before?.get(path) !== amounts) paths.push(path);
+  for (const path of before?.keys() ?? []) if (now?.has(path) !== true) paths.push(path);
+  return paths;
 }

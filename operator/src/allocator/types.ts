@@ -256,6 +256,7 @@ export interface AgentRoom {
   readonly revocable: Resources;
   /** All allocations except offers. */
   readonly taken: readonly Allocation[];
+  readonly hasHolds: boolean;
 }
 
 /** The decayed average of the resources that tasks have held, by role path. */

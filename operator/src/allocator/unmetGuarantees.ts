@@ -32,7 +32,7 @@ export function guaranteedRoles(roles: readonly RoleSpec[]): GuaranteedRoles {
 /** The unmet guarantees of one resource. `QuotaColumns` keeps the same figures for offers. */
 export class UnmetResource {
   readonly #tree: GuaranteedRoles;
-  readonly #consumed: RoleConsumption['consumed'];
+  #consumed: RoleConsumption['consumed'];
   readonly #name: string;
   readonly #ofRole = new Map<string, number>();
 
@@ -72,9 +72,10 @@ export class UnmetResource {
     return unmet;
   }
 
-  /** Clears the cached amounts. Call it after the consumption has changed. */
-  forget(): void {
-    this.#ofRole.clear();
+  /** Continues with a consumption that differs only in `paths`, which include their ancestors. */
+  refresh(consumed: RoleConsumption['consumed'], paths: readonly string[]): void {
+    this.#consumed = consumed;
+    for (const path of paths) this.#ofRole.delete(path);
   }
 
   below(path: string | undefined): number {

@@ -31,6 +31,7 @@ export const roomBeside = (agent: AllocatorAgent, taken: readonly Allocation[]):
   resources: subtract(agent.total, sumOf(taken.map((allocation) => allocation.resources))),
   revocable: subtract(agent.revocable, sumOf(taken.map((allocation) => allocation.revocable))),
   taken,
+  hasHolds: taken.some(({ kind }) => kind === 'hold'),
 });
 
 /** Adds up the free resources that are not reserved, for each group of agents. */

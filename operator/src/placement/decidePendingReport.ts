@@ -5,7 +5,7 @@ import { freeBackingOf } from '../allocator/backing.ts';
 import { brokenConstraint } from './constraints.ts';
 import { type AgentHost, countedSentence, failedCheck, sentenceOf } from './fitChecks.ts';
 import { describeLimits, quotaVeto, requestOn } from './quotaChecks.ts';
-import { type Shortage, shortageOn } from './shortages.ts';
+import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
 
 /** The summary shown while nothing prevents a start. This normally lasts a second or two. */
@@ -93,7 +93,7 @@ export function decidePendingReport(
       .filter((sentence) => sentence !== undefined)
       .join('; ')
       .slice(0, MAX_SUMMARY),
-    heldBack: rowsOf(verdicts, ({ veto, check }) => `${veto} ${check}`)
+    heldBack: rowsOf(byVeto(verdicts).flatMap(byCheck))
       .slice(0, 16)
       .map(({ nearest: { veto, check, host, lacks }, agents }) => ({
         // Names of extended resources may be longer than the field.
@@ -129,7 +129,8 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
   const context = simulation.contextOf(group);
   const { occupancy } = simulation;
   const verdicts: Verdict[] = [];
-  const sentences = new Map<string, Verdict['sentence']>();
+  // Verdicts that share one string are grouped much faster.
+  const vetoes = new Map<string, Shortage>();
   const quotaVetoOn = quotaVetoes(simulation, group);
   for (const host of simulation.hosts) {
     const check = failedCheck(host, context);
@@ -147,9 +148,13 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
     const lacks = check?.lacks?.(host, group);
     const shortage =
       check?.name === 'Resources' ? occupancy && shortageOn(host, group, occupancy) : undefined;
-    const sentence = sentences.get(veto) ?? sentenceOf(veto);
-    sentences.set(veto, sentence);
-    verdicts.push({ host, lacks, veto, sentence, ...(shortage && { ...shortage, check: veto }) });
+    let shared = vetoes.get(veto);
+    if (shared === undefined) vetoes.set(veto, (shared = { veto, sentence: sentenceOf(veto) }));
+    verdicts.push(
+      shortage === undefined
+        ? { host, lacks, veto: shared.veto, sentence: shared.sentence }
+        : { host, lacks, ...shortage, check: shared.veto },
+    );
   }
   return verdicts;
 }
@@ -170,17 +175,26 @@ const OUTSIDE_RESERVATION: Verdict['sentence'] = [
   "have room only outside the role's reservations, where the role is at its limit",
 ];
 
-/** Groups the verdicts by veto. The result is sorted with the most frequent veto first. */
-function rowsOf(verdicts: readonly Verdict[], keyOf = ({ veto }: Verdict) => veto): readonly Row[] {
-  const distanceOf = ({ lacks = {} }: Verdict): number =>
-    amountOf(lacks, 'cpus') + amountOf(lacks, 'mem') / 2 ** 20;
-  return Array.from(Map.groupBy(verdicts, keyOf).values(), (same) => ({
-    agents: same.length,
-    nearest: same.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best)),
-  })).toSorted(
-    (left, right) =>
-      right.agents - left.agents || (left.nearest.veto < right.nearest.veto ? -1 : 1),
-  );
+const byVeto = (verdicts: readonly Verdict[]) => [
+  ...Map.groupBy(verdicts, ({ veto }) => veto).values(),
+];
+const byCheck = (verdicts: readonly Verdict[]) => [
+  ...Map.groupBy(verdicts, ({ check }) => check).values(),
+];
+
+/** Makes a row of each list of verdicts, with the longest first. */
+function rowsOf(lists: readonly (readonly Verdict[])[]): readonly Row[] {
+  const distanceOf = ({ lacks }: Verdict): number =>
+    (lacks?.['cpus'] ?? 0) + (lacks?.['mem'] ?? 0) / 2 ** 20;
+  return lists
+    .map((same) => ({
+      agents: same.length,
+      nearest: same.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best)),
+    }))
+    .toSorted(
+      (left, right) =>
+        right.agents - left.agents || (left.nearest.veto < right.nearest.veto ? -1 : 1),
+    );
 }
 
 /**
@@ -201,9 +215,9 @@ function describeAgents(
       : total === 1
         ? 'the only agent does not fit'
         : `none of ${total} agents fits`;
-  const large = verdicts.filter(({ host }) => fits(group.resources, capacityOf(simulation, host)));
+  const large = verdicts.filter(({ host }) => fits(group.resources, capacityOf(host.agent)));
   const small = verdicts.length - large.length;
-  const rows = rowsOf(large).slice(0, MAX_SUMMARY_ROWS);
+  const rows = rowsOf(byVeto(large)).slice(0, MAX_SUMMARY_ROWS);
   return [
     first,
     ...rows.map(describeRow),
@@ -223,9 +237,6 @@ const amountsText = (amounts: Resources): string =>
     .map(([name, amount]) => `${amount} ${name}`)
     .join(', ');
 
-const capacityOf = ({ occupancy }: Simulation, { agent }: AgentHost): Resources =>
-  occupancy?.capacityOf(agent) ?? agent.total;
-
 /**
  * Returns a message if the task exceeds the allocatable resources of every node. Closed agents
  * count too, because they may be opened again.
@@ -233,8 +244,8 @@ const capacityOf = ({ occupancy }: Simulation, { agent }: AgentHost): Resources 
 function largerThanAgents(simulation: Simulation, group: TaskGroup): string | undefined {
   const { hosts } = simulation;
   if (hosts.length === 0) return undefined;
-  if (hosts.some((host) => fits(group.resources, capacityOf(simulation, host)))) return undefined;
-  const capacities = hosts.map((host) => capacityOf(simulation, host));
+  if (hosts.some((host) => fits(group.resources, capacityOf(host.agent)))) return undefined;
+  const capacities = hosts.map((host) => capacityOf(host.agent));
   for (const name in group.resources) {
     const needed = amountOf(group.resources, name);
     const largest = Math.max(...capacities.map((capacity) => amountOf(capacity, name)));

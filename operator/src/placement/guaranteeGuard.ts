@@ -35,6 +35,8 @@ export class GuaranteeGuard {
   readonly #offers: Map<OfferId, Offer>;
   #agents: ReadonlyMap<AgentId, AllocatorSnapshot['agents'][number]> | undefined;
   #use: QuotaUse | undefined;
+  /** Tasks that `#use` lacks. Most answers check nothing after their last task. */
+  readonly #uncharged: ChargedTask[] = [];
 
   constructor(input: GuaranteeInput, offers: readonly Offer[]) {
     this.#input = input;
@@ -45,6 +47,7 @@ export class GuaranteeGuard {
     const { snapshot, victims } = this.#input;
     if (group.tier === 'preemptible' && victims.length === 0) return true;
     this.#use ??= victims.reduce(withoutVictim, quotaUseOf(snapshot(), []));
+    for (const task of this.#uncharged.splice(0)) this.#use = withTask(this.#use, task, 1);
     this.#agents ??= agentsById(snapshot().agents);
     const offer = this.#offers.get(id) as Offer;
     const agent = this.#agents.get(offer.agent);
@@ -56,11 +59,7 @@ export class GuaranteeGuard {
   charge(group: TaskGroup, id: OfferId): void {
     const { agent, reserved = {} } = this.#offers.get(id) as Offer;
     this.#offers.set(id, { id, agent, reserved: subtract(reserved, group.resources) });
-    this.#use &&= withTask(
-      this.#use,
-      { ...group, agent, reserved: min(group.resources, reserved) },
-      1,
-    );
+    this.#uncharged.push({ ...group, agent, reserved: min(group.resources, reserved) });
   }
 }
 

@@ -21,10 +21,12 @@ export interface Occupant {
   readonly resources: Resources;
 }
 
+/** Returns the node's allocatable resources, including those that foreign Pods request. */
+export const capacityOf = ({ allocatable, total }: AllocatorAgent): Resources =>
+  allocatable ?? total;
+
 /** Tells what takes the resources of an agent, other than running tasks. */
 export interface Occupancy {
-  /** Returns the node's allocatable resources, including those that foreign Pods request. */
-  capacityOf(agent: AllocatorAgent): Resources;
   /** Returns the unused resources that are reserved and that the job may not use, by role. */
   reservedOn(agent: AllocatorAgent): readonly (readonly [role: string, free: Resources])[];
   /** Returns the unused resources that are held for tasks of this job (`own`) and of any job. */
@@ -80,7 +82,7 @@ export function shortageOn(
   occupancy: Occupancy,
 ): Shortage | undefined {
   const { resources: needed, jobKey } = group;
-  const capacity = occupancy.capacityOf(agent);
+  const capacity = capacityOf(agent);
   if (!fits(needed, capacity)) return undefined;
   const isShort = (room: Resources): boolean => !fits(needed, room);
   let room = free;

@@ -10,7 +10,6 @@ import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
-import { nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { World } from '../../runtime/world.ts';
@@ -22,7 +21,7 @@ import { clusterFigures } from '../clusterFigures.ts';
 import type { Occupancy, Occupant } from '../shortages.ts';
 
 export interface OccupancySources {
-  readonly world: Pick<World, 'nodes' | 'pods'>;
+  readonly world: Pick<World, 'pods'>;
   readonly snapshot: AllocatorSnapshot;
   readonly role: RolePath;
   readonly nowMs: number;
@@ -40,10 +39,6 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
   const foreignOn: Occupancy['foreignOn'] = ({ id }) =>
     occupantsOf(world.pods.byIndex('node', id).filter((pod) => chargedTaskOf(pod) === undefined));
   return {
-    capacityOf(agent) {
-      const node = world.nodes.get({ name: agent.id });
-      return node === undefined ? agent.total : nodeCapacity(node);
-    },
     reservedOn(agent) {
       if (agent.reservations.length === 0) return [];
       const { resources: free, taken } = roomOn(agent);
@@ -63,8 +58,8 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
         });
     },
     heldOn(agent, jobKey) {
-      const { resources: free, taken } = roomOn(agent);
-      if (!taken.some(isHold)) return NOTHING_HELD;
+      const { resources: free, taken, hasHolds } = roomOn(agent);
+      if (!hasHolds) return NOTHING_HELD;
       const sumWhere = (matches: (allocation: Allocation) => boolean) =>
         sumOf(taken.filter(matches).map((allocation) => allocation.resources));
       // A hold overlaps with its victims until they have stopped.
@@ -80,7 +75,8 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
           .filter((pod) => isStuckTerminating(pod, nowMs)),
         agentOfPod,
       );
-      return occupantsOf(stuck.get(agent.id) ?? []);
+      const here = stuck.get(agent.id);
+      return here === undefined ? [] : occupantsOf(here);
     },
     foreignRequestsOn(agent) {
       const known =

@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded, launchKeyOf } from '../../capacity/ledger.ts';
@@ -62,12 +63,14 @@ export class CachedCluster implements SeenCluster {
 
   scarceDevices(): ScarceDevices {
     const all = this.#world.nodes.list();
-    const known = scarce.get(all);
-    if (known !== undefined) return known;
-    const found = decideScarceDevices(
-      all.map((node) => ({ name: node.metadata.name, capacity: nodeCapacity(node) })),
-    );
-    scarce.set(all, found);
+    const last = scarce.get(this.#world.nodes);
+    const found =
+      last && haveSameCapacity(last.all, all)
+        ? last.found
+        : decideScarceDevices(
+            all.map((node) => ({ name: node.metadata.name, capacity: nodeCapacity(node) })),
+          );
+    scarce.set(this.#world.nodes, { all, found });
     return found;
   }
 
@@ -99,8 +102,15 @@ export class CachedCluster implements SeenCluster {
   }
 }
 
-/** The cache returns the same list until a node changes. */
-const scarce = new WeakMap<readonly Node[], ScarceDevices>();
+/** The last result for each cache. It outlasts heartbeats, which replace a node every few milliseconds. */
+const scarce = new WeakMap<Caches['nodes'], { all: readonly Node[]; found: ScarceDevices }>();
+
+function haveSameCapacity(before: readonly Node[], now: readonly Node[]): boolean {
+  const figuresOf = (node?: Node) => node && [node.metadata.name, nodeCapacity(node)];
+  const isSame = (node: Node, at: number): boolean =>
+    node === before[at] || equalJson(figuresOf(node), figuresOf(before[at]));
+  return before === now || (before.length === now.length && now.every(isSame));
+}
 
 /** Objects are immutable, so each is converted once. */
 const nodes = new WeakMap<Node, SeenNode>();
