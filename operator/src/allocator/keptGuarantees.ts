@@ -1,5 +1,6 @@
 import { amountOf } from '../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { changedKeys } from './patchedMap.ts';
 import { hasReclaim, sharingAt } from './sharingAt.ts';
 import type { RoleConsumption, RoleSpec } from './types.ts';
 import { guaranteedRoles, UnmetResource } from './unmetGuarantees.ts';
@@ -33,12 +34,14 @@ export class KeptGuarantees {
   readonly #name: string;
   readonly #ofRole = new Map<string | undefined, Figures>();
   readonly #ofChildren = new Map<string | undefined, Figures>();
+  /** The top-level roles that have, or have had, preemptible tasks. */
+  readonly #topLevel = new Set<string>();
 
   constructor(consumption: RoleConsumption, name: string) {
     this.unmet = new UnmetResource(consumption, name);
     this.#consumption = consumption;
     this.#name = name;
-    this.#sumChildren(undefined);
+    this.refresh([...(consumption.preemptible?.keys() ?? [])]);
   }
 
   /**
@@ -46,7 +49,10 @@ export class KeptGuarantees {
    * must include their ancestors.
    */
   refresh(paths: readonly string[]): void {
-    for (const path of paths) this.#ofRole.delete(path);
+    for (const path of paths) {
+      this.#ofRole.delete(path);
+      if (!path.includes('/')) this.#topLevel.add(path);
+    }
     this.unmet.refresh(this.#consumption.consumed, paths);
     this.#sumChildren(undefined);
   }
@@ -56,8 +62,8 @@ export class KeptGuarantees {
     const before = this.#consumption;
     this.#consumption = consumption;
     const changed = [
-      ...differences(before.consumed, consumption.consumed),
-      ...differences(before.preemptible, consumption.preemptible),
+      ...changedKeys(before.consumed, consumption.consumed),
+      ...changedKeys(before.preemptible, consumption.preemptible),
     ];
     if (consumption !== before) this.refresh(changed.flatMap((path) => pathAndAncestors(path)));
   }
@@ -110,19 +116,7 @@ export class KeptGuarantees {
     const { preemptible } = this.#consumption;
     if (path !== undefined) return amountOf(preemptible?.get(path) ?? {}, this.#name);
     let sum = 0;
-    preemptible?.forEach((amounts, role) => {
-      if (!role.includes('/')) sum += amountOf(amounts, this.#name);
-    });
+    for (const role of this.#topLevel) sum += this.#preemptibleIn(role);
     return sum;
   }
-}
-
-type ByRole = RoleConsumption['consumed'] | undefined;
-
-function differences(before: ByRole, now: ByRole): readonly string[] {
-  const paths: string[] = [];
-  if (before === now) return paths;
-  for (const [path, amounts] of now ?? []) if (before?.get(path) !== amounts) paths.push(path);
-  for (const path of before?.keys() ?? []) if (now?.has(path) !== true) paths.push(path);
-  return paths;
 }

@@ -170,7 +170,7 @@ export class LedgerUpdater {
 
   *updateAgents(changed: ReadonlySet<AgentId>, changes: LedgerChanges): Generator<void, void> {
     for (const agent of new Set([...changed, ...this.#stale])) {
-      const facts = this.#options.agentCache.record(agent)?.facts ?? NOTHING;
+      const facts = this.#options.agentCache.recordWithLaunches(agent)?.facts ?? NOTHING;
       const before = this.#allocator.factsOf(agent);
       if (!changes.agents.has(agent)) changes.agents.set(agent, before);
       if (facts !== before || this.#stale.has(agent)) this.#allocator.setAgent(agent, facts);

@@ -14,9 +14,11 @@ import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { freeBackingOf, reclaimableOn } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
+import { patched } from '../allocator/patchedMap.ts';
 import { limitExcesses, type QuotaExcess, wouldExceed } from '../allocator/quotaCheck.ts';
 import { type TierTask, tierExcesses } from '../allocator/tierCheck.ts';
 import type { AllocatorAgent, AllocatorSnapshot, RoleConsumption } from '../allocator/types.ts';
+import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { type KeptRoom, withKeptRoom } from '../capacity/keptRoom.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
 import { clusterFigures } from './clusterFigures.ts';
@@ -174,13 +176,18 @@ function isGuaranteed(
   resource: string,
   outsider: string,
 ): boolean {
-  const guaranteed = roles.filter(({ guarantees }) => resource in guarantees);
-  return guaranteed.some(
-    ({ path, guarantees }) =>
-      isWithin(task.role, path) &&
+  const { specs, children } = guaranteedRoles(roles);
+  const guaranteeOf = (path: string) => specs.get(path)?.guarantees[resource];
+  const coversOthers = (path: string): boolean =>
+    (children.get(path) ?? []).some(
+      (child) =>
+        (guaranteeOf(child) !== undefined && !isWithin(task.role, child)) || coversOthers(child),
+    );
+  return pathAndAncestors(task.role).some(
+    (path) =>
       !isWithin(outsider, path) &&
-      amountOf(consumed.get(path) ?? NO_RESOURCES, resource) <= amountOf(guarantees, resource) &&
-      guaranteed.every((other) => !isWithin(other.path, path) || isWithin(task.role, other.path)),
+      amountOf(consumed.get(path) ?? NO_RESOURCES, resource) <= (guaranteeOf(path) ?? -1) &&
+      !coversOthers(path),
   );
 }
 
@@ -270,22 +277,19 @@ export interface ChargedTask extends TierTask {
 /** Returns the quota usage with one task added (1) or removed (-1). */
 export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse {
   const charge = by === 1 ? add : subtract;
-  const consumed = new Map(use.consumed);
-  const tierUse = new Map(use.tierUse);
-  const preemptible =
-    use.preemptible && task.tier === 'preemptible' ? new Map(use.preemptible) : undefined;
   const charged = unreserved(task);
   const backing = (task.agent && use.backings?.get(task.agent)) ?? 'untainted';
   const held = add(task.resources, task.revocable);
-  for (const path of pathAndAncestors(task.role)) {
-    consumed.set(path, charge(consumed.get(path) ?? NO_RESOURCES, charged));
-    preemptible?.set(
-      path,
-      charge(preemptible.get(path) ?? NO_RESOURCES, reclaimableOn(backing, charged)),
-    );
-    const tiers = tierUse.get(path) ?? {};
-    tierUse.set(path, { ...tiers, [task.tier]: charge(tiers[task.tier] ?? NO_RESOURCES, held) });
-  }
+  const paths = pathAndAncestors(task.role);
+  const consumed = patched(use.consumed, paths, (sum = {}) => charge(sum, charged));
+  const preemptible =
+    use.preemptible &&
+    task.tier === 'preemptible' &&
+    patched(use.preemptible, paths, (sum = {}) => charge(sum, reclaimableOn(backing, charged)));
+  const tierUse = patched(use.tierUse, paths, (tiers = {}) => ({
+    ...tiers,
+    [task.tier]: charge(tiers[task.tier] ?? NO_RESOURCES, held),
+  }));
   // A new task uses the headroom of its own job first.
   const kept = use.kept.map((room) =>
     by === 1 && room.jobUid === task.jobUid

@@ -79,8 +79,14 @@ test('a heartbeat starts an allocation cycle only if its estimate is new or late
 
 test('jobs that have only begun to wait share a budget, and keep the reports that they have', () => {
   const { report } = largeCluster();
-  const groups = Array.from({ length: 60 }, (_, at) => ({ ...GROUP, jobUid: `uid-${at}` }));
+  const groups = Array.from({ length: 210 }, (_, at) => ({ ...GROUP, jobUid: `uid-${at}` }));
   const explained = (waitedMs: number) =>
     groups.filter((group) => !report(group, waitedMs, true).fits).length;
-  expect([0, 1_000, 1_000, 10_000].map(explained)).toEqual([0, 50, 50, 60]);
+  expect([0, 1_000, 1_000, 10_000].map(explained)).toEqual([0, 200, 200, 210]);
+});
+
+test('refreshes do not delay the first report of a job', () => {
+  const { report } = largeCluster();
+  for (let turn = 0; turn < 300; turn += 1) report(GROUP, 1_000, true);
+  expect(report({ ...GROUP, jobUid: 'new' }, 1_000, true).fits).toBe(false);
 });

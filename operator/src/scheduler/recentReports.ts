@@ -18,9 +18,10 @@ const MAX_AGE_MS_PER_AGENT = 60;
 const MIN_AGENTS = 200;
 /**
  * All reports share this many visits of agents per second. Otherwise a delay would cause reports,
- * which would add to the delay. A report is put off for no longer than `PATIENCE`.
+ * which would add to the delay. Refreshes leave most of them to a job's first report.
+ * A report is put off for no longer than `PATIENCE`.
  */
-const VISITS_PER_SECOND = 10_000;
+const VISITS_PER_SECOND = { first: 40_000, refresh: 10_000 };
 const PATIENCE = { shortestMs: 10_000, perAgentMs: 12 };
 const MAX_REPORTS = 10_000;
 const UNEXAMINED: PendingReport = { fits: true, summary: WAITING_FOR_OFFER, heldBack: [] };
@@ -48,10 +49,10 @@ export function recentReport(sources: ClusterSources, waiting: WaitingGroup): Pe
   const [budget, second, { group }] = [budgetOf(world), Math.floor(nowMs / 1000), waiting];
   const key = `${group.jobUid} ${Math.floor(waiting.sinceMs / 1000)}`;
   if (budget.second !== second) Object.assign(budget, { second, visits: 0 });
-  if (budget.visits >= VISITS_PER_SECOND) {
-    const latest = budget.latest.get(key);
+  const latest = budget.latest.get(key);
+  const last = latest && equalJson(latest.input, group) ? latest : undefined;
+  if (budget.visits >= VISITS_PER_SECOND[last ? 'refresh' : 'first']) {
     const patienceMs = Math.max(PATIENCE.shortestMs, world.nodes.size * PATIENCE.perAgentMs);
-    const last = latest && equalJson(latest.input, group) ? latest : undefined;
     if (nowMs - (last?.atMs ?? waiting.sinceMs) < patienceMs) return last?.report ?? UNEXAMINED;
   }
   budget.visits += world.nodes.size;

@@ -159,6 +159,16 @@ export class AgentCache {
     return this.#records.get(agent);
   }
 
+  /**
+   * Like `freshRecord`, but also counts the launches since `detectChanges`. A record that was read
+   * during an accept has neither the offer nor its tasks, so their resources would seem free.
+   */
+  recordWithLaunches(agent: AgentId): AgentRecord | undefined {
+    const pods = this.#sources.launcher.assumed(agent).filter((pod) => !this.#isCached(pod));
+    if (pods.some((pod) => this.#assumed.get(keyOf(pod)) !== pod)) this.#compareAssumed();
+    return this.freshRecord(agent);
+  }
+
   records(): Iterable<AgentRecord> {
     return this.#records.values();
   }
@@ -292,8 +302,7 @@ export class AgentCache {
   #compareAssumed(): void {
     const now = new Map<string, Pod>();
     for (const pod of this.#sources.launcher.assumed())
-      if (!this.#isCached(pod))
-        now.set(`${pod.metadata.namespace ?? ''}/${pod.metadata.name}`, pod);
+      if (!this.#isCached(pod)) now.set(keyOf(pod), pod);
     const before = this.#assumed;
     if (now.size === 0 && before.size === 0) return;
     for (const [key, pod] of now)
@@ -376,6 +385,8 @@ export class AgentCache {
     );
   }
 }
+
+const keyOf = ({ metadata }: Pod): string => `${metadata.namespace ?? ''}/${metadata.name}`;
 
 const withoutTimes = ({ spec, status }: AgentObject): object => ({
   spec,

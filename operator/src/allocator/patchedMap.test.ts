@@ -1,0 +1,22 @@
+import { expect, test } from '@jest/globals';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
+import { changedKeys, patched } from './patchedMap.ts';
+
+type Sums = ReadonlyMap<string, { readonly count: number }>;
+
+test('a patched map equals a changed copy, and knows how it differs from each former one', () => {
+  const rng = createSeededRng('patches');
+  const first: Sums = new Map([['role-0', { count: 7 }]]);
+  const versions = [{ map: first, copy: new Map(first) }];
+  for (let step = 0; step < 200; step += 1) {
+    const [last, former] = [versions[step], versions[rng.int(step + 1)]];
+    const key = `role-${rng.int(100)}`;
+    const map = patched(last?.map, [key], (sum) => ({ count: (sum?.count ?? 0) + 1 }));
+    const copy = new Map(last?.copy).set(key, { count: (last?.copy.get(key)?.count ?? 0) + 1 });
+    const differing = [...copy.keys()].filter((it) => copy.get(it) !== former?.copy.get(it));
+    expect([...new Set(changedKeys(map, former?.map))].sort()).toEqual(differing.sort());
+    versions.push({ map, copy });
+  }
+  for (const { map, copy } of versions)
+    expect(JSON.stringify([...map])).toBe(JSON.stringify([...copy]));
+});

@@ -1,0 +1,82 @@
+import { lazy } from '../../../common/model/memo.ts';
+
+/** With more patches, a copy of the whole map is cheaper than copying them again and again. */
+const MAX_PATCHES = 64;
+const EMPTY: ReadonlyMap<string, never> = new Map<string, never>();
+
+/**
+ * Returns a map in which the values of some keys are replaced. It shares the other entries with
+ * `map`, which must not change: a search tries hundreds of tasks against the sums of all roles.
+ */
+export function patched<Value extends object>(
+  map: ReadonlyMap<string, Value> | undefined,
+  keys: readonly string[],
+  replace: (value: Value | undefined) => Value,
+): ReadonlyMap<string, Value> {
+  const { base, patches } = partsOf(map);
+  const next = new Map(patches);
+  for (const key of keys) next.set(key, replace(map?.get(key)));
+  return next.size > MAX_PATCHES ? new Map([...base, ...next]) : new PatchedMap(base, next);
+}
+
+/** Returns the keys whose values are different objects. A key may appear twice. */
+export function changedKeys(
+  before: ReadonlyMap<string, object> | undefined,
+  now: ReadonlyMap<string, object> | undefined,
+): readonly string[] {
+  const [left, right] = [partsOf(before), partsOf(now)];
+  const maps = [left.patches, right.patches];
+  if (left.base !== right.base) maps.push(left.base, right.base);
+  const keys: string[] = [];
+  for (const map of maps)
+    for (const key of map.keys()) if (before?.get(key) !== now?.get(key)) keys.push(key);
+  return keys;
+}
+
+function partsOf<Value extends object>(map: ReadonlyMap<string, Value> = EMPTY) {
+  return map instanceof PatchedMap ? (map as PatchedMap<Value>) : { base: map, patches: EMPTY };
+}
+
+/** Only `get` and `has` work without a copy. */
+class PatchedMap<Value extends object> implements ReadonlyMap<string, Value> {
+  readonly base: ReadonlyMap<string, Value>;
+  readonly patches: ReadonlyMap<string, Value>;
+  readonly #whole = lazy(() => new Map([...this.base, ...this.patches]));
+
+  constructor(base: ReadonlyMap<string, Value>, patches: ReadonlyMap<string, Value>) {
+    this.base = base;
+    this.patches = patches;
+  }
+
+  get(key: string): Value | undefined {
+    return this.patches.get(key) ?? this.base.get(key);
+  }
+
+  has(key: string): boolean {
+    return this.get(key) !== undefined;
+  }
+
+  get size(): number {
+    return this.#whole().size;
+  }
+
+  forEach(visit: (value: Value, key: string, map: ReadonlyMap<string, Value>) => void): void {
+    this.#whole().forEach(visit);
+  }
+
+  keys() {
+    return this.#whole().keys();
+  }
+
+  values() {
+    return this.#whole().values();
+  }
+
+  entries() {
+    return this.#whole().entries();
+  }
+
+  [Symbol.iterator]() {
+    return this.entries();
+  }
+}
