@@ -152,6 +152,21 @@ describe('the state of a task that was not stopped', () => {
     expect(taskStateOf(taskPod({ status: ended(3) })).message).toBe('exited with 3');
   });
 
+  test.each([
+    'failed to create containerd task: failed to create shim task: context canceled: unknown',
+    'failed to start containerd task "65685cd2": context canceled: unknown',
+  ])('is lost, not failed, if its kubelet died during the start: %s', (message) => {
+    const status = failedWith(128, {
+      reason: 'StartError',
+      message,
+      startedAt: '1970-01-01T00:00:00Z',
+    });
+    expect(taskStateOf(taskPod({ status }))).toMatchObject({
+      state: 'LOST',
+      reason: 'StartInterrupted',
+    });
+  });
+
   test("includes the container runtime's message if the program could not be started", () => {
     const message = 'exec: "slep": executable file not found in $PATH';
     expect(

@@ -202,13 +202,22 @@ const failed: Ending = (pod) =>
       }
     : ending('FAILED', pod.status?.reason ?? exitOf(pod)?.reason ?? 'Error', pod);
 
+/** containerd reports this if its caller, the kubelet, ends while a container is being started. */
+const INTERRUPTED_START = /: context canceled(: unknown)?$/;
+
+const launchFailed: Ending = (pod) => {
+  const { reason = '', message = '' } = exitOf(pod) ?? {};
+  const isInterrupted = START_ERRORS.has(reason) && INTERRUPTED_START.test(message);
+  return isInterrupted ? ending('LOST', 'StartInterrupted', pod) : failed(pod);
+};
+
 /** The state that a job reports for each cause. Only FAILED counts as a failure of the job. */
 const JOB_ENDINGS = {
   finished: (pod) => ending('FINISHED', 'Completed', pod),
   failed,
   outOfMemory: failed,
   outOfDisk: (pod) => ending('FAILED', 'DiskLimitExceeded', pod),
-  launchFailed: failed,
+  launchFailed,
   completionTimeReached: failed,
   unhealthy: failed,
   killed,
