@@ -59,10 +59,6 @@ beforeEach(() => {
   backOffs = [];
   counted = [];
   all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
-  startLoop(8);
-});
-
-function startLoop(sliceMs: number): void {
   loop = new AllocationLoop({
     world: all.world,
     launcher,
@@ -92,13 +88,13 @@ function startLoop(sliceMs: number): void {
     unavailable: () => away,
     onBackOff: (backOff) => backOffs.push(backOff),
     batchMs: 10,
-    sliceMs,
+    sliceMs: 8,
     safetyNetMs: 5_000,
     offerTimeoutMs: 60_000,
     allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
   });
   loop.start();
-}
+});
 
 function join(name: string, roles = [WEB], suppressedRoles: (typeof WEB)[] = []): Member {
   const member = new Member();
@@ -137,24 +133,6 @@ const idsOf = (member: Member): OfferId[] => member.offers.map((offer) => offer.
 const all4 = { cpus: 4000, mem: 4 * GIB };
 
 describe('offers', () => {
-  test.each([0, 1, 2, 3])('omit what was accepted in pause %d of their cycle', async (pauses) => {
-    loop.stop();
-    startLoop(0);
-    const f = join('f');
-    await clock.advance(100);
-    for (const name of ['node-2', 'node-3']) all.node(name, { cpu: '1' });
-    all.api.patch(NODES, { name: 'node-1' }, 'merge', { metadata: { annotations: { a: 'b' } } });
-    loop.trigger();
-    const acceptAfter = (left: number) => (): unknown =>
-      left > 0
-        ? clock.setTimer(0, acceptAfter(left - 1))
-        : accept(F, [offerId('3-1')], [request('a', { cpus: 3000, mem: GIB })], 0);
-    clock.setTimer(1, acceptAfter(pauses));
-    await clock.advance(100);
-    const offers = f.offers.filter(({ agent }) => agent === 'node-1');
-    expect(offers.map(({ resources }) => resources['cpus'])).toEqual([4000, 1000]);
-  });
-
   test('are made immediately when no cycle ran recently, and their ids contain the epoch', async () => {
     const f = join('f');
     expect(f.offers).toEqual([]);

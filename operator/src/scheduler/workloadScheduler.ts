@@ -6,8 +6,8 @@ import {
   type RolePath,
   taskId,
 } from '../../../common/model/ids.ts';
-import type { JobFault } from '../../../common/model/job.ts';
-import { isWritten, type PendingTask, type TaskGroup } from '../../../common/model/job.ts';
+import type { JobFault, PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { isWritten } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { isEmpty, subtract } from '../../../common/model/resources.ts';
 import type { CancelTimer } from '../../../common/ports/clock.ts';
@@ -28,6 +28,7 @@ import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
 import { DeviceWaits, type TimedAnswer } from './deviceWaits.ts';
 import { gatherJobAgents } from './gatherJobAgents.ts';
 import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
+import { isLaunched } from './isLaunched.ts';
 import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
 import { QueuePositions } from './queuePositions.ts';
@@ -35,7 +36,7 @@ import { refuseMsFor, smallerGroups } from './refuseMs.ts';
 import { RoleQueues } from './roleQueues.ts';
 import { SpreadWaits } from './spreadWaits.ts';
 import type { StartTimes } from './startTimes.ts';
-import { keysOf, namespaceOf, taskKey } from './taskKey.ts';
+import { namespaceOf, taskKey } from './taskKey.ts';
 import { tolerationsOf } from './tolerationsOf.ts';
 import type { Demand, Workload } from './workload.ts';
 
@@ -209,9 +210,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
 
   waiting(): readonly PendingTask[] {
     const from = this.#launching.size > NEXT_LAUNCHING ? this.#untriedFrom : undefined;
-    const tasks = this.#ready()
-      .map((demand) => demand.task)
-      .filter((task) => from === undefined || byUrgency(task, from) < 0);
+    const tasks = this.#ready().filter((task) => from === undefined || byUrgency(task, from) < 0);
     const kept = tasks.length === 0 ? undefined : this.#options.kept?.();
     // Do not preempt for a task that is blocked by capacity set aside for a rollback.
     return kept === undefined
@@ -247,7 +246,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
 
   demands(): RoleDemands {
     return this.#byRole.demands(
-      (task) => this.#launching.has(taskKey(task)) || this.#exists(task),
+      (task) => this.#launching.has(taskKey(task)) || isLaunched(this.#options.world, task),
       this.#pace.choicesAmong(this.#options.world.nodes.size),
     );
   }
@@ -352,7 +351,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   /** Evaluates the cluster only if tasks are pending and more may be launched. */
   #place(offers: readonly Offer[]): TimedAnswer {
     const most = MAX_LAUNCHING - this.#launching.size;
-    const pending = most > 0 ? this.#ready().map((demand) => demand.task) : [];
+    const pending = most > 0 ? this.#ready() : [];
     if (pending.length === 0) return { placements: [] };
     const input: Parameters<typeof decideAnswer>[0] = {
       offers,
@@ -421,8 +420,9 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     return [...this.#queued.values()].flatMap((workload) => workload.pending);
   }
 
-  #ready(): readonly Demand[] {
-    return this.#demand().filter(this.#isReady());
+  #ready(): readonly PendingTask[] {
+    const ready = this.#demand().filter(this.#isReady());
+    return ready.map(({ task }) => task);
   }
 
   /** Returns a test for tasks that may start now and are not placed yet. */
@@ -430,23 +430,13 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const nowMs = this.#options.clock.nowMs();
     return (demand) => {
       const key = taskKey(demand.task);
-      const exists = this.#exists(demand.task);
+      const exists = isLaunched(this.#options.world, demand.task);
       if (exists) this.#started(key, demand.task.group);
       if (exists || this.#launching.has(key)) return false;
       return (
         (demand.notBeforeMs ?? 0) <= nowMs && (this.#rejections.get(key)?.untilMs ?? 0) <= nowMs
       );
     };
-  }
-
-  /**
-   * True if the task's Pod is in the cache, or a guest has left its gate. The launch is then
-   * complete, and the workload's controller decides the next step.
-   */
-  #exists(task: PendingTask): boolean {
-    const pod = this.#options.world.pods.get(keysOf(task).pod);
-    if (task.gatedUid === undefined) return pod !== undefined;
-    return pod?.guest?.isGated !== true || pod.metadata.uid !== task.gatedUid;
   }
 
   /** Updates roles and tolerations, and requests offers for the roles of added tasks. */

@@ -1,0 +1,74 @@
+import { expect, test } from '@jest/globals';
+import { frameworkId, offerId, rolePath, taskId } from '../../../common/model/ids.ts';
+import { NODES } from '../../../common/schema/kubeKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
+import { NO_METRICS, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
+import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
+import { AllocationLoop } from './allocationLoop.ts';
+
+const FRAMEWORK = {
+  id: frameworkId('f'),
+  roles: [rolePath('web')],
+  suppressedRoles: [],
+  capabilities: { revocable: false, gpu: false },
+};
+const LAUNCH = {
+  task: taskId('a'),
+  resources: { cpus: 3000, mem: 2 ** 30 },
+  revocable: {},
+  pod: taskPod({ job: 'a', cpus: '3', mem: '1Gi' }),
+};
+
+/** Its cycles pause after every step. */
+function pausingLoop({ world, kube }: OperatorWorld, clock: FakeClock): AllocationLoop {
+  const shared = { world, kube, clock, log: silentLog, signal: new AbortController().signal };
+  return new AllocationLoop({
+    ...shared,
+    frameworkReservations: createFrameworkReservations(shared),
+    launcher: new HandLauncher(),
+    metrics: NO_METRICS,
+    epoch: () => 1,
+    mayAct: () => true,
+    holds: () => [],
+    reservations: () => new Map(),
+    inMaintenance: () => new Set(),
+    unavailable: () => new Map(),
+    onBackOff: () => undefined,
+    batchMs: 10,
+    sliceMs: 0,
+    safetyNetMs: 5_000,
+    offerTimeoutMs: 60_000,
+    allocate: { minAllocatable: [], mode: 'mezzo', fairnessExclude: [] },
+  });
+}
+
+test.each([0, 1, 2, 3])(
+  'a cycle does not offer what was accepted in its pause %d',
+  async (pause) => {
+    const [clock, member] = [new FakeClock(), new Member()];
+    const all = new OperatorWorld(clock);
+    all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
+    const loop = pausingLoop(all, clock);
+    loop.start();
+    loop.scheduling.register(FRAMEWORK, member);
+    await clock.advance(100);
+    for (const name of ['node-2', 'node-3']) all.node(name, { cpu: '1' });
+    all.api.patch(NODES, { name: 'node-1' }, 'merge', { metadata: { annotations: { a: 'b' } } });
+    loop.trigger();
+    const accept = () =>
+      loop.scheduling.perform(
+        FRAMEWORK.id,
+        [offerId('1-1')],
+        [{ kind: 'launch', launch: LAUNCH }],
+        0,
+      );
+    const acceptAfter = (left: number) => (): unknown =>
+      left > 0 ? clock.setTimer(0, acceptAfter(left - 1)) : accept();
+    clock.setTimer(1, acceptAfter(pause));
+    await clock.advance(100);
+    const offers = member.offers.filter(({ agent }) => agent === 'node-1');
+    expect(offers.map(({ resources }) => resources['cpus'])).toEqual([4000, 1000]);
+  },
+);
