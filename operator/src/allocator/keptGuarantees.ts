@@ -34,7 +34,7 @@ export class KeptGuarantees {
   readonly #name: string;
   readonly #ofRole = new Map<string | undefined, Figures>();
   readonly #ofChildren = new Map<string | undefined, Figures>();
-  /** The top-level roles that have, or have had, preemptible tasks. */
+  /** The top-level roles seen so far, which include all that have preemptible tasks. */
   readonly #topLevel = new Set<string>();
 
   constructor(consumption: RoleConsumption, name: string) {

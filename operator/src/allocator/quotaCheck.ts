@@ -1,4 +1,5 @@
 import type { RolePath } from '../../../common/model/ids.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { amountOf, isEmpty, type Resources, subtract } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { backingOf, reclaimableOn } from './backing.ts';
@@ -105,8 +106,7 @@ export function limitExcesses(
   extra: Resources,
 ): readonly QuotaExcess[] {
   const excesses: QuotaExcess[] = [];
-  const specs = specsByPath.get(tree.roles) ?? new Map(tree.roles.map((spec) => [spec.path, spec]));
-  specsByPath.set(tree.roles, specs);
+  const specs = specsByPath(tree.roles);
   for (const path of pathAndAncestors(role)) {
     const spec = specs.get(path);
     if (spec === undefined) continue;
@@ -121,11 +121,11 @@ export function limitExcesses(
   return excesses;
 }
 
-/**
- * Index of role specs by path, cached per snapshot. Snapshots are immutable, so each index is built
- * once.
- */
-const specsByPath = new WeakMap<readonly RoleSpec[], ReadonlyMap<string, RoleSpec>>();
+/** Indexes role specs by path. Lists of roles are immutable, so each index is built once. */
+export const specsByPath = memoize(
+  (specs: readonly RoleSpec[]): ReadonlyMap<string, RoleSpec> =>
+    new Map(specs.map((spec) => [spec.path, spec])),
+);
 
 /** Whether a role has a limit, a tier limit or a guarantee. */
 export const hasQuota = ({ limits, guarantees, tierLimits }: RoleSpec): boolean =>

@@ -1,5 +1,4 @@
 import type { CancelTimer } from '../../../common/ports/clock.ts';
-import { stretchedSliceMs } from '../runtime/inSlices.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 
 interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' | 'sliceMs'> {
@@ -13,6 +12,8 @@ interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' 
 
 /** Minimum delay before a cycle, so that simultaneous changes share one cycle. */
 const MIN_BATCH_MS = 1;
+/** A slice runs as long as it has waited for other work, up to this multiple of `sliceMs`. */
+const MAX_STRETCH = 6;
 
 /**
  * Decides when cycles run, and runs them in slices, so that other work gets at least half of the
@@ -68,7 +69,7 @@ export class CyclePacer {
   #slice(startedMs: number, pausedAtMs = startedMs): void {
     const { clock, sliceMs, batchMs, onDone, untilNextMs } = this.#options;
     const fromMs = clock.monotonicMs();
-    const lengthMs = stretchedSliceMs(sliceMs, fromMs - pausedAtMs);
+    const lengthMs = Math.min(Math.max(sliceMs, fromMs - pausedAtMs), MAX_STRETCH * sliceMs);
     let isDone = this.#steps === undefined;
     let nowMs = fromMs;
     while (!isDone && (nowMs === fromMs || nowMs - fromMs < lengthMs)) {

@@ -31,12 +31,6 @@ export async function inSlices<T>(
 export const nextSlice = (clock: Clock): Promise<void> =>
   new Promise((resolve) => turnBudgetOf(clock).wait(resolve));
 
-const MAX_STRETCH = 6;
-
-/** Work that must not starve runs as long as it has waited for other work, within a bound. */
-export const stretchedSliceMs = (sliceMs: number, waitedMs: number): number =>
-  Math.min(Math.max(sliceMs, waitedMs), MAX_STRETCH * sliceMs);
-
 /** Runs all steps without a break. */
 export function atOnce<T>(steps: Generator<void, T>): T {
   for (;;) {

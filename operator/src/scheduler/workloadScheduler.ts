@@ -110,7 +110,7 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions, JobShareSour
 const MAX_LAUNCHING = 500;
 /** More tasks are placed when the number of launches in flight drops to this value. */
 const NEXT_LAUNCHING = MAX_LAUNCHING / 2;
-/** So many roles without tasks stay subscribed. Each change of the subscription reads all its roles. */
+/** Maximum number of subscribed roles without tasks. Every revive reads all subscribed roles. */
 const MAX_IDLE_ROLES = 32;
 const REJECTION_BASE_MS = 2_000;
 /**

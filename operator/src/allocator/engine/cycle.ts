@@ -173,7 +173,10 @@ export class Cycle {
     return false;
   }
 
-  /** A demand applies neither to a hold, nor to the rest of an agent that the first stage has granted. */
+  /**
+   * Whether the client has a use for the current agent. It always has if room is held for it there,
+   * or if this run has granted it a part of the agent: both parts become one offer.
+   */
   #wants(client: number): boolean {
     const agent = this.#agent;
     return (

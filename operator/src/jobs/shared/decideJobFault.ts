@@ -1,12 +1,12 @@
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
-import { memoize } from '../../../../common/model/memo.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
-import type { AgentReservation, RoleSpec } from '../../allocator/types.ts';
+import { specsByPath } from '../../allocator/quotaCheck.ts';
+import type { AgentReservation } from '../../allocator/types.ts';
 import { MAX_LISTED, namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { runnerResources } from '../../tasks/runnerPod.ts';
@@ -102,10 +102,6 @@ export function perAgentConflict({ spec }: Pick<JobObject, 'spec'>): JobFault | 
     message: `spec.perAgent cannot be combined with ${field}, which needs instance numbers without gaps; remove one of them`,
   };
 }
-
-const specsByPath = memoize(
-  (specs: readonly RoleSpec[]) => new Map<string, RoleSpec>(specs.map((spec) => [spec.path, spec])),
-);
 
 /**
  * A single instance that exceeds a limit of its role or of an ancestor role can never run, unless

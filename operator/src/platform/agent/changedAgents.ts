@@ -4,7 +4,7 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { BURST, TURN_MS } from './figureTurns.ts';
 
-/** The changes of this time share one refresh. */
+/** Pod changes within this interval cause one refresh of their agent. */
 const BATCH_MS = 2_000;
 
 /**

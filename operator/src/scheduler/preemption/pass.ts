@@ -74,7 +74,10 @@ export class Pass {
     if (this.#contenders?.slice !== this.#slice) this.dropContenders();
   }
 
-  /** True after half of the slice, as the next decision may take the rest; later under overload. */
+  /**
+   * True once half of `sliceMs` is used, because the next decision may take the other half. Slices
+   * after the first also continue while the `TurnBudget` has time left.
+   */
   get isSliceOver(): boolean {
     const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;
     if (clock.monotonicMs() - this.#sliceStartMs < sliceMs / 2) return false;
