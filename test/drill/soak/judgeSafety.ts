@@ -24,12 +24,23 @@ export const doubled = ({ moments }: History): string[] =>
       .filter((task, index, tasks) => tasks.indexOf(task) < index),
   );
 
-/** No batch task fails, and only borrowers may be evicted, so each needs exactly one Pod. */
-export const repeated = ({ log, states }: History): string[] =>
-  ofKind(log, 'order')
+/** Counts a job's Pods without those that were pending when a kubelet was killed, and failed to start. */
+function countRuns({ log, states }: History, job: string): number {
+  const kills = ofKind(log, 'killed').filter(({ fault }) => fault === 'kubelet');
+  const lives = Map.groupBy(states.get(job) ?? [], ({ uid }) => uid);
+  return [...lives.values()].filter(
+    (life) =>
+      !life.some(({ hasStartError }) => hasStartError) ||
+      !kills.some(({ atMs }) => life.findLast((pod) => pod.atMs <= atMs)?.phase === 'Pending'),
+  ).length;
+}
+
+/** No batch task fails, and only borrowers may be evicted, so each runs exactly once. */
+export const repeated = (history: History): string[] =>
+  ofKind(history.log, 'order')
     .map(({ order }) => order)
     .filter(({ version, role }) => version === undefined && role !== 'borrowers')
-    .filter(({ job, count }) => countPods(states.get(job)) > count)
+    .filter(({ job, count }) => countRuns(history, job) > count)
     .map(({ job }) => job);
 
 export function stopped({ states, moments }: History): string[] {
@@ -94,13 +105,13 @@ export function needlessVictims({ log, moments, states }: History): string[] {
 }
 
 /** A run is named after its CronJob and its scheduled minute. */
-export const wrongCronRuns = ({ states }: History): string[] =>
-  [...states].flatMap(([run, seen]) => {
+export const wrongCronRuns = (history: History): string[] =>
+  [...history.states].flatMap(([run, seen]) => {
     const [first] = seen;
     if (first?.role !== 'cron') return [];
-    if (countPods(seen) > 1) return [`${run} ran twice`];
+    if (countRuns(history, run) > 1) return [`${run} ran twice`];
     const [job, minute] = run.split('-');
-    const parentEnd = states
+    const parentEnd = history.states
       .get(`${CRON_JOBS[0]}-${minute}`)
       ?.find(({ phase }) => phase === 'Succeeded');
     const dueMs = job === CRON_JOBS[0] ? Number(minute) * 60_000 : (parentEnd?.atMs ?? Infinity);

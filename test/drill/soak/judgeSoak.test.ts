@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { outageOf } from './faultPlan.ts';
 import { judgeMemory } from './judgeMemory.ts';
 import { judgeSoak, violationsOf } from './judgeSoak.ts';
-import { type Fact, historyOf, type Order, type PodFacts } from './observation.ts';
+import { type Fact, type Fault, historyOf, type Order, type PodFacts } from './observation.ts';
 
 /** Facts are a second apart. A number lets that many more seconds pass. */
 type Story = readonly (Fact | number)[];
@@ -32,6 +32,7 @@ const pod = (job: string, id: number, facts: Partial<PodFacts> = {}) =>
       isDeleted: false,
       isEvicted: false,
       restarts: 0,
+      hasStartError: false,
       ...facts,
     },
   }) as const;
@@ -65,6 +66,13 @@ const exitAfterOutage = (seconds: number, program: string): Story => [
   seconds,
   { kind: 'exit', program, outcome: 'code 1' },
 ];
+const failedStart = (fault: Fault, hasStartError: boolean): Story => [
+  order('a'),
+  pod('a', 0, { phase: 'Pending' }),
+  { kind: 'killed', fault },
+  pod('a', 0, { phase: 'Failed', hasStartError }),
+  pod('a', 1),
+];
 
 test.each<{ name: string; judge: string; right: Story; wrong: Story }>([
   {
@@ -78,6 +86,18 @@ test.each<{ name: string; judge: string; right: Story; wrong: Story }>([
     judge: 'repeated task',
     right: [order('a'), pod('a', 0), pod('a', 0, DONE)],
     wrong: [order('a'), pod('a', 0, DONE), pod('a', 1)],
+  },
+  {
+    name: 'a second Pod, unless the first did not start',
+    judge: 'repeated task',
+    right: failedStart('kubelet', true),
+    wrong: failedStart('kubelet', false),
+  },
+  {
+    name: 'a failed start, unless a kubelet was killed',
+    judge: 'repeated task',
+    right: failedStart('kubelet', true),
+    wrong: failedStart('operator', true),
   },
   {
     name: 'a Pod that vanished during an outage',

@@ -14,6 +14,8 @@ export interface PodFacts {
   readonly isDeleted: boolean;
   readonly isEvicted: boolean;
   readonly restarts: number;
+  /** True if the runtime reports that it could not start the container. */
+  readonly hasStartError: boolean;
 }
 
 /** What a user asked for. */

@@ -8,6 +8,7 @@ import type { Fact, PodFacts } from './observation.ts';
 
 function factsOf(pod: Pod): PodFacts {
   const { uid = '', name, labels = {}, deletionTimestamp } = pod.metadata;
+  const [container] = pod.status?.containerStatuses ?? [];
   return {
     uid,
     name,
@@ -19,7 +20,8 @@ function factsOf(pod: Pod): PodFacts {
     phase: pod.status?.phase ?? 'Pending',
     isDeleted: deletionTimestamp !== undefined,
     isEvicted: isEvicted(pod),
-    restarts: pod.status?.containerStatuses?.[0]?.restartCount ?? 0,
+    restarts: container?.restartCount ?? 0,
+    hasStartError: container?.state?.terminated?.reason === 'StartError',
   };
 }
 
