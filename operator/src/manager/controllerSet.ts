@@ -194,6 +194,7 @@ function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerA
     log,
     metrics,
     pods: () => world.pods.list(),
+    followPods: (follower) => world.pods.subscribeToChanges(({ object }) => follower(object)),
     ledgerOf: (pods) =>
       ledgerOf(
         pods.map((pod) => withGuest(world, pod)),

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -145,6 +145,7 @@ describe('the ledger audit', () => {
       log: silentLog,
       metrics: { ledgerDrift: () => (drifts += 1) },
       pods: () => cached(),
+      followPods: (follower) => all.world.pods.subscribeToChanges(({ object }) => follower(object)),
       ledgerOf: (pods) => ledgerOf(pods, []),
       allocator: () => Promise.resolve(missed),
       relist: () => {
@@ -202,6 +203,18 @@ describe('the ledger audit', () => {
     await clock.advance(10_000);
     expect(await running).toEqual([]);
     expect(relists).toBe(0);
+  });
+  test('lists only once if the cache has since heard of the Pods that differed', async () => {
+    const list = jest.spyOn(all.kube, 'list');
+    cached = () => all.world.pods.list().filter(({ metadata }) => metadata.name !== 'shop-1-0');
+    const running = audit.run();
+    await clock.advance(5_000);
+    all.api.patch(PODS, { name: 'shop-1-0', namespace: 'apps' }, 'merge', {
+      metadata: { labels: { c: 'd' } },
+    });
+    await clock.advance(10_000);
+    expect(await running).toEqual([]);
+    expect(list).toHaveBeenCalledTimes(1);
   });
   test('repeats until it is stopped, even when a list call fails', async () => {
     const held = cached();

@@ -21,6 +21,8 @@ export interface LedgerAuditOptions {
   readonly metrics: Pick<Metrics, 'ledgerDrift'>;
   /** Returns the cached Pods. */
   readonly pods: () => readonly Pod[];
+  /** Reports each change of a cached Pod. Returns a function that unsubscribes. */
+  readonly followPods: (follower: (pod: Pod) => void) => () => void;
   /** Computes the ledger that the allocator would have for these Pods. */
   readonly ledgerOf: (pods: readonly Pod[]) => Ledger;
   /**
@@ -95,11 +97,12 @@ class Audit implements LedgerAudit {
   }
 
   async run(): Promise<readonly Drift[]> {
-    const { pods, ledgerOf, allocator } = this.#options;
+    const { pods, followPods, ledgerOf, allocator } = this.#options;
     const missed = (await allocator()).map((message) => ({ kind: 'ledger' as const, message }));
     const amounts = await this.#inSlices(driftOfAgents(pods(), ledgerOf));
-    const suspects = await this.#compareVersions();
-    const confirmed = suspects.length === 0 ? [] : await this.#confirm(suspects);
+    const changed = new Set<string>();
+    const unfollow = followPods((pod) => changed.add(versionEntry(pod)[0]));
+    const confirmed = await this.#lastingDrifts(changed).finally(unfollow);
     const drifts = [...missed, ...amounts, ...confirmed];
     this.#report(drifts);
     if (confirmed.length > 0) await this.#options.relist();
@@ -114,11 +117,18 @@ class Audit implements LedgerAudit {
     if (!this.#stopping.signal.aborted) this.start();
   }
 
-  async #confirm(suspects: readonly Drift[]): Promise<readonly Drift[]> {
+  /**
+   * Returns the differences that a second list confirms. Those of the Pods in `changed` need none,
+   * or a busy cluster would always be listed twice.
+   */
+  async #lastingDrifts(changed: ReadonlySet<string>): Promise<readonly Drift[]> {
+    const differences = await this.#compareVersions();
+    if (differences.length === 0) return [];
     await new Promise<void>((resolve) => {
       this.#timer = this.#options.clock.setTimer(CONFIRM_MS, resolve);
     });
-    if (this.#stopping.signal.aborted) return [];
+    const suspects = differences.filter((drift) => !('pod' in drift && changed.has(drift.pod)));
+    if (suspects.length === 0 || this.#stopping.signal.aborted) return [];
     return confirmedDrifts(suspects, await this.#compareVersions());
   }
 
