@@ -6,6 +6,7 @@ import { type ControlPlane, type ControlPlaneOptions, startControlPlane } from '
 import { applyText, type Kubectl, kubectlFor, UNCHECKED } from './kubectl.ts';
 import { startFakeNodes } from './nodes/fakeNodes.ts';
 import { type RealNodes, startRealNodes } from './nodes/realNodes.ts';
+import { startWatchRelay } from './nodes/watchRelay.ts';
 
 /** A real API server for tests; several may run in parallel. */
 export interface TestCluster extends ControlPlane {
@@ -33,6 +34,8 @@ export interface TestClusterOptions extends Partial<ControlPlaneOptions> {
    * in kube-controller-manager.
    */
   readonly nodeLeaseSeconds?: number;
+  /** Set this for thousands of Pods on fake nodes: see `startWatchRelay`. */
+  readonly relaysWatches?: boolean;
 }
 
 /** Starts etcd, API server and controller-manager in a temporary folder, which `stop` deletes. */
@@ -76,7 +79,10 @@ async function withNodes(
   }
   if (options.fakeNodes !== undefined) {
     const { fakeNodes: count, nodeLeaseSeconds: leaseSeconds, allocatable } = options;
-    const fake = await startFakeNodes(controlPlane, { count, leaseSeconds, allocatable, assets });
+    const relay = options.relaysWatches === true ? await startWatchRelay(controlPlane) : undefined;
+    stops.push(() => Promise.resolve(relay?.stop()));
+    const nodes = { count, leaseSeconds, allocatable, assets, server: relay?.url };
+    const fake = await startFakeNodes(controlPlane, nodes);
     stops.push(() => fake.stop());
   }
   return {

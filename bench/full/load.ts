@@ -29,6 +29,7 @@ export class Load {
   readonly tasks: Tasks;
   readonly counts = { reports: 0, feedBytes: 0, offers: 0, writes: 0 };
   readonly faults = new Set<string>();
+  longestScrapeMs = 0;
   readonly #api: FakeApiServer;
   readonly #teams: readonly string[];
   readonly #target: Target;
@@ -78,7 +79,7 @@ export class Load {
   startRounds(): void {
     const steps: readonly ((team: string, turn: number) => unknown)[] = [
       (team, turn) => make(this.#api, SERVICE_JOBS, `urgent-${turn}`, preemptorOf(team)),
-      () => this.text('/metrics'),
+      () => this.#scrape(),
       (team) => this.#whatIf(team),
       (team, turn) =>
         this.#api.patch(QUOTAS, { name: roleLabel(team) }, 'merge', {
@@ -146,6 +147,12 @@ export class Load {
     const { status, body } = await pool.send(postText(this.#target, {}, report));
     if (status !== 202) throw new Error(`usage report: ${status} ${body}`);
     this.counts.reports += 1;
+  }
+
+  async #scrape(): Promise<void> {
+    const fromMs = performance.now();
+    await this.text('/metrics');
+    this.longestScrapeMs = Math.max(this.longestScrapeMs, performance.now() - fromMs);
   }
 
   async #whatIf(team: string): Promise<void> {

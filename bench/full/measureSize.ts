@@ -16,6 +16,7 @@ import { median, quantile, round } from '../statistics.ts';
 import { type Activity, timeByActivity, withSourceFiles } from './activities.ts';
 import { ApiFront } from './apiFront.ts';
 import { Load, ROUND_MS, USAGE_MS } from './load.ts';
+import { memoryLatencyNs } from './memoryLatency.ts';
 import { type OperatorPlace, OperatorProcess } from './operatorProcess.ts';
 import { AGENTS_PER_ROLE, seed } from './seed.ts';
 
@@ -88,9 +89,15 @@ export async function measureSize(size: Size) {
   return {
     size: { agents, tasks: seeded.pods.length, roles: agents / AGENTS_PER_ROLE },
     ...figures,
-    operator: { ...figures.operator, liveHeapMb, warnings },
+    operator: {
+      ...figures.operator,
+      liveHeapMb,
+      warnings,
+      longestScrapeMs: round(load.longestScrapeMs, 0),
+    },
     work,
     restart,
+    memoryLatencyNs: round(memoryLatencyNs(liveHeapMb), 0),
     threadPercent,
     costMs: { ...costMs, ...(restart && { restart: restart.processorMs }) },
     faults,

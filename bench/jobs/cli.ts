@@ -35,7 +35,11 @@ const LEASE_SECONDS = '60';
 
 async function measure(flags: Flags): Promise<object> {
   report(`starts a cluster with ${flags.nodes} nodes`);
-  const all = await OperatorCluster.start({ fakeNodes: flags.nodes, ...QUIET_NODES });
+  const all = await OperatorCluster.start({
+    fakeNodes: flags.nodes,
+    relaysWatches: true,
+    ...QUIET_NODES,
+  });
   try {
     return {
       ...(await measureOn(all, flags)),

@@ -22,6 +22,8 @@ export interface FakeNodesOptions {
    * seconds, the same as a kubelet's.
    */
   readonly leaseSeconds?: number | undefined;
+  /** The URL under which kwok reaches the API server. Default: the cluster's. */
+  readonly server?: string | undefined;
   readonly assets?: AssetOptions;
 }
 
@@ -51,7 +53,12 @@ export async function startFakeNodes(
   const child = await startProcess({
     name: 'kwok',
     command: kwok,
-    args: [`--kubeconfig=${cluster.kubeconfigPath}`, `--config=${config}`, `--config=${STAGES}`],
+    args: [
+      `--kubeconfig=${cluster.kubeconfigPath}`,
+      `--master=${options.server ?? cluster.url}`,
+      `--config=${config}`,
+      `--config=${STAGES}`,
+    ],
     dir: cluster.dir,
     lifetime: cluster.lifetime,
   });
