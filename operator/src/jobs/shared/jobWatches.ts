@@ -2,9 +2,8 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
-import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { CronJobObject, JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
@@ -35,10 +34,11 @@ export const watchJobs = (world: World, kind: JobKind, jobs: CacheReader<JobObje
 ];
 
 /**
- * Enqueues every job when a role or a quota changes. When a reservation changes, enqueues the jobs
- * that have a limit and the same top-level role: a refinement also takes from its parent.
+ * When a role or a quota changes, enqueues the jobs of the same top-level role, and all jobs that may
+ * be waiting for something. When a reservation changes, enqueues the jobs that have a limit and the
+ * same top-level role: a refinement also takes from its parent.
  */
-export function watchRoles<Job extends KubeObject>(
+export function watchRoles<Job extends JobObject | CronJobObject>(
   { roles, quotas, reservations }: World,
   jobs: CacheReader<Job>,
   roleOf: (job: Job) => string,
@@ -54,14 +54,36 @@ export function watchRoles<Job extends KubeObject>(
       .filter((job) => limited.some(({ path }) => isWithin(roleOf(job), path)))
       .map((job) => cacheKey(job.metadata));
   };
-  const allJobs = () => jobs.list().map((job) => cacheKey(job.metadata));
+  const jobsNear = (role: string): readonly string[] => {
+    const [top = role] = role.split('/');
+    return jobs
+      .list()
+      .filter((job) => isWithin(roleOf(job), top) || !isSettled(job))
+      .map((job) => cacheKey(job.metadata));
+  };
   return [
-    watch(roles, (event) => (isSpecChange(event) ? allJobs() : [])),
-    watch(quotas, (event) => (isQuotaChange(event) ? allJobs() : [])),
-    watch(reservations, (event) =>
+    watch(changesOf(roles), (event) =>
+      isSpecChange(event) ? jobsNear(event.object.spec.path) : [],
+    ),
+    watch(changesOf(quotas), (event) =>
+      isQuotaChange(event) ? jobsNear(event.object.spec.role) : [],
+    ),
+    watch(changesOf(reservations), (event) =>
       isReservationChange(event) ? limitedJobsNear(event.object.spec.role) : [],
     ),
   ];
+}
+
+/** Leaves out the objects that exist at the start, when every job is enqueued anyway. */
+const changesOf = <T>(cache: CacheReader<T>): Source<CacheEvent<T>> => ({
+  subscribe: (handler) => cache.subscribeToChanges(handler),
+});
+
+function isSettled({ status = {} }: JobObject | CronJobObject): boolean {
+  if ('result' in status) return true;
+  const isUpdating = 'update' in status && status.update?.finishedAt === undefined;
+  const isReady = status.conditions?.some((it) => it.type === 'Ready' && it.status === 'True');
+  return isReady === true && !isUpdating && !('pending' in status);
 }
 
 /** Watches a source of `kind/namespace/name` for the keys of one kind. */
