@@ -19,18 +19,25 @@ export function patched<Value extends object>(
   return next.size > MAX_PATCHES ? new Map([...base, ...next]) : new PatchedMap(base, next);
 }
 
-/** Returns the keys whose values are different objects. A key may appear twice. */
+/** Returns the keys whose values are different objects. A key may appear repeatedly. */
 export function changedKeys(
   before: ReadonlyMap<string, object> | undefined,
   now: ReadonlyMap<string, object> | undefined,
 ): readonly string[] {
   const [left, right] = [partsOf(before), partsOf(now)];
-  const maps = [left.patches, right.patches];
-  if (left.base !== right.base) maps.push(left.base, right.base);
-  const keys: string[] = [];
-  for (const map of maps)
-    for (const key of map.keys()) if (before?.get(key) !== now?.get(key)) keys.push(key);
-  return keys;
+  const ofBases = left.base === right.base ? [] : unequalRows(left.base, right.base);
+  return [...left.patches.keys(), ...right.patches.keys(), ...ofBases].filter(
+    (key) => before?.get(key) !== now?.get(key),
+  );
+}
+
+/** Compares by position, which needs no lookups: one map is usually a changed copy of the other. */
+function unequalRows(left: ReadonlyMap<string, object>, right: ReadonlyMap<string, object>) {
+  const [keys, values] = [[...left.keys()], [...left.values()]];
+  const [otherKeys, otherValues] = [[...right.keys()], [...right.values()]];
+  const differs = (_: string, at: number): boolean =>
+    values[at] !== otherValues[at] || keys[at] !== otherKeys[at];
+  return [...keys.filter(differs), ...otherKeys.filter(differs)];
 }
 
 function partsOf<Value extends object>(map: ReadonlyMap<string, Value> = EMPTY) {

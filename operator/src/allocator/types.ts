@@ -140,9 +140,9 @@ export interface AllocatorFramework {
 export interface RoleDemand {
   /** An agent must have this much free, counting revocable resources. */
   readonly smallest: Resources;
-  /** If set, an agent must have one of these values. */
+  /** If set, the role is offered the agents that have one of these values, and others only up to `maxOffers`. */
   readonly anyOf?: readonly { readonly attribute: string; readonly values: readonly string[] }[];
-  /** If set, a run offers the role at most so many agents, and the next run continues. */
+  /** If set, a run offers the role at most so many agents beside those of `anyOf`, and the next run continues. */
   readonly maxOffers?: number;
 }
 

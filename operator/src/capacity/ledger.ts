@@ -1,3 +1,4 @@
+import { attached } from '../../../common/model/attached.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import { agentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
@@ -37,28 +38,51 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
   const lost = new Map<AgentId, readonly TaskView[]>();
   const foreign = new Map<AgentId, Resources>();
   const podCount = new Map<AgentId, number>();
-  const known = new Set<string>();
   const count = (pod: Pod): void => {
-    const agent = agentId(agentOfPod(pod) ?? '');
-    if (agent === '' || hasEnded(pod)) return;
+    const { agent, task, isLost } = entryOf(pod);
+    if (agent === undefined) return;
     podCount.set(agent, (podCount.get(agent) ?? 0) + 1);
-    const task = chargedTaskOf(pod);
     if (task === undefined)
       foreign.set(agent, add(foreign.get(agent) ?? NO_RESOURCES, podRequests(pod)));
-    else if (isLostWithNode(pod)) lost.set(agent, [...(lost.get(agent) ?? []), task]);
+    else if (isLost) lost.set(agent, [...(lost.get(agent) ?? []), task]);
     else tasks.push(task);
   };
-  for (const pod of pods) {
-    if (assumed.length > 0 && chargedTaskOf(pod) !== undefined) known.add(launchKeyOf(pod));
-    count(pod);
-  }
+  for (const pod of pods) count(pod);
+  const names = new Set(assumed.map(({ metadata }) => metadata.name));
+  const namesakes = names.size === 0 ? [] : pods.filter(({ metadata }) => names.has(metadata.name));
+  const known = new Set(namesakes.filter(chargedTaskOf).map(launchKeyOf));
   for (const pod of assumed) if (!known.has(launchKeyOf(pod))) count(pod);
   return { tasks, lost, foreign, podCount };
 }
 
+/** How a Pod counts. Without an agent, it does not. */
+interface Entry {
+  readonly agent: AgentId | undefined;
+  readonly task: TaskView | undefined;
+  readonly isLost: boolean;
+}
+
+const UNCOUNTED: Entry = { agent: undefined, task: undefined, isLost: false };
+/** All Pods of an agent are counted again whenever one of them changes. */
+const entries = attached<Pod, Entry>();
+
+function entryOf(pod: Pod): Entry {
+  let entry = entries.get(pod);
+  if (entry === undefined) entries.set(pod, (entry = readEntry(pod)));
+  return entry;
+}
+
+function readEntry(pod: Pod): Entry {
+  const agent = agentOfPod(pod);
+  if (!agent || hasEnded(pod)) return UNCOUNTED;
+  return { agent: agentId(agent), task: chargedTaskOf(pod), isLost: isLostWithNode(pod) };
+}
+
 /** Returns a Pod's task if `ledgerOf` would list it among the live tasks. */
-export const liveTaskOf = (pod: Pod): TaskView | undefined =>
-  !agentOfPod(pod) || hasEnded(pod) || isLostWithNode(pod) ? undefined : chargedTaskOf(pod);
+export function liveTaskOf(pod: Pod): TaskView | undefined {
+  const { task, isLost } = entryOf(pod);
+  return isLost ? undefined : task;
+}
 
 /**
  * Returns a key that identifies one launch. The Pod name is not enough: a framework may reuse a

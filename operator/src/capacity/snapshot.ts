@@ -1,3 +1,4 @@
+import { attached } from '../../../common/model/attached.ts';
 import {
   agentId,
   type FrameworkId,
@@ -140,7 +141,7 @@ export function allocationsOn(of: {
 }
 
 /** Caches the allocations: most tasks of an agent do not change between two snapshots. */
-const allocationCache = new WeakMap<TaskView, Allocation>();
+const allocationCache = attached<TaskView, Allocation>();
 
 /** A task as the allocator counts it. */
 export function taskAllocation(task: TaskView): Allocation {

@@ -113,8 +113,7 @@ export function countSums(
 ): Sums {
   const tally = new Tally();
   // Separate short passes are faster than one long pass, because their cache misses overlap.
-  const uids = usage === undefined ? [] : tasks.map((task) => task.pod.metadata.uid ?? '');
-  const used = uids.map((uid) => usage?.usedBy(uid));
+  const used = tasks.map((task) => usage?.usedBy(task));
   for (const part of tasks.map((task, index) => taskSums(task, used[index]))) tally.add(part);
   for (const offer of offers) tally.add(offerSums(offer));
   return tally.sums();

@@ -1,12 +1,16 @@
+import { attached } from '../../../common/model/attached.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { resources } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
+import type { TaskView } from '../tasks/taskView.ts';
 
 export interface PodUsage {
   readonly uid: string;
   readonly cpuMillis: number;
   readonly memoryBytes: number;
 }
+
+type MeasuredTask = Pick<TaskView, 'pod'>;
 
 /**
  * The resource usage of running Pods, as measured by node agents. It is stored only in memory,
@@ -18,8 +22,11 @@ export interface UsageBoard {
    * outside Pods.
    */
   report(node: string, pods: readonly PodUsage[], nodeMillis?: number): void;
-  /** Returns the Pod's usage, or undefined (not zero) if there is no recent measurement. */
-  usedBy(podUid: string): Resources | undefined;
+  /**
+   * Returns the usage of a Pod, given by its uid or its task, or undefined (not zero) if there is no
+   * recent measurement. Asking again for the same task is much faster than asking by uid.
+   */
+  usedBy(pod: string | MeasuredTask): Resources | undefined;
   /** Time since the last report about the node; undefined if this process has received none. */
   ageMs(node: string): number | undefined;
 }
@@ -36,6 +43,8 @@ interface Place {
   readonly uid: string;
   readonly report: NodeReport;
   at: number;
+  /** The index that has this place. Undefined once it was removed or replaced there. */
+  index: ReadonlyMap<string, Place> | undefined;
 }
 
 interface NodeReport {
@@ -68,7 +77,19 @@ const hasSamePods = (before: readonly Place[], now: readonly PodUsage[]): boolea
   before.length === now.length && now.every((pod, at) => pod.uid === before[at]?.uid);
 
 function unindex(index: Map<string, Place>, gone: Iterable<Place>): void {
-  for (const place of gone) if (index.get(place.uid) === place) index.delete(place.uid);
+  for (const place of gone) {
+    if (place.index === index) index.delete(place.uid);
+    place.index = undefined;
+  }
+}
+
+const lastPlaces = attached<MeasuredTask, Place | undefined>();
+
+function placeOf(index: ReadonlyMap<string, Place>, task: MeasuredTask): Place | undefined {
+  let place = lastPlaces.get(task);
+  if (place?.index !== index)
+    lastPlaces.set(task, (place = index.get(task.pod.metadata.uid ?? '')));
+  return place;
 }
 
 /** Changes the index, which is large and so slow, only for the Pods that came or left. */
@@ -76,9 +97,12 @@ function reindex(index: Map<string, Place>, report: NodeReport, pods: readonly P
   if (!report.isIndexed) unindex(index, report.places);
   const former = new Map(report.isIndexed ? report.places.map((it) => [it.uid, it]) : []);
   const enter = (uid: string): Place => {
-    const other = index.get(uid)?.report;
-    if (other !== undefined) other.isIndexed = false;
-    const place = { uid, report, at: 0 };
+    const other = index.get(uid);
+    if (other !== undefined) {
+      other.report.isIndexed = false;
+      other.index = undefined;
+    }
+    const place = { uid, report, at: 0, index };
     index.set(uid, place);
     return place;
   };
@@ -118,8 +142,8 @@ export function createUsageBoard(
       copyAmounts(pods, report.amounts);
       onReport(node, pods, nodeMillis);
     },
-    usedBy(podUid) {
-      const place = places.get(podUid);
+    usedBy(pod) {
+      const place = typeof pod === 'string' ? places.get(pod) : placeOf(places, pod);
       if (place === undefined || clock.monotonicMs() - place.report.atMs > MAX_AGE_MS)
         return undefined;
       const { amounts } = place.report;

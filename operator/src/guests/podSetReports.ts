@@ -9,6 +9,7 @@ import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
 import type { Recorder } from '../runtime/recorder.ts';
+import { turnBudgetOf } from '../runtime/turnBudget.ts';
 import { placesOf } from '../scheduler/gathering/records.ts';
 import type { WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -59,7 +60,8 @@ export class PodSetReports {
     if (coming().length > 0) this.#busyAtMs = nowMs;
     const isOverdue = nowMs - Math.max(oldest.seenMs, this.#busyAtMs) >= OFFER_PATIENCE_MS;
     const rejection = scheduler.rejectionOf(queue.key);
-    const all = explainGated({ ...this.#options, rejection, status, nowMs }, queue);
+    const isOverloaded = turnBudgetOf(clock).isOverloaded();
+    const all = explainGated({ ...this.#options, rejection, status, nowMs, isOverloaded }, queue);
     const reported = all.filter(({ fits }) => fits !== true || isOverdue);
     for (const explanation of reported) {
       const warning = await this.#deadlineOf(explanation.pods[0] as GuestPod);

@@ -37,11 +37,15 @@ export interface ViewedParts {
   readonly journal: { behindMs(): number } | undefined;
 }
 
+/** A scrape must end within its timeout, above all while the operator is overloaded. */
+const READER_WEIGHT = 16;
+
 /** Creates the views of one operator's state, for users and monitoring. */
 export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
-  const run = <T>(steps: Generator<void, T>) => inSlices(steps, { clock, sliceMs: VIEW_SLICE_MS });
+  const run = <T>(steps: Generator<void, T>) =>
+    inSlices(steps, { clock, sliceMs: VIEW_SLICE_MS, weight: READER_WEIGHT });
   function* healthSteps() {
     const { snapshot } = input().gathered;
     yield;

@@ -27,6 +27,7 @@ import { toOperatorError } from '../../../common/system/errors.ts';
 import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/deviceBook.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
 import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
+import { mayHavePorts, WITH_PORTS } from '../mesos/frameworks/accept/portBook.ts';
 import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
 import { cachedService } from '../platform/stage/gatherStage.ts';
 import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
@@ -296,6 +297,7 @@ export const POD_INDEXERS = {
     spec.volumes?.flatMap(({ persistentVolumeClaim: claim }) =>
       claim === undefined ? [] : [`${metadata.namespace}/${claim.claimName}`],
     ) ?? [],
+  [WITH_PORTS]: (pod: Pod) => (mayHavePorts(pod) ? valuesOf(agentOfPod(pod)) : []),
   [AVOIDING]: (pod: Pod) => (isAvoiding(pod) ? [AVOIDING] : []),
   [TERMINATING]: (pod: Pod) => (pod.metadata.deletionTimestamp === undefined ? [] : [TERMINATING]),
   [WAITS_FOR_DEVICES]: (pod: Pod) => (waitsForDevices(pod) ? [WAITS_FOR_DEVICES] : []),

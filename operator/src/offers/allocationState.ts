@@ -47,7 +47,7 @@ export class AllocationState {
 
   /** The cached capacity and allocations of each agent; cheaper than `snapshot`. */
   *agents(): Generator<AgentFacts> {
-    for (const { facts } of this.#parts.agentCache.records()) yield facts;
+    for (const { facts } of this.#parts.agentCache.records.values()) yield facts;
   }
 
   /** True while a cycle may have planned offers that it has not sent yet. */

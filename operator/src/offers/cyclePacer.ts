@@ -13,7 +13,7 @@ interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' 
 /** Minimum delay before a cycle, so that simultaneous changes share one cycle. */
 const MIN_BATCH_MS = 1;
 /** A slice runs as long as it has waited for other work, up to this multiple of `sliceMs`. */
-const MAX_STRETCH = 6;
+const MAX_STRETCH = 3;
 
 /**
  * Decides when cycles run, and runs them in slices, so that other work gets at least half of the

@@ -1,3 +1,4 @@
+import { attached } from '../../../common/model/attached.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
@@ -22,8 +23,8 @@ export interface ClusterFigures {
   readonly attributesOf: (agent: AgentId) => AllocatorAgent['attributes'];
 }
 
-const figures = new WeakMap<AllocatorSnapshot, ClusterFigures>();
-const kept = new WeakMap<GatheredSnapshot, readonly KeptRoom[]>();
+const figures = attached<AllocatorSnapshot, ClusterFigures>();
+const kept = attached<GatheredSnapshot, readonly KeptRoom[]>();
 
 export function clusterFigures(snapshot: AllocatorSnapshot): ClusterFigures {
   const known = figures.get(snapshot) ?? readFigures(snapshot);

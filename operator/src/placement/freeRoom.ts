@@ -1,3 +1,4 @@
+import { attached } from '../../../common/model/attached.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { add, NO_RESOURCES, type Resources, subtract } from '../../../common/model/resources.ts';
@@ -15,7 +16,7 @@ export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
   readonly anywhere: Backing;
 }
 
-const rooms = new WeakMap<AllocatorSnapshot, FreeRoom>();
+const rooms = attached<AllocatorSnapshot, FreeRoom>();
 
 /** Returns the free resources in a snapshot. Offered resources count as free. */
 export function freeRoomOf(snapshot: AllocatorSnapshot): FreeRoom {

@@ -1,9 +1,10 @@
+import { attached } from '../../../common/model/attached.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { readPlacement } from './podRules/placementOf.ts';
 import type { SeenPod } from './podRules/seen.ts';
 
-const pods = new WeakMap<Pod, SeenPod>();
+const pods = attached<Pod, SeenPod>();
 
 export function seenPodOf(pod: Pod): SeenPod {
   const known = pods.get(pod);

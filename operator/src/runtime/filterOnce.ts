@@ -1,14 +1,17 @@
 /**
- * Returns a filter that remembers its result for each list. A cache returns the same list until an
- * object changes, so frequent readers do not scan it again.
+ * Returns a filter for the lists of one cache, which remembers its last list. It tests only the objects
+ * that have changed since, and returns the same array until the list changes.
  */
 export function filterOnce<T>(
   isKept: (object: T) => boolean,
 ): (list: readonly T[]) => readonly T[] {
-  const results = new WeakMap<readonly T[], readonly T[]>();
+  let last = { list: [] as readonly T[], verdicts: [] as boolean[], kept: [] as T[] };
   return (list) => {
-    const kept = results.get(list) ?? list.filter(isKept);
-    results.set(list, kept);
-    return kept;
+    if (list === last.list) return last.kept;
+    const verdicts = list.map((it, at) =>
+      it === last.list[at] ? last.verdicts[at] === true : isKept(it),
+    );
+    last = { list, verdicts, kept: list.filter((_, at) => verdicts[at]) };
+    return last.kept;
   };
 }

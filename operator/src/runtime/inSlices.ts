@@ -9,12 +9,14 @@ export interface Slices {
   readonly sliceMs: number;
   /** Pause between slices. By default the `TurnBudget` starts and ends all slices but the first. */
   readonly restMs?: number;
+  /** The weight of the steps in the `TurnBudget`. Default: 1. */
+  readonly weight?: number;
 }
 
 /** Runs all steps without blocking the event loop; resolves with their result. */
 export async function inSlices<T>(
   steps: Generator<void, T>,
-  { clock, sliceMs, restMs = 0 }: Slices,
+  { clock, sliceMs, restMs = 0, weight }: Slices,
 ): Promise<T> {
   const budget = turnBudgetOf(clock);
   for (let fromMs = clock.monotonicMs(), isShared = false; ; ) {
@@ -22,14 +24,14 @@ export async function inSlices<T>(
     if (step.done === true) return step.value;
     if (isShared ? budget.hasTime() : clock.monotonicMs() - fromMs < sliceMs) continue;
     isShared = restMs === 0 && sliceMs > 0;
-    await (isShared ? nextSlice(clock) : sleep(clock, restMs));
+    await (isShared ? nextSlice(clock, weight) : sleep(clock, restMs));
     fromMs = clock.monotonicMs();
   }
 }
 
 /** Resolves in a later turn of the event loop, when background work may continue. */
-export const nextSlice = (clock: Clock): Promise<void> =>
-  new Promise((resolve) => turnBudgetOf(clock).wait(resolve));
+export const nextSlice = (clock: Clock, weight?: number): Promise<void> =>
+  new Promise((resolve) => turnBudgetOf(clock).wait(resolve, weight));
 
 /** Runs all steps without a break. */
 export function atOnce<T>(steps: Generator<void, T>): T {

@@ -1,8 +1,10 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 
 const TURN_MS = 4;
-/** Under overload the budget grows to half of the time since the last one ended, up to this. */
-const MAX_TURN_MS = 100;
+/** Under overload the budget grows to the time since the last one ended, up to this. */
+const MAX_TURN_MS = 40;
+const MAX_OVERDRAFT_MS = 10;
+const OVERLOAD_MS = 60;
 
 /**
  * The time that all queues and sliced walks together may take in one turn of the event loop. Watch
@@ -13,11 +15,13 @@ const MAX_TURN_MS = 100;
 export class TurnBudget {
   readonly #clock: Clock;
   /** Each queue or walk has at most one entry. */
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting: { readonly resume: () => void; readonly weight: number }[] = [];
   /** False until somebody works in this turn. */
   #isOpen = false;
+  /** The time between the last budget and this one, if workers waited. */
+  #waitedMs = 0;
   #endMs = 0;
-  /** Each worker's part of the budget, and the end of the present worker's part. */
+  /** The part of the budget for a weight of 1, and the end of the present worker's part. */
   #partMs = TURN_MS;
   #partEndMs = 0;
 
@@ -31,11 +35,21 @@ export class TurnBudget {
     return this.#isOpen && this.#clock.monotonicMs() < this.#partEndMs;
   }
 
-  /** Calls `resume` in a later turn that has time left. */
-  wait(resume: () => void): void {
+  /** True if this turn has gone so far past its budget that even begun work should `wait`. */
+  isOverdrawn(): boolean {
+    return this.#isOpen && this.#clock.monotonicMs() - this.#endMs > MAX_OVERDRAFT_MS;
+  }
+
+  /** True while other work fills the turns, so that optional work should be put off. */
+  isOverloaded(): boolean {
+    return this.#isOpen && this.#waitedMs >= OVERLOAD_MS;
+  }
+
+  /** Calls `resume` in a later turn that has time left. Workers share that time by `weight`. */
+  wait(resume: () => void, weight = 1): void {
     // Idle time is no waiting time.
     if (!this.#isOpen && this.#waiting.length === 0) this.#endMs = this.#clock.monotonicMs();
-    this.#waiting.push(resume);
+    this.#waiting.push({ resume, weight });
     this.#planResume();
   }
 
@@ -44,8 +58,9 @@ export class TurnBudget {
     this.#clock.setTimer(0, () => {
       const leftMs = this.#leftMs();
       if (leftMs <= 0) return this.#planResume();
-      this.#partEndMs = this.#clock.monotonicMs() + Math.min(leftMs, this.#partMs);
-      this.#waiting.shift()?.();
+      const { resume, weight = 1 } = this.#waiting.shift() ?? {};
+      this.#partEndMs = this.#clock.monotonicMs() + Math.min(leftMs, weight * this.#partMs);
+      resume?.();
     });
   }
 
@@ -53,9 +68,11 @@ export class TurnBudget {
   #leftMs(): number {
     const nowMs = this.#clock.monotonicMs();
     if (!this.#isOpen) {
-      const waitedMs = this.#waiting.length === 0 ? 0 : nowMs - this.#endMs;
-      this.#endMs = nowMs + Math.min(Math.max(TURN_MS, waitedMs / 2), MAX_TURN_MS);
-      this.#partMs = Math.max(TURN_MS, (this.#endMs - nowMs) / (this.#waiting.length || 1));
+      this.#waitedMs = this.#waiting.length === 0 ? 0 : nowMs - this.#endMs;
+      const weights = this.#waiting.reduce((sum, { weight }) => sum + weight, 0);
+      const lengthMs = Math.min(Math.max(TURN_MS, this.#waitedMs), MAX_TURN_MS);
+      this.#endMs = nowMs + lengthMs;
+      this.#partMs = lengthMs / (weights || 1);
       this.#isOpen = true;
       this.#clock.setTimer(0, () => {
         this.#isOpen = false;

@@ -188,14 +188,17 @@ export class WorkQueue {
 
   /** Work that needs no request never lets the event loop turn by itself. */
   #isSliceOver(): boolean {
-    const { budget } = this.#options;
+    const { budget, concurrency } = this.#options;
     if (this.#awaitsTurn) return true;
     if (budget === undefined || budget.hasTime()) return false;
     this.#awaitsTurn = true;
-    budget.wait(() => {
-      this.#awaitsTurn = false;
-      this.#pump();
-    });
+    budget.wait(
+      () => {
+        this.#awaitsTurn = false;
+        this.#pump();
+      },
+      Math.ceil(concurrency / 2),
+    );
     return true;
   }
 

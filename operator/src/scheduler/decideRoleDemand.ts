@@ -21,13 +21,16 @@ export function decideRoleDemand(
     const rule = constraints.find(({ operator }) => operator === 'In');
     return rule === undefined ? [] : { attribute: rule.attribute, values: rule.values ?? [] };
   });
-  const isSelective =
-    anyOf.length === groups.length && anyOf.flatMap(({ values }) => values).length <= MAX_VALUES;
-  const isSampled = choices !== undefined && groups.every(mayRunAnywhere);
+  const smallest = sizes.reduce((left, right) => min(left, right));
+  const sampled = choices === undefined ? [] : groups.filter(mayRunAnywhere);
+  const isDescribed =
+    anyOf.length + sampled.length === groups.length &&
+    anyOf.flatMap(({ values }) => values).length <= MAX_VALUES;
+  if (!isDescribed) return { smallest };
   return {
-    smallest: sizes.reduce((left, right) => min(left, right)),
-    ...(isSelective && { anyOf }),
-    ...(isSampled && { maxOffers: tasks.length + choices }),
+    smallest,
+    ...(anyOf.length > 0 && { anyOf }),
+    ...(sampled.length > 0 && { maxOffers: tasks.length + (choices ?? 0) }),
   };
 }
 

@@ -32,6 +32,10 @@ export class DeviceWaits {
     this.#waits = new SpreadWaits(clock, keyOf);
   }
 
+  tasks(): Iterable<string> {
+    return this.#waits.tasks();
+  }
+
   /** Returns the answer without the placements that wait. */
   revise(input: SpreadInput, answer: TimedAnswer): TimedAnswer {
     if (answer.placements.length === 0) return answer;

@@ -1,9 +1,10 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { fits } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorSnapshot } from '../allocator/types.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { type GatheredSnapshot } from '../capacity/snapshot.ts';
-import { keptAt } from '../placement/clusterFigures.ts';
+import { clusterFigures, keptAt } from '../placement/clusterFigures.ts';
 import {
   decidePendingReport,
   exceedsAllowedAgents,
@@ -31,6 +32,8 @@ export interface ClusterSources {
   /** Pods that are being created, which the cache does not show yet. */
   readonly coming: () => readonly Pod[];
   readonly nowMs: number;
+  /** True while the operator is behind with its work. */
+  readonly isOverloaded?: boolean | undefined;
 }
 
 /** Pending tasks of one workload that have the same requirements. */
@@ -81,6 +84,22 @@ export function explainWaiting(
   const sentences = [first, ofGang && first?.includes(ofGang) ? undefined : ofGang, held, owed];
   const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
   return { ...report, fits: false, summary: summary.slice(0, MAX_SUMMARY) };
+}
+
+const SAMPLED_AGENTS = 8;
+
+/** True if a few agents suffice to show that the tasks only wait for an offer. */
+export function hasEvidentRoom(sources: ClusterSources, waiting: WaitingGroup): boolean {
+  const { group, gathering, preemptions } = waiting;
+  if ((group.gang ?? gathering ?? roomBeingMade(preemptions)) !== undefined) return false;
+  const { snapshot } = sources.snapshot();
+  const { roomOn } = clusterFigures(snapshot);
+  const sample = [];
+  for (const agent of snapshot.agents) {
+    if (fits(group.resources, roomOn(agent).resources)) sample.push(agent);
+    if (sample.length === SAMPLED_AGENTS) break;
+  }
+  return decidePendingReport(simulate(sources, group, snapshot, sample), group).fits;
 }
 
 /** Simulates a snapshot for the tasks of a group. */

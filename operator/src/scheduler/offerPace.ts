@@ -11,7 +11,7 @@ const MAX_REST_MS = 5_000;
  * The spare agents that one request may choose from, and that all requests of a second share.
  * Source: kube-scheduler's `minFeasibleNodesToFind`.
  */
-const CHOICES = { most: 100, fewest: 8, perSecond: 500 };
+const CHOICES = { most: 100, fewest: 4, perSecond: 200 };
 
 /**
  * Rate-limits requests for offers by pausing after many offers. A request may make the allocator

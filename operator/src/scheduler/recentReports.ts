@@ -7,7 +7,12 @@ import {
   type PendingReport,
   WAITING_FOR_OFFER,
 } from '../placement/decidePendingReport.ts';
-import { type ClusterSources, explainWaiting, type WaitingGroup } from './explainWaiting.ts';
+import {
+  type ClusterSources,
+  explainWaiting,
+  hasEvidentRoom,
+  type WaitingGroup,
+} from './explainWaiting.ts';
 
 /**
  * How long a report is reused, per agent: five minutes with 5,000 agents. There is a limit because
@@ -51,12 +56,16 @@ export function recentReport(sources: ClusterSources, waiting: WaitingGroup): Pe
   if (budget.second !== second) Object.assign(budget, { second, visits: 0 });
   const latest = budget.latest.get(key);
   const last = latest && equalJson(latest.input, group) ? latest : undefined;
-  if (budget.visits >= VISITS_PER_SECOND[last ? 'refresh' : 'first']) {
+  if (
+    sources.isOverloaded === true ||
+    budget.visits >= VISITS_PER_SECOND[last ? 'refresh' : 'first']
+  ) {
     const patienceMs = Math.max(PATIENCE.shortestMs, world.nodes.size * PATIENCE.perAgentMs);
     if (nowMs - (last?.atMs ?? waiting.sinceMs) < patienceMs) return last?.report ?? UNEXAMINED;
   }
-  budget.visits += world.nodes.size;
-  const report = reportOfSnapshot(sources, waiting);
+  const isEvident = last === undefined && hasEvidentRoom(sources, waiting);
+  budget.visits += isEvident ? MIN_AGENTS : world.nodes.size;
+  const report = isEvident ? UNEXAMINED : reportOfSnapshot(sources, waiting);
   budget.latest.set(key, { input: group, report, atMs: nowMs });
   return report;
 }

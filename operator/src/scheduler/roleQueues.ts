@@ -2,6 +2,7 @@ import type { RolePath } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import type { RoleDemand, RoleDemands } from '../allocator/types.ts';
 import { decideRoleDemand } from './decideRoleDemand.ts';
+import { tolerationsOf } from './tolerationsOf.ts';
 import type { Demand } from './workload.ts';
 
 /** Describing a longer queue after each launch would cost more than the offers that it saves. */
@@ -14,6 +15,7 @@ export class RoleQueues {
   readonly #byRole = new Map<RolePath, Map<string, readonly Demand[]>>();
   /** Tasks with the same template share a group. */
   readonly #groupsByWorkload = new Map<string, readonly TaskGroup[]>();
+  readonly #tolerant = new Set<string>();
   readonly #touched = new Set<RolePath>();
   #demands: RoleDemands = new Map();
 
@@ -30,6 +32,8 @@ export class RoleQueues {
     }
     if (pending.length === 0) this.#groupsByWorkload.delete(key);
     else this.#groupsByWorkload.set(key, [...new Set(pending.map(({ task }) => task.group))]);
+    if (tolerationsOf(this.groupsOf(key)).size > 0) this.#tolerant.add(key);
+    else this.#tolerant.delete(key);
   }
 
   /** Notes that a task of the role may have been placed, or may have lost its place. */
@@ -50,20 +54,31 @@ export class RoleQueues {
     return this.#groupsByWorkload.get(key) ?? [];
   }
 
-  *groups(): Generator<TaskGroup> {
-    for (const groups of this.#groupsByWorkload.values()) yield* groups;
+  /** The groups of the workloads that have tasks in one of the roles. */
+  groupsIn(roles: readonly RolePath[]): readonly TaskGroup[] {
+    const keys = roles.flatMap((role) => [...(this.#byRole.get(role)?.keys() ?? [])]);
+    return keys.flatMap((key) => this.groupsOf(key));
+  }
+
+  tolerations(): ReturnType<typeof tolerationsOf> {
+    return tolerationsOf([...this.#tolerant].flatMap((key) => this.groupsOf(key)));
   }
 
   /** Describes the touched roles again. The descriptions of the others stay the same objects. */
-  demands(isPlaced: (task: PendingTask) => boolean, choices: number | undefined): RoleDemands {
+  demands(
+    isPlaced: (task: PendingTask) => boolean,
+    choicesFor: (tasks: readonly PendingTask[]) => number | undefined,
+  ): RoleDemands {
     if (this.#touched.size === 0) return this.#demands;
     const demands = new Map(this.#demands);
     for (const role of this.#touched) {
       const tasks = this.#firstTasks(role);
-      const unplaced = () => tasks.filter((task) => !isPlaced(task));
       if (tasks.length === 0) demands.delete(role);
       else if (tasks.length > MAX_DESCRIBED) demands.set(role, ANYTHING);
-      else demands.set(role, decideRoleDemand(unplaced(), choices));
+      else {
+        const unplaced = tasks.filter((task) => !isPlaced(task));
+        demands.set(role, decideRoleDemand(unplaced, choicesFor(unplaced)));
+      }
     }
     this.#touched.clear();
     this.#demands = demands;

@@ -20,6 +20,11 @@ export class SpreadWaits {
   readonly mayWait = (task: PendingTask): boolean =>
     (this.#untilMs.get(this.#keyOf(task)) ?? Number.POSITIVE_INFINITY) > this.#clock.monotonicMs();
 
+  /** The keys of the tasks that have begun to wait. */
+  tasks(): Iterable<string> {
+    return this.#untilMs.keys();
+  }
+
   /**
    * Records the placements that wait. Returns for how long to refuse each of their offers: the
    * allocator turns to other agents, and offers this one again when the first wait ends.

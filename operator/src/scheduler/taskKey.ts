@@ -9,3 +9,5 @@ export const keysOf = memoize(({ group: { jobKey }, podName }: PendingTask) => (
   pod: { name: podName, namespace: namespaceOf(jobKey) },
 }));
 export const taskKey = (task: PendingTask): string => keysOf(task).task;
+/** Returns the key of the workload in a `taskKey`. */
+export const workloadOf = (task: string): string => task.slice(0, task.indexOf('#'));

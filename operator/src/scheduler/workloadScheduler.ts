@@ -1,4 +1,3 @@
-import { backOffMs } from '../../../common/model/backOff.ts';
 import {
   type AgentId,
   JOBS_FRAMEWORK,
@@ -8,12 +7,12 @@ import {
 } from '../../../common/model/ids.ts';
 import type { JobFault, PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { isWritten } from '../../../common/model/job.ts';
-import { memoize } from '../../../common/model/memo.ts';
+import { lazy, memoize } from '../../../common/model/memo.ts';
 import { isEmpty, subtract } from '../../../common/model/resources.ts';
 import type { CancelTimer } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { RoleDemands } from '../allocator/types.ts';
-import { type CapacityHold } from '../capacity/capacityHold.ts';
+import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
 import { decideAnswer } from '../placement/decideAnswer.ts';
 import { byUrgency, type Placement } from '../placement/decideMatch.ts';
@@ -21,7 +20,6 @@ import type { UnplacedSuccessor } from '../placement/decideReplaceable.ts';
 import type { SpreadInput } from '../placement/decideSpreadWaits.ts';
 import { isKeptForRollback, type QuotaUse } from '../placement/quotaChecks.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
-import { podRefusal } from '../tasks/podRefusal.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { addedTo } from './addedTo.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
@@ -29,15 +27,16 @@ import { DeviceWaits, type TimedAnswer } from './deviceWaits.ts';
 import { gatherJobAgents } from './gatherJobAgents.ts';
 import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
 import { isLaunched } from './isLaunched.ts';
+import { mayUseOffers } from './mayUseOffers.ts';
 import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
 import { QueuePositions } from './queuePositions.ts';
 import { refuseMsFor, smallerGroups } from './refuseMs.ts';
+import { Rejections } from './rejections.ts';
 import { RoleQueues } from './roleQueues.ts';
 import { SpreadWaits } from './spreadWaits.ts';
 import type { StartTimes } from './startTimes.ts';
-import { namespaceOf, taskKey } from './taskKey.ts';
-import { tolerationsOf } from './tolerationsOf.ts';
+import { namespaceOf, taskKey, workloadOf } from './taskKey.ts';
 import type { Demand, Workload } from './workload.ts';
 
 /**
@@ -112,31 +111,6 @@ const MAX_LAUNCHING = 500;
 const NEXT_LAUNCHING = MAX_LAUNCHING / 2;
 /** Maximum number of subscribed roles without tasks. Every revive reads all subscribed roles. */
 const MAX_IDLE_ROLES = 32;
-const REJECTION_BASE_MS = 2_000;
-/**
- * Maximum back-off of the probe: the single task that is retried when a workload's Pods are
- * refused. Probing is needed because no watch reports that a permission was granted or quota was
- * freed.
- */
-const PROBE_MAX_MS = 10_000;
-/**
- * Maximum back-off while the API server or a webhook is failing. The first delays are shorter. This
- * value limits the first hour to 60 attempts.
- */
-const UNAVAILABLE_MAX_MS = 66_000;
-/**
- * Maximum back-off of a refused workload's other tasks. They are also retried as soon as the
- * probing task succeeds.
- */
-const REJECTION_MAX_MS = 120_000;
-
-interface Rejection extends JobFault {
-  /** The key of the workload. */
-  readonly key: string;
-  readonly templateHash: string;
-  readonly count: number;
-  readonly untilMs: number;
-}
 
 export function createWorkloadScheduler(options: WorkloadSchedulerOptions): WorkloadScheduler {
   return new WorkloadQueue(options);
@@ -150,7 +124,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   readonly #byRole = new RoleQueues();
   /** Launched tasks whose Pod is not in the cache yet, by `taskKey`. */
   readonly #launching = new Map<string, LaunchingTask>();
-  readonly #rejections = new Map<string, Rejection>();
+  readonly #rejections = new Rejections();
   readonly #nodeNames: NodeNames;
   readonly #admission: AdmissionCheck;
   /**
@@ -200,7 +174,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     else this.#queued.set(key, workload);
     this.#byRole.set(key, demand);
     this.#options.starts.want(key, demand);
-    this.#forgetRejections(key, before ?? [], demand);
+    this.#rejections.retain(key, demand);
     const smaller = new Set(smallerGroups(this.#byRole.groupsOf(key), formerGroups));
     const added = addedTo(demand, before ?? [], smaller);
     if (added.length > 0 || demand.length !== before?.length) this.#announce(added);
@@ -227,11 +201,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   rejectionOf(key: string): JobFault | undefined {
-    const found = this.#firstRejection(key)?.[1];
     const workload = this.#queued.get(key);
-    if (found === undefined) return workload && this.#admission.refusalOf(workload);
-    const { reason, message, untilMs, templateHash } = found;
-    return { reason, message, retryAtMs: untilMs, templateHash };
+    return this.#rejections.faultOf(key) ?? (workload && this.#admission.refusalOf(workload));
   }
 
   readonly admittedCount: WorkloadScheduler['admittedCount'] = (...asked) =>
@@ -245,9 +216,15 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   demands(): RoleDemands {
+    const { world, holds } = this.#options;
+    const choices = this.#pace.choicesAmong(world.nodes.size);
+    const held = lazy(() => new Set(holds().map(holdKey)));
+    const hasHold = ({ group: { jobKey }, instance }: PendingTask) =>
+      held().has(holdKey({ jobKey, instance }));
     return this.#byRole.demands(
-      (task) => this.#launching.has(taskKey(task)) || isLaunched(this.#options.world, task),
-      this.#pace.choicesAmong(this.#options.world.nodes.size),
+      (task) => this.#launching.has(taskKey(task)) || isLaunched(world, task),
+      // Tasks for which room is held have their agents.
+      (tasks) => (choices !== undefined && tasks.every(hasHold) ? 0 : choices),
     );
   }
 
@@ -278,9 +255,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     if (launched?.sinceMs !== undefined)
       this.#options.starts.assign(launched.task, launched.sinceMs);
     this.#endLaunch(task);
-    if (!this.#rejections.delete(task)) return;
-    for (const [other, rejection] of this.#rejections)
-      if (rejection.key === key) this.#rejections.delete(other);
+    if (!this.#rejections.endWith(task)) return;
     this.nudge(role);
     this.#queued.get(key)?.requestReport();
   }
@@ -299,17 +274,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const [key = '', podName] = task.split('#');
     const demand = this.#queued.get(key)?.pending.find((entry) => entry.task.podName === podName);
     if (demand === undefined) return;
-    const count = (this.#rejections.get(task)?.count ?? 0) + 1;
     if (failure.isForNode === true) this.#nodeNames.noteRefusal(namespaceOf(key));
-    const first = this.#firstRejection(key)?.[0] ?? task;
-    const probeMs = failure.reason === 'Unavailable' ? UNAVAILABLE_MAX_MS : PROBE_MAX_MS;
-    const maxMs = first === task ? probeMs : REJECTION_MAX_MS;
-    const waitMs = backOffMs({ firstMs: REJECTION_BASE_MS, longestMs: maxMs }, count);
-    const untilMs = this.#options.clock.nowMs() + waitMs;
-    const reason = `Pod${failure.reason}`;
-    const message = podRefusal(failure.message, demand.task.group.tier);
-    const { templateHash } = demand;
-    this.#rejections.set(task, { key, templateHash, count, untilMs, reason, message });
+    const { reason } = this.#rejections.add(demand, failure, this.#options.clock.nowMs());
     this.#options.log.warn('task Pod refused', {
       job: key,
       pod: demand.task.podName,
@@ -318,11 +284,6 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     });
     this.#queued.get(key)?.requestReport();
     this.#planWake([demand]);
-  }
-
-  #firstRejection(key: string): readonly [string, Rejection] | undefined {
-    for (const entry of this.#rejections) if (entry[1].key === key) return entry;
-    return undefined;
   }
 
   #answer(): void {
@@ -334,7 +295,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const { placements, shared, unusable = [], passedOver, revived = [] } = this.#place(offers);
     for (const hold of unusable) this.#options.onUnusable?.(hold);
     const placed = Map.groupBy(placements, (placement) => placement.offer);
-    const usualMsOf = refuseMsFor(this.#byRole.groups());
+    const roles = [...new Set(offers.map(({ role }) => role))];
+    const usualMsOf = refuseMsFor(this.#byRole.groupsIn(roles));
     const refuseMsOf = (offer: Offer): number =>
       shared?.has(offer.id) ? 0 : (passedOver?.get(offer.id) ?? usualMsOf(offer));
     const unused = offers.filter(
@@ -345,19 +307,20 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       this.#options.scheduling.decline(JOBS_FRAMEWORK, ids, refuseMs);
     }
     for (const role of revived) this.#pace.ask(role);
-    this.#suppressIdle([...new Set(offers.map(({ role }) => role))]);
+    this.#suppressIdle(roles);
   }
 
   /** Evaluates the cluster only if tasks are pending and more may be launched. */
   #place(offers: readonly Offer[]): TimedAnswer {
     const most = MAX_LAUNCHING - this.#launching.size;
-    const pending = most > 0 ? this.#ready() : [];
+    const holds = this.#options.holds();
+    const pending = most > 0 ? this.#readyFor(offers, holds) : [];
     if (pending.length === 0) return { placements: [] };
     const input: Parameters<typeof decideAnswer>[0] = {
       offers,
       pending,
       most,
-      holds: this.#options.holds(),
+      holds,
       shares: this.#options.shareTree(),
       jobShares: gatherJobShares(this.#options, this.#launching),
       agents: this.#options.agents,
@@ -425,6 +388,26 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     return ready.map(({ task }) => task);
   }
 
+  /**
+   * Like `#ready`, but a workload that can use none of the offers is represented by one task. Such
+   * workloads are most of a long backlog, and an answer only needs to know that they wait.
+   */
+  #readyFor(offers: readonly Offer[], holds: readonly CapacityHold[]): readonly PendingTask[] {
+    const [isReady, mayUse] = [this.#isReady(), mayUseOffers(offers)];
+    const waiting = [...this.#spreadWaits.tasks(), ...this.#deviceWaits.tasks()];
+    const tracked = new Set([...holds.map(({ jobKey }) => jobKey), ...waiting.map(workloadOf)]);
+    const tasks: PendingTask[] = [];
+    for (const [key, { pending }] of this.#queued) {
+      const isWhole = tracked.has(key) || this.#byRole.groupsOf(key).some(mayUse);
+      for (const demand of pending) {
+        if (!isReady(demand)) continue;
+        tasks.push(demand.task);
+        if (!isWhole) break;
+      }
+    }
+    return tasks;
+  }
+
   /** Returns a test for tasks that may start now and are not placed yet. */
   #isReady(): (demand: Demand) => boolean {
     const nowMs = this.#options.clock.nowMs();
@@ -432,17 +415,15 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       const key = taskKey(demand.task);
       const exists = isLaunched(this.#options.world, demand.task);
       if (exists) this.#started(key, demand.task.group);
-      if (exists || this.#launching.has(key)) return false;
-      return (
-        (demand.notBeforeMs ?? 0) <= nowMs && (this.#rejections.get(key)?.untilMs ?? 0) <= nowMs
-      );
+      return !exists && !this.#launching.has(key) && this.#rejections.dueMs(demand) <= nowMs;
     };
   }
 
   /** Updates roles and tolerations, and requests offers for the roles of added tasks. */
   #announce(added: readonly Demand[]): void {
     const wanted = this.#byRole.roles();
-    if (wanted.some((role) => !setOf(this.#roles).has(role))) {
+    const subscribed = setOf(this.#roles);
+    if (wanted.some((role) => !subscribed.has(role))) {
       const idle = this.#roles.filter((role) => !this.#byRole.has(role)).slice(0, MAX_IDLE_ROLES);
       this.#roles = [...idle, ...wanted].toSorted();
       const registration = {
@@ -465,7 +446,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
    * taints. Each offer is still checked against each workload's own tolerations.
    */
   #tolerate(): void {
-    const tolerations = tolerationsOf(this.#byRole.groups());
+    const tolerations = this.#byRole.tolerations();
     const tolerated = JSON.stringify([...tolerations.keys()].toSorted());
     if (tolerated === this.#tolerated) return;
     this.#tolerated = tolerated;
@@ -485,10 +466,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     const nowMs = this.#options.clock.nowMs();
     let nextMs = this.#wakeAtMs;
     for (const demand of changed) {
-      const dueMs = Math.max(
-        demand.notBeforeMs ?? 0,
-        this.#rejections.get(taskKey(demand.task))?.untilMs ?? 0,
-      );
+      const dueMs = this.#rejections.dueMs(demand);
       if (dueMs > nowMs) nextMs = Math.min(nextMs, dueMs);
     }
     if (nextMs === this.#wakeAtMs) return;
@@ -499,19 +477,6 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       for (const role of this.#byRole.roles()) this.nudge(role);
       this.#planWake(this.#demand());
     });
-  }
-
-  /** Removes refusals of tasks that are no longer wanted or have a new template. */
-  #forgetRejections(key: string, before: readonly Demand[], demand: readonly Demand[]): void {
-    const former = new Map(before.map((entry) => [taskKey(entry.task), entry.templateHash]));
-    const same = new Set(
-      demand
-        .filter((entry) => former.get(taskKey(entry.task)) === entry.templateHash)
-        .map((entry) => taskKey(entry.task)),
-    );
-    for (const [task, rejection] of this.#rejections) {
-      if (rejection.key === key && !same.has(task)) this.#rejections.delete(task);
-    }
   }
 }
 

@@ -1,3 +1,4 @@
+import { attached } from '../../../common/model/attached.ts';
 import {
   add,
   amountOf,
@@ -31,8 +32,8 @@ export function podRequests(pod: Pod): Resources {
  * as key, since the spec stays the same across status updates.
  */
 const FIRST_GENERATION = 1;
-const asked = new WeakMap<Pod['spec'], Resources>();
-const counted = new WeakMap<Pod, Resources>();
+const asked = attached<Pod['spec'], Resources>();
+const counted = attached<Pod, Resources>();
 
 /** Like `podRequests`, for a Pod that does not exist yet. */
 export function requestsAsked(spec: Pod['spec']): Resources {

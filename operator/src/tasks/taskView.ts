@@ -1,3 +1,5 @@
+import { attached } from '../../../common/model/attached.ts';
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Guest } from '../../../common/model/guest.ts';
 import {
   type AgentId,
@@ -12,7 +14,7 @@ import {
 } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
-import { add, type Resources, resources } from '../../../common/model/resources.ts';
+import { add, NO_RESOURCES, type Resources, resources } from '../../../common/model/resources.ts';
 import { isTerminal } from '../../../common/model/taskState.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
@@ -66,7 +68,7 @@ export interface TaskView {
   readonly terminalAtMs: number | undefined;
 }
 
-const views = new WeakMap<Pod, TaskView>();
+const views = attached<Pod, TaskView>();
 
 /**
  * Returns the task that a Pod is charged as; the task's `role` pays for the Pod. Such a Pod counts
@@ -157,10 +159,21 @@ function readTask(pod: Pod): TaskView {
  * its other resources come from an annotation.
  */
 function taskAmounts(pod: Pod): { resources: Resources; revocable: Resources } {
-  const requested = splitRevocable(podRequests(pod));
+  const requested = sharedAmounts(podRequests(pod));
   const annotated = pod.metadata.annotations?.[ANNOTATION.resources];
   if (annotated === undefined) return requested;
   return { ...requested, resources: add(requested.resources, parseAnnotation(annotated)) };
+}
+
+const MAX_SIZES = 10_000;
+const sizes = new BoundedMap<string, ReturnType<typeof splitRevocable>>(MAX_SIZES);
+
+/** Tasks of one size share their amounts, so that a sum over many tasks reads little memory. */
+function sharedAmounts(requests: Resources): ReturnType<typeof splitRevocable> {
+  const key = JSON.stringify(requests);
+  let amounts = sizes.get(key);
+  if (amounts === undefined) sizes.set(key, (amounts = splitRevocable(requests)));
+  return amounts;
 }
 
 /** Returns the resources that a task holds beyond the requests of its Pod. */
@@ -169,7 +182,7 @@ export const annotatedResources = ({ metadata }: Pod): Resources =>
 
 /** An invalid annotation counts as empty; the requests of the Pod still count. */
 function parseAnnotation(text: string | undefined): Resources {
-  if (text === undefined) return {};
+  if (text === undefined) return NO_RESOURCES;
   try {
     const value: unknown = JSON.parse(text);
     return value !== null && typeof value === 'object' && !Array.isArray(value)

@@ -200,7 +200,7 @@ export function taskRows({ gathered, usage }: ViewInput): readonly TaskRow[] {
     state: task.state.state,
     message: task.state.message,
     allocated: task.resources,
-    used: usage.usedBy(task.pod.metadata.uid ?? ''),
+    used: usage.usedBy(task),
     revocable: task.revocable,
   }));
 }

@@ -34,8 +34,8 @@ export class DemandTable {
     for (const [role, demand] of demands ?? []) {
       const client = frameworks.get(JOBS_FRAMEWORK)?.clients.get(role);
       if (client === undefined) continue;
-      const { smallest, anyOf, maxOffers = Number.POSITIVE_INFINITY } = demand;
-      mayWantMore ||= maxOffers > 0 && demand !== this.#demands?.get(role);
+      const { smallest, anyOf, maxOffers = anyOf ? 0 : Number.POSITIVE_INFINITY } = demand;
+      mayWantMore ||= (maxOffers > 0 || anyOf !== undefined) && demand !== this.#demands?.get(role);
       this.#smallest.ensure(client);
       // A resource that no agent has must not widen the vectors.
       for (let k = 0; k < space.stride; k++)
@@ -54,12 +54,13 @@ export class DemandTable {
   wants(client: number, agent: number, free: Float64Array): boolean {
     const entry = this.#entries[client];
     if (entry === undefined) return true;
-    if (entry.offersLeft <= 0) return false;
+    const { offersLeft, anyOf } = entry;
+    if (offersLeft <= 0 && anyOf === undefined) return false;
     const { space, agents } = this.#ledger;
     const smallest = this.#smallest.data;
     for (let k = 0; k < space.stride; k++)
       if ((smallest[client * space.stride + k] as number) > (free[k] as number)) return false;
-    return entry.anyOf === undefined || hasAny(agents.facts[agent]?.attributes ?? {}, entry.anyOf);
+    return offersLeft > 0 || hasAny(agents.facts[agent]?.attributes ?? {}, anyOf ?? []);
   }
 
   countOffer(client: number): void {

@@ -39,6 +39,7 @@ export interface GatherOptions {
   readonly rejectionOf: (jobKey: string) => JobFault | undefined;
   readonly preemption?: WaitingGroup['preemption'];
   readonly nowMs: number;
+  readonly isOverloaded?: boolean;
   /** Time since which instances have been pending. Used until the status records it. */
   readonly pendingSinceMs?: number | undefined;
   /** True if the pending period recorded in the status has ended. */
@@ -90,7 +91,7 @@ export function gatherJob<T extends JobObject>(
   options: GatherOptions,
   prepared: Prepared = {},
 ): JobFacts<T['spec'], NonNullable<T['status']>> {
-  const { world, snapshot, nowMs } = options;
+  const { world, snapshot, nowMs, isOverloaded } = options;
   const { templates, claims, formerClaims, trial, formerTrial, refusal } = prepared;
   const object = templates === undefined ? stored : withTemplate(stored, templates.target.spec);
   const formerAnywhere =
@@ -122,7 +123,7 @@ export function gatherJob<T extends JobObject>(
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
   const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
-  const cluster = { world, snapshot, nowMs, coming: options.lateCreates.coming };
+  const cluster = { world, snapshot, nowMs, isOverloaded, coming: options.lateCreates.coming };
   const waiting = {
     group: withClaims(waitingGroupOf(object, group, former), own),
     sinceMs: pendingSinceMs,

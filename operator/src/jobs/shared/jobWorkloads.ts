@@ -43,11 +43,17 @@ const KINDS = {
   AdhocJob: { cache: 'adhocJobs', ref: ADHOC_JOBS },
 } as const satisfies Record<JobKind, object>;
 
-const preemptingAmong = filterOnce(
+/** Each kind has its own list, and so its own filter. */
+const filtersBy = (isKept: (job: JobObject) => boolean) => ({
+  ServiceJob: filterOnce(isKept),
+  AdhocJob: filterOnce(isKept),
+});
+
+const preemptingAmong = filtersBy(
   ({ status }: JobObject) => status?.preemptions?.some(isOpen) === true,
 );
 
-const gatheringAmong = filterOnce(({ status }: JobObject) => status?.gathering !== undefined);
+const gatheringAmong = filtersBy(({ status }: JobObject) => status?.gathering !== undefined);
 
 const JOB_KINDS = Object.keys(KINDS) as readonly JobKind[];
 const isJobKind = (kind: string): kind is JobKind => Object.hasOwn(KINDS, kind);
@@ -102,10 +108,10 @@ export class JobWorkloads implements Workloads {
     return this.#select(gatheringAmong);
   }
 
-  #select(among: (jobs: readonly JobObject[]) => readonly JobObject[]): readonly Workload[] {
+  #select(among: ReturnType<typeof filtersBy>): readonly Workload[] {
     return JOB_KINDS.flatMap((kind) => {
       const jobs: readonly JobObject[] = this.#options.world[KINDS[kind].cache].list();
-      return among(jobs).map((job) => this.#workloadOf(kind, job));
+      return among[kind](jobs).map((job) => this.#workloadOf(kind, job));
     });
   }
 

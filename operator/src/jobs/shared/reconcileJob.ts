@@ -8,8 +8,10 @@ import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../common/system/errors.ts';
 import { owesNotices } from '../../notices/owesNotices.ts';
 import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
+import { nextSlice } from '../../runtime/inSlices.ts';
 import { stallsAtMs } from '../../runtime/rules/progressConditions.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
+import { turnBudgetOf } from '../../runtime/turnBudget.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { graceSecondsOf } from '../../tasks/buildTaskPod.ts';
@@ -60,6 +62,7 @@ function gatherOptions(
     preemption: options.preemption,
     rejectionOf: (key: string) => options.scheduler.rejectionOf(key) ?? forbidden,
     nowMs: options.clock.nowMs(),
+    isOverloaded: turnBudgetOf(options.clock).isOverloaded(),
     // The status may be written seconds later.
     pendingSinceMs: options.scheduler.pendingSinceMs(jobKey),
     isWaitOver: options.pace.isWaitOver(jobKey),
@@ -76,6 +79,8 @@ export async function reconcileJob<T extends JobObject>(
   kept: string | undefined,
 ): Promise<WorkResult> {
   const prepared = await prepare(options, object, forbidden);
+  // The queue starts many reconciles together, and they would all decide without a break.
+  if (turnBudgetOf(options.clock).isOverdrawn()) await nextSlice(options.clock);
   const jobKey = jobKeyOf(options.kind, object.metadata.namespace ?? '', object.metadata.name);
   const gather = gatherOptions(options, jobKey, forbidden);
   const fromMs = options.clock.monotonicMs();

@@ -1,3 +1,4 @@
+import { attached } from '../../../../common/model/attached.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { NamespacedKey } from '../../../../common/model/keys.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
@@ -36,8 +37,6 @@ export class GuestSizing {
   readonly #pace: Pace;
   /** Ordered by `seenMs`. */
   readonly #entries = new BoundedMap<string, Entry>(MAX_GUEST_SERIES);
-  /** Cached, because roles read the savings of every task twice a second. */
-  readonly #series = new WeakMap<Pod, GuestSeries | undefined>();
 
   constructor(pods: World['pods'], clock: Clock, pace: Pace) {
     this.#pods = pods;
@@ -48,7 +47,7 @@ export class GuestSizing {
   /** Records one guest, and returns the usage up to which it need not be recorded again. */
   record(sample: TaskSample): Ceiling {
     const { task, used } = sample;
-    const series = this.#seriesOf(task);
+    const series = seriesOf(task);
     const entry = series && (used ? this.#passTime(series) : this.#entries.get(series.key));
     if (series === undefined || entry === undefined) return NEVER_READ;
     const isCurrent = used !== undefined && this.#noteNewest(entry, task);
@@ -78,20 +77,15 @@ export class GuestSizing {
   }
 
   #find(tasks: readonly TaskView[]): { readonly entry?: Entry; readonly instances: number } {
-    const measured = tasks.filter((task) => this.#seriesOf(task) !== undefined);
+    const measured = tasks.filter((task) => seriesOf(task) !== undefined);
     const entry = measured[0] && this.#entryOf(measured[0]);
     if (entry === undefined) return { instances: 0 };
     return { entry, instances: measured.filter((task) => hasRequests(task, entry)).length };
   }
 
   #entryOf(task: TaskView): Entry | undefined {
-    const series = this.#seriesOf(task);
+    const series = seriesOf(task);
     return series && this.#entries.get(series.key);
-  }
-
-  #seriesOf({ pod }: TaskView): GuestSeries | undefined {
-    if (!this.#series.has(pod)) this.#series.set(pod, guestSeriesOf(pod));
-    return this.#series.get(pod);
   }
 
   /** Advances the measured time. The time between runs counts, as it does for a CronJob. */
@@ -122,6 +116,14 @@ export class GuestSizing {
       entry.newest = { namespace, name, createdAtMs };
     return entry.newest?.name === name;
   }
+}
+
+/** Cached, because roles read the savings of every task twice a second. */
+const knownSeries = attached<Pod, GuestSeries | undefined>();
+
+function seriesOf({ pod }: TaskView): GuestSeries | undefined {
+  if (!knownSeries.has(pod)) knownSeries.set(pod, guestSeriesOf(pod));
+  return knownSeries.get(pod);
 }
 
 const hasRequests = ({ resources }: TaskView, { history }: Entry): boolean =>

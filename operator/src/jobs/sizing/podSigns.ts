@@ -1,3 +1,4 @@
+import { attached } from '../../../../common/model/attached.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
@@ -81,7 +82,7 @@ export function ceilingOf({ pod, resources }: TaskView, { cpus = 0, mem = 0 }: R
 }
 
 /** Cached, because every usage report asks again. Objects are immutable. */
-const lowestLimits = new WeakMap<Pod, number>();
+const lowestLimits = attached<Pod, number>();
 
 const lowestCpuLimit = ({ spec }: Pod): number =>
   Math.min(

@@ -1,7 +1,7 @@
 import { type FrameworkId, type TaskId, taskId } from '../../../../common/model/ids.ts';
 import { Launches } from './accept/launches.ts';
 import type { OperationStatuses } from './accept/operationStatuses.ts';
-import { PortBook } from './accept/portBook.ts';
+import { PortBook, WITH_PORTS } from './accept/portBook.ts';
 import { StartingTasks } from './accept/startingTasks.ts';
 import { portsInExecutor } from './executor/executorPorts.ts';
 import { Executors } from './executor/executors.ts';
@@ -67,7 +67,7 @@ export function wireTasks(
   const ports = new PortBook({
     range: config.agentPorts,
     clock,
-    podsOn: (agent) => world.pods.byIndex('node', agent),
+    podsOn: (agent) => world.pods.byIndex(WITH_PORTS, agent),
     portsInExecutor,
     isOutstanding: (id, offer) => scheduling.offered(id, offer) !== undefined,
   });

@@ -163,7 +163,7 @@ class ChangingCluster {
     });
     this.#cache.detectChanges();
     for (const _ of this.#cache.refresh());
-    const records = [...this.#cache.records()];
+    const records = [...this.#cache.records.values()];
     const { agents, allocations } = gathered.snapshot;
     const byId = (left: { readonly id: string }, right: { readonly id: string }): number =>
       left.id < right.id ? -1 : 1;
@@ -189,6 +189,9 @@ class ChangingCluster {
       return [use, sums, each.agents.map(clusterFigures(each).roomOn)];
     });
     expect(running).toEqual(recounted);
+    const facts = Array.from(this.#cache.records.values(), (record) => record.facts);
+    expect(new Set(snapshot.agents)).toEqual(new Set(facts.flatMap(({ agent }) => agent ?? [])));
+    expect(new Set(snapshot.allocations)).toEqual(new Set(facts.flatMap((it) => it.allocations)));
   }
 
   #offer(offer: OutstandingOffer): void {

@@ -169,8 +169,8 @@ export class AgentCache {
     return this.freshRecord(agent);
   }
 
-  records(): Iterable<AgentRecord> {
-    return this.#records.values();
+  get records(): ReadonlyMap<AgentId, AgentRecord> {
+    return this.#records;
   }
 
   /**

@@ -21,10 +21,16 @@ import type { AgentCache, AgentRecord } from './agentCache.ts';
 export class SnapshotCache {
   readonly #cache: AgentCache;
   readonly #sums = new AgentSums();
+  readonly #changed = new Set<AgentId>();
+  #rows = rowsOf([], []);
   #known: { readonly version: number; readonly of: GatheredSnapshot } | undefined;
 
   constructor(cache: AgentCache) {
     this.#cache = cache;
+    cache.follow((agent) => {
+      // New agents show in the size of the cache, so this set stays bounded while nobody reads.
+      if (this.#rows.positions.has(agent)) this.#changed.add(agent);
+    });
   }
 
   /**
@@ -39,37 +45,47 @@ export class SnapshotCache {
     const known = this.#known?.version === cache.version ? this.#known.of : undefined;
     if (known?.snapshot.roles === roles && equalJson(known.snapshot.frameworks, frameworks))
       return known;
-    const records = [...cache.records()];
-    const facts = records.map((record) => record.facts);
+    const rows = this.#patchedRows() ?? rowsOf([...cache.records], this.#rows.agents);
+    this.#rows = rows;
+    this.#changed.clear();
     const of = {
-      ledger: known?.ledger ?? joinLedgers(records),
-      snapshot: this.#snapshotOf(facts, { roles, frameworks }),
+      ledger: known?.ledger ?? joinLedgers(rows.ledgers),
+      snapshot: this.#snapshotOf(rows, { roles, frameworks }),
     };
     this.#known = { version: cache.version, of };
     return of;
   }
 
+  /** Replaces the rows of changed records. Returns undefined if an agent came or left. */
+  #patchedRows(): Rows | undefined {
+    const { positions, agents } = this.#rows;
+    if (positions.size !== this.#cache.records.size) return undefined;
+    const [facts, ledgers] = [this.#rows.facts.slice(), this.#rows.ledgers.slice()];
+    let hasSameAgents = true;
+    for (const agent of this.#changed) {
+      const [at, record] = [positions.get(agent) as number, this.#cache.record(agent)];
+      if (record === undefined) return undefined;
+      hasSameAgents &&= record.facts.agent === facts[at]?.agent;
+      facts[at] = record.facts;
+      ledgers[at] = record.ledger;
+    }
+    return { positions, facts, ledgers, agents: hasSameAgents ? agents : agentsOf(facts, agents) };
+  }
+
   #snapshotOf(
-    facts: readonly AgentFacts[],
+    rows: Rows,
     policies: Pick<AllocatorSnapshot, 'roles' | 'frameworks'>,
   ): AllocatorSnapshot {
-    const present = facts.filter((it): it is PresentFacts => it.agent !== undefined);
-    const former = this.#known?.of.snapshot.agents;
-    const agents = hasAgents(present, former) ? former : present.map(({ agent }) => agent);
+    const { facts, agents, positions } = rows;
     const allocations = lazy(() => concat(facts.map((it) => it.allocations)));
-    const positions = lazy(() => positionsOf(agents));
     const { holds } = this.#cache;
     const sums: SnapshotSums = {
-      withoutHolds: () =>
-        this.#snapshotOf(
-          facts.map((it) => withoutHolds(it, holds)),
-          policies,
-        ),
+      withoutHolds: () => this.#snapshotOf(withoutHolds(rows, holds), policies),
       totals: lazy(() => this.#sums.of(facts, policies.roles)),
       roomOn(agent) {
-        const here = present[positions().get(agent.id) ?? -1];
+        const here = facts[positions.get(agent.id) ?? -1];
         return here?.agent === agent
-          ? roomOf(here)
+          ? roomOf(here as PresentFacts)
           : roomBeside(agent, here?.allocations.filter(isTaken) ?? []);
       },
     };
@@ -88,28 +104,56 @@ export class SnapshotCache {
 type PresentFacts = AgentFacts & { readonly agent: AllocatorAgent };
 type Agents = readonly AllocatorAgent[];
 
-const hasAgents = (facts: readonly AgentFacts[], agents: Agents | undefined): agents is Agents =>
-  facts.length === agents?.length && facts.every(({ agent }, at) => agent === agents[at]);
-
-function withoutHolds(facts: AgentFacts, holds: AgentCache['holds']): AgentFacts {
-  if (facts.agent !== undefined && !holds.has(facts.agent.id)) return facts;
-  return { ...facts, allocations: facts.allocations.filter(({ kind }) => kind !== 'hold') };
+/** The records of the agent cache at one time. */
+interface Rows {
+  readonly positions: ReadonlyMap<string, number>;
+  readonly facts: readonly AgentFacts[];
+  readonly ledgers: readonly Ledger[];
+  /** The agents that have a node. */
+  readonly agents: Agents;
 }
 
-const positionsOf = memoize((agents: Agents) => new Map(agents.map(({ id }, at) => [id, at])));
+function rowsOf(entries: readonly (readonly [AgentId, AgentRecord])[], former: Agents): Rows {
+  const facts = entries.map(([, record]) => record.facts);
+  return {
+    positions: new Map(entries.map(([id], at) => [id, at])),
+    facts,
+    ledgers: entries.map(([, record]) => record.ledger),
+    agents: agentsOf(facts, former),
+  };
+}
+
+/** Returns `former` if it has the same agents. */
+function agentsOf(facts: readonly AgentFacts[], former: Agents): Agents {
+  const agents = facts.map(({ agent }) => agent).filter((agent) => agent !== undefined);
+  const isSame = agents.length === former.length && agents.every((it, at) => it === former[at]);
+  return isSame ? former : agents;
+}
+
+function withoutHolds(rows: Rows, holds: AgentCache['holds']): Rows {
+  const facts = rows.facts.slice();
+  for (const agent of holds.keys()) {
+    const at = rows.positions.get(agent) ?? -1;
+    const held = facts[at];
+    if (held !== undefined)
+      facts[at] = { ...held, allocations: held.allocations.filter(({ kind }) => kind !== 'hold') };
+  }
+  return { ...rows, facts };
+}
+
 const roomOf = memoize(({ agent, allocations }: PresentFacts) =>
   roomBeside(agent, allocations.filter(isTaken)),
 );
 
-function joinLedgers(records: readonly AgentRecord[]): Ledger {
+function joinLedgers(ledgers: readonly Ledger[]): Ledger {
   const joined = <T>(partOf: (ledger: Ledger) => ReadonlyMap<AgentId, T>) =>
     lazy(() => {
       const all = new Map<AgentId, T>();
-      for (const { ledger } of records)
+      for (const ledger of ledgers)
         for (const [agent, value] of partOf(ledger)) all.set(agent, value);
       return all;
     });
-  const tasks = lazy(() => concat(records.map(({ ledger }) => ledger.tasks)));
+  const tasks = lazy(() => concat(ledgers.map((ledger) => ledger.tasks)));
   const lost = joined((ledger) => ledger.lost);
   const foreign = joined((ledger) => ledger.foreign);
   const podCount = joined((ledger) => ledger.podCount);

@@ -1,3 +1,4 @@
+import { attached } from '../../../../common/model/attached.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
@@ -113,7 +114,7 @@ function haveSameCapacity(before: readonly Node[], now: readonly Node[]): boolea
 }
 
 /** Objects are immutable, so each is converted once. */
-const nodes = new WeakMap<Node, SeenNode>();
+const nodes = attached<Node, SeenNode>();
 
 function seenNodeOf(node: Node): SeenNode {
   const known = nodes.get(node);

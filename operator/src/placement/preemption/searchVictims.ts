@@ -1,3 +1,4 @@
+import { attached } from '../../../../common/model/attached.ts';
 import { stableJson } from '../../../../common/model/hash.ts';
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
@@ -184,7 +185,7 @@ const mostPromisingFirst = (
   damageOf: (task: TaskView) => Damage,
 ): readonly Option[] => tasks.map((task) => optionOf(task, lacks, damageOf(task))).sort(byPromise);
 
-const kinds = new WeakMap<TaskView, string>();
+const kinds = attached<TaskView, string>();
 
 /** Tasks of one kind differ only in age and name. */
 function kindOf(task: TaskView): string {

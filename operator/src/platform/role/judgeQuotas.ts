@@ -1,3 +1,4 @@
+import { rolePath } from '../../../../common/model/ids.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import {
   add,
@@ -103,6 +104,13 @@ export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<stri
     if (verdict.kind !== 'inEffect' || withoutRole.has(path)) tree.set(path, former);
   }
   return verdicts;
+}
+
+/** Like `judgeQuotas`, for one quota. It reads the others only if there is something to decide. */
+export function judgeQuota(input: JudgeInput, quota: QuotaObject): QuotaVerdict | undefined {
+  const { name } = quota.metadata;
+  const applies = input.table.quotaOf.get(rolePath(quota.spec.role)) === quota;
+  return applies && isDecided(quota) ? { kind: 'inEffect' } : judgeQuotas(input, name).get(name);
 }
 
 /** True when the spec is in effect, so that there is nothing to decide. */

@@ -16,6 +16,7 @@ import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/controller.ts';
+import { filterOnce } from '../../runtime/filterOnce.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
@@ -26,7 +27,7 @@ import {
   decideUnlimitedProduction,
   withShareWarning,
 } from './decideShareWarnings.ts';
-import { isDecided, judgeQuotas, type QuotaVerdict } from './judgeQuotas.ts';
+import { isDecided, judgeQuota, type QuotaVerdict } from './judgeQuotas.ts';
 import { quotaStatus } from './quotaStatus.ts';
 import { roleStatus } from './roleStatus.ts';
 
@@ -151,6 +152,8 @@ async function writeRole(options: Context, role: RoleObject): Promise<void> {
   await writeStatus<RoleObject>(options.kube, ROLES, role, status);
 }
 
+const withTierLimits = filterOnce(({ spec }: QuotaObject) => spec.tierLimits !== undefined);
+
 async function writeQuota(
   options: Context,
   quota: QuotaObject,
@@ -160,11 +163,9 @@ async function writeQuota(
     table: roleTableOf(options.world.roles.list(), options.world.quotas.list()),
     consumed: isDecided(quota) ? options.consumed() : options.consumedNow(),
     capacity: options.capacity(),
-    ...(world.quotas.list().some(({ spec }) => spec.tierLimits !== undefined)
-      ? { tierUse: options.tierUse() }
-      : {}),
+    ...(withTierLimits(world.quotas.list()).length > 0 ? { tierUse: options.tierUse() } : {}),
   };
-  const verdict = judgeQuotas(figures, quota.metadata.name).get(quota.metadata.name);
+  const verdict = judgeQuota(figures, quota);
   const [book, nowIso] = [options.shares(), isoTime(options.clock.nowMs())];
   const plain = quotaStatus(quota, figures, verdict, nowIso);
   const warning = book && verdict && decideGuaranteeOccupied(book, quota.spec.role);

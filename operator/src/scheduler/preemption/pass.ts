@@ -4,6 +4,9 @@ import type { PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 
+/** Production tasks wait for a pass, so it gets more of a turn than other background work. */
+const PASS_WEIGHT = 4;
+
 /**
  * The cluster as one pass sees it. The pass lets other work run between its decisions, and keeps
  * deciding from what it read before. It must call `refresh` and decide again before it applies anything.
@@ -95,7 +98,7 @@ export class Pass {
 
   async yield(): Promise<void> {
     const { clock } = this.#tools;
-    await nextSlice(clock);
+    await nextSlice(clock, PASS_WEIGHT);
     this.#slice += 1;
     this.#sliceStartMs = clock.monotonicMs();
   }

@@ -118,7 +118,7 @@ export class Revoker {
       .flatMap((pod) => chargedTaskOf(pod) ?? [])
       .filter((task) => task.tier === 'revocable' && !task.terminal)
       .map((task) => {
-        const used = this.#options.usage.usedBy(task.pod.metadata.uid ?? '');
+        const used = this.#options.usage.usedBy(task);
         const usedBytes = used?.['mem'] ?? 0;
         const askedBytes = amountOf(add(task.resources, task.revocable), 'mem');
         const isGreedy = usedBytes > askedBytes;

@@ -2,7 +2,7 @@ import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/m
 import type { AccessScope } from '../../../../common/ports/access.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
-import { countSums, offerSums } from '../../capacity/sums.ts';
+import { countSums, offerSums, type Sums } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Offer } from '../../offers/types.ts';
@@ -29,6 +29,11 @@ export class AgentRows {
   readonly #marked = new Set<AgentId>();
   /** The offers in the feed, by agent. */
   readonly #offers = new Map<AgentId, ReadonlyMap<OfferId, Offer>>();
+  /** The figures of each agent's tasks, until its next turn. Most changes are only offers. */
+  readonly #ofTasks = new WeakMap<
+    readonly TaskView[],
+    { readonly sums: Sums; readonly guests: number }
+  >();
   #round: Iterator<AgentId> = [].values();
 
   constructor(options: AgentRowsOptions) {
@@ -56,7 +61,9 @@ export class AgentRows {
         break;
       }
       this.#marked.add(next.value);
-      yield this.#options.allocation.lastFigures(next.value)?.ledger.tasks ?? [];
+      const tasks = this.#options.allocation.lastFigures(next.value)?.ledger.tasks ?? [];
+      this.#ofTasks.delete(tasks);
+      yield tasks;
     }
   }
 
@@ -78,8 +85,14 @@ export class AgentRows {
       tables.delete('agents', agent);
       return;
     }
-    const sums = countSums(figures.ledger.tasks, figures.offers, usage);
-    const guests = figures.ledger.tasks.filter(({ pod }) => pod.guest).length || undefined;
+    const { tasks } = figures.ledger;
+    const ofTasks = this.#ofTasks.get(tasks) ?? {
+      sums: countSums(tasks, [], usage),
+      guests: tasks.filter(({ pod }) => pod.guest).length,
+    };
+    this.#ofTasks.set(tasks, ofTasks);
+    const sums = { ...ofTasks.sums, offered: countSums([], figures.offers).offered };
+    const guests = ofTasks.guests || undefined;
     const row = { ...agentRow(figures.agent, roundedSums(sums)), lostAt: lostAt(agent), guests };
     tables.set('agents', agent, { row, access: { ref: AGENTS } });
   }

@@ -60,7 +60,7 @@ export class TaskRows {
   }
 
   #measure(task: TaskView): void {
-    const used = this.#options.usage.usedBy(task.pod.metadata.uid ?? '');
+    const used = this.#options.usage.usedBy(task);
     if (equalJson(used, this.#used.get(task))) return;
     this.#add(task, -1);
     this.#used.set(task, used);

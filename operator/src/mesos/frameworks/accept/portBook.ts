@@ -3,15 +3,22 @@ import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { WireOffer } from '../../../../../common/schema/mesos/event.ts';
 import { hasPodEnded } from '../../../tasks/containerFacts.ts';
+import { executorViewOf } from '../executor/executorRecord.ts';
 import type { PortRange } from '../pod/podConfig.ts';
 import { hostPortsOf, minus, without } from '../pod/portRanges.ts';
 import { PORTS } from '../pod/ports.ts';
+
+/** Name of the index that has, by agent, the Pods for which `mayHavePorts` is true. */
+export const WITH_PORTS = 'withPorts';
+
+export const mayHavePorts = (pod: Pod): boolean =>
+  hostPortsOf(pod).length > 0 || executorViewOf(pod) !== undefined;
 
 export interface PortBookOptions {
   /** Ports offered on every agent; must not overlap other uses, such as NodePort services. */
   readonly range: PortRange | undefined;
   readonly clock: Clock;
-  /** All Pods on the agent, including those that are not tasks. */
+  /** The Pods on the agent that may have ports, including those that are not tasks. */
   readonly podsOn: (agent: AgentId) => readonly Pod[];
   /** Ports held by the tasks in an executor's Pod, whether or not the Pod's spec lists them. */
   readonly portsInExecutor: (pod: Pod) => readonly number[];

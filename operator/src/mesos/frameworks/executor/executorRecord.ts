@@ -81,6 +81,7 @@ const views = new WeakMap<Pod, { readonly view: ExecutorView | undefined }>();
  * are immutable, so each is parsed once.
  */
 export function executorViewOf(pod: Pod): ExecutorView | undefined {
+  if (pod.metadata.annotations?.[ANNOTATION.executorInfo] === undefined) return undefined;
   const known = views.get(pod);
   if (known !== undefined) return known.view;
   const view = readView(pod);
