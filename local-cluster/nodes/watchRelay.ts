@@ -20,7 +20,10 @@ const WATCH_SECONDS = '86400';
  * ends that watch too, and this repeats for as long as Pods change.
  * Source: kwok 0.8, `pkg/utils/informer`, `Option.setup`.
  */
-export async function startWatchRelay({ url, pki }: ControlPlane): Promise<WatchRelay> {
+export async function startWatchRelay({
+  url,
+  pki,
+}: Pick<ControlPlane, 'url' | 'pki'>): Promise<WatchRelay> {
   const ca = pki.authority.certificate;
   const own = await pki.issueTo('watch-relay', { commonName: 'watch-relay', hosts: [HOST] });
   const { key, certificate: cert } = pki.admin;
@@ -40,7 +43,7 @@ export async function startWatchRelay({ url, pki }: ControlPlane): Promise<Watch
     incoming.pipe(relayed);
   });
   const { fingerprint256 } = new X509Certificate(cert);
-  server.on('secureConnection', (socket) => {
+  server.prependListener('secureConnection', (socket) => {
     if (socket.getPeerCertificate().fingerprint256 !== fingerprint256) socket.destroy();
   });
   await once(server.listen(0, HOST), 'listening');

@@ -55,3 +55,17 @@ test('with more than 10,000 nodes, the node with the oldest report is dropped', 
   expect(board.usedBy('p0')).toMatchObject({ cpus: 2 });
   expect(board.usedBy('x')).toBeDefined();
 });
+test('a task has the usage of its Pod while the Pod comes, moves and leaves', () => {
+  const task = { pod: { metadata: { name: 'a', uid: 'a' }, spec: { containers: [] } } };
+  const cpusAfter = (node: string, ...pods: PodUsage[]) => {
+    board.report(node, pods);
+    return board.usedBy(task)?.['cpus'];
+  };
+  expect([
+    cpusAfter('node-1'),
+    cpusAfter('node-1', pod('a', 1)),
+    cpusAfter('node-1', pod('b', 9), pod('a', 2)),
+    cpusAfter('node-2', pod('a', 3)),
+    cpusAfter('node-2', pod('c', 9)),
+  ]).toEqual([undefined, 1, 2, 3, undefined]);
+});

@@ -7,7 +7,7 @@ import { turnBudgetOf } from './turnBudget.ts';
 import { WorkQueue } from './workQueue.ts';
 
 /** Runs two queues and a walk, whose steps take 1 ms. Returns who worked in each turn. */
-async function turnsBeside(otherWorkMs: number): Promise<readonly string[]> {
+async function turnsBeside(otherWorkMs: number, weight = 1) {
   let [nowMs, steps] = [0, ''];
   const timers: (() => void)[] = [];
   const clock: Clock = {
@@ -36,11 +36,11 @@ async function turnsBeside(otherWorkMs: number): Promise<readonly string[]> {
       concurrency: 1,
       budget: turnBudgetOf(clock),
     });
-    for (let key = 0; key < 50; key += 1) queue.add(`${key}`);
+    for (let key = 0; key < 500; key += 1) queue.add(`${key}`);
     queue.start();
     await settle();
   }
-  void inSlices(mapInSteps('w'.repeat(50), step), { clock, sliceMs: 8 });
+  void inSlices(mapInSteps('w'.repeat(500), step), { clock, sliceMs: 4, weight });
   const turns: string[] = [];
   while (turns.length < 5) {
     [nowMs, steps] = [nowMs + otherWorkMs, ''];
@@ -50,13 +50,22 @@ async function turnsBeside(otherWorkMs: number): Promise<readonly string[]> {
     }
     turns.push(steps);
   }
-  return turns;
+  return { turns, budget: turnBudgetOf(clock), step };
 }
 
 test('queues and walks take turns, and together work for 4 ms in each', async () => {
-  expect(await turnsBeside(0)).toEqual(['aaaa', 'bbbb', 'wwww', 'aaaa', 'bbbb']);
+  expect((await turnsBeside(0)).turns).toEqual(['aabb', 'wwaa', 'bbww', 'aabb', 'wwaa']);
 });
 
-test('they share a third of the time when other work makes the turns long', async () => {
-  expect((await turnsBeside(30)).at(-1)).toBe('aaaaabbbbbwwwww');
+test('they share half of the time by weight when other work makes the turns long', async () => {
+  expect((await turnsBeside(6)).turns.at(-1)).toMatch(/^(?=.*aa)(?=.*bb)(?=.*ww).{6}$/);
+  expect((await turnsBeside(12, 4)).turns.at(-1)).toMatch(/^(?=.*aa)(?=.*bb)(?=.*w{8}).{12}$/);
+});
+
+test('long turns are an overload, and long steps overdraw a turn', async () => {
+  expect((await turnsBeside(80)).budget.isOverloaded()).toBe(true);
+  const { budget, step } = await turnsBeside(30);
+  expect([budget.isOverloaded(), budget.isOverdrawn()]).toEqual([false, false]);
+  for (let ms = 0; ms < 11; ms += 1) step('long');
+  expect(budget.isOverdrawn()).toBe(true);
 });

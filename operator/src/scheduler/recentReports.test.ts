@@ -33,12 +33,13 @@ function largeCluster() {
     const observedAt = isoTime(clock.nowMs() + afterMs);
     write(AGENTS, { revocable: { cpuMillis, memoryBytes: 0, observedAt } });
   };
-  const report = (group = GROUP, afterMs = 0, isNew = false) =>
+  const report = (group = GROUP, afterMs = 0, isNew = false, isOverloaded = false) =>
     recentReport(
       {
         world: all.world,
         snapshot: () => allocation.snapshot(),
         coming: () => [],
+        isOverloaded,
         nowMs: clock.nowMs() + afterMs,
       },
       { group, sinceMs: isNew ? clock.nowMs() : 0, preemptions: [] },
@@ -89,4 +90,20 @@ test('refreshes do not delay the first report of a job', () => {
   const { report } = largeCluster();
   for (let turn = 0; turn < 300; turn += 1) report(GROUP, 1_000, true);
   expect(report({ ...GROUP, jobUid: 'new' }, 1_000, true).fits).toBe(false);
+});
+
+test('a job that has room is compared with all agents only if it keeps waiting', () => {
+  const { report } = largeCluster();
+  const small = { ...GROUP, resources: { cpus: 500 } };
+  expect([1_000, 2_000].map((waitedMs) => report(small, waitedMs, true).summary)).toEqual([
+    'waiting for an offer',
+    '200 of 200 agents have room; waiting for an offer',
+  ]);
+  const constraints = [{ attribute: 'zone', operator: 'In' as const, values: ['none'] }];
+  expect(report({ ...small, constraints }, 3_000, true).fits).toBe(false);
+});
+
+test('an overloaded operator puts a report off, but only for a limited time', () => {
+  const { report } = largeCluster();
+  expect([9_000, 10_000].map((ms) => report(GROUP, ms, true, true).fits)).toEqual([true, false]);
 });

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { JOBS_FRAMEWORK, rolePath } from '../../../common/model/ids.ts';
 import type { PlacementConstraint } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
@@ -329,6 +329,25 @@ describe('offers', () => {
     setPending(SHOP, [demand(0)]);
     await offer();
     expect(pods()).toEqual([]);
+  });
+  test('reads only one task of a job that is too large for them', async () => {
+    setPending(
+      SHOP,
+      Array.from({ length: 50 }, (_, at) => demand(at, { cpus: 8000 })),
+    );
+    const reads = jest.spyOn(all.world.pods, 'get');
+    await offer();
+    expect(reads).toHaveBeenCalledTimes(1);
+  });
+  test('are not requested for choice in a large cluster while every task has a hold', () => {
+    for (let at = 3; at <= 101; at += 1) all.node(`node-${at}`, { cpu: '4' });
+    holds = [{ agent: 'node-1' as never, role: WEB, jobKey: SHOP, instance: 0, resources: SIZE }];
+    const register = jest.spyOn(scheduling, 'register');
+    const requested = [[demand(0)], [demand(0), demand(1)]].map((pending) => {
+      setPending(SHOP, pending);
+      return register.mock.lastCall?.[1].demands?.().get(WEB)?.maxOffers;
+    });
+    expect(requested).toEqual([1, 102]);
   });
   test('nudge() revives offers for a role only if the role is registered', () => {
     setPending(SHOP, [demand(0)]);

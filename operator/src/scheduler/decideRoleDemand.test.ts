@@ -1,0 +1,83 @@
+import { expect, test } from '@jest/globals';
+import { agentId, JOBS_FRAMEWORK, rolePath } from '../../../common/model/ids.ts';
+import type { PendingTask, PlacementConstraint } from '../../../common/model/job.ts';
+import { IncrementalAllocator } from '../allocator/incrementalAllocator.ts';
+import { decideRoleDemand } from './decideRoleDemand.ts';
+
+const role = rolePath('web');
+const AGENTS = 200;
+const CHOICES = 4;
+
+const task = (cpus: number, ...constraints: PlacementConstraint[]): PendingTask => ({
+  group: {
+    jobKey: 'job',
+    jobUid: 'job',
+    role,
+    tier: 'preemptible',
+    priority: 0,
+    resources: { cpus },
+    revocable: {},
+    constraints,
+  },
+  instance: 0,
+  generation: 0,
+  podName: 'job-0-0',
+  sinceMs: 0,
+});
+const rack = (operator: 'In' | 'NotIn'): PlacementConstraint => ({
+  attribute: 'rack',
+  operator,
+  values: ['7'],
+});
+
+/** Returns the agents that each of two runs offers. Every agent has 1 CPU and its own rack. */
+function offeredTo(...tasks: PendingTask[]): string[][] {
+  const allocator = new IncrementalAllocator({
+    mode: 'mezzo',
+    minAllocatable: [],
+    fairnessExclude: [],
+  });
+  for (let at = 0; at < AGENTS; at += 1) {
+    const id = agentId(`${at}`);
+    const agent = {
+      id,
+      total: { cpus: 1000 },
+      revocable: {},
+      reservations: [],
+      attributes: { rack: id },
+      schedulable: true,
+      hasGpus: false,
+    };
+    allocator.setAgent(id, { agent, allocations: [] });
+  }
+  const capabilities = { revocable: false, gpu: true };
+  allocator.setFramework({
+    id: JOBS_FRAMEWORK,
+    roles: [role],
+    suppressedRoles: [],
+    active: true,
+    capabilities,
+  });
+  const demands = new Map([[role, decideRoleDemand(tasks, CHOICES)]]);
+  return [1, 2].map((seed) => {
+    const run = allocator.begin({ nowMs: 0, seed, demands });
+    run.step(Number.POSITIVE_INFINITY);
+    return run.take().map(({ agent }) => agent);
+  });
+}
+
+test.each<[string, PendingTask[], number[]]>([
+  ['no task', [], [0, 0]],
+  ['a task that is too large', [task(2000)], [0, 0]],
+  ['a task that may run anywhere', [task(1000)], [1 + CHOICES, 1 + CHOICES]],
+  ['a task for one rack', [task(1000, rack('In'))], [1, 0]],
+  ['a task with another rule', [task(1000), task(1000, rack('NotIn'))], [AGENTS, 0]],
+])('the number of offers for %s', (_, tasks, counts) => {
+  expect(offeredTo(...tasks).map(({ length }) => length)).toEqual(counts);
+});
+
+test('a task for one rack adds only that rack to the sample of the others', () => {
+  const [first] = offeredTo(task(1000), task(1000, rack('In')));
+  expect(first).toContain('7');
+  expect(first).toHaveLength(2 + CHOICES + 1);
+});
