@@ -140,10 +140,12 @@ export interface AllocatorFramework {
 export interface RoleDemand {
   /** An agent must have this much free, counting revocable resources. */
   readonly smallest: Resources;
-  /** If set, the role is offered the agents that have one of these values, and others only up to `maxOffers`. */
-  readonly anyOf?: readonly { readonly attribute: string; readonly values: readonly string[] }[];
-  /** If set, a run offers the role at most so many agents beside those of `anyOf`, and the next run continues. */
-  readonly maxOffers?: number;
+  /** If set, an agent must also match `anyOf`, or be part of a sample. */
+  readonly only?: {
+    readonly anyOf: readonly { readonly attribute: string; readonly values: readonly string[] }[];
+    /** A run offers `count` agents that have `size` free, and the next run continues. */
+    readonly samples: readonly { readonly size: Resources; readonly count: number }[];
+  };
 }
 
 export type RoleDemands = ReadonlyMap<RolePath, RoleDemand>;

@@ -14,7 +14,7 @@ const OVERLOAD_MS = 60;
  */
 export class TurnBudget {
   readonly #clock: Clock;
-  /** Each queue or walk has at most one entry. */
+  /** Each queue, walk or running reconcile has at most one entry. */
   readonly #waiting: { readonly resume: () => void; readonly weight: number }[] = [];
   /** False until somebody works in this turn. */
   #isOpen = false;

@@ -30,7 +30,7 @@ const rack = (operator: 'In' | 'NotIn'): PlacementConstraint => ({
   values: ['7'],
 });
 
-/** Returns the agents that each of two runs offers. Every agent has 1 CPU and its own rack. */
+/** Returns the agents that each of two runs offers. Each has its own rack and 1 CPU, but agent 7 has 1.5. */
 function offeredTo(...tasks: PendingTask[]): string[][] {
   const allocator = new IncrementalAllocator({
     mode: 'mezzo',
@@ -41,7 +41,7 @@ function offeredTo(...tasks: PendingTask[]): string[][] {
     const id = agentId(`${at}`);
     const agent = {
       id,
-      total: { cpus: 1000 },
+      total: { cpus: at === 7 ? 1500 : 1000 },
       revocable: {},
       reservations: [],
       attributes: { rack: id },
@@ -80,4 +80,10 @@ test('a task for one rack adds only that rack to the sample of the others', () =
   const [first] = offeredTo(task(1000), task(1000, rack('In')));
   expect(first).toContain('7');
   expect(first).toHaveLength(2 + CHOICES + 1);
+});
+
+test('small tasks do not use up the sample of a large one', () => {
+  expect(offeredTo(task(100), task(1500))[0]).toContain('7');
+  const pinned = task(100, { ...rack('In'), values: ['none'] });
+  expect(offeredTo(pinned, task(1500))).toEqual([['7'], []]);
 });

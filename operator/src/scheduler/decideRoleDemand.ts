@@ -14,25 +14,28 @@ export function decideRoleDemand(
   tasks: readonly PendingTask[],
   choices: number | undefined,
 ): RoleDemand {
-  if (tasks.length === 0) return { smallest: {}, maxOffers: 0 };
   const groups = [...new Set(tasks.map(({ group }) => group))];
-  const sizes = groups.map(({ resources, revocable }) => add(resources, revocable));
+  const [first = {}, ...others] = groups.map(sizeOf);
+  const smallest = others.reduce((left, right) => min(left, right), first);
   const anyOf = groups.flatMap(({ constraints }) => {
     const rule = constraints.find(({ operator }) => operator === 'In');
     return rule === undefined ? [] : { attribute: rule.attribute, values: rule.values ?? [] };
   });
-  const smallest = sizes.reduce((left, right) => min(left, right));
   const sampled = choices === undefined ? [] : groups.filter(mayRunAnywhere);
+  // Each size has its own sample, or a small task that cannot start would hide a large task's agents.
+  const sizes = new Map(sampled.map(sizeOf).map((size) => [JSON.stringify(size), size]));
   const isDescribed =
     anyOf.length + sampled.length === groups.length &&
-    anyOf.flatMap(({ values }) => values).length <= MAX_VALUES;
+    anyOf.flatMap(({ values }) => values).length + sizes.size <= MAX_VALUES;
   if (!isDescribed) return { smallest };
+  const count = tasks.length + (choices ?? 0);
   return {
     smallest,
-    ...(anyOf.length > 0 && { anyOf }),
-    ...(sampled.length > 0 && { maxOffers: tasks.length + (choices ?? 0) }),
+    only: { anyOf, samples: Array.from(sizes.values(), (size) => ({ size, count })) },
   };
 }
+
+const sizeOf = ({ resources, revocable }: TaskGroup) => add(resources, revocable);
 
 /** True if no rule or preference distinguishes between agents, so that a sample is as good as all. */
 function mayRunAnywhere({ constraints, placement }: TaskGroup): boolean {

@@ -105,5 +105,5 @@ test('a job that has room is compared with all agents only if it keeps waiting',
 
 test('an overloaded operator puts a report off, but only for a limited time', () => {
   const { report } = largeCluster();
-  expect([9_000, 10_000].map((ms) => report(GROUP, ms, true, true).fits)).toEqual([true, false]);
+  expect([4_000, 5_000].map((ms) => report(GROUP, ms, true, true).fits)).toEqual([true, false]);
 });

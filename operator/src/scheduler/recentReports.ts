@@ -28,6 +28,8 @@ const MIN_AGENTS = 200;
  */
 const VISITS_PER_SECOND = { first: 40_000, refresh: 10_000 };
 const PATIENCE = { shortestMs: 10_000, perAgentMs: 12 };
+/** Overload hides that a task does not fit only for this long, because updates act on that. */
+const OVERLOAD_PATIENCE_MS = 5_000;
 const MAX_REPORTS = 10_000;
 const UNEXAMINED: PendingReport = { fits: true, summary: WAITING_FOR_OFFER, heldBack: [] };
 
@@ -56,8 +58,9 @@ export function recentReport(sources: ClusterSources, waiting: WaitingGroup): Pe
   if (budget.second !== second) Object.assign(budget, { second, visits: 0 });
   const latest = budget.latest.get(key);
   const last = latest && equalJson(latest.input, group) ? latest : undefined;
+  const isOptional = last?.report.fits === false || nowMs - waiting.sinceMs < OVERLOAD_PATIENCE_MS;
   if (
-    sources.isOverloaded === true ||
+    (sources.isOverloaded === true && isOptional) ||
     budget.visits >= VISITS_PER_SECOND[last ? 'refresh' : 'first']
   ) {
     const patienceMs = Math.max(PATIENCE.shortestMs, world.nodes.size * PATIENCE.perAgentMs);

@@ -345,7 +345,7 @@ describe('offers', () => {
     const register = jest.spyOn(scheduling, 'register');
     const requested = [[demand(0)], [demand(0), demand(1)]].map((pending) => {
       setPending(SHOP, pending);
-      return register.mock.lastCall?.[1].demands?.().get(WEB)?.maxOffers;
+      return register.mock.lastCall?.[1].demands?.().get(WEB)?.only?.samples[0]?.count;
     });
     expect(requested).toEqual([1, 102]);
   });

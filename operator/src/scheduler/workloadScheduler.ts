@@ -390,7 +390,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
 
   /**
    * Like `#ready`, but a workload that can use none of the offers is represented by one task. Such
-   * workloads are most of a long backlog, and an answer only needs to know that they wait.
+   * workloads are most of a long backlog, and withholding an offer would not help them.
    */
   #readyFor(offers: readonly Offer[], holds: readonly CapacityHold[]): readonly PendingTask[] {
     const [isReady, mayUse] = [this.#isReady(), mayUseOffers(offers)];

@@ -322,7 +322,8 @@ export class Cycle {
     const { stride } = space;
     const agent = this.#agent;
     const { pieces } = this.draft;
-    if (!this.demands.isEmpty && !this.book.has(client, agent)) this.demands.countOffer(client);
+    if (!this.demands.isEmpty && !this.book.has(client, agent))
+      this.demands.countOffer(client, this.#free.data);
     const grant = this.book.grant(client, agent);
     const hasHolds = (ledger.agents.holds[agent] as number) > 0;
     for (let at = 0; at < pieces.count; at++) {

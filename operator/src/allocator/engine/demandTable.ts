@@ -3,9 +3,12 @@ import type { RoleDemand, RoleDemands } from '../types.ts';
 import type { VectorColumn } from './columns.ts';
 import type { Ledger } from './ledger.ts';
 
+type Only = NonNullable<RoleDemand['only']>;
+
 interface Entry {
-  readonly anyOf: RoleDemand['anyOf'];
-  offersLeft: number;
+  readonly only: Only | undefined;
+  /** The offers made in this run, for each sample. */
+  readonly offered: number[];
 }
 
 /**
@@ -34,13 +37,14 @@ export class DemandTable {
     for (const [role, demand] of demands ?? []) {
       const client = frameworks.get(JOBS_FRAMEWORK)?.clients.get(role);
       if (client === undefined) continue;
-      const { smallest, anyOf, maxOffers = anyOf ? 0 : Number.POSITIVE_INFINITY } = demand;
-      mayWantMore ||= (maxOffers > 0 || anyOf !== undefined) && demand !== this.#demands?.get(role);
+      const { smallest, only } = demand;
+      const wantsAny = only === undefined || only.anyOf.length + only.samples.length > 0;
+      mayWantMore ||= wantsAny && demand !== this.#demands?.get(role);
       this.#smallest.ensure(client);
       // A resource that no agent has must not widen the vectors.
       for (let k = 0; k < space.stride; k++)
         this.#smallest.data[client * space.stride + k] = smallest[space.names[k] ?? ''] ?? 0;
-      this.#entries[client] = { anyOf, offersLeft: maxOffers };
+      this.#entries[client] = { only, offered: [] };
     }
     this.#demands = demands;
     return mayWantMore;
@@ -54,25 +58,33 @@ export class DemandTable {
   wants(client: number, agent: number, free: Float64Array): boolean {
     const entry = this.#entries[client];
     if (entry === undefined) return true;
-    const { offersLeft, anyOf } = entry;
-    if (offersLeft <= 0 && anyOf === undefined) return false;
     const { space, agents } = this.#ledger;
     const smallest = this.#smallest.data;
     for (let k = 0; k < space.stride; k++)
       if ((smallest[client * space.stride + k] as number) > (free[k] as number)) return false;
-    return offersLeft > 0 || hasAny(agents.facts[agent]?.attributes ?? {}, anyOf ?? []);
+    const { only, offered } = entry;
+    return (
+      only === undefined ||
+      only.samples.some(
+        ({ size, count }, at) => (offered[at] ?? 0) < count && this.#fits(size, free),
+      ) ||
+      (only.anyOf.length > 0 && hasAny(agents.facts[agent]?.attributes ?? {}, only.anyOf))
+    );
   }
 
-  countOffer(client: number): void {
-    const entry = this.#entries[client];
-    if (entry === undefined) return;
-    entry.offersLeft -= 1;
-    if (entry.offersLeft === 0) this.#wasCutShort = true;
+  countOffer(client: number, free: Float64Array): void {
+    const { only, offered = [] } = this.#entries[client] ?? {};
+    for (const [at, { size, count }] of only?.samples.entries() ?? []) {
+      if (!this.#fits(size, free)) continue;
+      offered[at] = (offered[at] ?? 0) + 1;
+      if (offered[at] === count) this.#wasCutShort = true;
+    }
+  }
+
+  #fits(size: RoleDemand['smallest'], free: Float64Array): boolean {
+    return this.#ledger.space.names.every((name, k) => (size[name] ?? 0) <= (free[k] as number));
   }
 }
 
-const hasAny = (
-  attributes: Readonly<Record<string, string>>,
-  rules: NonNullable<RoleDemand['anyOf']>,
-): boolean =>
+const hasAny = (attributes: Readonly<Record<string, string>>, rules: Only['anyOf']): boolean =>
   rules.some(({ attribute, values }) => values.includes(attributes[attribute] as string));

@@ -16,6 +16,7 @@ import {
 } from '../../placement/preemption/decidePreemption.ts';
 import { domainsOf } from '../../placement/preemption/draftGang.ts';
 import { hasVictims } from '../../placement/preemption/rights.ts';
+import { atOnce } from '../../runtime/inSlices.ts';
 import { splitGatherers } from '../gathering/splitGatherers.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import type { PlanTools } from './applyPlans.ts';
@@ -26,7 +27,7 @@ import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
 /**
  * Returns the tasks that a reclaim policy would stop at its level of the tree, once all waits and
  * minimum run times are over. It changes nothing, and searches as long as one group of a pass may.
- * Each step decides one group.
+ * Each step decides one group. If the task index changes between two steps, it starts again, unbroken.
  * Does not: predict what frameworks would reclaim, because their demand is unknown.
  */
 export function* previewReclaim(
@@ -35,11 +36,13 @@ export function* previewReclaim(
 ): Generator<void, ReclaimPreview> {
   const roles = withPolicy(tools.allocation.snapshot().snapshot.roles, policy);
   const state = gatherPreemption(tools, tools.refusedEvictions.current(), undefined, roles);
+  const { changes } = tools.index;
   const isSpent = (): boolean => state.forecast.visits >= MAX_GROUP_VISITS;
   const found = new Map<string, ReclaimVictim>();
   for (const tasks of waitingGroups(tools, state)) {
     if (isSpent()) break;
     yield;
+    if (tools.index.changes !== changes) return atOnce(previewReclaim(tools, policy));
     const { group } = tasks[0] as PendingTask;
     for (const { rule, victims } of plansFor(tools, state, tasks)) {
       if (rule !== 'ReclaimGuarantee' && rule !== 'ReclaimFairShare') continue;
