@@ -1,10 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { frameworkId, offerId, rolePath, taskId } from '../../../common/model/ids.ts';
+import { agentId, frameworkId, offerId, rolePath, taskId } from '../../../common/model/ids.ts';
 import { NODES } from '../../../common/schema/kubeKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
 import { NO_METRICS, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
+import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { AllocationLoop } from './allocationLoop.ts';
 
@@ -22,7 +23,11 @@ const LAUNCH = {
 };
 
 /** Its cycles pause after every step. */
-function pausingLoop({ world, kube }: OperatorWorld, clock: FakeClock): AllocationLoop {
+function pausingLoop(
+  { world, kube }: OperatorWorld,
+  clock: FakeClock,
+  holds: readonly CapacityHold[] = [],
+): AllocationLoop {
   const shared = { world, kube, clock, log: silentLog, signal: new AbortController().signal };
   return new AllocationLoop({
     ...shared,
@@ -31,7 +36,7 @@ function pausingLoop({ world, kube }: OperatorWorld, clock: FakeClock): Allocati
     metrics: NO_METRICS,
     epoch: () => 1,
     mayAct: () => true,
-    holds: () => [],
+    holds: () => [...holds],
     reservations: () => new Map(),
     inMaintenance: () => new Set(),
     unavailable: () => new Map(),
@@ -72,3 +77,19 @@ test.each([0, 1, 2, 3])(
     expect(offers.map(({ resources }) => resources['cpus'])).toEqual([4000, 1000]);
   },
 );
+
+test('a cycle does not offer held room if the hold has ended in a pause', async () => {
+  const [clock, member] = [new FakeClock(), new Member()];
+  const all = new OperatorWorld(clock);
+  all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
+  const owner = { framework: FRAMEWORK.id, role: rolePath('web'), jobKey: 'f', instance: 0 };
+  const holds = [{ ...owner, agent: agentId('node-1'), resources: { cpus: 1000 } }];
+  const loop = pausingLoop(all, clock, holds);
+  loop.start();
+  loop.scheduling.register(FRAMEWORK, member);
+  clock.setTimer(1, () => holds.pop());
+  await clock.advance(6_000);
+  expect(member.offers.map(({ resources, fromHold }) => [resources['cpus'], fromHold])).toEqual([
+    [4000, {}],
+  ]);
+});

@@ -1,4 +1,6 @@
 import { type AgentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
+import { lazy } from '../../../common/model/memo.ts';
+import { fits, isEmpty, sumOf } from '../../../common/model/resources.ts';
 import { compareOffers } from '../allocator/describePlan.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import type {
@@ -7,6 +9,8 @@ import type {
   AllocatorSnapshot,
   PlannedOffer,
 } from '../allocator/types.ts';
+import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { openHoldsNow } from '../capacity/snapshot.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { decideRescinds, mayShiftShares, newestFirst, type Rescind } from './decideRescinds.ts';
 import type { LedgerChanges } from './ledgerUpdater.ts';
@@ -23,8 +27,8 @@ const AGENT_BATCH_SIZE = 500;
  *
  * A cycle may pause at every `yield`. During a pause, an accept or decline still ends its offer
  * immediately, while every other change waits for the next cycle. An offer is not sent if its
- * framework has left or suppressed the role. An offer that has become harmful is rescinded by the
- * next cycle.
+ * framework has left or suppressed the role, or if its hold has ended. An offer that has become
+ * harmful is rescinded by the next cycle.
  */
 export class AllocationCycle {
   readonly #parts: CycleParts;
@@ -182,7 +186,11 @@ export class AllocationCycle {
   #issue(planned: readonly PlannedOffer[], unavailable: ReadonlyMap<string, Unavailability>): void {
     const { options, connected, outstanding, updater } = this.#parts;
     const mayAct = options.mayAct();
+    const holds = lazy(() =>
+      openHoldsNow(options.world, options.launcher.assumed(), options.holds()),
+    );
     const offers = planned
+      .filter((offer) => isEmpty(offer.fromHold) || isStillHeld(offer, holds()))
       .filter((offer) => mayAct && connected.wants(offer.framework, offer.role))
       .map((offer) => {
         const unavailability = unavailable.get(offer.agent);
@@ -205,6 +213,15 @@ export class AllocationCycle {
       ...outstanding.onAgent(agent),
     ]);
   }
+}
+
+/** Held room is offered beyond the role's limit, so it must not outlast its hold. */
+function isStillHeld(
+  { agent, role, fromHold }: PlannedOffer,
+  holds: readonly CapacityHold[],
+): boolean {
+  const here = holds.filter((hold) => hold.agent === agent && hold.role === role);
+  return fits(fromHold, sumOf(here.map(({ resources }) => resources)));
 }
 
 function changedKeys(

@@ -175,6 +175,22 @@ describe('EventRecorder', () => {
     expect(recorder.stats()).toMatchObject({ written: 1, dropped: 0 });
   });
 
+  test('an event outlasts a minute without the API server', async () => {
+    let isDown = true;
+    const { clock, recorder, stored } = setUp((api) => ({
+      ...api,
+      create: async (...args) => {
+        if (isDown) throw new KubeApiError('unavailable', 'down');
+        return await api.create(...args);
+      },
+    }));
+    recorder.record(preempted('batch-3'));
+    await clock.advance(60_000);
+    isDown = false;
+    await clock.advance(10_000);
+    expect(await stored()).toHaveLength(1);
+  });
+
   test('a refused event is dropped without a retry', async () => {
     let calls = 0;
     const { clock, recorder } = setUp((api) => ({

@@ -68,6 +68,8 @@ const SERIES_QUIET_MS = 6 * 60_000;
 const seriesPauseMs = (waiting: number): number =>
   Math.min(Math.max(30_000, waiting * 1_000), 5 * 60_000);
 const ATTEMPTS = 3;
+/** Outlasts a restart of the API server: a waiting Pod's event is repeated only after half an hour. */
+const OUTAGE_ATTEMPTS = 12;
 const RETRY_MS = 1_000;
 
 /**
@@ -193,7 +195,8 @@ export class EventRecorder {
           'unknownOutcome',
           'tooManyRequests',
         );
-        if (!passing || attempt >= ATTEMPTS || this.#stopping.signal.aborted) {
+        const attempts = isKubeError(error, 'unavailable') ? OUTAGE_ATTEMPTS : ATTEMPTS;
+        if (!passing || attempt >= attempts || this.#stopping.signal.aborted) {
           this.#dropped += 1;
           this.#options.log.debug('event dropped', {
             reason: series.input.reason,

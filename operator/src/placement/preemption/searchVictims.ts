@@ -65,7 +65,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
     const allowed = easing.filter((task) => isAllowed(search, chosen, task));
     forecast.visits += STEP_VISITS + easing.length;
     if (allowed.length === 0 || chosen.length === MAX_VICTIMS) {
-      deadEnd ??= allowed.length === 0 ? obstacle : { ...obstacle, ...TOO_MANY };
+      deadEnd ??= allowed.length === 0 ? obstacle : withTooMany(obstacle);
       // If all tasks that could help are gone already, another choice can rarely succeed.
       if (easing.length + excluded.size === 0)
         stepsLeft = Math.min(stepsLeft, mayBeCausedByVictims(obstacle) ? MAX_STEPS.improving : 0);
@@ -94,10 +94,13 @@ export function searchVictims(search: VictimSearch): SearchResult {
 /** The cost of one step, in visits of a task. */
 const STEP_VISITS = 50;
 
-const TOO_MANY = {
-  code: 'TooManyVictims',
-  sentence: [`needs more than ${MAX_VICTIMS} victims`, `need more than ${MAX_VICTIMS} victims`],
-} as const;
+/** Keeps the obstacle's own sentence, which says what the victims would be needed for. */
+function withTooMany(obstacle: Obstacle): Obstacle {
+  const [singular, plural = singular] = obstacle.sentence;
+  const cap = ` (one instance may preempt at most ${MAX_VICTIMS} tasks)`;
+  const sentence = [singular + cap, plural + cap] as const;
+  return { ...obstacle, code: `TooManyVictims/${obstacle.code}`, sentence };
+}
 
 /** Whether the task's budget allows its eviction in addition to those of `chosen`. */
 export function isAllowed(

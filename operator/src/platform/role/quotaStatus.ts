@@ -152,7 +152,7 @@ const IN_EFFECT: ConditionValue = {
   type: 'Ready',
   status: 'True',
   reason: 'InEffect',
-  message: 'limits and guarantees hold for the role and its sub-roles',
+  message: 'limits and guarantees apply to the role and its sub-roles',
 };
 
 /**
