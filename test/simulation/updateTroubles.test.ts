@@ -153,6 +153,31 @@ describe("a role's quota limit", () => {
     await shop.until('done', shop.state('ROLLED_FORWARD'));
   });
 
+  test.each([1_800, 3_000])(
+    'that is reached does not hold up an update that begins %d ms after another',
+    async (laterMs) => {
+      const shop = new Shop();
+      limit(shop, 5);
+      await shop.untilRolledOut('good:1');
+      const { metadata } = shop.all.make(SERVICE_JOBS, 'other', {
+        role: 'eng',
+        instances: 1,
+        template: template('good:a'),
+      });
+      await shop.clock.advance(20_000);
+      const reports: string[] = [];
+      shop.all.api.onCommit(() => reports.push(shop.report));
+      shop.callMs = 600;
+      shop.all.api.patch(SERVICE_JOBS, metadata, 'merge', {
+        spec: { template: template('good:b') },
+      });
+      await shop.clock.advance(laterMs);
+      shop.change({ image: 'good:2' });
+      await shop.until('both are under way', () => has(shop, 'good:2') * has(shop, 'good:b') > 0);
+      expect(reports.find((report) => report.includes('at its limit'))).toBeUndefined();
+    },
+  );
+
   test('counts the capacity needed for a rollback as consumed during an update to a template with smaller requests', async () => {
     const shop = new Shop();
     limit(shop, 4);

@@ -16,6 +16,7 @@ import { filterOnce } from '../runtime/filterOnce.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { roleTableOf } from './roleTable.ts';
+import type { GatheredSnapshot } from './snapshot.ts';
 
 /** Quota headroom that a job's update sets aside for a rollback. */
 export interface KeptRoom {
@@ -65,6 +66,20 @@ export function keptForUpdates(world: KeptRoomSources): readonly KeptRoom[] {
             resources,
           },
         ];
+  });
+}
+
+/** Leaves out the headroom that a snapshot charges already, because successors were promised it. */
+export function beyondPromised(
+  kept: readonly KeptRoom[],
+  { promised }: GatheredSnapshot,
+): readonly KeptRoom[] {
+  if (kept.length === 0 || promised === undefined) return kept;
+  const byJob = Map.groupBy(promised(), ({ jobKey }) => jobKey);
+  return kept.flatMap((room) => {
+    const charged = byJob.get(`ServiceJob/${room.job}`)?.map((it) => it.resources) ?? [];
+    const resources = shortfall(room.resources, sumOf(charged));
+    return isEmpty(resources) ? [] : { ...room, resources };
   });
 }
 

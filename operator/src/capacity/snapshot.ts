@@ -43,6 +43,8 @@ export interface SnapshotInput {
 export interface GatheredSnapshot {
   readonly snapshot: AllocatorSnapshot;
   readonly ledger: Ledger;
+  /** What `snapshot` charges for instances without a cached Pod: their holds and launches. */
+  readonly promised?: () => readonly Pick<TaskView, 'jobKey' | 'resources'>[];
 }
 
 /**

@@ -236,7 +236,10 @@ function limitVeto(code: string, use: QuotaUse, request: QuotaRequest): QuotaVet
   const excesses = limitExcesses(consumption, role, unreserved(request));
   const [excess] = excesses;
   if (excess === undefined) return undefined;
-  const jobs = new Set(keptFrom(use, request).map((room) => room.job));
+  const counted = keptFrom(use, request).filter((room) =>
+    excesses.some((each) => isWithin(room.role, each.role)),
+  );
+  const jobs = new Set(counted.map((room) => room.job));
   const kept =
     jobs.size === 0
       ? ''

@@ -2,6 +2,7 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { fits } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorSnapshot } from '../allocator/types.ts';
+import { beyondPromised } from '../capacity/keptRoom.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { type GatheredSnapshot } from '../capacity/snapshot.ts';
 import { clusterFigures, keptAt } from '../placement/clusterFigures.ts';
@@ -109,11 +110,12 @@ export function simulate(
   snapshot: AllocatorSnapshot,
   agents = snapshot.agents,
 ): Simulation {
+  const gathered = current();
   return gatherSimulation({
     world,
     snapshot,
     agents,
-    kept: keptAt(current(), world),
+    kept: beyondPromised(keptAt(gathered, world), gathered),
     role,
     tasks: world.pods.byIndex('jobUid', jobUid).map(taskViewOf),
     nowMs,

@@ -3,7 +3,7 @@ import { lendsGuarantees } from '../allocator/keptGuarantees.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
-import { keptForUpdates } from '../capacity/keptRoom.ts';
+import { beyondPromised, keptForUpdates } from '../capacity/keptRoom.ts';
 import type { AllocationLoop } from '../offers/allocationLoop.ts';
 import type { GuaranteeInput } from '../placement/guaranteeGuard.ts';
 import { isOpen, liveVictims } from './preemption/records.ts';
@@ -53,9 +53,12 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     guarantees: () => guaranteesAtRisk(options),
     kept: () => {
       const kept = keptForUpdates(world);
-      return kept.length === 0
-        ? undefined
-        : { ...consumptionWithoutOffers(allocation.snapshot().snapshot), kept };
+      if (kept.length === 0) return undefined;
+      const gathered = allocation.snapshot();
+      return {
+        ...consumptionWithoutOffers(gathered.snapshot),
+        kept: beyondPromised(kept, gathered),
+      };
     },
     workloads,
     kube,

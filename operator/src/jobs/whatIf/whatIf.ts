@@ -9,7 +9,7 @@ import type {
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { hasInstanceClaims } from '../../../../common/schema/instanceClaims.ts';
-import { type KeptRoom, keptForUpdates } from '../../capacity/keptRoom.ts';
+import { beyondPromised, type KeptRoom, keptForUpdates } from '../../capacity/keptRoom.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
@@ -113,10 +113,11 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     podName: `${job.metadata.name}-${instance}`,
     sinceMs: nowMs,
   }));
-  const kept = keptForUpdates(world);
+  const gathered = allocation.snapshot();
+  const kept = beyondPromised(keptForUpdates(world), gathered);
   const simulation = gatherSimulation({
     world,
-    snapshot: allocation.snapshot().snapshot,
+    snapshot: gathered.snapshot,
     kept: hidesOtherNamespaces ? hideOtherNamespaces(kept, namespace) : kept,
     role: group.role,
     tasks,

@@ -12,6 +12,7 @@ import type {
 import { AgentSums, isTaken, roomBeside } from '../../capacity/agentSums.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import type { AgentCache, AgentRecord } from './agentCache.ts';
 
 /**
@@ -48,7 +49,12 @@ export class SnapshotCache {
     const rows = this.#patchedRows() ?? rowsOf([...cache.records], this.#rows.agents);
     this.#rows = rows;
     this.#changed.clear();
+    const { holds, assumed } = cache;
     const of = {
+      promised: () => [
+        ...[...holds.values()].flat().filter(({ isGathered }) => isGathered !== true),
+        ...Array.from(assumed.values(), taskViewOf),
+      ],
       ledger: known?.ledger ?? joinLedgers(rows.ledgers),
       snapshot: this.#snapshotOf(rows, { roles, frameworks }),
     };

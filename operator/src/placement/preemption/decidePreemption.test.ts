@@ -367,3 +367,10 @@ describe('disruption budgets', () => {
     ]);
   });
 });
+
+test('names the obstacle that would take too many victims', () => {
+  const cluster = { agents: [agent('A', 130)], tasks: tasks('small', 130) };
+  expect(decide(vip(129), cluster)).toEqual([
+    `${TOO_FULL} (one instance may preempt at most 128 tasks)`,
+  ]);
+});
