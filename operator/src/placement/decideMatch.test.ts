@@ -65,6 +65,22 @@ describe('a job with spreading enabled', () => {
     'topology.kubernetes.io/zone': agent.slice(0, 1),
   });
 
+  test('keeps its zones when an instance is replaced, even if the held room is offered later', () => {
+    const { group } = three[0] as PendingTask;
+    const input = {
+      pending: three.slice(0, 1),
+      holds: [{ ...group, agent: agentId('a1'), instance: 0 }],
+      attributesOf: zoned,
+      agentsOfJob: () => [agentId('b3')],
+    };
+    expect(match({ ...input, offers })).toEqual(['web-0 on o1']);
+    expect(match({ ...input, offers: offers.slice(1) })).toEqual([]);
+    expect(match({ ...input, offers: [offer('o4', 'c1', 4000)] })).toEqual(['web-0 on o4']);
+    // A hold that is too small is not worth waiting for.
+    const holds = input.holds.map((hold) => ({ ...hold, resources: { cpus: 500 } }));
+    expect(match({ ...input, holds, offers: offers.slice(1) })).toEqual(['web-0 on o2']);
+  });
+
   test('places its instances on different agents, preferring different zones', () => {
     expect(match({ pending: three, offers, attributesOf: zoned })).toEqual([
       'web-0 on o1',

@@ -62,7 +62,9 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   const nominations = nominationsOf(input);
   const guards = input.holds.filter(({ guard }) => guard !== undefined);
   const guarantees = input.guarantees && new GuaranteeGuard(input.guarantees, input.offers);
-  const usable = new Set(input.holds.filter(({ isPremature }) => !isPremature).map(holdKey));
+  const usable = new Map(
+    input.holds.filter(({ isPremature }) => !isPremature).map((hold) => [holdKey(hold), hold]),
+  );
   const withRoom = new Set(served.values());
   for (const [{ group }, agent] of nominations) simulation.nominate(group, agent, 1);
   const queue = inJobOrder(smallEnough(input).sort(byUrgency), input.jobShares);
@@ -75,22 +77,36 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
     // Adjacent tasks of one group share the ranking of the offers.
     if (places?.group !== task.group) places = new JobPlaces(simulation, task.group, input.holds);
     const nominated = nominations.get(task);
-    if (nominated !== undefined) simulation.nominate(task.group, nominated, -1);
+    if (nominated !== undefined) places.nominate(nominated, -1);
     const { group } = task;
-    // A gang's member keeps to its place, which was chosen together with those of the others.
-    const isPinned = group.gang !== undefined && usable.has(holdKey({ ...group, ...task }));
+    const hold = nominated && usable.get(holdKey({ ...group, ...task }));
+    const prefersHold = holdPreference(places, hold, withRoom.has(task));
     const host = places.take(task, ({ agent, offer }) =>
       agent.id === nominated && withRoom.has(task)
         ? true
-        : !isPinned && guarantees?.allows(group, offer) !== false,
+        : !prefersHold(agent.id) && guarantees?.allows(group, offer) !== false,
     );
     if (host !== undefined && !withRoom.has(task)) guarantees?.charge(group, host.offer);
     if (places.isEmpty) withoutRoom.add(task.group);
-    if (nominated !== undefined && host === undefined)
-      simulation.nominate(task.group, nominated, 1);
+    if (nominated !== undefined && host === undefined) places.nominate(nominated, 1);
     if (host !== undefined) placements.push({ offer: host.offer, agent: host.agent.id, task });
   }
   return placements;
+}
+
+/** Returns a test for the agents that a task passes over in favour of its usable hold. */
+function holdPreference(
+  places: JobPlaces<Host>,
+  hold: CapacityHold | undefined,
+  isOffered: boolean,
+): (agent: AgentId) => boolean {
+  const { gang, resources } = places.group;
+  if (hold === undefined) return () => false;
+  // A gang's member keeps to its place, which was chosen together with those of the others.
+  if (gang !== undefined) return () => true;
+  // Offers come in batches, and the held room may be in the next one.
+  const isAwaited = !isOffered && fits(resources, hold.resources);
+  return (agent) => isAwaited && places.spreadsLess(agent, hold.agent);
 }
 
 /** Leaves out the tasks that exceed all offers of their role, which are most of a long backlog. */

@@ -41,6 +41,12 @@ interface Count {
   instances: number;
 }
 
+type Counts = Pick<Place<unknown>, 'onAgent' | 'inZone'>;
+
+const bySpread = (left: Counts, right: Counts): number =>
+  left.onAgent.instances - right.onAgent.instances ||
+  left.inZone.instances - right.inZone.instances;
+
 const UNCOUNTED: Count = { instances: 0 };
 
 /**
@@ -61,6 +67,7 @@ export class JobPlaces<H extends Host> {
   readonly #simulation: Simulation<H>;
   readonly #context: FitContext;
   readonly #places: Place<H>[] = [];
+  readonly #countsOn: (agent: AgentId) => Counts;
 
   constructor(simulation: Simulation<H>, group: TaskGroup, holds: readonly CapacityHold[]) {
     this.group = group;
@@ -70,6 +77,11 @@ export class JobPlaces<H extends Host> {
     const spread = simulation.spreadOf(group.jobUid);
     const onAgent = countsBy((agent: AgentId) => spread.on(agent));
     const inZone = countsBy((zone: string) => spread.perValue(ZONE, zone));
+    this.#countsOn = (agent) => {
+      if (group.spread !== true) return { onAgent: UNCOUNTED, inZone: UNCOUNTED };
+      const zone = attributesOf(agent)[ZONE];
+      return { onAgent: onAgent(agent), inZone: zone === undefined ? UNCOUNTED : inZone(zone) };
+    };
     const held = Map.groupBy(
       holds.filter(({ role }) => role === group.role),
       ({ agent }) => agent,
@@ -77,13 +89,13 @@ export class JobPlaces<H extends Host> {
     for (const host of simulation.hosts) {
       if (host.role !== group.role || failedCheck(host, this.#context, ONCE_PER_GROUP)) continue;
       const agent = host.agent.id;
-      const zone = group.spread === true ? attributesOf(agent)[ZONE] : undefined;
+      const counts = this.#countsOn(agent);
       const nodePoints = rules?.nodePoints(agent) ?? 0;
       this.#places.push({
         host,
         holds: held.get(agent),
-        onAgent: group.spread === true ? onAgent(agent) : UNCOUNTED,
-        inZone: zone === undefined ? UNCOUNTED : inZone(zone),
+        onAgent: counts.onAgent,
+        inZone: counts.inZone,
         left: leftOver(host, group),
         isDoubted: refusals?.has(agent) === true,
         nodePoints,
@@ -96,6 +108,24 @@ export class JobPlaces<H extends Host> {
   /** True if no host can take another task of the group. */
   get isEmpty(): boolean {
     return this.#places.length === 0;
+  }
+
+  /** Like `Simulation.nominate`, and keeps the ranking up to date. */
+  nominate(agent: AgentId, by: 1 | -1): void {
+    for (const count of Object.values(this.#countsOn(agent)))
+      if (count !== UNCOUNTED) count.instances += by;
+    this.#simulation.nominate(this.group, agent, by);
+  }
+
+  /** True if `agent` spreads the job less than `other` does, and the task does not prefer it. */
+  spreadsLess(agent: AgentId, other: AgentId): boolean {
+    const { rules } = this.#context;
+    const pointsOf = (id: AgentId): number =>
+      rules ? rules.nodePoints(id) + rules.podPoints(id) : 0;
+    return (
+      bySpread(this.#countsOn(agent), this.#countsOn(other)) > 0 &&
+      pointsOf(agent) <= pointsOf(other)
+    );
   }
 
   /** Places the task on the best host that `isAllowed` accepts, and returns that host. */
@@ -128,8 +158,7 @@ export class JobPlaces<H extends Host> {
       return place.unusedDevices < other.unusedDevices;
     if (this.group.spread !== true) return place.left < other.left;
     return (
-      (place.onAgent.instances - other.onAgent.instances ||
-        place.inZone.instances - other.inZone.instances ||
+      (bySpread(place, other) ||
         Number(place.host.isUnoffered === true) - Number(other.host.isUnoffered === true) ||
         place.left - other.left) < 0
     );
