@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { NODES } from '../../common/schema/kubeKinds.ts';
 import { QUOTAS, RESERVATIONS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { ZONE } from '../../operator/src/placement/jobPlaces.ts';
+import { QueueWorld, taskOf } from './queueWorld.ts';
 import { Shop } from './shop.ts';
 
 /** Starts a job without instances, whose role has a limit that fits into the offer of one node. */
@@ -49,6 +50,26 @@ describe('the instances of a service', () => {
       });
     await scale(shop, 2);
     expect(nodesOf(shop)).toContain('node-5');
+  });
+
+  test('spread under a limit among many agents, while another role waits in vain', async () => {
+    const world = new QueueWorld({ a: {}, b: {} }).nodes('node', 30);
+    world.all.make(QUOTAS, 'a', { role: 'a', limits: { cpus: '12' } });
+    await world.start({ sliceMs: 8 });
+    world.batch('huge', 'b', 1, taskOf(0, { cpus: '64' }));
+    await world.clock.advance(1_000);
+    world.service('web', 'a', 10);
+    await world.untilStarts(10, 1_500);
+    expect(new Set(world.agentsOf('web')).size).toBe(10);
+  });
+
+  test('stay spread through an update', async () => {
+    const shop = await limitedShop(6, 48);
+    await scale(shop, 6);
+    await shop.untilRolledOut('good:1');
+    shop.change({ image: 'good:2', update: { batchSize: 3, watchSeconds: 1 } });
+    await shop.untilRolledOut('good:2');
+    expect(new Set(nodesOf(shop)).size).toBe(6);
   });
 
   test('do not wait for an agent that is reserved for another role', async () => {

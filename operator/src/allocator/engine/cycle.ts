@@ -177,11 +177,11 @@ export class Cycle {
    * Whether the client has a use for the current agent. It always has if room is held for it there,
    * or if this run has granted it a part of the agent: both parts become one offer.
    */
-  #wants(client: number): boolean {
+  #wants(client: number, amounts = this.#free.data): boolean {
     const agent = this.#agent;
     return (
       this.demands.isEmpty ||
-      this.demands.wants(client, agent, this.#free.data) ||
+      this.demands.wants(client, agent, amounts) ||
       this.book.has(client, agent) ||
       this.#ledger.hasHold(agent, client)
     );
@@ -230,6 +230,8 @@ export class Cycle {
     if (quota.limited.size > 0) this.capToRoom(client);
     this.capToTiers(client);
     if (quota.guaranteed.size > 0) this.capToHeadroom(client, this.#agent);
+    // What a limit leaves of an agent may be useless, and would only keep the agent from others.
+    if (!this.#wants(client, draft.sum.data)) return false;
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
   }
 
