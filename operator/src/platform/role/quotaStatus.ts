@@ -54,14 +54,14 @@ export function quotaStatus(
   const decided = { ...quota, status: { ...quota.status, inEffect } };
   const values = quotaInEffect(decided);
   const consumed = figures.consumed.get(quota.spec.role) ?? {};
-  const ready =
-    verdict.kind === 'refused'
-      ? refusal(verdict, inEffect)
-      : (unknownRole([...table.roleOf.values()], quota.spec.role) ?? accepted(quota));
-  const conditions = withMainCondition(quota.status?.conditions, ready, observation);
   const tierUse = figures.tierUse?.get(quota.spec.role) ?? {};
   const tree = treeWith(table, decided);
   const over = overCommitted(values, { consumed, tierUse }, tree, figures.capacity);
+  const ready =
+    verdict.kind === 'refused'
+      ? refusal(verdict, inEffect)
+      : (unknownRole([...table.roleOf.values()], quota.spec.role) ?? accepted(quota, over));
+  const conditions = withMainCondition(quota.status?.conditions, ready, observation);
   return {
     observedGeneration: generation,
     conditions: withCondition(conditions, over, generation, nowIso),
@@ -73,7 +73,7 @@ export function quotaStatus(
 }
 
 /** The Ready condition of a quota in effect. It says how a map with both GPU names was read. */
-function accepted({ spec }: QuotaObject): ConditionValue {
+function accepted({ spec }: QuotaObject, over: ConditionValue): ConditionValue {
   const maps = [
     { field: 'spec.guarantees', amounts: spec.guarantees, chosen: 'larger' },
     { field: 'spec.limits', amounts: spec.limits, chosen: 'lower' },
@@ -86,7 +86,11 @@ function accepted({ spec }: QuotaObject): ConditionValue {
   const notes = maps
     .filter(({ amounts }) => hasGpuConflict(amounts))
     .map(({ field, chosen }) => gpuConflictMessage(field, `the ${chosen} applies`));
-  return { ...IN_EFFECT, message: [IN_EFFECT.message, ...notes].join('; ') };
+  const first =
+    over.status === 'True'
+      ? 'the quota is in effect, but is not met now: see the condition OverCommitted'
+      : IN_EFFECT.message;
+  return { ...IN_EFFECT, message: [first, ...notes].join('; ') };
 }
 
 function tierRows(limits: TierAmounts, use: TierAmounts): NonNullable<QuotaStatus['tiers']> {
@@ -152,7 +156,7 @@ const IN_EFFECT: ConditionValue = {
   type: 'Ready',
   status: 'True',
   reason: 'InEffect',
-  message: 'limits and guarantees apply to the role and its sub-roles',
+  message: 'limits and guarantees hold for the role and its sub-roles',
 };
 
 /**

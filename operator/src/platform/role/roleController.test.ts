@@ -210,7 +210,7 @@ describe('a Quota', () => {
     await reconcile('Quota/web');
     expect(quotaStatus('web')?.conditions).toMatchObject([
       { type: 'OverCommitted', status: 'True' },
-      { type: 'Ready', status: 'True' },
+      { type: 'Ready', status: 'True', message: expect.stringContaining('is not met now') },
     ]);
   });
   test('is checked against current consumption, not cached values', async () => {
