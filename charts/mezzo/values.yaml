@@ -114,8 +114,9 @@ operator:
   # More volumes of the Pod, and their mounts in its container.
   extraVolumes: []
   extraVolumeMounts: []
-  # Measured: 180 MB without tasks, 560 with 10,000 on 1,000 agents, 1,100 with 100,000 on 5,000 agents.
-  # The defaults suit up to 10,000 tasks. 100,000 need 1500m CPU and 2Gi, and one operator may not keep up.
+  # Measured: 180 MB without tasks. 10,000 tasks on 500 agents, with 10 replaced per second: 460 MB and 0.6 cores.
+  # 100,000 on 5,000 agents, with 40 replaced per second: 1,150 MB and 1.2 cores.
+  # The default memory suits up to 10,000 tasks; request 600m CPU if they change that often. 100,000 need 1500m and 2Gi.
   # Node's heap limit follows the container: it is half of the memory limit. See docs/concepts/scale.md.
   resources:
     requests: {cpu: 200m, memory: 512Mi}
