@@ -12,10 +12,10 @@ const Carrier = function (key: object) {
 ) => object;
 
 /**
- * Returns a WeakMap that stores each value in a private field of its key, where no copy, comparison
+ * Like a WeakMap, but stores each value in a private field of its key, where no copy, comparison
  * or JSON sees it. Use it for one entry per Pod: a WeakMap of that size lengthens the pause of every
  * full garbage collection, and each lookup misses the processor's cache several times.
- * Assumes: the map lives as long as the process, because a value goes only with its key.
+ * Assumes: the map lives as long as the process, because a value is freed only with its key.
  */
 export function attached<Key extends object, Value>(): Attached<Key, Value> {
   const ofFrozen = new WeakMap<object, Value>();

@@ -55,7 +55,7 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
   return { tasks, lost, foreign, podCount };
 }
 
-/** How a Pod counts. Without an agent, it does not. */
+/** What the ledger reads from a Pod. `agent` is undefined if the Pod takes no room. */
 interface Entry {
   readonly agent: AgentId | undefined;
   readonly task: TaskView | undefined;
@@ -63,7 +63,7 @@ interface Entry {
 }
 
 const UNCOUNTED: Entry = { agent: undefined, task: undefined, isLost: false };
-/** All Pods of an agent are counted again whenever one of them changes. */
+/** Cached, because all Pods of an agent are counted again whenever one of them changes. */
 const entries = attached<Pod, Entry>();
 
 function entryOf(pod: Pod): Entry {

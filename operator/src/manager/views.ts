@@ -37,7 +37,7 @@ export interface ViewedParts {
   readonly journal: { behindMs(): number } | undefined;
 }
 
-/** A scrape must end within its timeout, above all while the operator is overloaded. */
+/** The weight of views in the `TurnBudget`. It is high, because a scrape has a timeout. */
 const READER_WEIGHT = 16;
 
 /** Creates the views of one operator's state, for users and monitoring. */

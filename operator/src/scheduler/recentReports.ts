@@ -28,7 +28,7 @@ const MIN_AGENTS = 200;
  */
 const VISITS_PER_SECOND = { first: 40_000, refresh: 10_000 };
 const PATIENCE = { shortestMs: 10_000, perAgentMs: 12 };
-/** Overload hides that a task does not fit only for this long, because updates act on that. */
+/** How long overload may delay the report that a task does not fit. Updates depend on that report. */
 const OVERLOAD_PATIENCE_MS = 5_000;
 const MAX_REPORTS = 10_000;
 const UNEXAMINED: PendingReport = { fits: true, summary: WAITING_FOR_OFFER, heldBack: [] };

@@ -223,7 +223,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       held().has(holdKey({ jobKey, instance }));
     return this.#byRole.demands(
       (task) => this.#launching.has(taskKey(task)) || isLaunched(world, task),
-      // Tasks for which room is held have their agents.
+      // A task with a hold is offered its held room, so it needs no spare agents to choose from.
       (tasks) => (choices !== undefined && tasks.every(hasHold) ? 0 : choices),
     );
   }

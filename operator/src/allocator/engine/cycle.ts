@@ -230,7 +230,7 @@ export class Cycle {
     if (quota.limited.size > 0) this.capToRoom(client);
     this.capToTiers(client);
     if (quota.guaranteed.size > 0) this.capToHeadroom(client, this.#agent);
-    // What a limit leaves of an agent may be useless, and would only keep the agent from others.
+    // The capped offer may be too small for every task, such as memory without any CPU.
     if (!this.#wants(client, draft.sum.data)) return false;
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
   }

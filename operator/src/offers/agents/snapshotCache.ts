@@ -29,7 +29,7 @@ export class SnapshotCache {
   constructor(cache: AgentCache) {
     this.#cache = cache;
     cache.follow((agent) => {
-      // New agents show in the size of the cache, so this set stays bounded while nobody reads.
+      // Only known agents are noted, which bounds the set. `#patchedRows` detects new ones by count.
       if (this.#rows.positions.has(agent)) this.#changed.add(agent);
     });
   }

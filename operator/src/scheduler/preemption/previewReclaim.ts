@@ -27,7 +27,7 @@ import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
 /**
  * Returns the tasks that a reclaim policy would stop at its level of the tree, once all waits and
  * minimum run times are over. It changes nothing, and searches as long as one group of a pass may.
- * Each step decides one group. If the task index changes between two steps, it starts again, unbroken.
+ * Each step decides one group. If the task index changes meanwhile, it starts again without pauses.
  * Does not: predict what frameworks would reclaim, because their demand is unknown.
  */
 export function* previewReclaim(
