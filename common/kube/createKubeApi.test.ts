@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../test/support/fakeClock.ts';
+import { type Answer, HandServer } from '../../test/support/handServer.ts';
 import type { Clock } from '../ports/clock.ts';
 import {
   type KubeApiError,
@@ -22,56 +22,6 @@ import { KubeConfig } from './kubeConfig.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'mezzo-kube-api-'));
 afterAll(() => rmSync(folder, { recursive: true }));
-
-/**
- * These tests use a scripted server, because they cover failures. A separate suite runs against a
- * real API server.
- */
-interface Seen {
-  readonly method: string;
-  readonly url: string;
-  readonly headers: IncomingMessage['headers'];
-  readonly rawHeaders: readonly string[];
-  readonly body: string;
-}
-type Answer = (request: Seen, response: ServerResponse) => void;
-
-class HandServer {
-  readonly seen: Seen[] = [];
-  readonly sockets = new Set<Socket>();
-  connections = 0;
-  readonly #server: Server;
-
-  constructor(answer: Answer) {
-    this.#server = createServer((request, response) => {
-      let body = '';
-      request.on('data', (chunk: Buffer) => {
-        body += chunk.toString();
-      });
-      request.on('end', () => {
-        const { method = '', url = '', headers, rawHeaders } = request;
-        const seen = { method, url, headers, rawHeaders, body };
-        this.seen.push(seen);
-        answer(seen, response);
-      });
-    });
-    this.#server.on('connection', (socket) => {
-      this.connections += 1;
-      this.sockets.add(socket);
-      socket.on('close', () => this.sockets.delete(socket));
-    });
-  }
-
-  async start(): Promise<string> {
-    await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
-  }
-
-  stop(): void {
-    this.#server.close();
-    for (const socket of this.sockets) socket.destroy();
-  }
-}
 
 const silentLog: Logger = {
   debug: () => undefined,
@@ -604,6 +554,20 @@ describe('limits', () => {
     expect(most).toBe(3);
     expect(order[0]).toBe('lease');
     expect(server.seen).toHaveLength(10);
+  });
+
+  test('a write need not wait for the connection of the write before it', async () => {
+    const batch: (() => void)[] = [];
+    const { api, server } = await setUp(
+      (_request, response) => {
+        if (batch.push(() => json(response, 201, pod('a'))) === 8)
+          for (const answer of batch.splice(0)) answer();
+      },
+      { concurrentWrites: 8 },
+    );
+    await Promise.all(Array.from({ length: 64 }, () => api.create(PODS, newPod('a'))));
+    expect(server.connections).toBeGreaterThan(12);
+    expect(server.connections).toBeLessThanOrEqual(18);
   });
 
   test('rate-limits calls that exceed the burst', async () => {

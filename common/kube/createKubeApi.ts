@@ -61,6 +61,11 @@ const MAX_REPLY_BYTES = 64 * 1024 * 1024;
  * always find a free connection.
  */
 const LEASE_CONNECTIONS = 2;
+/**
+ * undici rests a connection for one turn of the event loop after each reply. Without a second
+ * connection to alternate with, a busy process would send only half as many writes per turn.
+ */
+const CONNECTIONS_PER_WRITE = 2;
 /** A watch that exceeds its own time-out by this much is stuck. */
 const WATCH_GRACE_MS = 30_000;
 
@@ -81,7 +86,10 @@ export function createKubeApi(options: KubeApiOptions): KubeApiClient {
   const { clock, log } = options;
   const credentials = new Credentials(loadKubeConfig(options.source), clock);
   const concurrentWrites = options.concurrentWrites ?? CONCURRENT_WRITES;
-  const connections = new Connections(concurrentWrites + LEASE_CONNECTIONS, credentials.route);
+  const connections = new Connections(
+    CONNECTIONS_PER_WRITE * concurrentWrites + LEASE_CONNECTIONS,
+    credentials.route,
+  );
   const caller = new Caller({
     clock,
     credentials,
