@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { agentId, JOBS_FRAMEWORK, rolePath } from '../../../common/model/ids.ts';
+import { agentId, frameworkId, JOBS_FRAMEWORK, rolePath } from '../../../common/model/ids.ts';
 import type { PendingTask, PlacementConstraint } from '../../../common/model/job.ts';
 import { IncrementalAllocator } from '../allocator/incrementalAllocator.ts';
 import { decideRoleDemand } from './decideRoleDemand.ts';
@@ -30,8 +30,11 @@ const rack = (operator: 'In' | 'NotIn'): PlacementConstraint => ({
   values: ['7'],
 });
 
-/** Returns the agents that each of two runs offers. Each has its own rack and 1 CPU, but agent 7 has 1.5. */
-function offeredTo(...tasks: PendingTask[]): string[][] {
+const capabilities = { revocable: false, gpu: true };
+const JOBS = { id: JOBS_FRAMEWORK, roles: [role], suppressedRoles: [], active: true, capabilities };
+
+/** Each agent has its own rack and 1 CPU, but agent 7 has 1.5. */
+function cluster(): IncrementalAllocator {
   const allocator = new IncrementalAllocator({
     mode: 'mezzo',
     minAllocatable: [],
@@ -50,14 +53,14 @@ function offeredTo(...tasks: PendingTask[]): string[][] {
     };
     allocator.setAgent(id, { agent, allocations: [] });
   }
-  const capabilities = { revocable: false, gpu: true };
-  allocator.setFramework({
-    id: JOBS_FRAMEWORK,
-    roles: [role],
-    suppressedRoles: [],
-    active: true,
-    capabilities,
-  });
+  allocator.setFramework(JOBS);
+  return allocator;
+}
+
+const offeredTo = (...tasks: PendingTask[]) => offeredBy(cluster(), tasks);
+
+/** Returns the agents that each of two runs offers. */
+function offeredBy(allocator: IncrementalAllocator, tasks: PendingTask[]): string[][] {
   const demands = new Map([[role, decideRoleDemand(tasks, CHOICES)]]);
   return [1, 2].map((seed) => {
     const run = allocator.begin({ nowMs: 0, seed, demands });
@@ -86,4 +89,18 @@ test('small tasks do not use up the sample of a large one', () => {
   expect(offeredTo(task(100), task(1500))[0]).toContain('7');
   const pinned = task(100, { ...rack('In'), values: ['none'] });
   expect(offeredTo(pinned, task(1500))).toEqual([['7'], []]);
+});
+
+test('a framework in the same role is offered the agents beyond the sample', () => {
+  const allocator = cluster();
+  allocator.setFramework({ ...JOBS, id: frameworkId('other') });
+  expect(offeredBy(allocator, [task(1000)])[0]).toHaveLength(AGENTS);
+});
+
+test('held room is offered to a role that wants no other agent', () => {
+  const [allocator, agent] = [cluster(), agentId('7')];
+  const hold = { framework: JOBS_FRAMEWORK, role, agent, resources: { cpus: 1000 }, revocable: {} };
+  const allocations = [{ ...hold, kind: 'hold' as const }];
+  allocator.setAgent(agent, { agent: allocator.factsOf(agent)?.agent, allocations });
+  expect(offeredBy(allocator, [])[0]).toEqual(['7']);
 });

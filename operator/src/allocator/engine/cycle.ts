@@ -37,6 +37,8 @@ export class Cycle {
   #rng: { next(): number } = { next: () => 0 };
   #stage: Stage = 'rest';
   #agent = NONE;
+  /** True if the demands alone decide who wants the current agent: see `#wants`. */
+  #isByDemand = false;
 
   constructor(ledger: Ledger, constraints: ConstraintTable) {
     this.#ledger = ledger;
@@ -58,7 +60,7 @@ export class Cycle {
   }
 
   visit(agent: number, stage: Stage): void {
-    const { filters } = this.#ledger;
+    const { filters, agents } = this.#ledger;
     this.#stage = stage;
     this.#agent = agent;
     this.#ledger.refreshClosed();
@@ -66,6 +68,8 @@ export class Cycle {
     filters.refresh(agent);
     if (!this.demands.isEmpty) this.#sumFree(agent);
     if (!this.#hasUnblocked()) return;
+    this.#isByDemand =
+      !this.demands.isEmpty && agents.holds[agent] === 0 && !this.book.hasAny(agent);
     this.#visitRoles();
   }
 
@@ -143,6 +147,7 @@ export class Cycle {
   #enter(row: number, parent: number, includesClosed: boolean): boolean {
     const { roles, quota } = this.#ledger;
     if (roles.isLeaf[row] === 1) return this.#visitRole(parent);
+    if (this.#isByDemand && roles.leaf[row] === NONE && this.demands.isServed(row)) return false;
     if (this.#stage === 'guarantees' && parent === ROOT && !quota.isUnmet(row)) return false;
     if (roles.leaf[row] === NONE) return this.#visitRole(row);
     return this.#walk(row, includesClosed);

@@ -22,6 +22,8 @@ export class DemandTable {
   #entries: (Entry | undefined)[] = [];
   #demands: RoleDemands | undefined;
   #wasCutShort = false;
+  /** By role: 1 if its only eligible client has all the offers that it can use. */
+  #served = new Uint8Array(0);
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
@@ -30,10 +32,11 @@ export class DemandTable {
 
   /** Begins a run. Returns true if a client may now want an agent that an earlier run passed over. */
   start(demands: RoleDemands | undefined): boolean {
-    const { space, frameworks, clients } = this.#ledger;
+    const { space, frameworks, clients, roles } = this.#ledger;
     let mayWantMore = this.#wasCutShort;
     this.#wasCutShort = false;
     this.#entries = demands?.size ? Array<undefined>(clients.rowCount).fill(undefined) : [];
+    this.#served = new Uint8Array(demands?.size ? roles.paths.length : 0);
     for (const [role, demand] of demands ?? []) {
       const client = frameworks.get(JOBS_FRAMEWORK)?.clients.get(role);
       if (client === undefined) continue;
@@ -45,6 +48,7 @@ export class DemandTable {
       for (let k = 0; k < space.stride; k++)
         this.#smallest.data[client * space.stride + k] = smallest[space.names[k] ?? ''] ?? 0;
       this.#entries[client] = { only, offered: [] };
+      this.#noteServed(client);
     }
     this.#demands = demands;
     return mayWantMore;
@@ -52,6 +56,11 @@ export class DemandTable {
 
   get isEmpty(): boolean {
     return this.#entries.length === 0;
+  }
+
+  /** True if `wants` is false for every client of the role, on every agent. */
+  isServed(role: number): boolean {
+    return this.#served[role] === 1;
   }
 
   /** Whether the client may have a use for an agent on which the vector `free` is free. */
@@ -79,6 +88,17 @@ export class DemandTable {
       offered[at] = (offered[at] ?? 0) + 1;
       if (offered[at] === count) this.#wasCutShort = true;
     }
+    this.#noteServed(client);
+  }
+
+  #noteServed(client: number): void {
+    const { only, offered = [] } = this.#entries[client] ?? {};
+    if (only === undefined || only.anyOf.length > 0) return;
+    if (only.samples.some(({ count }, at) => (offered[at] ?? 0) < count)) return;
+    const { clients } = this.#ledger;
+    const role = clients.role[client] as number;
+    const group = clients.groups[role];
+    if (group?.size === 1 && group.at(0) === client) this.#served[role] = 1;
   }
 
   #fits(size: RoleDemand['smallest'], free: Float64Array): boolean {

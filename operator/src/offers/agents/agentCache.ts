@@ -57,8 +57,8 @@ export class AgentCache {
   readonly #invalid = new Set<AgentId>();
   readonly #onlyOffers = new Set<AgentId>();
   #changed = new Set<AgentId>();
-  #assumed = new Map<string, Pod>();
-  #assumedOn = new Map<string, Pod[]>();
+  #assumed = new Set<Pod>();
+  readonly #assumedOn = new Map<string, Pod[]>();
   #holds = new Map<string, readonly CapacityHold[]>();
   #reservations = new Map<string, readonly AgentReservation[]>();
   #maintained: ReadonlySet<string> = new Set();
@@ -99,7 +99,7 @@ export class AgentCache {
   }
 
   /** The launched Pods that were not cached at the last `detectChanges`. */
-  get assumed(): ReadonlyMap<string, Pod> {
+  get assumed(): ReadonlySet<Pod> {
     return this.#assumed;
   }
 
@@ -170,7 +170,7 @@ export class AgentCache {
    */
   recordWithLaunches(agent: AgentId): AgentRecord | undefined {
     const pods = this.#sources.launcher.assumed(agent).filter((pod) => !this.#isCached(pod));
-    if (pods.some((pod) => this.#assumed.get(keyOf(pod)) !== pod)) this.#compareAssumed();
+    if (pods.some((pod) => !this.#assumed.has(pod))) this.#compareAssumed();
     return this.freshRecord(agent);
   }
 
@@ -305,17 +305,19 @@ export class AgentCache {
   }
 
   #compareAssumed(): void {
-    const now = new Map<string, Pod>();
-    for (const pod of this.#sources.launcher.assumed())
-      if (!this.#isCached(pod)) now.set(keyOf(pod), pod);
-    const before = this.#assumed;
-    if (now.size === 0 && before.size === 0) return;
-    for (const [key, pod] of now)
-      if (before.get(key) !== pod) this.#invalidateName(agentOfPod(pod));
-    for (const [key, pod] of before)
-      if (now.get(key) !== pod) this.#invalidateName(agentOfPod(pod));
+    const now = new Set(this.#sources.launcher.assumed().filter((pod) => !this.#isCached(pod)));
+    for (const pod of this.#assumed) if (!now.has(pod)) this.#setAssumed(pod, false);
+    for (const pod of now) if (!this.#assumed.has(pod)) this.#setAssumed(pod, true);
     this.#assumed = now;
-    this.#assumedOn = Map.groupBy(now.values(), (pod) => agentOfPod(pod) ?? '');
+  }
+
+  #setAssumed(pod: Pod, isAssumed: boolean): void {
+    const agent = agentOfPod(pod) ?? '';
+    const here = this.#assumedOn.get(agent)?.filter((other) => other !== pod) ?? [];
+    if (isAssumed) here.push(pod);
+    if (here.length === 0) this.#assumedOn.delete(agent);
+    else this.#assumedOn.set(agent, here);
+    this.#invalidateName(agent);
   }
 
   #assumedHere(agent: AgentId): readonly Pod[] {
@@ -390,8 +392,6 @@ export class AgentCache {
     );
   }
 }
-
-const keyOf = ({ metadata }: Pod): string => `${metadata.namespace ?? ''}/${metadata.name}`;
 
 const withoutTimes = ({ spec, status }: AgentObject): object => ({
   spec,
