@@ -3,8 +3,8 @@ import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { faultCondition, findProblemTask } from '../shared/decideCommon.ts';
 import { describeUnready } from '../shared/describeTask.ts';
-import { type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
-import { isPinned, watchMsOf } from './currentUpdate.ts';
+import { isQueued, type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
+import { isPinned, isUnderWay, watchMsOf } from './currentUpdate.ts';
 import { troubleOf } from './lostImage.ts';
 import type { ServiceJobFacts } from './types.ts';
 import {
@@ -145,10 +145,15 @@ function instancesFailing(facts: ServiceJobFacts, { counts, waiting }: Readiness
  * Reports instances that are missing because they wait to start. An update's extra instance does
  * not count as missing while it is pending.
  */
-function instancesPending(facts: ServiceJobFacts, { counts, waiting, live }: ReadinessInput) {
+function instancesPending(facts: ServiceJobFacts, input: ReadinessInput) {
+  const { counts, waiting, live, updateHeld } = input;
   if (waiting.slots.length === 0 || counts.running >= counts.desired) return undefined;
+  // Each successor of a healthy update waits for its offer.
+  const isHealthyUpdate =
+    isUnderWay(facts.status.update) && updateHeld === undefined && isQueued(facts, waiting);
+  const reason = counts.pending > 0 ? 'InstancesPending' : 'InstancesThrottled';
   return {
-    reason: counts.pending > 0 ? 'InstancesPending' : 'InstancesThrottled',
+    reason: isHealthyUpdate ? 'Updating' : reason,
     detail: describeWaiting(facts, waiting) + describeUnready(live, ';'),
   };
 }

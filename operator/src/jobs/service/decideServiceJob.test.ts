@@ -361,6 +361,17 @@ describe('(describe) the rollout of a changed template', () => {
       events: [{ at: isoTime(NOW_MS), state: 'ROLLING_FORWARD' }],
     });
   });
+  test.each([
+    [true, 'Updating'],
+    [false, 'InstancesPending'],
+  ])('while a successor waits, and that it fits is %s, the reason is %s', (fits, reason) => {
+    const { status } = decideServiceJob(facts([old(0), old(1)]));
+    const pendingReport = { fits, summary: 'why', heldBack: [] };
+    expect(decideServiceJob(facts([old(1)], { status, pendingReport })).condition).toMatchObject({
+      reason,
+      message: '1 of 2 instances run, 1 wait: why',
+    });
+  });
   test('starts the next batch only when the whole previous batch is ready, if spec.update.waitForBatch is set', () => {
     const stopped = (waitForBatch: boolean) =>
       decideServiceJob(
