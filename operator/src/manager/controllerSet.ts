@@ -375,6 +375,7 @@ function platformControllers(
       kube,
       clock,
       figuresOf: (node) => allocation.agent(node),
+      isLaunching: () => launcher.waiting() > 0,
       suspectChanges: suspects.changes,
       lostAfterMs: config.lostAfterMs,
       labelNodes: config.labelNodes,

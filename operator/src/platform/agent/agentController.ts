@@ -44,6 +44,8 @@ export interface AgentControllerOptions extends LostOptions {
    * must cost no more than one pass over the cluster.
    */
   readonly figuresOf: (node: Node) => AgentFigures;
+  /** Returns true while Pods wait for their creation. */
+  readonly isLaunching: () => boolean;
   /** Names of the agents that became suspect or are no longer suspect. */
   readonly suspectChanges: Source<string>;
   /** Whether to write each node's hardware as node labels. */
@@ -108,7 +110,8 @@ export function createAgentController(options: AgentControllerOptions): Controll
       await labelNode(options, node, agent);
       const observed = { node, agent, figures, sums, revocable };
       const status = agentStatus(options, observed, silence(options, agent, leadsSinceMs));
-      if (!turns.mustWait(agent, status, { nodes: nodes.size, nowMs: options.clock.monotonicMs() }))
+      const [nowMs, isLaunching] = [options.clock.monotonicMs(), options.isLaunching()];
+      if (!turns.mustWait(agent, status, { nodes: nodes.size, nowMs, isLaunching }))
         await writeStatus<AgentObject>(options.kube, AGENTS, agent, status);
       return { kind: 'requeueAfter', delayMs: refreshMs(options, node) };
     },

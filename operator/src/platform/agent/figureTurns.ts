@@ -8,6 +8,18 @@ export const BURST = 100;
 export const TURN_MS = 200;
 /** In a very large cluster the turns are shorter, so that every agent gets one within this time. */
 const MAX_ROUND_MS = 300_000;
+/**
+ * How long an agent's figures yield to queued Pods, which would outdate them at once. That time
+ * counts towards `MAX_ROUND_MS`.
+ */
+const MAX_YIELD_MS = 120_000;
+
+interface Moment {
+  readonly nodes: number;
+  readonly nowMs: number;
+  /** True while Pods wait for their creation. */
+  readonly isLaunching: boolean;
+}
 
 /** The fields of an Agent's status that change with every Pod and offer. */
 const NO_FIGURES = {
@@ -25,16 +37,25 @@ const NO_FIGURES = {
 export class FigureTurns {
   /** The time of each waiting agent's turn. There is at most one entry per node. */
   readonly #turnsMs = new Map<string, number>();
+  /** Since when each waiting agent's figures are known to be outdated. */
+  readonly #outdatedMs = new Map<string, number>();
   #lastTurnMs = Number.NEGATIVE_INFINITY;
 
   /** Returns whether `status` must not be written yet. The caller asks again at its next refresh. */
   mustWait(
     { metadata: { name }, status: stored = {} }: AgentObject,
     status: AgentStatus,
-    { nodes, nowMs }: { readonly nodes: number; readonly nowMs: number },
+    { nodes, nowMs, isLaunching }: Moment,
   ): boolean {
     // An agent keeps an unused turn. If it took another, the queue could grow without limit.
-    if (nodes <= BURST || !differsOnlyInFigures(stored, status)) return false;
+    if (nodes <= BURST || !differsOnlyInFigures(stored, status)) {
+      this.#outdatedMs.delete(name);
+      return false;
+    }
+    const sinceMs = this.#outdatedMs.get(name) ?? nowMs;
+    this.#outdatedMs.set(name, sinceMs);
+    const yieldMs = Math.min(MAX_YIELD_MS, MAX_ROUND_MS - nodes * TURN_MS);
+    if (isLaunching && nowMs - sinceMs < yieldMs) return true;
     const turnMs = this.#turnsMs.get(name) ?? this.#nextTurnMs(nodes, nowMs);
     if (turnMs > nowMs) this.#turnsMs.set(name, turnMs);
     else this.forget(name);
@@ -43,6 +64,7 @@ export class FigureTurns {
 
   forget(name: string): void {
     this.#turnsMs.delete(name);
+    this.#outdatedMs.delete(name);
   }
 
   #nextTurnMs(nodes: number, nowMs: number): number {
