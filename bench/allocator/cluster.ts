@@ -102,9 +102,23 @@ export class BenchCluster {
     this.allocator.setAgent(id, facts);
   }
 
-  refuse({ framework, role, agent, resources, revocable }: PlannedOffer, forMs: number): void {
-    const refused = { refused: resources, refusedRevocable: revocable };
-    this.allocator.refuse({ framework, role, agent, ...refused, untilMs: this.nowMs + forMs });
+  refuse(offer: PlannedOffer, forMs: number): void {
+    this.allocator.refuse(this.#filterOf(offer, forMs));
+  }
+
+  /** Declines all offers. Returns the allocator's time for it, without that of making its input. */
+  declineAll(refuseMs: number): number {
+    const freed = this.offers.map(({ agent }) => ({ agent, facts: this.#tasks.get(agent) }));
+    const filters = refuseMs > 0 ? this.offers.map((offer) => this.#filterOf(offer, refuseMs)) : [];
+    return timed(() => {
+      for (const { agent, facts } of freed) this.allocator.setAgent(agent, facts as AgentFacts);
+      for (const filter of filters) this.allocator.refuse(filter);
+    });
+  }
+
+  #filterOf({ framework, role, agent, resources, revocable }: PlannedOffer, forMs: number) {
+    const untilMs = this.nowMs + forMs;
+    return { framework, role, agent, refused: resources, refusedRevocable: revocable, untilMs };
   }
 
   /** Checks after the measurement that the ledger is exact. */

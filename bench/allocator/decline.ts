@@ -45,7 +45,7 @@ export function runDecline(
   });
   const addAgentsMs = addAgents(cluster, size);
   // Return the first offers, so that every round offers all agents.
-  declineAll(cluster, 0);
+  cluster.declineAll(0);
   for (let at = 0; at < size.suppressed; at++) cluster.addFramework(`framework-${at}`, ROLE, true);
   const rounds = Math.max(3, Math.min(2 * size.frameworks, Math.floor(MAX_DECLINES / size.agents)));
   const cycles: number[] = [];
@@ -57,7 +57,7 @@ export function runDecline(
     cycles.push(meter?.round(cluster, size.frameworks, oneRound) ?? oneRound());
     offers += cluster.offers.length;
     if (cluster.offers.length === 0) break;
-    declines.push(declineAll(cluster, FOREVER_MS));
+    declines.push(cluster.declineAll(FOREVER_MS));
   }
   const memoryMb = rssMb();
   cluster.verify();
@@ -102,14 +102,6 @@ function round_(cluster: BenchCluster): number {
   return cluster.run();
 }
 
-function declineAll(cluster: BenchCluster, refuseMs: number): number {
-  const { offers } = cluster;
-  return timed(() => {
-    for (const offer of offers) cluster.answer(offer);
-    if (refuseMs > 0) for (const offer of offers) cluster.refuse(offer, refuseMs);
-  });
-}
-
 /**
  * Runs rounds until there are no more offers. Then measures how long a round without offers takes.
  */
@@ -117,7 +109,7 @@ function refusedRounds(cluster: BenchCluster, size: Size): number {
   for (let at = 0; at < 3 * size.frameworks; at++) {
     round_(cluster);
     if (cluster.offers.length === 0) break;
-    declineAll(cluster, FOREVER_MS);
+    cluster.declineAll(FOREVER_MS);
   }
   if (cluster.offers.length > 0) throw new Error('a framework is still receiving offers');
   const cycles: number[] = [];

@@ -2,11 +2,13 @@ import type { Profiler } from 'node:inspector';
 
 /** A sample counts for the outermost function on its stack whose source file matches a row. */
 const ACTIVITIES = {
-  scrape: /views\/metrics|prom-client\/lib\/registry/,
+  // The views run in slices, so their callers are not on the stack. Most are those of scrapes.
+  scrape: /views\/(metrics|gatherViews|gatherHealth)|prom-client\/lib\/registry/,
   quotaRefresh: /platform\/role\//,
   preemptionPass: /scheduler\/(preemption|gathering|frameworks)\//,
   whatIf: /whatIf/,
   allocation: /offers\/cyclePacer/,
+  placement: /scheduler\/workloadScheduler/,
   jobs: /src\/jobs\//,
   guests: /src\/guests\//,
   frameworks: /\/mesos\//,

@@ -26,7 +26,7 @@ const FLAGS = {
   },
   'skip-tenth': { type: SWITCH, help: 'Run only the full size.' },
   'skip-restart': { type: SWITCH, help: 'Do not measure a restart.' },
-  profile: { type: PATH, help: 'Write the CPU profile of one round to this file.' },
+  profile: { type: PATH, help: 'Write the CPU profile to this file.' },
 } as const;
 
 async function measure(flags: FlagValues<typeof FLAGS>): Promise<object[]> {

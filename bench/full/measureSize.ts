@@ -8,6 +8,7 @@ import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKi
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import { WAITING_FOR_OFFER } from '../../operator/src/placement/decidePendingReport.ts';
+import { refreshMs } from '../../operator/src/platform/role/roleController.ts';
 import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../test/support/fakeApiServer.ts';
 import { agentName } from '../allocator/fullCluster.ts';
@@ -16,9 +17,9 @@ import { median, quantile, round } from '../statistics.ts';
 import { type Activity, timeByActivity, withSourceFiles } from './activities.ts';
 import { ApiFront } from './apiFront.ts';
 import { Load, ROUND_MS, USAGE_MS } from './load.ts';
-import { memoryLatencyNs } from './memoryLatency.ts';
+import { memoryLatencyNs, watchSteal } from './machine.ts';
 import { type OperatorPlace, OperatorProcess } from './operatorProcess.ts';
-import { AGENTS_PER_ROLE, seed } from './seed.ts';
+import { AGENTS_PER_ROLE, seed, TASKS_PER_AGENT } from './seed.ts';
 
 interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb'> {
   readonly agents: number;
@@ -59,10 +60,12 @@ export async function measureSize(size: Size) {
   await sleep(USAGE_MS);
   step('measuring');
   load.startRounds();
+  const stolen = watchSteal();
   const figures = await measureLoad(operator, load, size.rounds);
   step('profiling');
-  const { costMs, threadPercent } = await profileRound(operator, size);
+  const { costMs, threadPercent } = await profileRounds(operator, size);
   load.stop();
+  const stealPercent = round(stolen(), 1);
   const warnings = operator.stopCountingWarnings();
   const work = await workDone(api, load);
   const { ended, started } = work;
@@ -98,6 +101,7 @@ export async function measureSize(size: Size) {
     work,
     restart,
     memoryLatencyNs: round(memoryLatencyNs(liveHeapMb), 0),
+    stealPercent,
     threadPercent,
     costMs: { ...costMs, ...(restart && { restart: restart.processorMs }) },
     faults,
@@ -154,6 +158,7 @@ async function measureLoad(operator: OperatorProcess, { tasks, counts }: Load, r
       longestPauseMs: round(ownDelay.max / 1e6, 0),
     },
     perSecond: {
+      turns: round(((after.turns - before.turns) * 1000) / wallMs, 0),
       changes: rate('changes'),
       reports: rate('reports'),
       offers: rate('offers'),
@@ -163,10 +168,13 @@ async function measureLoad(operator: OperatorProcess, { tasks, counts }: Load, r
   };
 }
 
-async function profileRound(operator: OperatorProcess, size: Size) {
+/** Profiles as many rounds as it takes to refresh the status of every Role and Quota. */
+async function profileRounds(operator: OperatorProcess, size: Size) {
+  const intervalMs = refreshMs((2 * size.agents) / AGENTS_PER_ROLE, size.agents * TASKS_PER_AGENT);
+  const rounds = Math.max(size.rounds, Math.ceil(intervalMs / ROUND_MS));
   await operator.ask('startProfile');
   const before = await operator.ask('read');
-  await sleep(ROUND_MS);
+  await sleep(rounds * ROUND_MS);
   const after = await operator.ask('read');
   const bundle = readFileSync(join(size.folder, 'operator.mjs'), 'utf8');
   const profile = withSourceFiles(await operator.ask('stopProfile'), bundle);
@@ -180,10 +188,10 @@ async function profileRound(operator: OperatorProcess, size: Size) {
       [...times].map(([name, ms]) => [name, round((100 * ms) / wallMs, 1)]),
     ),
     costMs: {
-      scrape: msOf('scrape'),
-      quotaRefresh: msOf('quotaRefresh'),
+      scrape: round(msOf('scrape') / rounds, 0),
+      quotaRefresh: round((msOf('quotaRefresh') * intervalMs) / wallMs, 0),
       preemptionPass: round(msOf('preemptionPass') / passes, 1),
-      whatIf: msOf('whatIf'),
+      whatIf: round(msOf('whatIf') / rounds, 0),
     },
   };
 }

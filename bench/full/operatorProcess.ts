@@ -9,6 +9,8 @@ import { NODE_FLAGS, report } from '../harness.ts';
 
 /** Times count from the start of the process, and pauses from the previous reading. */
 export interface Reading {
+  /** Iterations of the event loop. */
+  readonly turns: number;
   readonly wallMs: number;
   readonly threadMs: number;
   readonly processorMs: number;

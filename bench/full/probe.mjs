@@ -24,6 +24,7 @@ const REQUESTS = {
     tick();
     const reading = {
       ...pauses,
+      turns: performance.nodeTiming.uvMetricsInfo.loopCount,
       wallMs: last.wall,
       threadMs: last.thread,
       processorMs: millisOf(process.cpuUsage()),

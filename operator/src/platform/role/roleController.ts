@@ -59,7 +59,7 @@ interface Context extends RoleControllerOptions {
  * every task. Metrics are current at every scrape.
  */
 const REFRESH_MS = 5_000;
-/** Maximum number of status updates per second. With many roles, the intervals grow. */
+/** Maximum average of status updates per second. With many roles, the intervals grow. */
 const CHECKS_PER_SECOND = 20;
 /** Maximum number of Pods that are added up per second. With many Pods, the intervals grow too. */
 const PODS_PER_SECOND = 2_000;
@@ -96,7 +96,12 @@ export function createRoleController(options: RoleControllerOptions): Controller
       if (role === undefined && quota === undefined) return { kind: 'awaitChange' };
       if (role !== undefined) await writeRole(context, role);
       const isRefused = quota !== undefined && (await writeQuota(context, quota)) === 'refused';
-      return { kind: 'requeueAfter', delayMs: isRefused ? REFRESH_MS : refreshMs(world) };
+      return {
+        kind: 'requeueAfter',
+        delayMs: isRefused
+          ? REFRESH_MS
+          : refreshMs(world.roles.size + world.quotas.size, world.pods.size),
+      };
     },
   };
 }
@@ -127,11 +132,9 @@ function recentViews({ world, clock, roleViews }: RoleControllerOptions): Contex
 const watchSpecs = (kind: string, cache: CacheReader<KubeObject>): Watch =>
   watch(cache, (event) => (isSpecChange(event) ? [`${kind}/${event.object.metadata.name}`] : []));
 
-function refreshMs({ roles, quotas, pods }: World): number {
-  const seconds = Math.max(
-    (roles.size + quotas.size) / CHECKS_PER_SECOND,
-    pods.size / PODS_PER_SECOND,
-  );
+/** Returns the interval at which the status of each Role and Quota is refreshed. */
+export function refreshMs(statuses: number, pods: number): number {
+  const seconds = Math.max(statuses / CHECKS_PER_SECOND, pods / PODS_PER_SECOND);
   return Math.max(REFRESH_MS, seconds * 1000);
 }
 

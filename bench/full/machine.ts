@@ -1,3 +1,5 @@
+import { existsSync, readFileSync } from 'node:fs';
+
 const LINE_BYTES = 64;
 const READS = 1_000_000;
 
@@ -18,4 +20,21 @@ export function memoryLatencyNs(megabytes: number): number {
   // Storing the result keeps the compiler from dropping the loop.
   next[1] = at;
   return ((performance.now() - fromMs) * 1e6) / READS;
+}
+
+const STAT = '/proc/stat';
+
+/** Returns a reader of the percentage of processor time that the hypervisor withholds from now on. */
+export function watchSteal(): () => number {
+  if (!existsSync(STAT)) return () => Number.NaN;
+  const read = () => {
+    // The first line has the ticks of all processors by state, and the eighth is steal.
+    const ticks = readFileSync(STAT, 'utf8').split(/\s+/, 9).slice(1).map(Number);
+    return { all: ticks.reduce((sum, count) => sum + count), stolen: ticks.at(-1) ?? 0 };
+  };
+  const before = read();
+  return () => {
+    const { all, stolen } = read();
+    return (100 * (stolen - before.stolen)) / (all - before.all);
+  };
 }
