@@ -99,6 +99,7 @@ function explainShape(
     preemptions,
     gathering,
     preemption,
+    isRoutine: queue.members.staying.length > 0,
   });
   const message = [
     summary,

@@ -3,28 +3,36 @@ export class FairKeys {
   readonly #groupOf: (key: string) => string;
   /** Groups in the order of their turns: after its turn, a group moves to the end. */
   readonly #groups = new Map<string, Map<string, number>>();
-  #size = 0;
+  readonly #groupByKey = new Map<string, string>();
 
   constructor(groupOf: (key: string) => string) {
     this.#groupOf = groupOf;
   }
 
   get size(): number {
-    return this.#size;
+    return this.#groupByKey.size;
   }
 
   has(key: string): boolean {
-    return this.#groups.get(this.#groupOf(key))?.has(key) ?? false;
+    return this.#groupByKey.has(key);
   }
 
-  /** A key that is already queued keeps its place. */
+  /** A key that is already queued keeps its place, unless its group has changed. */
   push(key: string, addedMs: number): void {
     const name = this.#groupOf(key);
     const group = this.#groups.get(name);
     if (group?.has(key)) return;
+    this.#remove(key);
     if (group === undefined) this.#groups.set(name, new Map([[key, addedMs]]));
     else group.set(key, addedMs);
-    this.#size += 1;
+    this.#groupByKey.set(key, name);
+  }
+
+  #remove(key: string): void {
+    const name = this.#groupByKey.get(key);
+    if (name === undefined) return;
+    this.#groups.get(name)?.delete(key);
+    if (this.#groups.get(name)?.size === 0) this.#groups.delete(name);
   }
 
   shift(): string | undefined {
@@ -36,7 +44,7 @@ export class FairKeys {
     if (next.done === true) return undefined;
     group.delete(next.value);
     if (group.size > 0) this.#groups.set(name, group);
-    this.#size -= 1;
+    this.#groupByKey.delete(next.value);
     return next.value;
   }
 
@@ -51,6 +59,6 @@ export class FairKeys {
 
   clear(): void {
     this.#groups.clear();
-    this.#size = 0;
+    this.#groupByKey.clear();
   }
 }

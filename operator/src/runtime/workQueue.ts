@@ -40,7 +40,7 @@ export interface WorkQueueOptions {
    * Returns a key's group. Keys of one group are processed in order, and groups take turns. By
    * default, the group is the part of the key before the first slash.
    */
-  readonly groupOf?: (key: string) => string;
+  readonly groupOf?: ((key: string) => string) | undefined;
   readonly retry?: BackOff;
   /** A failed key waits for its full back-off, even if it is added again. */
   readonly keepsDelay?: boolean;

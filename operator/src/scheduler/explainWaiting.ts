@@ -45,6 +45,8 @@ export interface WaitingGroup {
   readonly preemptions: readonly Preemption[];
   readonly gathering?: Gathering | undefined;
   readonly preemption?: PreemptionAnswers | undefined;
+  /** True if other tasks of the workload run, and no decision depends on the report. */
+  readonly isRoutine?: boolean;
 }
 
 /**

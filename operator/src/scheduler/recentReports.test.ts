@@ -33,7 +33,12 @@ function largeCluster() {
     const observedAt = isoTime(clock.nowMs() + afterMs);
     write(AGENTS, { revocable: { cpuMillis, memoryBytes: 0, observedAt } });
   };
-  const report = (group = GROUP, afterMs = 0, isNew = false, isOverloaded = false) =>
+  const report = (
+    group = GROUP,
+    afterMs = 0,
+    isNew = false,
+    { isOverloaded = false, isRoutine = false } = {},
+  ) =>
     recentReport(
       {
         world: all.world,
@@ -42,7 +47,7 @@ function largeCluster() {
         isOverloaded,
         nowMs: clock.nowMs() + afterMs,
       },
-      { group, sinceMs: isNew ? clock.nowMs() : 0, preemptions: [] },
+      { group, sinceMs: isNew ? clock.nowMs() : 0, preemptions: [], isRoutine },
     );
   beat(0);
   return { all, write, beat, report };
@@ -105,5 +110,18 @@ test('a job that has room is compared with all agents only if it keeps waiting',
 
 test('an overloaded operator puts a report off, but only for a limited time', () => {
   const { report } = largeCluster();
-  expect([4_000, 5_000].map((ms) => report(GROUP, ms, true, true).fits)).toEqual([true, false]);
+  expect([4_000, 5_000].map((ms) => report(GROUP, ms, true, { isOverloaded: true }).fits)).toEqual([
+    true,
+    false,
+  ]);
+});
+
+test.each([
+  { isOverloaded: true, explainedAtMs: 10_000 },
+  { isOverloaded: false, explainedAtMs: 1_000 },
+])('only overload delays the report of a replacement: %j', ({ isOverloaded, explainedAtMs }) => {
+  const { report } = largeCluster();
+  const isExplained = (ms: number) =>
+    !report(GROUP, ms, true, { isOverloaded, isRoutine: true }).fits;
+  expect([1_000, 9_000, 10_000].find(isExplained)).toBe(explainedAtMs);
 });

@@ -58,7 +58,10 @@ export function recentReport(sources: ClusterSources, waiting: WaitingGroup): Pe
   if (budget.second !== second) Object.assign(budget, { second, visits: 0 });
   const latest = budget.latest.get(key);
   const last = latest && equalJson(latest.input, group) ? latest : undefined;
-  const isOptional = last?.report.fits === false || nowMs - waiting.sinceMs < OVERLOAD_PATIENCE_MS;
+  const isOptional =
+    waiting.isRoutine === true ||
+    last?.report.fits === false ||
+    nowMs - waiting.sinceMs < OVERLOAD_PATIENCE_MS;
   if (
     (sources.isOverloaded === true && isOptional) ||
     budget.visits >= VISITS_PER_SECOND[last ? 'refresh' : 'first']

@@ -130,6 +130,7 @@ export function gatherJob<T extends JobObject>(
     preemptions: status.preemptions ?? [],
     gathering: status.gathering,
     preemption: options.preemption,
+    isRoutine: isRunning(object) && !isUpdating(object),
   };
   const isReplacing = isUpdating(object) || (claimHolds === undefined && hadAllPlaced(object));
   const isBrief = isReplacing && nowMs - pendingSinceMs < FIRST_PENDING_REPORT_MS;
@@ -183,10 +184,11 @@ const withNotes = (report: PendingReport, notes: readonly string[] = []): Pendin
  * True if the status shows a running job without waiting instances. Each replaced instance of such a
  * job is briefly pending, which is not worth a report that evaluates all agents.
  */
-const hadAllPlaced = ({ metadata, status = {} }: JobObject): boolean =>
-  status.observedGeneration === metadata.generation &&
-  status.pending === undefined &&
-  (status.counts?.running ?? 0) > 0;
+const hadAllPlaced = (job: JobObject): boolean =>
+  isRunning(job) && job.status?.pending === undefined;
+
+const isRunning = ({ metadata, status = {} }: JobObject): boolean =>
+  status.observedGeneration === metadata.generation && (status.counts?.running ?? 0) > 0;
 
 /**
  * True if instances may be pending.

@@ -14,6 +14,7 @@ import type { JobControllerOptions } from './jobContext.ts';
 import { setPending } from './jobDemand.ts';
 import { watchJobKeys, watchJobs } from './jobWatches.ts';
 import { isOrphaning, orphanedTasks, stopOrphanedTasks } from './orphanedTasks.ts';
+import { queueLaneOf } from './queueLane.ts';
 import { nextCheck, reconcileJob } from './reconcileJob.ts';
 
 interface PermissionFailure {
@@ -42,6 +43,10 @@ export function createJobController<T extends JobObject, Reads extends Prepared>
     name: options.name,
     watches: [...watchJobs(world, kind, cache), watchJobKeys(jobChanges, kind), ...otherWatches],
     concurrency: CONCURRENCY,
+    groupOf(key) {
+      const named = parseKey(key);
+      return `${named.namespace}/${queueLaneOf(cache.get(named), options.clock.nowMs())}`;
+    },
     async reconcile(key) {
       const { namespace, name } = parseKey(key);
       const uid = cache.get({ namespace, name })?.metadata.uid;
