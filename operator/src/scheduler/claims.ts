@@ -19,6 +19,11 @@ export interface Claim {
   readonly hasEvicted?: boolean;
   /** True if `hold` is only a part of what the instance needs. It must preempt for the rest. */
   readonly isPartial?: boolean;
+  /**
+   * True for a successor whose old agent is closed to it. The claim only shows that its update has
+   * waited for the delays of preemption and reclaim.
+   */
+  readonly holdsNothing?: boolean;
   /** Set for the room beside an instance's volume. */
   readonly home?: { readonly needs: Resources; readonly state: HomeState };
 }
@@ -33,7 +38,7 @@ export const holdsOf = (
   premature?: ReadonlySet<string>,
 ): readonly CapacityHold[] =>
   claims
-    .filter(({ home }) => home?.state !== 'idle')
+    .filter(({ home, holdsNothing }) => home?.state !== 'idle' && holdsNothing !== true)
     .map(({ hold, victims, home }) => {
       const here = victims.filter(({ agent }) => agent === hold.agent);
       // Reserved resources of another role's victim may be unavailable to this role.

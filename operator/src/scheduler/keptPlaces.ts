@@ -123,9 +123,10 @@ export class KeptPlaces {
       return live === undefined || this.#mayHoldBeside(live, place) ? [{ hold, victims }] : [];
     const { agent, resources } = place.old;
     const part = { ...hold, agent, resources: min(hold.resources, resources) };
-    return hold.tier !== 'revocable' && this.#hasRoom(part, place)
-      ? [{ hold: part, victims, isPartial: true }]
-      : [];
+    if (hold.tier === 'revocable') return [];
+    if (this.#hasRoom(part, place)) return [{ hold: part, victims, isPartial: true }];
+    if (live !== undefined || place.old.pod.guest !== undefined) return [];
+    return [{ hold: { ...part, resources: {} }, victims, isPartial: true, holdsNothing: true }];
   }
 
   /** Stops keeping the place of an instance. */

@@ -239,3 +239,34 @@ describe('an update to a larger size on a full node', () => {
     expect(shop().status?.preemptions).toHaveLength(1);
   });
 });
+
+test.each([
+  { waitsFor: 'preemption', tier: 'production' },
+  { waitsFor: 'reclaim', tier: 'preemptible' },
+])(
+  'the successor of a task on a cordoned agent does not wait twice for $waitsFor',
+  async ({ tier }) => {
+    all.make(ROLES, 'org', { path: 'org', sharing: { reclaim: 'FairShare' } });
+    const delay = tier === 'production' && { preemption: { delaySeconds: 40 } };
+    all.make(ROLES, 'org.web', { path: 'org/web', ...delay });
+    all.make(ROLES, 'org.other', { path: 'org/other' });
+    node('node-1', 2);
+    await start('shop', { role: 'org/web', tier });
+    node('node-2', 8);
+    await startFiller({ role: 'org/other', instances: 8 });
+    all.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } });
+    await clock.advance(400_000);
+    const key = { name: 'shop', namespace: 'apps' };
+    all.api.patch(SERVICE_JOBS, key, 'merge', { spec: { template: template(2, 'app:2') } });
+    await run('shop');
+    expect(livePods('shop')[0]?.metadata.deletionTimestamp).toBeUndefined();
+    await clock.advance(40_000);
+    await update();
+    await endOldTask();
+    await run('shop');
+    await clock.advance(2_000);
+    await operator.set.preemption.consider();
+    const { status } = all.api.get(SERVICE_JOBS, key) as ServiceJobObject;
+    expect(status?.preemptions).toMatchObject([{ agent: 'node-2' }]);
+  },
+);
