@@ -38,7 +38,7 @@ export interface ViewedParts {
 }
 
 /** The weight of views in the `TurnBudget`. It is high, because a scrape has a timeout. */
-const READER_WEIGHT = 64;
+const READER_WEIGHT = 16;
 
 /** Creates the views of one operator's state, for users and monitoring. */
 export function createViews(parts: ViewedParts): Views {
