@@ -62,7 +62,7 @@ const MAX_REPLY_BYTES = 64 * 1024 * 1024;
  */
 const LEASE_CONNECTIONS = 2;
 /**
- * undici rests a connection for one turn of the event loop after each reply. Without a second
+ * undici reuses a connection only one turn of the event loop after its reply. Without a second
  * connection to alternate with, a busy process would send only half as many writes per turn.
  */
 const CONNECTIONS_PER_WRITE = 2;

@@ -79,7 +79,7 @@ interface Delayed {
  *
  * Guarantees: a key that is added while queued is processed once. A key that is added during its
  * processing is processed once more. Of several delayed adds, the earliest applies. Groups
- * (namespaces) are served round-robin, so a busy group does not block others. A delay requested by
+ * (see `groupOf`) are served round-robin, so a busy group does not block others. A delay requested by
  * the API server or by the key's last result is honoured even if the key is added again.
  */
 export class WorkQueue {

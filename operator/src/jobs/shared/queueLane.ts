@@ -2,7 +2,7 @@ import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isOpen } from '../../scheduler/preemption/records.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 
-/** A job that has waited longer mostly needs only its pending report refreshed. */
+/** How long a waiting job stays in the lane `starting`, so that jobs that never fit do not fill it. */
 const URGENT_FOR_MS = 60_000;
 
 interface Lane {
@@ -12,7 +12,7 @@ interface Lane {
 
 /**
  * The lanes of a namespace in the work queue. A job is in the first that applies. Lanes take turns,
- * so a backlog of replacements neither delays a deployment nor starves.
+ * so a new job does not wait for a whole backlog of replacements, and that backlog still advances.
  */
 const LANES: readonly Lane[] = [
   { name: 'edited', applies: (job) => job.status?.observedGeneration !== job.metadata.generation },

@@ -9,8 +9,8 @@ export const TURN_MS = 200;
 /** In a very large cluster the turns are shorter, so that every agent gets one within this time. */
 const MAX_ROUND_MS = 300_000;
 /**
- * How long an agent's figures yield to queued Pods, which would outdate them at once. That time
- * counts towards `MAX_ROUND_MS`.
+ * Maximum delay of a write while Pods wait for their creation, which would change the figures again.
+ * The delay counts towards `MAX_ROUND_MS`.
  */
 const MAX_YIELD_MS = 120_000;
 
