@@ -140,7 +140,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     shares,
   });
   const lateCreates = {
-    coming: () => launcher.coming(),
+    coming: (jobUid?: string) => launcher.coming(jobUid),
     previousLeaderWritesUntilMs: options.previousLeaderWritesUntilMs,
   };
   const parts = { allocation, launcher, suspects, scheduler, preemption, sizing, viewInput };

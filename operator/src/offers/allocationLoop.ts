@@ -34,6 +34,7 @@ export class AllocationLoop {
       begin: (startedMs) => (mayAct() ? this.#cycle.run(startedMs) : undefined),
       onDone: (busyMs) => metrics.allocationCycle(busyMs, this.#cycle.offered),
       untilNextMs: () => this.#untilNextExpiry(),
+      queuedPods: () => options.launcher.waiting(),
     });
   }
 

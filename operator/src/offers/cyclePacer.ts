@@ -8,12 +8,19 @@ interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' 
   readonly onDone: (busyMs: number) => void;
   /** Returns the time until a cycle must run even if none is requested. */
   readonly untilNextMs: () => number;
+  /** Returns the number of Pods whose creation waits in the launcher. */
+  readonly queuedPods: () => number;
 }
 
 /** Minimum delay before a cycle, so that simultaneous changes share one cycle. */
 const MIN_BATCH_MS = 1;
 /** A slice runs as long as it has waited for other work, up to this multiple of `sliceMs`. */
 const MAX_STRETCH = 3;
+/**
+ * A task that is placed now starts after the queued Pods, so cycles may be fewer and larger while
+ * many are queued. The queue outlasts this pause unless 2,000 Pods are created per second.
+ */
+const QUEUE_PAUSE = { perPodMs: 0.5, longestMs: 250 } as const;
 
 /**
  * Decides when cycles run, and runs them in slices, so that other work gets at least half of the
@@ -46,7 +53,7 @@ export class CyclePacer {
     this.#fallbackTimer?.();
   }
 
-  /** Requests a cycle, which runs within `batchMs`. */
+  /** Requests a cycle, which runs within `batchMs` unless the operator is busy. */
   trigger(): void {
     if (!this.#running) return;
     if (this.#steps !== undefined) this.#needsRerun = true;
@@ -67,7 +74,7 @@ export class CyclePacer {
 
   /** Runs one slice of the cycle, then yields to the event loop. */
   #slice(startedMs: number, pausedAtMs = startedMs): void {
-    const { clock, sliceMs, batchMs, onDone, untilNextMs } = this.#options;
+    const { clock, sliceMs, batchMs, onDone, untilNextMs, queuedPods } = this.#options;
     const fromMs = clock.monotonicMs();
     const lengthMs = Math.min(Math.max(sliceMs, fromMs - pausedAtMs), MAX_STRETCH * sliceMs);
     let isDone = this.#steps === undefined;
@@ -85,8 +92,9 @@ export class CyclePacer {
     this.#batch = undefined;
     if (this.#steps !== undefined) onDone(this.#busyMs);
     this.#steps = undefined;
+    const queuePauseMs = Math.min(queuedPods() * QUEUE_PAUSE.perPodMs, QUEUE_PAUSE.longestMs);
     // Half of the time is left for other work, including what it has had between the slices.
-    this.#restUntilMs = Math.max(startedMs + batchMs, startedMs + 2 * this.#busyMs);
+    this.#restUntilMs = startedMs + Math.max(batchMs, 2 * this.#busyMs, queuePauseMs);
     this.#fallbackTimer?.();
     this.#fallbackTimer = clock.setTimer(untilNextMs(), () => this.trigger());
     if (this.#needsRerun) this.trigger();

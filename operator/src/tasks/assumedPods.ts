@@ -1,37 +1,37 @@
+import { LABEL } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { cacheKey, ObjectIndex } from '../runtime/objectIndex.ts';
 import { agentOfPod } from './agentOfPod.ts';
 
-const keyOf = ({ metadata }: Pod): string => `${metadata.namespace ?? ''}/${metadata.name}`;
+export const jobUidOf = ({ metadata }: Pod): string => metadata.labels?.[LABEL.jobUid] ?? '';
 
 /**
- * Pods that are being created, by name. Also indexed by agent, because each accepted offer looks up
- * one agent among thousands.
+ * Pods that are being created, by name. They are indexed, because each accepted offer looks up one
+ * agent among thousands, and each reconcile one job.
  */
 export class AssumedPods {
-  readonly #all = new Map<string, Pod>();
-  readonly #byAgent = new Map<string | undefined, Set<Pod>>();
+  readonly #pods = new ObjectIndex<Pod>({
+    agent: (pod) => [agentOfPod(pod) ?? ''],
+    job: (pod) => [jobUidOf(pod)],
+  });
 
   /** Adds a Pod, replacing any Pod with the same name. */
   add(pod: Pod): void {
     this.delete(pod);
-    this.#all.set(keyOf(pod), pod);
-    const agent = agentOfPod(pod);
-    this.#byAgent.set(agent, (this.#byAgent.get(agent) ?? new Set<Pod>()).add(pod));
+    this.#pods.set(cacheKey(pod.metadata), pod);
   }
 
   /** Deletes the Pod of this name. */
   delete(pod: Pod): void {
-    const known = this.#all.get(keyOf(pod));
-    if (known === undefined) return;
-    this.#all.delete(keyOf(pod));
-    const agent = agentOfPod(known);
-    const others = this.#byAgent.get(agent);
-    others?.delete(known);
-    if (others?.size === 0) this.#byAgent.delete(agent);
+    this.#pods.delete(cacheKey(pod.metadata));
   }
 
   /** Lists all assumed Pods, or only the given agent's. */
-  list(agent?: string): Pod[] {
-    return [...(agent === undefined ? this.#all.values() : (this.#byAgent.get(agent) ?? []))];
+  list(agent?: string): readonly Pod[] {
+    return agent === undefined ? [...this.#pods.values()] : this.#pods.byIndex('agent', agent);
+  }
+
+  ofJob(uid: string): readonly Pod[] {
+    return this.#pods.byIndex('job', uid);
   }
 }

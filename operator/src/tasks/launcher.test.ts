@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { taskId } from '../../../common/model/ids.ts';
-import { ANNOTATION } from '../../../common/model/labels.ts';
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import { add } from '../../../common/model/resources.ts';
 import { type KubeApi, KubeApiError, type KubeErrorCode } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
@@ -304,6 +304,16 @@ describe('a launch', () => {
     expect(launched.result).toEqual({ kind: 'stopped' });
     expect(assumed()).toEqual(['shop-0-0']);
   });
+
+  test.each(['notLeader', 'lost'] as const)(
+    'lists the coming Pods of one job (%s)',
+    async (fault) => {
+      faults = [fault];
+      launch({ metadata: { name: 'mine', namespace: 'apps', labels: { [LABEL.jobUid]: 'a' } } });
+      await clock.advance(1000);
+      expect([launcher.coming('a').length, launcher.coming('b').length]).toEqual([1, 0]);
+    },
+  );
 
   test('runs at most 24 create requests concurrently, and does not count queue time against the deadline', async () => {
     const answers: (() => void)[] = [];

@@ -12,7 +12,7 @@ import { formatResources } from '../../../common/schema/quantity.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import { Semaphore } from '../../../common/system/semaphore.ts';
 import { type AdmissionEffect, AdmissionEffects } from './admissionEffects.ts';
-import { AssumedPods } from './assumedPods.ts';
+import { AssumedPods, jobUidOf } from './assumedPods.ts';
 import { dryRunPod } from './dryRunPod.ts';
 import { isNodeRefused } from './isNodeRefused.ts';
 import { jobOfPod } from './jobOfPod.ts';
@@ -52,17 +52,17 @@ export interface Launcher {
    * is given, returns only that agent's Pods. The ledger counts these Pods.
    */
   assumed(agent?: string): readonly Pod[];
-}
-
-/** A launcher with a bounded number of concurrent creations. */
-export interface LaunchQueue extends Launcher {
   /** Number of queued creations. Callers should defer other writes while it is not zero. */
   waiting(): number;
+}
+
+/** A launcher that remembers its unanswered requests. */
+export interface LaunchQueue extends Launcher {
   /**
    * Returns the assumed Pods, plus Pods whose create request got no response and may still take
-   * effect.
+   * effect. If `jobUid` is given, returns only that job's Pods.
    */
-  coming(): readonly Pod[];
+  coming(jobUid?: string): readonly Pod[];
 }
 
 export interface LauncherOptions {
@@ -133,7 +133,13 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
         });
     },
     assumed: (agent) => assumed.list(agent),
-    coming: () => [...assumed.list(), ...unanswered.pods()],
+    coming: (jobUid) =>
+      jobUid === undefined
+        ? [...assumed.list(), ...unanswered.pods()]
+        : [
+            ...assumed.ofJob(jobUid),
+            ...unanswered.pods().filter((pod) => jobUidOf(pod) === jobUid),
+          ],
     waiting: () => places.waiting,
   };
 }

@@ -1,7 +1,6 @@
 import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault, JobKind, TaskGroup } from '../../../../common/model/job.ts';
-import { LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
@@ -50,8 +49,8 @@ export interface GatherOptions {
 
 /** Creates in flight, whose Pods the cache does not show yet. */
 export interface LateCreates {
-  /** Pods that this process is creating, which may still appear in the cache. */
-  readonly coming: () => readonly Pod[];
+  /** Pods that this process is creating, which may still appear in the cache: all, or one job's. */
+  readonly coming: (jobUid?: string) => readonly Pod[];
   /**
    * Time until which Pod creations by the previous leader may still arrive. Undefined if there was
    * no previous leader.
@@ -231,9 +230,7 @@ const comingOf = (
   readonly coming: readonly TaskView[];
   readonly previousLeaderWritesUntilMs: number | undefined;
 } => ({
-  coming: coming()
-    .filter((pod) => pod.metadata.labels?.[LABEL.jobUid] === jobUid)
-    .map(taskViewOf),
+  coming: coming(jobUid).map(taskViewOf),
   previousLeaderWritesUntilMs: previousLeaderWritesUntilMs(),
 });
 

@@ -1,0 +1,28 @@
+import { expect, test } from '@jest/globals';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { CyclePacer } from './cyclePacer.ts';
+
+test.each([
+  { queued: 0, apartMs: 10 },
+  { queued: 20, apartMs: 10 },
+  { queued: 200, apartMs: 100 },
+  { queued: 50_000, apartMs: 250 },
+])('cycles are $apartMs ms apart while $queued Pods are queued', async ({ queued, apartMs }) => {
+  const clock = new FakeClock();
+  const startsMs: number[] = [];
+  const pacer = new CyclePacer({
+    clock,
+    batchMs: 10,
+    sliceMs: 4,
+    *begin(startedMs) {
+      startsMs.push(startedMs);
+      yield pacer.trigger();
+    },
+    onDone: () => undefined,
+    untilNextMs: () => 1000,
+    queuedPods: () => queued,
+  });
+  pacer.start();
+  await clock.advance(1 + 2 * apartMs);
+  expect(startsMs.map((atMs) => atMs - (startsMs[0] ?? 0))).toEqual([0, apartMs, 2 * apartMs]);
+});
