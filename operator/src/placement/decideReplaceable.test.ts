@@ -111,7 +111,7 @@ const CASES: readonly Case[] = [
     next: 600,
     limit: 1000,
     replaced: [],
-    held: 'role web is at its limit: cpus limit 1, consumed 500m, one instance needs 600m; raise the Quota or stop other work of the role',
+    held: 'role web is at its limit: cpus limit 1, consumed 500m, one instance needs 600m; raise the Quota or stop other work of the role; these figures leave out the instance that would be stopped',
   },
   {
     name: 'a role at its limit can replace tasks with tasks of the same size',

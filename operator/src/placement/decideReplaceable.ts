@@ -75,7 +75,7 @@ export function decideReplaceable<Task extends ExistingTask>(
     const agent = placeSuccessor(old);
     if (agent !== undefined) agents.set(old, agent);
     else {
-      held ??= decidePendingReport(simulation, groupOf?.(old) ?? group).summary;
+      held ??= whyNoRoom(simulation, groupOf?.(old) ?? group);
       simulation.undo();
     }
   }
@@ -83,6 +83,14 @@ export function decideReplaceable<Task extends ExistingTask>(
   return agents.size >= count || held === undefined
     ? found
     : { ...found, held, unplaced: unplaced() };
+}
+
+/** The simulation lacks the old task, so its consumption differs from the one in a Quota's status. */
+function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
+  const { summary } = decidePendingReport(simulation, group);
+  return 'summary' in (quotaVeto(simulation.quota, group) ?? {})
+    ? `${summary}; these figures leave out the instance that would be stopped`
+    : summary;
 }
 
 /**

@@ -461,3 +461,15 @@ describe('spec.ttlSecondsAfterFinished', () => {
     expect(expiryOf(facts([], { change, status }))).toBe(expected);
   });
 });
+
+test.each([
+  [RUNNING, 'InstancesStopping', /^0 of 1 instances finished, 1 not ready; instance 0/],
+  [ended(137, secondsAgo(1)), 'InstancesPending', /1 wait: the Pod of the ended task is being/],
+])('says what a preempted instance waits for (%#)', (status, reason, message) => {
+  const annotations = { [ANNOTATION.intent]: 'preempt' };
+  const task = { instance: 0, status, annotations, metadata: { deletionTimestamp: secondsAgo(2) } };
+  expect(decideAdhocJob(facts([task], { change: { instances: 1 } })).condition).toMatchObject({
+    reason,
+    message: expect.stringMatching(message),
+  });
+});

@@ -10,6 +10,7 @@ import {
   decideCommon,
   faultCondition,
   findProblemTask,
+  unreadyReason,
 } from '../shared/decideCommon.ts';
 import { deadlineOf, decideRunTime } from '../shared/decideRunTime.ts';
 import { describeTrouble, describeUnready } from '../shared/describeTask.ts';
@@ -45,8 +46,9 @@ export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
   const pending = done ? 0 : Math.max(desired - finished - failed - common.live.length, 0);
   const slots = pending === 0 ? [] : common.slots.pending;
   const { parallelism } = facts.spec;
-  const queue = { instances: Math.max(pending - slots.length, 0), parallelism };
-  const waiting: WaitingInstances = { slots, queue, blocked: common.blocked };
+  const vacating = pending === 0 ? 0 : common.slots.vacating;
+  const queue = { instances: Math.max(pending - slots.length - vacating, 0), parallelism };
+  const waiting: WaitingInstances = { slots, vacating, queue, blocked: common.blocked };
   const counts = {
     desired,
     ...countStates(common.live),
@@ -268,7 +270,7 @@ function succeededCondition(
     return unknown('InstancesRetrying', `${waits}; ${retries}${detail}`);
   }
   if (counts.pending > 0) return unknown('InstancesPending', `${waits}${detail}${unready}`);
-  return unknown('InstancesStarting', describeUnready(live));
+  return unknown(unreadyReason(live), describeUnready(live));
 }
 
 function earliest(...times: readonly (number | undefined)[]): number | undefined {

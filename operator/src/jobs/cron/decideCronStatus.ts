@@ -190,6 +190,7 @@ function lastVerdict({ runs, nowMs }: CronFacts): Verdict | undefined {
 const USUAL_REASONS: ReadonlySet<string> = new Set([
   'InstancesPending',
   'InstancesStarting',
+  'InstancesStopping',
   'Running',
   'ParentsDone',
   'Retried',

@@ -1,9 +1,9 @@
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { faultCondition, findProblemTask } from '../shared/decideCommon.ts';
+import { faultCondition, findProblemTask, unreadyReason } from '../shared/decideCommon.ts';
 import { describeUnready } from '../shared/describeTask.ts';
-import { isQueued, type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
+import { isQueued, VACATING, type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
 import { isPinned, isUnderWay, watchMsOf } from './currentUpdate.ts';
 import { troubleOf } from './lostImage.ts';
 import type { ServiceJobFacts } from './types.ts';
@@ -23,6 +23,8 @@ interface ReadinessInput {
   };
   readonly live: readonly TaskView[];
   readonly waiting: WaitingInstances;
+  /** Number of instances whose ended Pod must be gone before they get another. */
+  readonly vacating: number;
   readonly updateHeld: UpdateBlocker | undefined;
   /** Why an update failed, and what to do. */
   readonly update: UpdateProblem | undefined;
@@ -53,7 +55,7 @@ const READINESS_CHECKS: readonly ReadinessCheck[] = [
   instancesFailing,
   instancesPending,
   updating,
-  instancesStarting,
+  instancesUnready,
   lastWatch,
 ];
 
@@ -148,14 +150,13 @@ function instancesFailing(facts: ServiceJobFacts, { counts, waiting }: Readiness
 function instancesPending(facts: ServiceJobFacts, input: ReadinessInput) {
   const { counts, waiting, live, updateHeld } = input;
   if (waiting.slots.length === 0 || counts.running >= counts.desired) return undefined;
-  // Each successor of a healthy update waits for its offer.
-  const isHealthyUpdate =
-    isUnderWay(facts.status.update) && updateHeld === undefined && isQueued(facts, waiting);
+  const detail = describeWaiting(facts, waiting) + describeUnready(live, ';');
   const reason = counts.pending > 0 ? 'InstancesPending' : 'InstancesThrottled';
-  return {
-    reason: isHealthyUpdate ? 'Updating' : reason,
-    detail: describeWaiting(facts, waiting) + describeUnready(live, ';'),
-  };
+  if (!isUnderWay(facts.status.update)) return { reason, detail };
+  // Each successor of a healthy update waits for its offer.
+  if (updateHeld === undefined && isQueued(facts, waiting)) return { reason: 'Updating', detail };
+  const progress = `the update has reached ${counts.updated} of ${counts.desired} instances`;
+  return { reason, detail: `${detail}; ${progress}` };
 }
 
 function updating(facts: ServiceJobFacts, { live, updateHeld, cause }: ReadinessInput) {
@@ -179,9 +180,10 @@ function updating(facts: ServiceJobFacts, { live, updateHeld, cause }: Readiness
     : { reason: updateHeld.reason, detail: `${progress}; ${updateHeld.message}` };
 }
 
-function instancesStarting(_facts: ServiceJobFacts, { counts, live }: ReadinessInput) {
+function instancesUnready(_facts: ServiceJobFacts, { counts, live, vacating }: ReadinessInput) {
   if (counts.running >= counts.desired) return undefined;
-  return { reason: 'InstancesStarting', detail: describeUnready(live) };
+  const waits = vacating === 0 ? '' : `, ${vacating} wait: ${VACATING}`;
+  return { reason: unreadyReason(live, vacating), detail: waits + describeUnready(live) };
 }
 
 function lastWatch(facts: ServiceJobFacts, { isWatched }: ReadinessInput) {

@@ -119,8 +119,21 @@ const CONDITIONS: readonly Row[] = [
       },
     ]),
     status: 'False',
-    reason: 'InstancesStarting',
-    message: '1 of 2 instances run',
+    reason: 'InstancesStopping',
+    message: '1 of 2 instances run, 1 wait: the Pod of the ended task is being deleted',
+  },
+  {
+    sentence: 'a preempted instance is not starting',
+    facts: facts([
+      running(0),
+      running(1, {
+        annotations: { [ANNOTATION.intent]: 'preempt', [ANNOTATION.killReason]: 'preempted' },
+        metadata: { deletionTimestamp: secondsAgo(1) },
+      }),
+    ]),
+    status: 'False',
+    reason: 'InstancesStopping',
+    message: '1 of 2 instances run, 1 not ready; instance 1 on node-1: preempted: being stopped',
   },
   {
     sentence: 'not every instance has the newest template',
@@ -362,14 +375,14 @@ describe('(describe) the rollout of a changed template', () => {
     });
   });
   test.each([
-    [true, 'Updating'],
-    [false, 'InstancesPending'],
-  ])('while a successor waits, and that it fits is %s, the reason is %s', (fits, reason) => {
+    [true, 'Updating', ''],
+    [false, 'InstancesPending', '; the update has reached 0 of 2 instances'],
+  ])('while a successor waits, and that it fits is %s, the reason is %s', (fits, reason, more) => {
     const { status } = decideServiceJob(facts([old(0), old(1)]));
     const pendingReport = { fits, summary: 'why', heldBack: [] };
     expect(decideServiceJob(facts([old(1)], { status, pendingReport })).condition).toMatchObject({
       reason,
-      message: '1 of 2 instances run, 1 wait: why',
+      message: `1 of 2 instances run, 1 wait: why${more}`,
     });
   });
   test('starts the next batch only when the whole previous batch is ready, if spec.update.waitForBatch is set', () => {
@@ -530,4 +543,14 @@ describe('(describe) the rollout of a changed template', () => {
     const fault = { reason: 'RoleNotFound', message: '' };
     expect(decideServiceJob(facts([old(0), old(1)], { fault })).kills).toEqual([]);
   });
+});
+
+test.each([
+  { instances: 2, killing: 1 },
+  { instances: 1, killing: 0 },
+])('counts $killing of $instances as stopping while an ended Pod is deleted', (row) => {
+  const metadata = { deletionTimestamp: secondsAgo(1) };
+  const tasks = [running(0), { instance: 1, status: ended(137, secondsAgo(1)), metadata }];
+  const { status } = decideServiceJob(facts(tasks, { change: { instances: row.instances } }));
+  expect(status.counts).toMatchObject({ running: 1, pending: 0, killing: row.killing });
 });

@@ -55,7 +55,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
   const updatedHash = facts.refusal === undefined ? facts.templateHash : askedHashOf(facts);
   const counts = {
     desired,
-    ...countStates(common.live),
+    ...countStates(common.live, common.slots.vacating),
     pending: waiting.slots.length - throttled,
     throttled,
     updated: common.live.filter((task) => task.templateHash === updatedHash).length,
@@ -64,6 +64,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     counts,
     live: common.live,
     waiting,
+    vacating: common.slots.vacating,
     updateHeld: whyHeld(rolling.held, rolling.status),
     update: updateProblem(facts, rolling.status),
     isWatched: desired > 0 && (isUnderWay(rolling.status) || isSuspect(facts, rolling)),

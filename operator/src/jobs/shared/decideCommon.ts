@@ -211,8 +211,11 @@ function begunKills<Spec, Status>(
  */
 const isNotStopping = ({ pod }: TaskView): boolean => !isStoppedByDeadline(pod) && !hasLeft(pod);
 
-/** Live instances by state, for `status.counts`. */
-export function countStates(live: readonly TaskView[]): {
+/** Live instances by state, for `status.counts`. `vacating` more count as being stopped. */
+export function countStates(
+  live: readonly TaskView[],
+  vacating = 0,
+): {
   readonly assigned: number;
   readonly starting: number;
   readonly running: number;
@@ -224,8 +227,14 @@ export function countStates(live: readonly TaskView[]): {
     assigned: count('ASSIGNED'),
     starting: count('STARTING'),
     running: count('RUNNING'),
-    killing: count('KILLING', 'RESTARTING', 'PREEMPTING', 'DRAINING'),
+    killing: count('KILLING', 'RESTARTING', 'PREEMPTING', 'DRAINING') + vacating,
   };
+}
+
+/** The reason of a job whose missing instances all have a Pod. */
+export function unreadyReason(live: readonly TaskView[], vacating = 0): string {
+  const { assigned, starting, killing } = countStates(live, vacating);
+  return killing > 0 && assigned + starting === 0 ? 'InstancesStopping' : 'InstancesStarting';
 }
 
 /**

@@ -208,7 +208,9 @@ const hasReason = ({ conditions = [] }: JobStatus, wanted: string): boolean =>
   conditions.some(({ reason }) => reason === wanted);
 
 const isStarting = (status: PacedStatus): boolean =>
-  status.isQueued || hasReason(status, 'InstancesStarting');
+  status.isQueued ||
+  hasReason(status, 'InstancesStarting') ||
+  hasReason(status, 'InstancesStopping');
 
 /**
  * True if no instance was added to `replaced`. Newly stopped instances must be recorded

@@ -9,6 +9,7 @@ const NORMAL_REASONS: ReadonlySet<string> = new Set([
   'AllInstancesRunning',
   'AllInstancesFinished',
   'InstancesStarting',
+  'InstancesStopping',
   'InstancesPending',
   'Updating',
   'UpdatePaused',

@@ -9,9 +9,13 @@ export interface WaitingInstances {
   readonly slots: readonly PendingSlot[];
   /** Why the next instance cannot start, whatever room there is. Overrides the pending report. */
   readonly blocked?: string | undefined;
+  /** Further instances that wait until their ended Pod is gone. */
+  readonly vacating?: number;
   /** Further instances that wait until others end, since spec.parallelism limits how many run. */
   readonly queue?: { readonly instances: number; readonly parallelism: number | undefined };
 }
+
+export const VACATING = 'the Pod of the ended task is being deleted';
 
 type Facts = Pick<
   JobFacts<unknown, unknown>,
@@ -22,7 +26,8 @@ type Facts = Pick<
  * Explains why instances are pending and what would help. The text is also used in the job's
  * condition, and repeated events about that condition are merged.
  */
-export function whyWaiting(facts: Facts, { slots, queue, blocked }: WaitingInstances): string {
+export function whyWaiting(facts: Facts, waiting: WaitingInstances): string {
+  const { slots, vacating = 0, queue, blocked } = waiting;
   const cause = facts.fault ?? facts.rejection;
   if (cause !== undefined) return cause.message;
   const backingOff = slots.filter((slot) => slot.notBeforeMs !== undefined).length;
@@ -34,6 +39,7 @@ export function whyWaiting(facts: Facts, { slots, queue, blocked }: WaitingInsta
     },
     { instances: backingOff - lingering, why: 'backing off after failed or short-lived runs' },
     { instances: lingering, why: 'the other containers of the ended task are being stopped' },
+    { instances: vacating, why: VACATING },
     {
       instances: queue?.instances ?? 0,
       why: `spec.parallelism lets ${queue?.parallelism} run at once`,
@@ -68,7 +74,7 @@ export function pendingStatus(
   const isUpToAgents =
     (cause ?? waiting.blocked) === undefined && backingOffMs.length < waiting.slots.length;
   return {
-    instances: waiting.slots.length + (waiting.queue?.instances ?? 0),
+    instances: waiting.slots.length + (waiting.vacating ?? 0) + (waiting.queue?.instances ?? 0),
     since: isoTime(facts.pendingSinceMs),
     summary: `${whyWaiting(facts, waiting)}${next}`.slice(0, MAX_SUMMARY),
     ...(report === undefined || !isUpToAgents

@@ -25,6 +25,8 @@ export type KillWhy =
 export interface SlotsDecision {
   /** Slots that need a Pod, in ascending order of instance. */
   readonly pending: readonly PendingSlot[];
+  /** The number of further slots that need a Pod, once their ended Pod is gone. */
+  readonly vacating: number;
   readonly kill: readonly { readonly pod: SlotPod; readonly why: KillWhy }[];
   /** Terminated Pods to delete immediately, removing their finalizer. */
   readonly release: readonly SlotPod[];
@@ -92,6 +94,7 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
   ].filter((atMs) => atMs > input.nowMs);
   return {
     pending,
+    vacating: [...vacated].filter(isWanted).length,
     kill: killsOf(input, slots, isWanted),
     release,
     finished: encodeIndexRanges(ended.finished),
