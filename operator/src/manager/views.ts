@@ -6,6 +6,7 @@ import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
+import { TurnBudget } from '../runtime/turnBudget.ts';
 import { clusterHealth, clusterHealthSteps } from '../views/gatherHealth.ts';
 import {
   agentViewSteps,
@@ -37,15 +38,17 @@ export interface ViewedParts {
   readonly journal: { behindMs(): number } | undefined;
 }
 
-/** The weight of views in the `TurnBudget`. It is high, because a scrape has a timeout. */
-const READER_WEIGHT = 16;
+/** Readers together get up to a third of a busy thread. */
+const READER_GROWTH = 0.5;
 
 /** Creates the views of one operator's state, for users and monitoring. */
 export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
+  // A scrape has a timeout, so it must not queue behind the controllers.
+  const budget = new TurnBudget(clock, READER_GROWTH);
   const run = <T>(steps: Generator<void, T>) =>
-    inSlices(steps, { clock, sliceMs: VIEW_SLICE_MS, weight: READER_WEIGHT });
+    inSlices(steps, { clock, sliceMs: VIEW_SLICE_MS, budget });
   function* healthSteps() {
     const { snapshot } = input().gathered;
     yield;

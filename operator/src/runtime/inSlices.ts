@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
-import { turnBudgetOf } from './turnBudget.ts';
+import { type TurnBudget, turnBudgetOf } from './turnBudget.ts';
 
 export interface Slices {
   readonly clock: Clock;
@@ -9,22 +9,21 @@ export interface Slices {
   readonly sliceMs: number;
   /** Pause between slices. By default the `TurnBudget` starts and ends all slices but the first. */
   readonly restMs?: number;
-  /** The weight of the steps in the `TurnBudget`. Default: 1. */
-  readonly weight?: number;
+  /** Default: the budget of background work. */
+  readonly budget?: TurnBudget;
 }
 
 /** Runs all steps without blocking the event loop; resolves with their result. */
 export async function inSlices<T>(
   steps: Generator<void, T>,
-  { clock, sliceMs, restMs = 0, weight }: Slices,
+  { clock, sliceMs, restMs = 0, budget = turnBudgetOf(clock) }: Slices,
 ): Promise<T> {
-  const budget = turnBudgetOf(clock);
   for (let fromMs = clock.monotonicMs(), isShared = false; ; ) {
     const step = steps.next();
     if (step.done === true) return step.value;
     if (isShared ? budget.hasTime() : clock.monotonicMs() - fromMs < sliceMs) continue;
     isShared = restMs === 0 && sliceMs > 0;
-    await (isShared ? nextSlice(clock, weight) : sleep(clock, restMs));
+    await (isShared ? new Promise<void>((resume) => budget.wait(resume)) : sleep(clock, restMs));
     fromMs = clock.monotonicMs();
   }
 }

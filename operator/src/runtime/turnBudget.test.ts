@@ -2,12 +2,26 @@ import { expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { createLogger } from '../../../common/system/logger.ts';
-import { inSlices, mapInSteps } from './inSlices.ts';
-import { turnBudgetOf } from './turnBudget.ts';
+import { inSlices, mapInSteps, nextSlice } from './inSlices.ts';
+import { TurnBudget, turnBudgetOf } from './turnBudget.ts';
 import { WorkQueue } from './workQueue.ts';
 
+type Walk = (clock: Clock, step: (name: string) => void) => Promise<unknown>;
+
+const walkWith =
+  (budgetOf: typeof turnBudgetOf): Walk =>
+  (clock, step) =>
+    inSlices(mapInSteps('w'.repeat(500), step), { clock, sliceMs: 4, budget: budgetOf(clock) });
+
+const heavyWalk: Walk = async (clock, step) => {
+  for (;;) {
+    await nextSlice(clock, 4);
+    while (turnBudgetOf(clock).hasTime()) step('w');
+  }
+};
+
 /** Runs two queues and a walk, whose steps take 1 ms. Returns who worked in each turn. */
-async function turnsBeside(otherWorkMs: number, weight = 1) {
+async function turnsBeside(otherWorkMs: number, walk = walkWith(turnBudgetOf)) {
   let [nowMs, steps] = [0, ''];
   const timers: (() => void)[] = [];
   const clock: Clock = {
@@ -40,7 +54,7 @@ async function turnsBeside(otherWorkMs: number, weight = 1) {
     queue.start();
     await settle();
   }
-  void inSlices(mapInSteps('w'.repeat(500), step), { clock, sliceMs: 4, weight });
+  void walk(clock, step);
   const turns: string[] = [];
   while (turns.length < 5) {
     [nowMs, steps] = [nowMs + otherWorkMs, ''];
@@ -59,7 +73,17 @@ test('queues and walks take turns, and together work for 4 ms in each', async ()
 
 test('they share half of the time by weight when other work makes the turns long', async () => {
   expect((await turnsBeside(6)).turns.at(-1)).toMatch(/^(?=.*aa)(?=.*bb)(?=.*ww).{6}$/);
-  expect((await turnsBeside(12, 4)).turns.at(-1)).toMatch(/^(?=.*aa)(?=.*bb)(?=.*w{8}).{12}$/);
+  expect((await turnsBeside(12, heavyWalk)).turns.at(-1)).toMatch(
+    /^(?=.*aa)(?=.*bb)(?=.*w{8}).{12}$/,
+  );
+});
+
+test('a walk with its own budget gets its part of every turn', async () => {
+  const { turns } = await turnsBeside(
+    20,
+    walkWith((clock) => new TurnBudget(clock, 0.5)),
+  );
+  expect(turns.at(-1)).toMatch(/^[ab]{40}w{30}$/);
 });
 
 test('long turns are an overload, and long steps overdraw a turn', async () => {

@@ -1,19 +1,20 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 
 const TURN_MS = 4;
-/** Under overload the budget grows to the time since the last one ended, up to this. */
+/** Under overload the budget grows with the time since the last one ended, up to this. */
 const MAX_TURN_MS = 40;
 const MAX_OVERDRAFT_MS = 10;
 const OVERLOAD_MS = 60;
 
 /**
- * The time that all queues and sliced walks together may take in one turn of the event loop. Watch
- * events, requests and allocation cycles wait for at most that time and one step.
+ * The time that queues and sliced walks together may take in one turn of the event loop. They delay
+ * watch events, requests and allocation cycles by at most that time and one step.
  *
  * Guarantees: workers resume in the order in which they began to wait, so none starves.
  */
 export class TurnBudget {
   readonly #clock: Clock;
+  readonly #growth: number;
   /** Each queue, walk or running reconcile has at most one entry. */
   readonly #waiting: { readonly resume: () => void; readonly weight: number }[] = [];
   /** False until somebody works in this turn. */
@@ -25,8 +26,10 @@ export class TurnBudget {
   #partMs = TURN_MS;
   #partEndMs = 0;
 
-  constructor(clock: Clock) {
+  /** `growth` is the budget's length as a part of the time since the last one ended. */
+  constructor(clock: Clock, growth = 1) {
     this.#clock = clock;
+    this.#growth = growth;
   }
 
   /** Returns whether the caller may take a step now. If not, it must call `wait`. */
@@ -70,7 +73,7 @@ export class TurnBudget {
     if (!this.#isOpen) {
       this.#waitedMs = this.#waiting.length === 0 ? 0 : nowMs - this.#endMs;
       const weights = this.#waiting.reduce((sum, { weight }) => sum + weight, 0);
-      const lengthMs = Math.min(Math.max(TURN_MS, this.#waitedMs), MAX_TURN_MS);
+      const lengthMs = Math.min(Math.max(TURN_MS, this.#growth * this.#waitedMs), MAX_TURN_MS);
       this.#endMs = nowMs + lengthMs;
       this.#partMs = lengthMs / (weights || 1);
       this.#isOpen = true;
@@ -84,7 +87,7 @@ export class TurnBudget {
 
 const budgets = new WeakMap<Clock, TurnBudget>();
 
-/** A process has one clock, and so one budget. */
+/** The budget that all background work of a process shares. A process has one clock. */
 export function turnBudgetOf(clock: Clock): TurnBudget {
   const budget = budgets.get(clock) ?? new TurnBudget(clock);
   budgets.set(clock, budget);
