@@ -243,8 +243,8 @@ export class GuaranteeTree {
   constructor(values: ReadonlyMap<string, QuotaValues>) {
     this.#values = new Map(values);
     const paths = new Set([...values.keys()].flatMap((path) => pathAndAncestors(path)));
-    const deepestFirst = [...paths].toSorted((left, right) => depthOf(right) - depthOf(left));
-    for (const path of deepestFirst) {
+    const childrenFirst = [...paths].toSorted((left, right) => right.length - left.length);
+    for (const path of childrenFirst) {
       const own = values.get(path)?.guarantees ?? {};
       const owed = max(own, this.ofChildren(path));
       const parent = parentPath(path) ?? '';
@@ -287,8 +287,6 @@ export class GuaranteeTree {
     return limit === undefined ? undefined : { field: 'limits', amount: limit };
   }
 }
-
-const depthOf = (path: string): number => path.split('/').length;
 
 function byAge(left: QuotaObject, right: QuotaObject): number {
   const keyOf = ({ metadata }: QuotaObject): string =>
