@@ -30,10 +30,13 @@ export class Load {
   readonly counts = { reports: 0, feedBytes: 0, offers: 0, writes: 0 };
   readonly faults = new Set<string>();
   longestScrapeMs = 0;
+  urgentJobs = 0;
   readonly #api: FakeApiServer;
   readonly #teams: readonly string[];
   readonly #target: Target;
   readonly #timers: NodeJS.Timeout[] = [];
+  #isChanging = true;
+  #isReporting = true;
 
   constructor(api: FakeApiServer, { pods, teams }: Seeded, port: number) {
     this.#api = api;
@@ -60,7 +63,7 @@ export class Load {
     const pool = new CallPool(this.#target, REPORT_CONNECTIONS);
     const reporting = new Set<string>();
     eachAgent(USAGE_MS, async (name) => {
-      if (reporting.has(name)) return;
+      if (reporting.has(name) || !this.#isReporting) return;
       reporting.add(name);
       await this.#report(pool, name).finally(() => reporting.delete(name));
     });
@@ -73,12 +76,12 @@ export class Load {
 
   /** Every other change is the end of a task, and the rest are the starts of their successors. */
   startChanges(perSecond: number): void {
-    this.#every(2000 / perSecond, (turn) => this.tasks.end(turn));
+    this.#every(2000 / perSecond, (turn) => this.#isChanging && this.tasks.end(turn));
   }
 
   startRounds(): void {
     const steps: readonly ((team: string, turn: number) => unknown)[] = [
-      (team, turn) => make(this.#api, SERVICE_JOBS, `urgent-${turn}`, preemptorOf(team)),
+      (team) => make(this.#api, SERVICE_JOBS, `urgent-${this.urgentJobs++}`, preemptorOf(team)),
       () => this.#scrape(),
       (team) => this.#whatIf(team),
       (team, turn) =>
@@ -86,9 +89,22 @@ export class Load {
           spec: { limits: { cpus: `${500 + turn}` } },
         }),
     ];
-    this.#every(ROUND_MS / steps.length, (turn) =>
-      steps[turn % steps.length]?.(this.#teams[turn % this.#teams.length] ?? '', turn),
+    this.#every(
+      ROUND_MS / steps.length,
+      (turn) =>
+        this.#isChanging &&
+        steps[turn % steps.length]?.(this.#teams[turn % this.#teams.length] ?? '', turn),
     );
+  }
+
+  /** Ends the changes and the rounds. */
+  stopChanges(): void {
+    this.#isChanging = false;
+  }
+
+  /** Ends the usage reports. Heartbeats go on, as they do while no operator runs. */
+  stopReports(): void {
+    this.#isReporting = false;
   }
 
   stop(): void {

@@ -31,6 +31,9 @@ interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb'> {
 
 const WARM_UP_MS = 2 * USAGE_MS;
 const PATIENCE_MS = 600_000;
+const CATCH_UP_MS = 180_000;
+/** The default of Prometheus. */
+const SCRAPE_TIMEOUT_MS = 10_000;
 /** The part of the asked work that must be done. The rest may be under way. */
 const ENOUGH = 0.9;
 /** The operator rests for this long between two preemption passes. */
@@ -64,19 +67,24 @@ export async function measureSize(size: Size) {
   const figures = await measureLoad(operator, load, size.rounds);
   step('profiling');
   const { costMs, threadPercent } = await profileRounds(operator, size);
-  load.stop();
+  load.stopChanges();
   const stealPercent = round(stolen(), 1);
   const warnings = operator.stopCountingWarnings();
   const work = await workDone(api, load);
   const { ended, started } = work;
+  const catchUpSeconds = await untilReplaced(load);
+  load.stopReports();
   const checks = {
     'too few changes': figures.perSecond.changes >= ENOUGH * size.changes,
     'too few usage reports': figures.perSecond.reports >= (ENOUGH * agents * 1000) / USAGE_MS,
     'tasks of jobs were not replaced': started.jobs >= ENOUGH * ended.jobs,
     'tasks of frameworks were not replaced': started.frameworks >= ENOUGH * ended.frameworks,
     'guests were not replaced': started.guests >= ENOUGH * ended.guests,
+    'the operator does not catch up': catchUpSeconds !== undefined,
     'the backlog is not explained': work.backlogExplained === seeded.hopeless,
-    'urgent jobs do not run': work.urgentRunning >= size.rounds,
+    // The last one may still be preempting.
+    'urgent jobs do not run': work.urgentRunning >= work.urgentMade - 1,
+    'a scrape would time out': load.longestScrapeMs < SCRAPE_TIMEOUT_MS,
     'the journal is behind': work.isJournalCurrent,
     'the feed is silent': figures.perSecond.feedKb > 0,
   };
@@ -88,6 +96,7 @@ export async function measureSize(size: Size) {
   await operator.stop();
   step('stopped');
   const restart = size.skipRestart ? undefined : await measureRestart(place, load);
+  load.stop();
   front.close();
   return {
     size: { agents, tasks: seeded.pods.length, roles: agents / AGENTS_PER_ROLE },
@@ -98,7 +107,7 @@ export async function measureSize(size: Size) {
       warnings,
       longestScrapeMs: round(load.longestScrapeMs, 0),
     },
-    work,
+    work: { ...work, catchUpSeconds },
     restart,
     memoryLatencyNs: round(memoryLatencyNs(liveHeapMb), 0),
     stealPercent,
@@ -122,12 +131,22 @@ async function untilCaughtUp(load: Load): Promise<void> {
   }
 }
 
+/** Returns the seconds until as many tasks have started as have ended, if that happens in time. */
+async function untilReplaced({ tasks }: Load): Promise<number | undefined> {
+  const fromMs = performance.now();
+  for (; performance.now() - fromMs < CATCH_UP_MS; await sleep(500))
+    if (total(tasks.started) >= total(tasks.ended))
+      return round((performance.now() - fromMs) / 1000, 0);
+  return undefined;
+}
+
+const total = (counts: object): number =>
+  Object.values(counts).reduce((sum: number, count: number) => sum + count, 0);
+
 async function measureLoad(operator: OperatorProcess, { tasks, counts }: Load, rounds: number) {
   const totals = () => ({
     ...counts,
-    changes: [tasks.ended, tasks.started]
-      .flatMap(Object.values)
-      .reduce((sum: number, count: number) => sum + count, 0),
+    changes: total(tasks.ended) + total(tasks.started),
   });
   const before = await operator.ask('read');
   const [counted, ownUse, ownDelay] = [totals(), process.cpuUsage(), monitorEventLoopDelay()];
@@ -201,7 +220,7 @@ async function workDone(api: FakeApiServer, load: Load) {
   const sum = (prefix: string, count: (status: ServiceJobObject['status']) => number | undefined) =>
     jobs
       .filter(({ metadata }) => metadata.name.startsWith(prefix))
-      .reduce((total, { status }) => total + (count(status) ?? 0), 0);
+      .reduce((all, { status }) => all + (count(status) ?? 0), 0);
   const since = new Date(Date.now() - USAGE_MS).toISOString();
   const { entries } = JSON.parse(
     await load.text(`/api/journal?limit=1&since=${since}`),
@@ -212,6 +231,7 @@ async function workDone(api: FakeApiServer, load: Load) {
     backlogExplained: sum('hopeless', (status) =>
       status?.pending?.summary.includes(WAITING_FOR_OFFER) === false ? status.pending.instances : 0,
     ),
+    urgentMade: load.urgentJobs,
     urgentRunning: sum('urgent', (status) => status?.counts?.running),
     isJournalCurrent: entries.length > 0,
   };
