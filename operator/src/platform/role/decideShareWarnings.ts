@@ -27,6 +27,7 @@ import {
 import { howToTurnOn, nameRoles, whenItComes } from '../../sharing/describeShare.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import { boundAfter, type CountedClass, countCovered } from '../../sharing/taskClasses.ts';
+import { rowsWithin } from './rowsWithin.ts';
 
 // The messages have no amounts, so that they do not change with every task.
 
@@ -49,14 +50,13 @@ export function decideUnlimitedProduction(
   book: ShareBook,
   path: string,
 ): ConditionValue | undefined {
-  const waiting = rolesOutside(path, waitingIn(book));
-  if (waiting.length === 0) return undefined;
+  const { demand } = book.entitlements.input;
   for (const name of Object.keys(excessProduction(book, path)).sort()) {
     // A limit protects only the roles outside the limited one.
     const limited = specsFrom(book, path).find(
       ({ tierLimits }) => name in (tierLimits?.production ?? {}),
     );
-    const deprived = waiting.filter(
+    const deprived = rolesOutside(path, waitingAmong(book, demand)).filter(
       (role) =>
         (limited === undefined || isWithin(role, limited.path)) &&
         isDeprived(book, ownPath(role), name),
@@ -72,12 +72,12 @@ export function decideUnlimitedProduction(
 
 /** Warns if waiting instances fit the role's guarantee, and tasks of other roles hold that room. */
 export function decideGuaranteeOccupied(book: ShareBook, path: string): ConditionValue | undefined {
+  const waiting = waitingAmong(book, rowsWithin(book.entitlements.input.demand, path));
+  if (waiting.length === 0) return undefined;
   const guarantees = book.roles.find((spec) => spec.path === path)?.guarantees ?? {};
   const unused = boundAfter(guarantees, book.heldBy(path));
-  const owed = waitingIn(book).filter(
-    (it) =>
-      isWithin(it.role, path) &&
-      countCovered(it.resources, unused) >= Math.min(it.count, it.minCount),
+  const owed = waiting.filter(
+    (it) => countCovered(it.resources, unused) >= Math.min(it.count, it.minCount),
   );
   if (owed.length === 0) return undefined;
   const due = min(guarantees, weightedShareOf(book, path));
@@ -178,8 +178,8 @@ const freeFor = (book: ShareBook, path: string): Resources =>
     subtract(book.entitlements.input.capacity, amountsOf([...book.classes()])),
   );
 
-const waitingIn = (book: ShareBook): readonly CountedClass[] =>
-  book.entitlements.input.demand
+const waitingAmong = (book: ShareBook, demand: readonly CountedClass[]): readonly CountedClass[] =>
+  demand
     .filter((it) => it.count > book.countOf(it))
     .map((it) => ({ ...it, count: it.count - book.countOf(it) }));
 

@@ -57,10 +57,11 @@ export function quotaStatus(
   const tierUse = figures.tierUse?.get(quota.spec.role) ?? {};
   const tree = treeWith(table, decided);
   const over = overCommitted(values, { consumed, tierUse }, tree, figures.capacity);
+  const unknown = table.withoutRole.has(quota.spec.role)
+    ? unknownRole([], quota.spec.role)
+    : undefined;
   const ready =
-    verdict.kind === 'refused'
-      ? refusal(verdict, inEffect)
-      : (unknownRole([...table.roleOf.values()], quota.spec.role) ?? accepted(quota, over));
+    verdict.kind === 'refused' ? refusal(verdict, inEffect) : (unknown ?? accepted(quota, over));
   const conditions = withMainCondition(quota.status?.conditions, ready, observation);
   return {
     observedGeneration: generation,
@@ -130,15 +131,17 @@ function effectAfter(
   };
 }
 
-const valuesIn = (specs: RoleTable['specs']) =>
-  new Map<string, QuotaValues>(specs.map((spec) => [spec.path, spec]));
+const valuesIn = memoize(
+  (specs: RoleTable['specs']): ReadonlyMap<string, QuotaValues> =>
+    new Map(specs.map((spec) => [spec.path, spec])),
+);
 const treeOf = memoize((specs: RoleTable['specs']) => new GuaranteeTree(valuesIn(specs)));
 
 function treeWith({ specs, withoutRole }: RoleTable, decided: QuotaObject): GuaranteeTree {
   const [{ role }, values] = [decided.spec, quotaInEffect(decided)];
-  const counted = specs.find(({ path }) => path === role)?.guarantees ?? {};
+  const counted = valuesIn(specs).get(role)?.guarantees ?? {};
   if (withoutRole.has(role) || equal(counted, values.guarantees)) return treeOf(specs);
-  return new GuaranteeTree(valuesIn(specs).set(role, values));
+  return new GuaranteeTree(new Map(valuesIn(specs)).set(role, values));
 }
 
 function refusal(

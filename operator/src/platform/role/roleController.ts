@@ -51,6 +51,8 @@ interface Context extends RoleControllerOptions {
   readonly consumedNow: RoleControllerOptions['consumed'];
   /** Total capacity of the live agents, used to detect guarantees that cannot be met. */
   readonly capacity: () => Resources;
+  /** Like `capacity`, but older in a large cluster. Used only for display. */
+  readonly shownCapacity: () => Resources;
   readonly tierUse: () => TierUse;
 }
 
@@ -67,11 +69,13 @@ const PODS_PER_SECOND = 2_000;
 /** Maximum age of the cached totals that all statuses share. */
 const FIGURES_MS = 500;
 const VIEWS_MS_PER_POD = 0.1;
+const CAPACITY_MS_PER_NODE = 1;
 
 /** Updates the status of Role and Quota objects. Keys: `Role/<name>` and `Quota/<name>`. */
 export function createRoleController(options: RoleControllerOptions): Controller {
   const { world, kube, clock } = options;
   const recent = <T>(compute: () => T) => rememberFor(clock, FIGURES_MS, compute);
+  const capacity = recent(() => liveCapacity(world, agentsInMaintenance(world, clock.nowMs())));
   const context: Context = {
     world,
     kube,
@@ -80,7 +84,8 @@ export function createRoleController(options: RoleControllerOptions): Controller
     consumed: recent(options.consumed),
     shares: options.shares,
     consumedNow: options.consumed,
-    capacity: recent(() => liveCapacity(world, agentsInMaintenance(world, clock.nowMs()))),
+    capacity,
+    shownCapacity: rememberFor(clock, () => world.nodes.size * CAPACITY_MS_PER_NODE, capacity),
     tierUse: lazy(() => liveTierUse(world.pods)),
   };
   return {
@@ -165,7 +170,7 @@ async function writeQuota(
   const figures = {
     table: roleTableOf(options.world.roles.list(), options.world.quotas.list()),
     consumed: isDecided(quota) ? options.consumed() : options.consumedNow(),
-    capacity: options.capacity(),
+    capacity: isDecided(quota) ? options.shownCapacity() : options.capacity(),
     ...(withTierLimits(world.quotas.list()).length > 0 ? { tierUse: options.tierUse() } : {}),
   };
   const verdict = judgeQuota(figures, quota);

@@ -7,7 +7,6 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
@@ -15,6 +14,7 @@ import type { RoleView } from '../../capacity/roleView.ts';
 import { withSubRoles } from '../../capacity/sums.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
+import { rowsWithin } from './rowsWithin.ts';
 
 type RoleStatus = NonNullable<RoleObject['status']>;
 
@@ -45,9 +45,9 @@ export function roleStatus(
       nowIso,
     }),
   };
-  const view = views.find((candidate) => candidate.role === role.spec.path);
+  const subtree = rowsWithin(views, role.spec.path);
+  const view = subtree.find((candidate) => candidate.role === role.spec.path);
   if (view === undefined || winner !== undefined) return base;
-  const subtree = views.filter((candidate) => isWithin(candidate.role, view.role));
   const tree = withSubRoles(subtree)(view.role);
   const saves = sumOf(subtree.map((member) => member.saves));
   return {
