@@ -7,7 +7,7 @@ import { PROGRAMS } from '../../images/bundle.ts';
 import { writeBundles } from '../../images/bundler.mjs';
 import { COUNT, runBenchmark } from '../harness.ts';
 import { round } from '../statistics.ts';
-import { measureSize } from './measureSize.ts';
+import { measureBare, measureSize } from './measureSize.ts';
 
 const AGENTS: typeof COUNT = {
   ...COUNT,
@@ -26,14 +26,17 @@ const FLAGS = {
   },
   'skip-tenth': { type: SWITCH, help: 'Run only the full size.' },
   'skip-restart': { type: SWITCH, help: 'Do not measure a restart.' },
+  bare: { type: SWITCH, help: 'Measure a program that decides nothing, instead of the operator.' },
   profile: { type: PATH, help: 'Write the CPU profile to this file.' },
 } as const;
 
 async function measure(flags: FlagValues<typeof FLAGS>): Promise<object[]> {
   const folder = mkdtempSync(join(tmpdir(), 'bench-full-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-  await writeBundles(folder, { operator: PROGRAMS.operator, journal: PROGRAMS.journal });
+  const operator = flags.bare ? 'bench/full/bareOperator.ts' : PROGRAMS.operator;
+  await writeBundles(folder, { operator, journal: PROGRAMS.journal });
   const size = { ...flags, folder };
+  if (flags.bare) return [await measureBare(size)];
   if (flags.skipTenth) return [await measureSize(size)];
   const tenth = await measureSize({
     ...size,

@@ -1,3 +1,5 @@
+import { get } from 'node:http';
+import { createInterface } from 'node:readline';
 import { isoTime } from '../../common/model/timestamps.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
@@ -50,13 +52,27 @@ export class Load {
 
   /** Connects the frameworks, the console and the node agents. */
   async connect(): Promise<void> {
-    const onOffer = (agent: string): void => {
-      this.counts.offers += 1;
-      this.tasks.offered(agent);
-    };
+    const handlers = { onOffer: this.#onOffer, onFault: this.#fail };
     for (const name of FRAMEWORK_NAMES)
-      await new Framework(name, this.#target.port, { onOffer, onFault: this.#fail }).subscribe();
+      await new Framework(name, this.#target.port, handlers).subscribe();
     this.#readFeed().catch(this.#fail);
+    this.#connectAgents();
+  }
+
+  /** Connects to `bareOperator.ts`, whose offers are lines with the name of an agent. */
+  connectBare(): void {
+    get({ ...this.#target, path: '/offers' }, (offers) => {
+      createInterface(offers).on('line', this.#onOffer).on('error', this.#fail);
+    });
+    this.#connectAgents();
+  }
+
+  readonly #onOffer = (agent: string): void => {
+    this.counts.offers += 1;
+    this.tasks.offered(agent);
+  };
+
+  #connectAgents(): void {
     const agents = this.tasks.running.size;
     const eachAgent = (intervalMs: number, act: (name: string) => unknown): void =>
       this.#every(intervalMs / agents, (turn) => act(agentName(turn % agents)));

@@ -27,6 +27,7 @@ interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb'> {
   readonly rounds: number;
   readonly profile: string | undefined;
   readonly skipRestart: boolean;
+  readonly bare: boolean;
 }
 
 const WARM_UP_MS = 2 * USAGE_MS;
@@ -39,8 +40,8 @@ const ENOUGH = 0.9;
 /** The operator rests for this long between two preemption passes. */
 const PASS_PAUSE_MS = 1000;
 
-/** Runs the operator under load at one size, and then restarts it. */
-export async function measureSize(size: Size) {
+/** Seeds a cluster, starts the operator, and warms it up under the load. */
+async function startUnderLoad(size: Size) {
   const { agents } = size;
   const step = (what: string) =>
     report(`${round(process.uptime(), 0)} s, ${agents} agents: ${what}`);
@@ -56,12 +57,32 @@ export async function measureSize(size: Size) {
   const operator = new OperatorProcess(place);
   await untilCaughtUp(load);
   step('warming up');
-  await load.connect();
+  if (size.bare) load.connectBare();
+  else await load.connect();
   // First come the offers to the new frameworks, the feed's snapshot and a report of every agent.
   await sleep(WARM_UP_MS);
   load.startChanges(size.changes);
   await sleep(USAGE_MS);
   step('measuring');
+  return { api, seeded, front, place, load, operator, step };
+}
+
+/** Measures what the load costs without Mezzo. */
+export async function measureBare(size: Size) {
+  const { front, load, operator } = await startUnderLoad(size);
+  const figures = await measureLoad(operator, load, size.rounds);
+  load.stop();
+  const faults = [...load.faults];
+  const liveHeapMb = round(await operator.ask('liveHeapMb'), 0);
+  await operator.stop();
+  front.close();
+  return { ...figures, liveHeapMb, faults };
+}
+
+/** Runs the operator under load at one size, and then restarts it. */
+export async function measureSize(size: Size) {
+  const { agents } = size;
+  const { api, seeded, front, place, load, operator, step } = await startUnderLoad(size);
   load.startRounds();
   const stolen = watchSteal();
   const figures = await measureLoad(operator, load, size.rounds);
