@@ -24,6 +24,8 @@ export class QueueWorld {
   readonly all = new OperatorWorld(this.clock);
   /** The job of each task that has started, in order. */
   readonly starts: string[] = [];
+  /** How long the Pods of a job take to stop, if not the default. */
+  readonly stopMs = new Map<string, number>();
 
   /** `roles` has the spec of each role, by path. */
   constructor(roles: Readonly<Record<string, object>>) {
@@ -31,6 +33,7 @@ export class QueueWorld {
       this.all.make(ROLES, path.replaceAll('/', '-'), { path, ...spec });
     pretendKubelet({
       api: this.all.api,
+      stopMsOf: ({ metadata }) => this.stopMs.get(metadata.labels?.[LABEL.job] ?? ''),
       stepsOf: ({ metadata, spec }) => {
         this.starts.push(metadata.labels?.[LABEL.job] ?? '');
         const afterMs = 1_000 * Number(spec.containers[0]?.image?.split(':')[1]);

@@ -39,7 +39,6 @@ afterAll(async () => {
   mesh?.stop();
 }, 60_000);
 
-const PENDING = { type: 'Ready', reason: 'InstancesPending' };
 const container = { name: 'main', image: 'registry.example/app:1' };
 const podTemplate = (spec: object = {}, labels: object = {}) => ({
   metadata: { labels },
@@ -59,10 +58,7 @@ test.each([
     await all.make(SERVICE_JOBS, name, spec);
     try {
       await all.running(name, fit);
-      await eventually('it to say what is short', async () => {
-        const { message } = await all.condition(SERVICE_JOBS, name, PENDING);
-        return message.includes('too little cpus free') ? true : undefined;
-      });
+      await all.pending(name, 'too little cpus free');
       expect(await all.podsOf(name)).toHaveLength(fit);
     } finally {
       await all.remove(SERVICE_JOBS, name);

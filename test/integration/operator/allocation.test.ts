@@ -140,11 +140,8 @@ describe('preemption', () => {
       );
       return true;
     });
-    const condition = await all.condition(SERVICE_JOBS, 'cheap', {
-      type: 'Ready',
-      reason: 'InstancesPending',
-    });
-    expect(condition.message).toMatch(
+    await all.pending(
+      'cheap',
       /^0 of 1 instances run, 1 wait: role eng is at its limit: cpus limit 4/,
     );
   }, 120_000);
@@ -169,11 +166,8 @@ describe('preemption', () => {
       ...on('mezzo-fake-1'),
     });
     await all.running('vip', 1);
-    const condition = await all.condition(SERVICE_JOBS, 'small', {
-      type: 'Ready',
-      reason: 'InstancesPending',
-    });
-    expect(condition.message).toMatch(
+    await all.pending(
+      'small',
       /none of 2 agents fits; 1 agent breaks the constraint on hostname; 1 agent has too little cpus free/,
     );
   }, 120_000);
@@ -197,14 +191,7 @@ describe('maintenance', () => {
     });
     expect(condition.message).toBe('1 agent(s) accept no new tasks; 1 task(s) keep running');
     await job('late', { template: template('100m'), ...on('mezzo-fake-1') });
-    await eventually('the late job to say what keeps it', async () => {
-      const waits = await all.condition(SERVICE_JOBS, 'late', {
-        type: 'Ready',
-        reason: 'InstancesPending',
-      });
-      expect(waits.message).toMatch(/1 agent is in a maintenance window/);
-      return true;
-    });
+    await all.pending('late', /1 agent is in a maintenance window/);
     expect((await all.running('stay', 1))[0]?.metadata.uid).toBe(before?.metadata.uid);
     await all.remove(MAINTENANCE_WINDOWS, 'freeze');
     await all.running('late', 1);
@@ -247,11 +234,8 @@ describe('a Reservation', () => {
       Date.parse(kept.metadata.creationTimestamp ?? '') + 3_600_000,
     );
     await job('outside', { template: template('1'), ...on('mezzo-fake-1') });
-    const waits = await all.condition(SERVICE_JOBS, 'outside', {
-      type: 'Ready',
-      reason: 'InstancesPending',
-    });
-    expect(waits.message).toMatch(
+    await all.pending(
+      'outside',
       /1 agent has room that is reserved for role ops \(nearest: mezzo-fake-1, which lacks 500m cpus\)/,
     );
     await job('inside', { role: 'ops', template: template('1'), ...on('mezzo-fake-1') });
@@ -272,14 +256,11 @@ describe('limits per tier', () => {
     const spare = { role: 'lab', tier: 'preemptible', template: template('250m') };
     await job('spare', { ...spare, instances: 3 });
     await all.running('spare', 2);
-    await eventually('the third to report why it waits', async () => {
-      const waits = { type: 'Ready', reason: 'InstancesPending' };
-      const { message } = await all.condition(SERVICE_JOBS, 'spare', waits);
-      expect(message).toContain(
-        'limits tier preemptible of role lab to cpus 500m: its tasks hold 500m and one more needs 250m',
-      );
-      return true;
-    });
+    await all.pending(
+      'spare',
+      'limits tier preemptible of role lab to cpus 500m: its tasks hold 500m and one more needs 250m',
+    );
+
     await job('sure', { role: 'lab', tier: 'production', template: template('1') });
     await all.running('sure', 1);
     await eventually('the figures of the tier', async () => {

@@ -301,16 +301,10 @@ describe('a job that cannot run reports the reason', () => {
     });
     await all.running('big', 2);
     // Reports use data that may be half a second old, so the first report may be incomplete.
-    await eventually('the limit to be reported', async () => {
-      const condition = await all.condition(SERVICE_JOBS, 'big', {
-        type: 'Ready',
-        reason: 'InstancesPending',
-      });
-      expect(condition.message).toBe(
-        '2 of 3 instances run, 1 wait: role small is at its limit: cpus limit 250m, consumed 200m, one instance needs 100m; raise the Quota or stop other work of the role',
-      );
-      return true;
-    });
+    await all.pending(
+      'big',
+      /^2 of 3 instances run, 1 wait: role small is at its limit: cpus limit 250m, consumed 200m, one instance needs 100m; raise the Quota or stop other work of the role$/,
+    );
     await all.change(QUOTAS, 'small', { spec: { limits: { cpus: '300m' } } });
     await all.running('big', 3);
     await all.remove(SERVICE_JOBS, 'big');
@@ -326,11 +320,7 @@ describe('a job that cannot run reports the reason', () => {
       /^spec\.template\.resources\.cpus: one instance needs 1, the limit of role `small` is 300m/,
     );
     await all.make(SERVICE_JOBS, 'giant', { role: 'web', template: template('5') });
-    const condition = await all.condition(SERVICE_JOBS, 'giant', {
-      type: 'Ready',
-      reason: 'InstancesPending',
-    });
-    expect(condition.message).toContain('no agent has 5 cpus even when empty; the largest has 2');
+    await all.pending('giant', 'no agent has 5 cpus even when empty; the largest has 2');
     await all.remove(SERVICE_JOBS, 'huge');
     await all.remove(SERVICE_JOBS, 'giant');
   }, 60_000);

@@ -4,7 +4,7 @@ import { LABEL } from '../../../common/model/labels.ts';
 import { isKubeError, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { LEASES, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
+import { API_VERSION, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { freePorts } from '../../../local-cluster/support/freePorts.ts';
 import {
   describeEnd,
@@ -223,6 +223,20 @@ export class OperatorCluster {
       last = object.status?.conditions?.find((condition) => condition.type === wanted.type);
       if (last?.reason === wanted.reason) return last;
       throw new Error(`it reports ${JSON.stringify(last)}`);
+    });
+  }
+
+  /**
+   * Waits until a ServiceJob gives this cause for its pending instances. An earlier cause may stay
+   * in its status for 10 s under the same reason, so the first message is not the one to test.
+   */
+  async pending(job: string, cause: string | RegExp): Promise<void> {
+    await eventually(`ServiceJob ${job} to say why it waits`, async () => {
+      const { status } = await this.get<WithConditions>(SERVICE_JOBS, job);
+      const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+      const message = ready?.reason === 'InstancesPending' ? ready.message : '';
+      if (typeof cause === 'string' ? message.includes(cause) : cause.test(message)) return true;
+      throw new Error(`it reports ${JSON.stringify(ready)} instead of ${String(cause)}`);
     });
   }
 

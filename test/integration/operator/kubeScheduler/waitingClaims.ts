@@ -4,7 +4,7 @@ import { NODES, PERSISTENT_VOLUME_CLAIMS } from '../../../../common/schema/kubeK
 import type { PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { testFrom } from '../../../support/kubernetesVersion.ts';
-import { eventually, NAMESPACE, type OperatorCluster, template } from '../operatorCluster.ts';
+import { NAMESPACE, type OperatorCluster, template } from '../operatorCluster.ts';
 
 /**
  * Tests the cases that Mezzo delegates to the real kube-scheduler: claims whose volume or devices
@@ -44,9 +44,7 @@ export function volumeClaimTests(cluster: () => OperatorCluster): void {
     ];
     const spec = { role: 'web', instances: 2, template: template('100m', { volumes }) };
     await all.make(SERVICE_JOBS, 'keeper', spec);
-    const pending = { type: 'Ready', reason: 'InstancesPending' };
-    const { message } = await all.condition(SERVICE_JOBS, 'keeper', pending);
-    expect(message).toContain('PersistentVolumeClaim data finds no volume');
+    await all.pending('keeper', 'PersistentVolumeClaim data finds no volume');
     expect(await all.podsOf('keeper')).toEqual([]);
     const { items } = await all.kube.list<KubeObject>(NODES, {});
     const node = items.at(-1)?.metadata.name ?? '';
@@ -96,13 +94,7 @@ export function deviceClaimTests(cluster: () => OperatorCluster): void {
       await all.make(SERVICE_JOBS, 'trainer', { role: 'web', instances: 2, podTemplate });
       const [first] = await all.running('trainer', 1);
       expect(first?.spec.nodeName).toBe(other);
-      await eventually('it to say what is short', async () => {
-        const pending = { type: 'Ready', reason: 'InstancesPending' };
-        const { message } = await all.condition(SERVICE_JOBS, 'trainer', pending);
-        return (
-          message.includes('no devices are free for ResourceClaimTemplate one-gpu') || undefined
-        );
-      });
+      await all.pending('trainer', 'no devices are free for ResourceClaimTemplate one-gpu');
       await all.cluster.apply(devicesOf(firstNode));
       const pods = await all.running('trainer', 2);
       expect(new Set(pods.map(({ spec }) => spec.nodeName))).toEqual(new Set([firstNode, other]));

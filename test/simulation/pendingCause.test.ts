@@ -1,0 +1,17 @@
+import { expect, test } from '@jest/globals';
+import { QueueWorld, taskOf } from './queueWorld.ts';
+
+test('a job stops blaming a hold within 10 s of the start of the task that it was for', async () => {
+  const world = await new QueueWorld({ team: {}, rival: {} }).nodes('node', 1).start();
+  for (const victim of ['quick', 'slow']) world.service(victim, 'team', 1);
+  await world.untilStarts(2, 5_000);
+  world.stopMs.set('slow', 5_000);
+  world.service('vip', 'team', 1, { ...taskOf(0, { cpus: '2' }), tier: 'production' });
+  await world.clock.advance(3_000);
+  world.batch('small', 'rival', 2);
+  const says = (cause: string) => () => world.pendingOf('small')?.summary.includes(cause) === true;
+  expect(await world.clock.runUntil(says('held for another job'), 3_000)).toBe(true);
+  await world.untilStarts(3, 10_000);
+  expect(await world.clock.runUntil(says('too little cpus free'), 10_000)).toBe(true);
+  expect(world.starts.slice(2)).toEqual(['vip']);
+});
