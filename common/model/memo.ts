@@ -1,3 +1,5 @@
+import { attached } from './attached.ts';
+
 /** Returns a function that computes its value at the first call only. */
 export function lazy<Value extends object>(compute: () => Value): () => Value {
   let value: Value | undefined;
@@ -14,4 +16,35 @@ export function memoize<Key extends object, Value extends object>(
     if (value === undefined) known.set(key, (value = compute(key)));
     return value;
   };
+}
+
+type Readers<Fields> = { readonly [Name in keyof Fields]: () => Fields[Name] };
+
+const readersOf = attached<object, Readers<Record<string, unknown>>>();
+/** By field name. The names are constants of the program. */
+const accessors = new Map<string, PropertyDescriptor>();
+
+/**
+ * Adds fields to a new object that call their reader on each access. Use it for short-lived objects
+ * instead of getters in a literal: V8 allocates those in the old generation, where they keep all
+ * that they refer to alive until the next full garbage collection.
+ */
+export function withGetters<Base extends object, Fields extends Record<string, unknown>>(
+  base: Base,
+  readers: Readers<Fields>,
+): Base & Readonly<Fields> {
+  readersOf.set(base, readers);
+  for (const name in readers) Object.defineProperty(base, name, accessorOf(name));
+  return base as Base & Fields;
+}
+
+function accessorOf(name: string): PropertyDescriptor {
+  const accessor = accessors.get(name) ?? {
+    enumerable: true,
+    get(this: object) {
+      return readersOf.get(this)?.[name]?.();
+    },
+  };
+  accessors.set(name, accessor);
+  return accessor;
 }

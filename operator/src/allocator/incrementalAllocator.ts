@@ -1,4 +1,5 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { lazy, withGetters } from '../../../common/model/memo.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { invariant } from '../../../common/model/result.ts';
 import { faultOnAgent, faultsOfClients } from './auditFacts.ts';
@@ -269,9 +270,10 @@ export class IncrementalAllocator {
   clearRefusals(id: FrameworkId, roles?: ReadonlySet<RolePath>): void {
     this.#assertNotRunning();
     const { filters, frameworks, clients } = this.#core.ledger;
-    for (const [role, client] of frameworks.get(id)?.clients ?? []) {
-      if (roles !== undefined && !(roles as ReadonlySet<string>).has(role)) continue;
-      if ((clients.filters[client] as number) === 0) continue;
+    const byRole = frameworks.get(id)?.clients;
+    for (const role of roles ?? byRole?.keys() ?? []) {
+      const client = byRole?.get(role);
+      if (client === undefined || clients.filters[client] === 0) continue;
       filters.removeOfClient(client);
       this.#core.dueAll();
     }
@@ -394,18 +396,7 @@ export class IncrementalAllocator {
     const elsewhere = () => [...this.#gone.values()].flatMap((facts) => facts.allocations);
     const shares = lazy(() => sharesOf(core, elsewhere()));
     const reasons = lazy(() => reasonsOf(core, frameworks()));
-    return {
-      offers,
-      get reasons() {
-        return reasons();
-      },
-      get shares() {
-        return shares();
-      },
-      get counts() {
-        return countsOf(core, frameworks());
-      },
-    };
+    return withGetters({ offers }, { reasons, shares, counts: () => countsOf(core, frameworks()) });
   }
 
   #assertNotRunning(): void {
@@ -414,11 +405,6 @@ export class IncrementalAllocator {
       'the allocator must not be changed while a run is in progress',
     );
   }
-}
-
-function lazy<T>(make: () => T): () => T {
-  let made: { readonly value: T } | undefined;
-  return () => (made ??= { value: make() }).value;
 }
 
 /**

@@ -148,6 +148,7 @@ export interface RoleDemand {
   };
 }
 
+/** A role without an entry has no waiting tasks, although it may not be suppressed yet. */
 export type RoleDemands = ReadonlyMap<RolePath, RoleDemand>;
 
 export interface RunOptions extends Pick<AllocateOptions, 'nowMs' | 'seed'> {

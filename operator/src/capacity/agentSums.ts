@@ -61,7 +61,7 @@ export class AgentSums {
     const before = this.#totals;
     this.#facts = facts;
     if (left.length + came.length === 0 && before.consumption.roles === roles) return before;
-    const [less, more] = [totalsOf(left, roles), totalsOf(came, roles)];
+    const [less, more] = [totalsOf(left, came, roles), totalsOf(came, left, roles)];
     const freeIn = (group: keyof Totals['free']) =>
       exchange(before.free[group], less.free[group], more.free[group]) ?? {};
     this.#totals = {
@@ -97,14 +97,31 @@ function differOnlyInOffers(left: AgentFacts, right: AgentFacts): boolean {
   return former.length === present.length && former.every((it, at) => it === present[at]);
 }
 
-function totalsOf(facts: readonly AgentFacts[], roles: readonly RoleSpec[]): Totals {
+/** Without reservations and holds, what a task consumes does not depend on the other tasks. */
+const isAdditive = ({ agent, allocations }: AgentFacts): boolean =>
+  agent?.reservations.length === 0 && allocations.every(({ kind }) => kind !== 'hold');
+
+/**
+ * The consumption leaves out the tasks that `others` have too. Their roles then keep the same sums,
+ * so that what was derived from those is not computed again.
+ */
+function totalsOf(
+  facts: readonly AgentFacts[],
+  others: readonly AgentFacts[],
+  roles: readonly RoleSpec[],
+): Totals {
+  const ofOthers = new Map(others.filter(isAdditive).map((it) => [it.agent, it.allocations]));
+  const differing = facts.flatMap((it) => {
+    const common = (isAdditive(it) && ofOthers.get(it.agent)) || [];
+    return it.allocations.filter((each) => isTaken(each) && !common.includes(each));
+  });
   const taken = facts.map(({ allocations }) => allocations.filter(isTaken));
   const takenOn = new Map(facts.map(({ agent }, at) => [agent, taken[at]]));
   const agents = facts.flatMap(({ agent }) => agent ?? []);
   return {
     consumption: consumptionOf({
       agents,
-      allocations: taken.flat(),
+      allocations: differing,
       roles,
       frameworks: [],
       filters: [],

@@ -205,7 +205,7 @@ export class LedgerUpdater {
         facts?.allocations.every((allocation) => allocation.kind !== 'hold') === true;
       if (!isPlain || record?.facts !== facts || facts === undefined) {
         this.#stale.add(agent);
-        this.#options.agentCache.invalidate(agent);
+        this.#options.agentCache.invalidateOffers(agent);
         continue;
       }
       const now = this.#options.agentCache.addOffers(

@@ -104,3 +104,30 @@ test('held room is offered to a role that wants no other agent', () => {
   allocator.setAgent(agent, { agent: allocator.factsOf(agent)?.agent, allocations });
   expect(offeredBy(allocator, [])[0]).toEqual(['7']);
 });
+
+test('a role whose last task has just started takes no agents from other frameworks', () => {
+  const allocator = cluster();
+  allocator.setFramework({ ...JOBS, id: frameworkId('other') });
+  const run = allocator.begin({ nowMs: 0, seed: 1, demands: new Map() });
+  run.step(Number.POSITIVE_INFINITY);
+  expect(run.take().map(({ framework }) => framework)).toEqual(Array(AGENTS).fill('other'));
+});
+
+test('a role without tasks is offered unchanged agents as soon as it has a task', () => {
+  const allocator = cluster();
+  allocator.begin({ nowMs: 0, seed: 1, demands: new Map() }).step(Number.POSITIVE_INFINITY);
+  expect(offeredBy(allocator, [task(1000)])[0]).toHaveLength(1 + CHOICES);
+});
+
+test('a role at its limit is offered only its reservation, and more once the limit is raised', () => {
+  const [allocator, id] = [cluster(), agentId('7')];
+  const limitTo = (cpus: number) =>
+    allocator.setRoles([{ path: role, weightMilli: 1000, guarantees: {}, limits: { cpus } }]);
+  const agent = allocator.factsOf(id)?.agent;
+  const reservations = [{ reservationId: 'kept', role, resources: { cpus: 1000 } }];
+  allocator.setAgent(id, { agent: agent && { ...agent, reservations }, allocations: [] });
+  limitTo(1500);
+  expect(offeredBy(allocator, [task(1000)])).toEqual([['7'], []]);
+  limitTo(2500);
+  expect(offeredBy(allocator, [task(1000)])[0]).toHaveLength(1);
+});

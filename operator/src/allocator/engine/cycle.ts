@@ -39,6 +39,8 @@ export class Cycle {
   #agent = NONE;
   /** True if the demands alone decide who wants the current agent: see `#wants`. */
   #isByDemand = false;
+  /** True if all that this visit can offer counts against limits, and must be enough for a task. */
+  #isWithinLimits = false;
 
   constructor(ledger: Ledger, constraints: ConstraintTable) {
     this.#ledger = ledger;
@@ -66,11 +68,13 @@ export class Cycle {
     this.#ledger.refreshClosed();
     if (this.isExhausted(agent)) return;
     filters.refresh(agent);
-    if (!this.demands.isEmpty) this.#sumFree(agent);
-    if (!this.#hasUnblocked()) return;
+    if (!this.demands.isEmpty) {
+      this.#sumFree(agent);
+      this.#isWithinLimits = stage === 'rest' && !this.#hasMoreThanUnreserved();
+    }
     this.#isByDemand =
       !this.demands.isEmpty && agents.holds[agent] === 0 && !this.book.hasAny(agent);
-    this.#visitRoles();
+    if (this.#hasUnblocked()) this.#visitRoles();
   }
 
   /**
@@ -186,7 +190,8 @@ export class Cycle {
     const agent = this.#agent;
     return (
       this.demands.isEmpty ||
-      this.demands.wants(client, agent, amounts) ||
+      (this.demands.wants(client, agent, amounts) &&
+        !(this.#isWithinLimits && this.demands.isAtLimit(client))) ||
       this.book.has(client, agent) ||
       this.#ledger.hasHold(agent, client)
     );
@@ -384,7 +389,12 @@ export class Cycle {
     for (let word = 0; word < eligible.length; word++) {
       const isInTable = word < blocked.words && from + word < blocked.data.length;
       const refused = isInTable ? (blocked.data[from + word] as number) : 0;
-      for (let bits = (eligible[word] as number) & ~refused; bits !== 0; bits &= bits - 1)
+      const served = this.#isByDemand ? (this.demands.servedBits[word] as number) : 0;
+      for (
+        let bits = (eligible[word] as number) & ~(refused | served);
+        bits !== 0;
+        bits &= bits - 1
+      )
         if (this.#wants(word * 32 + 31 - Math.clz32(bits & -bits))) return true;
     }
     return false;

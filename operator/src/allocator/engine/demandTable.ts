@@ -1,4 +1,4 @@
-import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import { JOBS_FRAMEWORK, type RolePath } from '../../../../common/model/ids.ts';
 import type { RoleDemand, RoleDemands } from '../types.ts';
 import type { VectorColumn } from './columns.ts';
 import type { Ledger } from './ledger.ts';
@@ -9,15 +9,24 @@ interface Entry {
   readonly only: Only | undefined;
   /** The offers made in this run, for each sample. */
   readonly offered: number[];
+  readonly isAtLimit: boolean;
 }
+
+const NO_DEMAND: RoleDemand = { smallest: {}, only: { anyOf: [], samples: [] } };
+
+const wantsAny = ({ only }: RoleDemand): boolean =>
+  only === undefined || only.anyOf.length + only.samples.length > 0;
 
 /**
  * What the clients of Mezzo's own scheduler can use in the current run. Without it, a freed agent
  * would spend one cycle with each role whose tasks do not fit, and one task would be offered every agent.
  */
 export class DemandTable {
+  /** One bit for each client that has all the offers that it can use. */
+  servedBits = new Int32Array(0);
   readonly #ledger: Ledger;
   readonly #smallest: VectorColumn;
+  readonly #room: VectorColumn;
   /** By client. A client without an entry can use anything. */
   #entries: (Entry | undefined)[] = [];
   #demands: RoleDemands | undefined;
@@ -28,30 +37,41 @@ export class DemandTable {
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
     this.#smallest = ledger.space.column();
+    this.#room = ledger.space.column();
   }
 
   /** Begins a run. Returns true if a client may now want an agent that an earlier run passed over. */
   start(demands: RoleDemands | undefined): boolean {
-    const { space, frameworks, clients, roles } = this.#ledger;
+    const { frameworks, clients, roles } = this.#ledger;
+    const [former, framework] = [this.#demands, demands && frameworks.get(JOBS_FRAMEWORK)];
     let mayWantMore = this.#wasCutShort;
     this.#wasCutShort = false;
-    this.#entries = demands?.size ? Array<undefined>(clients.rowCount).fill(undefined) : [];
-    this.#served = new Uint8Array(demands?.size ? roles.paths.length : 0);
-    for (const [role, demand] of demands ?? []) {
-      const client = frameworks.get(JOBS_FRAMEWORK)?.clients.get(role);
-      if (client === undefined) continue;
-      const { smallest, only } = demand;
-      const wantsAny = only === undefined || only.anyOf.length + only.samples.length > 0;
-      mayWantMore ||= wantsAny && demand !== this.#demands?.get(role);
-      this.#smallest.ensure(client);
-      // A resource that no agent has must not widen the vectors.
-      for (let k = 0; k < space.stride; k++)
-        this.#smallest.data[client * space.stride + k] = smallest[space.names[k] ?? ''] ?? 0;
-      this.#entries[client] = { only, offered: [] };
-      this.#noteServed(client);
-    }
     this.#demands = demands;
+    this.#entries = framework ? Array<undefined>(clients.rowCount).fill(undefined) : [];
+    this.#served = new Uint8Array(framework ? roles.paths.length : 0);
+    this.servedBits = new Int32Array(framework ? clients.eligibleBits.length : 0);
+    for (let word = 0; word < this.servedBits.length; word++)
+      for (let bits = clients.eligibleBits[word] as number; bits !== 0; bits &= bits - 1) {
+        const client = word * 32 + 31 - Math.clz32(bits & -bits);
+        if (clients.framework[client] !== framework) continue;
+        const role = roles.paths[clients.role[client] as number] as RolePath;
+        const demand = demands?.get(role) ?? NO_DEMAND;
+        mayWantMore ||= wantsAny(demand) && demand !== former?.get(role);
+        this.#enter(client, demand);
+      }
     return mayWantMore;
+  }
+
+  #enter(client: number, { smallest, only }: RoleDemand): void {
+    const { space, clients, quota } = this.#ledger;
+    this.#smallest.ensure(client);
+    // A resource that no agent has must not widen the vectors.
+    for (let k = 0; k < space.stride; k++)
+      this.#smallest.data[client * space.stride + k] = smallest[space.names[k] ?? ''] ?? 0;
+    quota.hardRoom(clients.role[client] as number, this.#room.data);
+    const isAtLimit = !this.#fitsSmallest(client, this.#room.data);
+    this.#entries[client] = { only, offered: [], isAtLimit };
+    this.#noteServed(client);
   }
 
   get isEmpty(): boolean {
@@ -63,15 +83,29 @@ export class DemandTable {
     return this.#served[role] === 1;
   }
 
+  /** True if the limits of the client's role leave too little for each of its tasks. */
+  isAtLimit(client: number): boolean {
+    return this.#entries[client]?.isAtLimit === true;
+  }
+
   /** Whether the client may have a use for an agent on which the vector `free` is free. */
   wants(client: number, agent: number, free: Float64Array): boolean {
     const entry = this.#entries[client];
-    if (entry === undefined) return true;
-    const { space, agents } = this.#ledger;
+    return (
+      entry === undefined || (this.#fitsSmallest(client, free) && this.#asksFor(entry, agent, free))
+    );
+  }
+
+  #fitsSmallest(client: number, room: Float64Array): boolean {
+    const { stride } = this.#ledger.space;
     const smallest = this.#smallest.data;
-    for (let k = 0; k < space.stride; k++)
-      if ((smallest[client * space.stride + k] as number) > (free[k] as number)) return false;
-    const { only, offered } = entry;
+    for (let k = 0; k < stride; k++)
+      if ((smallest[client * stride + k] as number) > (room[k] as number)) return false;
+    return true;
+  }
+
+  #asksFor({ only, offered }: Entry, agent: number, free: Float64Array): boolean {
+    const { agents } = this.#ledger;
     return (
       only === undefined ||
       only.samples.some(
@@ -95,6 +129,7 @@ export class DemandTable {
     const { only, offered = [] } = this.#entries[client] ?? {};
     if (only === undefined || only.anyOf.length > 0) return;
     if (only.samples.some(({ count }, at) => (offered[at] ?? 0) < count)) return;
+    this.servedBits[client >> 5] = (this.servedBits[client >> 5] as number) | (1 << client);
     const { clients } = this.#ledger;
     const role = clients.role[client] as number;
     const group = clients.groups[role];

@@ -118,7 +118,7 @@ export class AgentCache {
     this.#onlyOffers.delete(agent);
   }
 
-  /** Like `invalidate` after the end of an offer. The agent's Pods need not be read again. */
+  /** Like `invalidate` if only offers have changed. The agent's Pods need not be read again. */
   invalidateOffers(agent: AgentId): void {
     if (!this.#invalid.has(agent)) this.#onlyOffers.add(agent);
     this.#invalid.add(agent);

@@ -1,6 +1,6 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
-import { lazy, memoize } from '../../../../common/model/memo.ts';
+import { lazy, memoize, withGetters } from '../../../../common/model/memo.ts';
 import type {
   AgentFacts,
   AllocatorAgent,
@@ -95,14 +95,8 @@ export class SnapshotCache {
           : roomBeside(agent, here?.allocations.filter(isTaken) ?? []);
       },
     };
-    const snapshot = {
-      ...policies,
-      agents,
-      filters: [],
-      get allocations() {
-        return allocations();
-      },
-    };
+    const { roles, frameworks } = policies;
+    const snapshot = withGetters({ roles, frameworks, agents, filters: [] }, { allocations });
     return Object.defineProperty(snapshot, 'sums', { value: sums });
   }
 }
@@ -163,20 +157,7 @@ function joinLedgers(ledgers: readonly Ledger[]): Ledger {
   const lost = joined((ledger) => ledger.lost);
   const foreign = joined((ledger) => ledger.foreign);
   const podCount = joined((ledger) => ledger.podCount);
-  return {
-    get tasks() {
-      return tasks();
-    },
-    get lost() {
-      return lost();
-    },
-    get foreign() {
-      return foreign();
-    },
-    get podCount() {
-      return podCount();
-    },
-  };
+  return withGetters({}, { tasks, lost, foreign, podCount });
 }
 
 /** Several times faster than `flat`. */
