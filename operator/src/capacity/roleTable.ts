@@ -38,7 +38,10 @@ export function unknownRole(
   path: string,
 ): ConditionValue | undefined {
   const isKnown = ({ spec }: RoleObject): boolean => isWithin(spec.path, path);
-  if (path === DEFAULT_ROLE || roles.some(isKnown)) return undefined;
+  return path === DEFAULT_ROLE || roles.some(isKnown) ? undefined : roleNotFound(path);
+}
+
+export function roleNotFound(path: string): ConditionValue {
   const message = `spec.role \`${path}\` does not exist, so no job or framework can use it; create a Role with spec.path \`${path}\`, or delete this object if the name is misspelt`;
   return { type: 'Ready', status: 'False', reason: 'RoleNotFound', message };
 }

@@ -16,7 +16,7 @@ import {
   quotaAsked,
   quotaInEffect,
   type RoleTable,
-  unknownRole,
+  roleNotFound,
 } from '../../capacity/roleTable.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
@@ -58,7 +58,7 @@ export function quotaStatus(
   const tree = treeWith(table, decided);
   const over = overCommitted(values, { consumed, tierUse }, tree, figures.capacity);
   const unknown = table.withoutRole.has(quota.spec.role)
-    ? unknownRole([], quota.spec.role)
+    ? roleNotFound(quota.spec.role)
     : undefined;
   const ready =
     verdict.kind === 'refused' ? refusal(verdict, inEffect) : (unknown ?? accepted(quota, over));

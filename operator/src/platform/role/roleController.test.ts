@@ -12,6 +12,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
+import { FairKeys } from '../../runtime/fairKeys.ts';
 import { createRoleController } from './roleController.ts';
 
 const view = (role: string, more: Partial<RoleView> = {}): RoleView => ({
@@ -386,4 +387,16 @@ test('does not write a status whose values are unchanged', async () => {
   const before = all.api.resourceVersion;
   await reconcile('Role/eng');
   expect(all.api.resourceVersion).toBe(before);
+});
+
+test('an edited Quota does not wait for the refreshes of all others', async () => {
+  const queue = new FairKeys(controller().groupOf ?? (() => ''));
+  for (const role of ['a', 'b', 'c']) {
+    all.make(QUOTAS, role, { role, limits: { cpus: '1' } });
+    await reconcile(`Quota/${role}`);
+    queue.push(`Quota/${role}`, 0);
+  }
+  all.api.patch(QUOTAS, { name: 'c' }, 'merge', { spec: { limits: { cpus: '2' } } });
+  queue.push('Quota/c', 0);
+  expect([queue.shift(), queue.shift()]).toEqual(['Quota/a', 'Quota/c']);
 });

@@ -91,6 +91,8 @@ export function createRoleController(options: RoleControllerOptions): Controller
   return {
     name: 'role',
     watches: [watchSpecs('Role', world.roles), watchSpecs('Quota', world.quotas)],
+    // An edited Quota takes effect only once it is judged, so it must not wait for all refreshes.
+    groupOf: (key) => (isEdited(world, key) ? 'edited' : 'refreshed'),
     async reconcile(key) {
       const [kind = '', name = ''] = key.split('/');
       // The cache replaces an invalid Quota with a substitute. The substitute is enforced but gets
@@ -109,6 +111,12 @@ export function createRoleController(options: RoleControllerOptions): Controller
       };
     },
   };
+}
+
+function isEdited({ roles, quotas }: World, key: string): boolean {
+  const [kind, name = ''] = key.split('/');
+  const { metadata, status } = (kind === 'Role' ? roles : quotas).get({ name }) ?? {};
+  return status?.observedGeneration !== metadata?.generation;
 }
 
 /** The views add up all tasks, so with many Pods they are reused longer, until a policy changes. */
