@@ -21,7 +21,7 @@ const FLAGS = {
   rounds: { type: COUNT, default: 2, help: 'Measured rounds of 15 s.' },
   'heap-mb': {
     type: COUNT,
-    default: 1024,
+    default: 1280,
     help: "The operator's heap limit: half of a container's memory.",
   },
   'skip-tenth': { type: SWITCH, help: 'Run only the full size.' },

@@ -1,4 +1,5 @@
-import type { z } from 'zod';
+import { z } from 'zod';
+import { memoize } from '../model/memo.ts';
 import type { KubeObject, ResourceRef } from '../ports/kubeApi.ts';
 import { KIND_TABLE, type KindEntry } from './kindTable.ts';
 
@@ -7,6 +8,7 @@ import { KIND_TABLE, type KindEntry } from './kindTable.ts';
  * metadata and reuse the spec.
  */
 const accepted = new WeakSet<object>();
+const compiled = memoize((schema: z.ZodType) => z.compile(schema));
 
 /**
  * A validation error in an object's `spec` or `status`. `message` begins with the path of the
@@ -34,7 +36,7 @@ function faultOfPart(
   value: object | undefined,
 ): SchemaFault | undefined {
   if (value !== undefined && accepted.has(value)) return undefined;
-  const result = schema.safeParse(value);
+  const result = compiled(schema).safeParse(value);
   const issue = result.error?.issues.find(({ code }) => code !== 'unrecognized_keys');
   if (issue !== undefined)
     return { part, message: `${[part, ...issue.path].join('.')}: ${issue.message}` };

@@ -36,7 +36,6 @@ import { reservedNow } from '../reservations/reservedByAgent.ts';
 import { createVolumeController } from '../reservations/volumes/volumeController.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { Channel, type Controller, watch } from '../runtime/controller.ts';
-import { inSlices } from '../runtime/inSlices.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import type { World } from '../runtime/world.ts';
@@ -56,7 +55,7 @@ import type { WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { Feed } from '../views/feed/feed.ts';
-import { roleViewSteps, VIEW_SLICE_MS, type ViewInput } from '../views/gatherViews.ts';
+import { inViewSlices, roleViewSteps, type ViewInput } from '../views/gatherViews.ts';
 import { createHeldRoom } from './heldRoom.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 
@@ -385,7 +384,7 @@ function platformControllers(
       world,
       kube,
       clock,
-      roleViews: () => inSlices(roleViewSteps(viewInput()), { clock, sliceMs: VIEW_SLICE_MS }),
+      roleViews: () => inViewSlices(roleViewSteps(viewInput()), clock),
       shares,
       consumed: () => consumptionWithoutOffers(allocation.snapshot().snapshot).consumed,
     }),

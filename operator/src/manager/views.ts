@@ -3,22 +3,19 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
-import { inSlices } from '../runtime/inSlices.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
-import { TurnBudget } from '../runtime/turnBudget.ts';
 import { clusterHealth, clusterHealthSteps } from '../views/gatherHealth.ts';
 import {
-  agentViewSteps,
   agentViews,
+  allViewSteps,
   frameworkAccesses,
-  jobViewSteps,
+  inViewSlices,
   jobViews,
   liveFrameworks,
   roleViewSteps,
   roleViews,
   taskRows,
-  VIEW_SLICE_MS,
 } from '../views/gatherViews.ts';
 import { podScope } from '../views/podScope.ts';
 import type { ProcessHealth, Views } from '../views/types.ts';
@@ -38,17 +35,11 @@ export interface ViewedParts {
   readonly journal: { behindMs(): number } | undefined;
 }
 
-/** Readers together get up to a third of a busy thread. */
-const READER_GROWTH = 0.5;
-
 /** Creates the views of one operator's state, for users and monitoring. */
 export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
-  // A scrape has a timeout, so it must not queue behind the controllers.
-  const budget = new TurnBudget(clock, READER_GROWTH);
-  const run = <T>(steps: Generator<void, T>) =>
-    inSlices(steps, { clock, sliceMs: VIEW_SLICE_MS, budget });
+  const run = <T>(steps: Generator<void, T>) => inViewSlices(steps, clock);
   function* healthSteps() {
     const { snapshot } = input().gathered;
     yield;
@@ -64,8 +55,7 @@ export function createViews(parts: ViewedParts): Views {
       run,
       clusterHealth: () => run(healthSteps()),
       roles: () => run(roleViewSteps(input())),
-      jobs: () => run(jobViewSteps(input())),
-      agents: () => run(agentViewSteps(input())),
+      all: () => run(allViewSteps(input())),
     },
     tasks: () => taskRows(input()),
     usageOf: (task) => usage.usedBy(watches.world.pods.get(task)?.metadata.uid ?? ''),

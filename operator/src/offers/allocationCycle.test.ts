@@ -27,12 +27,13 @@ function pausingLoop(
   { world, kube }: OperatorWorld,
   clock: FakeClock,
   holds: readonly CapacityHold[] = [],
+  launcher = new HandLauncher(),
 ): AllocationLoop {
   const shared = { world, kube, clock, log: silentLog, signal: new AbortController().signal };
   return new AllocationLoop({
     ...shared,
     frameworkReservations: createFrameworkReservations(shared),
-    launcher: new HandLauncher(),
+    launcher,
     metrics: NO_METRICS,
     epoch: () => 1,
     mayAct: () => true,
@@ -92,4 +93,19 @@ test('a cycle does not offer held room if the hold has ended in a pause', async 
   expect(member.offers.map(({ resources, fromHold }) => [resources['cpus'], fromHold])).toEqual([
     [4000, {}],
   ]);
+});
+
+test('an offer waits for up to 250 ms while Pods are queued in the launcher', async () => {
+  const [clock, member, launcher] = [new FakeClock(), new Member(), new HandLauncher()];
+  const all = new OperatorWorld(clock);
+  all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
+  launcher.queued = 1_000;
+  const loop = pausingLoop(all, clock, [], launcher);
+  loop.start();
+  await clock.advance(1);
+  loop.scheduling.register(FRAMEWORK, member);
+  await clock.advance(249);
+  expect(member.offers).toHaveLength(0);
+  await clock.advance(1);
+  expect(member.offers).toHaveLength(1);
 });

@@ -14,8 +14,6 @@ interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' 
 
 /** Minimum delay before a cycle, so that simultaneous changes share one cycle. */
 const MIN_BATCH_MS = 1;
-/** A slice runs as long as it has waited for other work, up to this multiple of `sliceMs`. */
-const MAX_STRETCH = 3;
 /**
  * A task that is placed now starts after the queued Pods, so cycles may be fewer and larger while
  * many are queued. The queue outlasts this pause unless 2,000 Pods are created per second.
@@ -73,20 +71,19 @@ export class CyclePacer {
   }
 
   /** Runs one slice of the cycle, then yields to the event loop. */
-  #slice(startedMs: number, pausedAtMs = startedMs): void {
+  #slice(startedMs: number): void {
     const { clock, sliceMs, batchMs, onDone, untilNextMs, queuedPods } = this.#options;
     const fromMs = clock.monotonicMs();
-    const lengthMs = Math.min(Math.max(sliceMs, fromMs - pausedAtMs), MAX_STRETCH * sliceMs);
     let isDone = this.#steps === undefined;
     let nowMs = fromMs;
-    while (!isDone && (nowMs === fromMs || nowMs - fromMs < lengthMs)) {
+    while (!isDone && (nowMs === fromMs || nowMs - fromMs < sliceMs)) {
       isDone = this.#steps?.next().done !== false;
       nowMs = clock.monotonicMs();
       if (sliceMs === 0) break;
     }
     this.#busyMs += nowMs - fromMs;
     if (!isDone) {
-      this.#batch = clock.setTimer(0, () => this.#slice(startedMs, nowMs));
+      this.#batch = clock.setTimer(0, () => this.#slice(startedMs));
       return;
     }
     this.#batch = undefined;

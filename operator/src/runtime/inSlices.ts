@@ -52,22 +52,3 @@ export function* mapInSteps<Item, T>(
   }
   return results;
 }
-
-const GROUPED_PER_STEP = 1_000;
-
-/** Like `Map.groupBy`, in steps. */
-export function* groupInSteps<Item, Key>(
-  items: readonly Item[],
-  keyOf: (item: Item) => Key,
-): Generator<void, Map<Key, Item[]>> {
-  const groups = new Map<Key, Item[]>();
-  const enter = (item: Item): void => {
-    const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
-  };
-  for (let at = 0; at < items.length; at += GROUPED_PER_STEP) {
-    items.slice(at, at + GROUPED_PER_STEP).forEach(enter);
-    yield;
-  }
-  return groups;
-}

@@ -15,6 +15,7 @@ export async function tryEach<T>(
   const errors: unknown[] = [];
   let refusal: unknown;
   const left = items[Symbol.iterator]();
+  const workers = Array.isArray(items) ? Math.min(concurrency, items.length) : concurrency;
   const worker = async (): Promise<void> => {
     for (let next = left.next(); next.done !== true; next = left.next()) {
       if (refusal !== undefined) return;
@@ -24,7 +25,7 @@ export async function tryEach<T>(
       });
     }
   };
-  await Promise.all(Array.from({ length: concurrency }, worker));
+  await Promise.all(Array.from({ length: workers }, worker));
   if (errors.length === 0) return;
   throw refusal ?? errors.find((error) => toOperatorError(error).retryable) ?? errors[0];
 }

@@ -3,7 +3,7 @@ import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { createLogger } from '../../../common/system/logger.ts';
 import { inSlices, mapInSteps, nextSlice } from './inSlices.ts';
-import { TurnBudget, turnBudgetOf } from './turnBudget.ts';
+import { turnBudgetOf, viewBudgetOf } from './turnBudget.ts';
 import { WorkQueue } from './workQueue.ts';
 
 type Walk = (clock: Clock, step: (name: string) => void) => Promise<unknown>;
@@ -78,12 +78,9 @@ test('they share half of the time by weight when other work makes the turns long
   );
 });
 
-test('a walk with its own budget gets its part of every turn', async () => {
-  const { turns } = await turnsBeside(
-    20,
-    walkWith((clock) => new TurnBudget(clock, 0.5)),
-  );
-  expect(turns.at(-1)).toMatch(/^[ab]{40}w{30}$/);
+test('views get their own part of every turn', async () => {
+  const { turns } = await turnsBeside(8, walkWith(viewBudgetOf));
+  expect(turns.at(-1)).toMatch(/^[ab]{16}w{12}$/);
 });
 
 test('long turns are an overload, and long steps overdraw a turn', async () => {

@@ -1,8 +1,12 @@
+import { memoize } from '../../../common/model/memo.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 
 const TURN_MS = 4;
-/** Under overload the budget grows with the time since the last one ended, up to this. */
-const MAX_TURN_MS = 40;
+/**
+ * Under overload the budget grows with the time since the last one ended, up to this. Longer turns
+ * would do less: each write takes a turn, and only a fixed number of writes run at once.
+ */
+const MAX_TURN_MS = 16;
 const MAX_OVERDRAFT_MS = 10;
 const OVERLOAD_MS = 60;
 
@@ -85,11 +89,11 @@ export class TurnBudget {
   }
 }
 
-const budgets = new WeakMap<Clock, TurnBudget>();
-
 /** The budget that all background work of a process shares. A process has one clock. */
-export function turnBudgetOf(clock: Clock): TurnBudget {
-  const budget = budgets.get(clock) ?? new TurnBudget(clock);
-  budgets.set(clock, budget);
-  return budget;
-}
+export const turnBudgetOf = memoize((clock: Clock) => new TurnBudget(clock));
+
+/**
+ * The budget for sums over all tasks. A scrape has a timeout and the statuses of roles wait for
+ * these sums, so they do not queue behind the controllers. They get up to a third of a busy thread.
+ */
+export const viewBudgetOf = memoize((clock: Clock) => new TurnBudget(clock, 1 / 2));

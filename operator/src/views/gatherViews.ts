@@ -2,25 +2,27 @@ import { dominantShare } from '../../../common/model/dominantShare.ts';
 import { JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { NO_RESOURCES, type Resources, sumOf, times } from '../../../common/model/resources.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { RoleSums } from '../allocator/roleSums.ts';
-import type { AllocatorSnapshot } from '../allocator/types.ts';
+import type { AllocatorSnapshot, RoleConsumption } from '../allocator/types.ts';
 import { nodeCapacity } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
-import { countSums, withSubRoles } from '../capacity/sums.ts';
+import { offerSums, type Sums, Tally, withSubRoles } from '../capacity/sums.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { ownerKeyOfPod, shownJobOf } from '../guests/shownJob.ts';
 import type { JobSizing } from '../jobs/sizing/measurements.ts';
 import type { SizingBook } from '../jobs/sizing/sizingBook.ts';
-import { atOnce, groupInSteps, mapInSteps } from '../runtime/inSlices.ts';
+import { atOnce, inSlices, mapInSteps } from '../runtime/inSlices.ts';
+import { viewBudgetOf } from '../runtime/turnBudget.ts';
 import type { World } from '../runtime/world.ts';
 import type { ShareBook } from '../sharing/shareBook.ts';
-import type { TaskView } from '../tasks/taskView.ts';
 import { gatedGuests, whyGated } from './gatedGuests.ts';
-import type { AgentView, JobView, TaskRow } from './types.ts';
+import { type JobTasks, type TaskTotals, taskTotalSteps } from './taskTotals.ts';
+import type { AgentView, JobView, TaskRow, ViewRows } from './types.ts';
 
 export interface ViewInput {
   readonly world: World;
@@ -32,36 +34,64 @@ export interface ViewInput {
   readonly shares?: () => ShareBook | undefined;
 }
 
-/** The views read every task. Whoever needs them regularly runs their steps in slices of this time. */
-export const VIEW_SLICE_MS = 4;
+const SLICE_MS = 4;
+
+/** The views read every task. Whoever needs them regularly runs their steps with this. */
+export const inViewSlices = <T>(steps: Generator<void, T>, clock: Clock): Promise<T> =>
+  inSlices(steps, { clock, sliceMs: SLICE_MS, budget: viewBudgetOf(clock) });
 
 export const roleViews = (input: ViewInput, more?: Iterable<string>) =>
   atOnce(roleViewSteps(input, more));
-export const jobViews = (input: ViewInput) => atOnce(jobViewSteps(input));
-export const agentViews = (input: ViewInput) => atOnce(agentViewSteps(input));
-
-function* offersIn({ allocations }: AllocatorSnapshot) {
-  const byKind = yield* groupInSteps(allocations, ({ kind }) => kind);
-  return byKind.get('offer') ?? [];
-}
+export const jobViews = (input: ViewInput) => atOnce(jobRows(input, atOnce(totalsOf(input))));
+export const agentViews = (input: ViewInput) => atOnce(agentRows(input, atOnce(totalsOf(input))));
 
 /**
  * Returns one row for each role with an object, a quota, live tasks or offers, and for each role
  * in `more`.
  */
-export function* roleViewSteps(
-  { world, gathered, usage, sizing, shares }: ViewInput,
-  more: Iterable<string> = [],
-): Generator<void, readonly RoleView[]> {
-  const table = roleTableOf(world.roles.list(), world.quotas.list());
+export function* roleViewSteps(input: ViewInput, more: Iterable<string> = []) {
+  return yield* roleRows(input, yield* totalsOf(input), more);
+}
+
+/** Returns the rows of roles, jobs and agents, which then describe the same moment. */
+export function* allViewSteps(input: ViewInput): Generator<void, ViewRows> {
+  const totals = yield* totalsOf(input);
+  return {
+    roles: yield* roleRows(input, totals, []),
+    jobs: yield* jobRows(input, totals),
+    agents: yield* agentRows(input, totals),
+  };
+}
+
+type Totals = TaskTotals & Pick<RoleConsumption, 'consumed'>;
+
+function* totalsOf({ gathered, usage }: ViewInput): Generator<void, Totals> {
   // Read first, because the running sums are cheapest for the newest snapshot.
   const { consumed } = consumptionWithoutOffers(gathered.snapshot);
   yield;
-  const tasksOf = yield* groupInSteps(gathered.ledger.tasks, (task): string => task.role);
-  const offersTo = Map.groupBy(yield* offersIn(gathered.snapshot), (offer): string => offer.role);
+  return { consumed, ...(yield* taskTotalSteps(gathered, usage)) };
+}
+
+function sumsOf(tallies: readonly (Tally | undefined)[], offers: Totals['offers'] = []): Sums {
+  const total = new Tally();
+  for (const tally of tallies) if (tally !== undefined) total.add(tally.sums());
+  for (const offer of offers) total.add(offerSums(offer));
+  return total.sums();
+}
+
+const tallyOf = ({ tally }: JobTasks): Tally => tally;
+
+function* roleRows(
+  { world, gathered, sizing, shares }: ViewInput,
+  { consumed, ofJobs, offers }: Totals,
+  more: Iterable<string>,
+): Generator<void, readonly RoleView[]> {
+  const table = roleTableOf(world.roles.list(), world.quotas.list());
+  const jobsOf = Map.groupBy(ofJobs, ({ role }) => role);
+  const offersTo = Map.groupBy(offers, (offer): string => offer.role);
   const reserved = reservedByRole(gathered.snapshot);
   yield;
-  const unlisted = new Set<string>([...tasksOf.keys(), ...offersTo.keys(), ...more]);
+  const unlisted = new Set<string>([...jobsOf.keys(), ...offersTo.keys(), ...more]);
   for (const spec of table.specs) unlisted.delete(spec.path);
   const bare = [...unlisted].map((path) => ({
     path,
@@ -70,7 +100,7 @@ export function* roleViewSteps(
     limits: NO_RESOURCES,
   }));
   const rows = yield* mapInSteps([...table.specs, ...bare], (spec) => {
-    const tasks = tasksOf.get(spec.path) ?? [];
+    const jobs = jobsOf.get(spec.path) ?? [];
     return {
       role: spec.path,
       weight: spec.weightMilli / 1000,
@@ -78,8 +108,8 @@ export function* roleViewSteps(
       limit: spec.limits,
       reserved: reserved.get(spec.path) ?? NO_RESOURCES,
       consumed: consumed.get(spec.path) ?? NO_RESOURCES,
-      ...countSums(tasks, offersTo.get(spec.path) ?? [], usage),
-      saves: savesOf(tasks, sizing),
+      ...sumsOf(jobs.map(tallyOf), offersTo.get(spec.path)),
+      saves: sumOf(jobs.map((job) => savesOf(job, sizing))),
     };
   });
   const treeSums = withSubRoles(rows);
@@ -93,14 +123,11 @@ export function* roleViewSteps(
   }));
 }
 
-function savesOf(tasks: readonly TaskView[], sizing: ViewInput['sizing']): Resources {
+function savesOf({ job, areGuests, tasks }: JobTasks, sizing: ViewInput['sizing']): Resources {
   if (sizing === undefined) return NO_RESOURCES;
-  const { own = [], guests = [] } = byOrigin(tasks);
-  const byJob = Map.groupBy(own, (task) => task.jobKey ?? '');
-  return sumOf([
-    ...[...byJob].map(([key, { length }]) => times(sizing.savesOf(key), length)),
-    ...guests.map((task) => sizing.guests.savesOf(task)),
-  ]);
+  return areGuests
+    ? sumOf(tasks.map((task) => sizing.guests.savesOf(task)))
+    : times(sizing.savesOf(job), tasks.length);
 }
 
 function reservedByRole({ agents }: AllocatorSnapshot): ReadonlyMap<string, Resources> {
@@ -110,56 +137,51 @@ function reservedByRole({ agents }: AllocatorSnapshot): ReadonlyMap<string, Reso
   return sums.withSubRoles();
 }
 
-const byOrigin = (tasks: readonly TaskView[]) =>
-  Object.groupBy(tasks, ({ pod }) => (pod.guest === undefined ? 'own' : 'guests'));
-
-export function* jobViewSteps(input: ViewInput): Generator<void, readonly JobView[]> {
-  const byIsOwn = yield* groupInSteps(
-    input.gathered.ledger.tasks,
-    ({ pod }) => pod.guest === undefined,
+function* jobRows(input: ViewInput, { ofJobs }: Totals): Generator<void, readonly JobView[]> {
+  const { own = [], guests = [] } = Object.groupBy(ofJobs, (it) =>
+    it.areGuests ? 'guests' : 'own',
   );
-  const own = yield* ownJobViews(input, byIsOwn.get(true) ?? []);
-  return [...own, ...(yield* ownerViews(input, byIsOwn.get(false) ?? []))];
+  return [...(yield* ownJobViews(input, own)), ...(yield* ownerViews(input, guests))];
 }
 
 /** Returns one row for each owner of guests and role, even if all its Pods are gated. */
 function* ownerViews(
-  { world, usage, sizing }: ViewInput,
-  guests: readonly TaskView[],
+  { world, sizing }: ViewInput,
+  guests: readonly JobTasks[],
 ): Generator<void, readonly JobView[]> {
-  const rowOf = ({ pod }: Pick<TaskView, 'pod'>) => `${ownerKeyOfPod(pod)}/${pod.guest?.role}`;
-  const [tasksOf, gatedOf] = [
-    yield* groupInSteps(guests, rowOf),
-    Map.groupBy(gatedGuests(world), rowOf),
-  ];
+  const tasksOf = new Map(guests.map((it) => [`${it.job}/${it.role}`, it]));
+  const gatedOf = Map.groupBy(
+    gatedGuests(world),
+    ({ pod }): string => `${ownerKeyOfPod(pod)}/${pod.guest?.role}`,
+  );
   return yield* mapInSteps(new Set([...tasksOf.keys(), ...gatedOf.keys()]), (row) => {
     const [kind = '', namespace = '', job = '', ...role] = row.split('/');
-    const [tasks = [], gated] = [tasksOf.get(row), gatedOf.get(row)];
+    const [live, gated] = [tasksOf.get(row), gatedOf.get(row)];
     return {
       kind,
       namespace,
       job,
       role: role.join('/'),
-      ...countSums(tasks, [], usage),
-      ...sizingOf(sizing?.guests.of(tasks)),
+      ...sumsOf([live?.tally]),
+      ...sizingOf(sizing?.guests.of(live?.tasks ?? [])),
       ...(gated && { gated: { pods: gated.length, why: whyGated(gated) } }),
     };
   });
 }
 
 function* ownJobViews(
-  { usage, sizing }: ViewInput,
-  own: readonly TaskView[],
+  { sizing }: ViewInput,
+  own: readonly JobTasks[],
 ): Generator<void, readonly JobView[]> {
-  const byJob = yield* groupInSteps(own, (task) => task.jobKey ?? `Framework//${task.framework}`);
-  return yield* mapInSteps(byJob, ([key, tasks]) => {
+  const byJob = Map.groupBy(own, ({ job }) => job);
+  return yield* mapInSteps(byJob, ([key, byRole]) => {
     const [kind = '', namespace = '', ...name] = key.split('/');
     return {
       kind,
       namespace,
       job: name.join('/'),
-      role: tasks[0]?.role ?? '',
-      ...countSums(tasks, [], usage),
+      role: byRole[0]?.role ?? '',
+      ...sumsOf(byRole.map(tallyOf)),
       ...sizingOf(sizing?.of(key)),
     };
   });
@@ -168,20 +190,18 @@ function* ownJobViews(
 const sizingOf = (sizing: JobSizing | undefined): Pick<JobView, 'sizing'> =>
   sizing === undefined ? {} : { sizing };
 
-export function* agentViewSteps({
-  world,
-  gathered,
-  usage,
-}: ViewInput): Generator<void, readonly AgentView[]> {
-  const tasksOf = yield* groupInSteps(gathered.ledger.tasks, (task) => task.agent);
-  const offersOn = Map.groupBy(yield* offersIn(gathered.snapshot), (offer) => offer.agent);
+function* agentRows(
+  { world, gathered }: ViewInput,
+  { byAgent, offers }: Totals,
+): Generator<void, readonly AgentView[]> {
+  const offersOn = Map.groupBy(offers, (offer) => offer.agent);
   return yield* mapInSteps(gathered.snapshot.agents, (agent) => {
     const node = world.nodes.get({ name: agent.id });
     return {
       agent: agent.id,
       capacity: node === undefined ? NO_RESOURCES : nodeCapacity(node),
       foreign: gathered.ledger.foreign.get(agent.id) ?? NO_RESOURCES,
-      ...countSums(tasksOf.get(agent.id) ?? [], offersOn.get(agent.id) ?? [], usage),
+      ...sumsOf([byAgent.get(agent.id)], offersOn.get(agent.id)),
       revocableCapacity: agent.revocable,
       schedulable: agent.schedulable,
       reason: agent.unschedulableReason,

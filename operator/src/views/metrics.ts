@@ -198,15 +198,18 @@ class StateFigures {
   }
 
   async render(views: ScrapedViews): Promise<string> {
-    const rows = views.sliced ?? views;
     const run: <T>(steps: Generator<void, T>) => T | Promise<T> = views.sliced?.run ?? atOnce;
     this.#set('mezzo_leader', {}, views.isLeader() ? 1 : 0);
     for (const [kind, seconds] of views.watchStalenessSeconds()) {
       this.#set('mezzo_watch_staleness_seconds', { kind }, seconds);
     }
     this.#readProcess(views.processHealth());
-    this.#readCluster(await rows.clusterHealth());
-    const [roles, jobs, agents] = [await rows.roles(), await rows.jobs(), await rows.agents()];
+    this.#readCluster(await (views.sliced ?? views).clusterHealth());
+    const { roles, jobs, agents } = (await views.sliced?.all()) ?? {
+      roles: views.roles(),
+      jobs: views.jobs(),
+      agents: views.agents(),
+    };
     const largest = jobs
       .filter(({ tasks }) => tasks > 0)
       .toSorted((left, right) => cores(right.allocated) - cores(left.allocated))

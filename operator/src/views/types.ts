@@ -76,8 +76,7 @@ export interface Views {
     readonly run: <T>(steps: Generator<void, T>) => Promise<T>;
     clusterHealth(): Promise<ClusterHealth>;
     roles(): Promise<readonly RoleView[]>;
-    jobs(): Promise<readonly JobView[]>;
-    agents(): Promise<readonly AgentView[]>;
+    all(): Promise<ViewRows>;
   };
   tasks(): readonly TaskRow[];
   /** Returns one task's usage without scanning other tasks; undefined if it is not measured. */
@@ -101,3 +100,5 @@ export interface Views {
   processHealth(): ProcessHealth;
   isLeader(): boolean;
 }
+
+export type ViewRows = { readonly [Kind in 'roles' | 'jobs' | 'agents']: ReturnType<Views[Kind]> };

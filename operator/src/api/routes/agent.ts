@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
 import {
@@ -39,11 +39,12 @@ export function reportEndpoint(context: RouteContext): Endpoint {
     take: (report: Report, response: ServerResponse) => void,
   ): void => {
     const perNode = limitOf(context.clock, REPORTS_PER_SECOND, 10);
+    const compiled = z.compile(schema);
     handlers.set(path, async (request, response) => {
       if (answeredElsewhere(context.leadership(), request, response)) return;
       const mayReport = await reporter(context, guard, request, response);
       if (mayReport === undefined) return;
-      const report = await readReport(schema, request, response);
+      const report = await readReport(compiled, request, response);
       if (report === undefined) return;
       if (!mayReport(report.node)) {
         const message = `The token does not belong to the agent on node '${report.node}'`;

@@ -25,9 +25,9 @@ interface PermissionFailure {
 
 /**
  * A job reconcile waits for several sequential writes, so with a low limit hundreds of simultaneous
- * updates would delay other jobs. Half of the transport's request slots is enough.
+ * updates would delay other jobs. This is the transport's limit of concurrent writes.
  */
-const CONCURRENCY = 16;
+const CONCURRENCY = 32;
 
 /**
  * Creates the controller for one kind of job. It gathers facts, decides on a plan and applies it.

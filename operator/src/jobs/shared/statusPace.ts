@@ -196,8 +196,8 @@ type PacedStatus = JobStatus & { readonly isQueued: boolean };
 function intervalFor(before: PacedStatus, next: PacedStatus): Interval {
   if (before.isQueued && next.isQueued && equalJson(before.counts, next.counts))
     return INTERVALS.queued;
-  if (isStarting(before) && isStarting(next)) return INTERVALS.starting;
-  if (isStarting(before) && hasReason(next, 'AllInstancesRunning')) return INTERVALS.started;
+  if (isInTransition(before) && isInTransition(next)) return INTERVALS.starting;
+  if (isInTransition(before) && hasReason(next, 'AllInstancesRunning')) return INTERVALS.started;
   if (before.update?.replaced === undefined) return INTERVALS.figures;
   return next.update?.replaced === undefined && before.counts?.running === next.counts?.running
     ? INTERVALS.replaced
@@ -207,7 +207,7 @@ function intervalFor(before: PacedStatus, next: PacedStatus): Interval {
 const hasReason = ({ conditions = [] }: JobStatus, wanted: string): boolean =>
   conditions.some(({ reason }) => reason === wanted);
 
-const isStarting = (status: PacedStatus): boolean =>
+const isInTransition = (status: PacedStatus): boolean =>
   status.isQueued ||
   hasReason(status, 'InstancesStarting') ||
   hasReason(status, 'InstancesStopping');
