@@ -54,7 +54,8 @@ const DEADLINE_MS = 30_000;
  */
 const QPS = 400;
 const BURST = 800;
-const CONCURRENT_WRITES = 32;
+/** A busy caller reads replies once per turn of its event loop, so this also limits writes per turn. */
+const CONCURRENT_WRITES = 64;
 const MAX_REPLY_BYTES = 64 * 1024 * 1024;
 /**
  * Extra connections for lease writes. Those writes are exempt from the concurrency limit, and must

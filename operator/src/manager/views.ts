@@ -35,11 +35,14 @@ export interface ViewedParts {
   readonly journal: { behindMs(): number } | undefined;
 }
 
+/** A scrape has a timeout, so it gets more time than the sums for the statuses of roles. */
+const SCRAPE_WEIGHT = 5;
+
 /** Creates the views of one operator's state, for users and monitoring. */
 export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
-  const run = <T>(steps: Generator<void, T>) => inViewSlices(steps, clock);
+  const run = <T>(steps: Generator<void, T>) => inViewSlices(steps, clock, SCRAPE_WEIGHT);
   function* healthSteps() {
     const { snapshot } = input().gathered;
     yield;

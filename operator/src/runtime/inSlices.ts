@@ -11,19 +11,23 @@ export interface Slices {
   readonly restMs?: number;
   /** Default: the budget of background work. */
   readonly budget?: TurnBudget;
+  /** Decides the part of the budget that the steps get. Default: 1. */
+  readonly weight?: number;
 }
 
 /** Runs all steps without blocking the event loop; resolves with their result. */
 export async function inSlices<T>(
   steps: Generator<void, T>,
-  { clock, sliceMs, restMs = 0, budget = turnBudgetOf(clock) }: Slices,
+  { clock, sliceMs, restMs = 0, budget = turnBudgetOf(clock), weight }: Slices,
 ): Promise<T> {
   for (let fromMs = clock.monotonicMs(), isShared = false; ; ) {
     const step = steps.next();
     if (step.done === true) return step.value;
     if (isShared ? budget.hasTime() : clock.monotonicMs() - fromMs < sliceMs) continue;
     isShared = restMs === 0 && sliceMs > 0;
-    await (isShared ? new Promise<void>((resume) => budget.wait(resume)) : sleep(clock, restMs));
+    await (isShared
+      ? new Promise<void>((resume) => budget.wait(resume, weight))
+      : sleep(clock, restMs));
     fromMs = clock.monotonicMs();
   }
 }

@@ -80,7 +80,7 @@ test('they share half of the time by weight when other work makes the turns long
 
 test('views get their own part of every turn', async () => {
   const { turns } = await turnsBeside(8, walkWith(viewBudgetOf));
-  expect(turns.at(-1)).toMatch(/^[ab]{16}w{12}$/);
+  expect(turns.at(-1)).toMatch(/^[ab]{12}w{10}$/);
 });
 
 test('long turns are an overload, and long steps overdraw a turn', async () => {

@@ -6,7 +6,7 @@ const TURN_MS = 4;
  * Under overload the budget grows with the time since the last one ended, up to this. Longer turns
  * would do less: each write takes a turn, and only a fixed number of writes run at once.
  */
-const MAX_TURN_MS = 16;
+const MAX_TURN_MS = 12;
 const MAX_OVERDRAFT_MS = 10;
 const OVERLOAD_MS = 60;
 

@@ -457,3 +457,13 @@ describe('a Pod that the API server refuses', () => {
     expect(scheduler.rejectionOf('Batch/apps/other')).toBeUndefined();
   });
 });
+
+test('a delayed request for offers leaves out a role that has no tasks any more', async () => {
+  setPending(SHOP, [demand(0, { cpus: 9000 })]);
+  for (let made = 0; made < 200; made += 1) await offer();
+  for (const job of ['brief', 'lasting'])
+    setPending(`Batch/apps/${job}`, [demand(0, { job, role: job })]);
+  setPending('Batch/apps/brief', []);
+  await clock.advance(100);
+  expect(scheduling.log.at(-1)).toBe('revive mezzo-jobs [lasting]');
+});

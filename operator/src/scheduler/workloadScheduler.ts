@@ -157,9 +157,11 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       nextTask: (key) => this.#queued.get(key)?.pending.find(this.#isReady())?.task,
       shares: () => gatherJobShares(options, this.#launching),
     });
-    this.#pace = new OfferPace(options.clock, (roles) =>
-      options.scheduling.revive(JOBS_FRAMEWORK, roles),
-    );
+    this.#pace = new OfferPace(options.clock, (roles) => {
+      // A delayed request must not revive a role that was suppressed meanwhile.
+      const waiting = roles.filter((role) => this.#byRole.has(role));
+      if (waiting.length > 0) options.scheduling.revive(JOBS_FRAMEWORK, waiting);
+    });
   }
 
   sync(key: string): void {

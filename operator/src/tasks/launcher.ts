@@ -90,7 +90,7 @@ export interface LauncherOptions {
 
 const RETRY: BackOff = { firstMs: 200, longestMs: 5_000 };
 /**
- * Maximum number of concurrent creations: three quarters of the transport's limit. Further
+ * Maximum number of concurrent creations, well below the transport's limit. Further
  * creations queue here. If they queued in the transport, they would delay other requests and time
  * out, so a burst of thousands of launches would fail.
  */

@@ -37,8 +37,8 @@ export interface ViewInput {
 const SLICE_MS = 4;
 
 /** The views read every task. Whoever needs them regularly runs their steps with this. */
-export const inViewSlices = <T>(steps: Generator<void, T>, clock: Clock): Promise<T> =>
-  inSlices(steps, { clock, sliceMs: SLICE_MS, budget: viewBudgetOf(clock) });
+export const inViewSlices = <T>(steps: Generator<void, T>, clock: Clock, weight = 1): Promise<T> =>
+  inSlices(steps, { clock, sliceMs: SLICE_MS, budget: viewBudgetOf(clock), weight });
 
 export const roleViews = (input: ViewInput, more?: Iterable<string>) =>
   atOnce(roleViewSteps(input, more));

@@ -25,9 +25,10 @@ interface PermissionFailure {
 
 /**
  * A job reconcile waits for several sequential writes, so with a low limit hundreds of simultaneous
- * updates would delay other jobs. This is the transport's limit of concurrent writes.
+ * updates would delay other jobs. Each may have `CONCURRENT_STOPS` writes waiting, and those of
+ * all reconciles must end within a request's deadline.
  */
-const CONCURRENCY = 32;
+const CONCURRENCY = 24;
 
 /**
  * Creates the controller for one kind of job. It gathers facts, decides on a plan and applies it.

@@ -11,11 +11,8 @@ import { releaseTask, removeTaskFinalizer } from '../../tasks/taskWrites.ts';
 import { describeKept } from './decideKept.ts';
 import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
 
-/**
- * Number of tasks stopped concurrently. It equals the number of tasks created concurrently, so that
- * jobs stop as fast as they start.
- */
-export const CONCURRENT_STOPS = 24;
+/** Number of tasks of one job that are stopped concurrently. */
+export const CONCURRENT_STOPS = 16;
 
 interface OrphanTools {
   readonly kube: KubeApi;

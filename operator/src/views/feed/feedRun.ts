@@ -32,6 +32,8 @@ export interface FeedOptions {
 const EVERY_MS = 1_000;
 /** Maximum time for which an update blocks the event loop. */
 const SLICE_MS = 4;
+/** On a busy thread, the feed gets as much time as the queue of an ordinary controller. */
+const TURN_WEIGHT = 2;
 /** Maximum number of changes published in one batch. */
 const MAX_CHANGES_PER_BATCH = 1_000;
 /**
@@ -120,7 +122,7 @@ export class FeedRun {
   async #pass(): Promise<void> {
     const { clock, log } = this.#options;
     try {
-      await inSlices(this.#refresh(), { clock, sliceMs: SLICE_MS });
+      await inSlices(this.#refresh(), { clock, sliceMs: SLICE_MS, weight: TURN_WEIGHT });
       this.#publishChanges();
     } catch (error) {
       // The object with the error is skipped; the others stay marked.
