@@ -29,5 +29,5 @@ test('many jobs are reconciled concurrently when the API server is slow', async 
     world.all.make(SERVICE_JOBS, `job-${job}`, { role: 'eng', instances: 1, template });
   world.operator('one', client);
   await world.clock.advance(20_000);
-  expect(most).toBe(16);
+  expect(most).toBe(24);
 });
