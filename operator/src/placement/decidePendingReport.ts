@@ -1,10 +1,11 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import { isWithin } from '../../../common/model/rolePaths.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
 import { brokenConstraint } from './constraints.ts';
 import { type AgentHost, countedSentence, failedCheck, sentenceOf } from './fitChecks.ts';
-import { describeLimits, quotaVeto, requestOn } from './quotaChecks.ts';
+import { describeLimits, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -121,7 +122,22 @@ function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): strin
     .filter(({ reserved = {} }) => !isEmpty(reserved))
     .map((host) => requestOn(host, group));
   const texts = [group, ...requests].map((request) => describeLimits(quota, request));
-  return texts.reduce((shortest, text) => (text.length < shortest.length ? text : shortest));
+  const limits = texts.reduce((best, text) => (text.length < best.length ? text : best));
+  return limits + reservedRemark(hosts, veto);
+}
+
+/** Stopping a task that runs in a reservation does not lower what its role consumes. */
+function reservedRemark(
+  hosts: readonly AgentHost[],
+  { code, limitOf, resource }: QuotaVeto,
+): string {
+  if (code !== 'RoleLimit' || limitOf === undefined) return '';
+  const reserved = hosts
+    .flatMap(({ agent }) => agent.reservations)
+    .filter(({ role }) => isWithin(role, limitOf))
+    .reduce((sum, { resources }) => sum + amountOf(resources, resource), 0);
+  if (reserved === 0) return '';
+  return `; role ${limitOf} has ${amountsText({ [resource]: reserved })} reserved, which counts as consumed even when idle, so shrink the Reservations that it does not need`;
 }
 
 /** Returns a verdict for each agent that does not take the task. */

@@ -190,6 +190,13 @@ test.each<[string, Cluster, string, string]>([
   for (const row of heldBack) if (row.cause) expect(row.check).toMatch(/^Insufficient:/);
 });
 
+test('a role at its limit is told of its own reservations, and not of those of others', () => {
+  const summaryWith = (role: string) =>
+    reportOn({ reserved: ['a', role, 1000], limit: '1' }).summary;
+  expect(summaryWith('web')).toContain('role web has 1 cpus reserved, which counts as consumed');
+  expect(summaryWith('ops')).toMatch(/stop other work of the role$/);
+});
+
 test('a role at its limit waits only for an offer if its reservation has room', () => {
   expect(reportOn({ reserved: ['a', 'web', 2000], limit: '2' }).fits).toBe(true);
   expect(reportOn({ reserved: ['a', 'web', 1000], limit: '1' }).summary).toMatch(
