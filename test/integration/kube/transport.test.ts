@@ -109,7 +109,8 @@ describe('connections', () => {
       await Promise.all(
         many.map((index) => viaProxy.create(CONFIG_MAPS, configMap(NAMESPACE, `many-${index}`))),
       );
-      expect(proxy.accepted - reads).toBeLessThanOrEqual(66);
+      // Two for each of the 64 concurrent writes, and two for leases.
+      expect(proxy.accepted - reads).toBeLessThanOrEqual(130);
       const before = proxy.accepted;
       for (let index = 0; index < 50; index += 1) await viaProxy.get(CONFIG_MAPS, key);
       expect(proxy.accepted).toBe(before);
