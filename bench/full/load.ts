@@ -22,7 +22,6 @@ export const USAGE_MS = 5_000;
 const HEARTBEAT_MS = 30_000;
 const NODE_STATUS_MS = 300_000;
 const TICK_MS = 5;
-const REPORT_CONNECTIONS = 64;
 const PREEMPTOR_CPUS = 4;
 const MAX_FAULTS = 10;
 
@@ -76,12 +75,14 @@ export class Load {
     const agents = this.tasks.running.size;
     const eachAgent = (intervalMs: number, act: (name: string) => unknown): void =>
       this.#every(intervalMs / agents, (turn) => act(agentName(turn % agents)));
-    const pool = new CallPool(this.#target, REPORT_CONNECTIONS);
+    const connections = new Map<string, CallPool>();
     const reporting = new Set<string>();
     eachAgent(USAGE_MS, async (name) => {
       if (reporting.has(name) || !this.#isReporting) return;
       reporting.add(name);
-      await this.#report(pool, name).finally(() => reporting.delete(name));
+      const connection = connections.get(name) ?? new CallPool(this.#target, 1);
+      connections.set(name, connection);
+      await this.#report(connection, name).finally(() => reporting.delete(name));
     });
     eachAgent(HEARTBEAT_MS, (name) => this.heartbeat(name));
     eachAgent(NODE_STATUS_MS, (name) => {

@@ -152,11 +152,12 @@ async function untilCaughtUp(load: Load): Promise<void> {
   }
 }
 
-/** Returns the seconds until as many tasks have started as have ended, if that happens in time. */
+/** Returns the seconds until each kind of owner has started as many tasks as have ended. */
 async function untilReplaced({ tasks }: Load): Promise<number | undefined> {
+  const owners = ['jobs', 'frameworks', 'guests'] as const;
   const fromMs = performance.now();
   for (; performance.now() - fromMs < CATCH_UP_MS; await sleep(500))
-    if (total(tasks.started) >= total(tasks.ended))
+    if (owners.every((owner) => tasks.started[owner] >= tasks.ended[owner]))
       return round((performance.now() - fromMs) / 1000, 0);
   return undefined;
 }
