@@ -7,10 +7,12 @@ import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
 import { clusterHealth, clusterHealthSteps } from '../views/gatherHealth.ts';
 import {
+  agentViewSteps,
   agentViews,
   allViewSteps,
   frameworkAccesses,
   inViewSlices,
+  jobViewSteps,
   jobViews,
   liveFrameworks,
   roleViewSteps,
@@ -35,7 +37,7 @@ export interface ViewedParts {
   readonly journal: { behindMs(): number } | undefined;
 }
 
-/** A scrape has a timeout, so it gets more time than the sums for the statuses of roles. */
+/** Scrapes and API calls have timeouts, so they get more time than the sums for the statuses of roles. */
 const SCRAPE_WEIGHT = 5;
 
 /** Creates the views of one operator's state, for users and monitoring. */
@@ -58,6 +60,8 @@ export function createViews(parts: ViewedParts): Views {
       run,
       clusterHealth: () => run(healthSteps()),
       roles: () => run(roleViewSteps(input())),
+      jobs: () => run(jobViewSteps(input())),
+      agents: () => run(agentViewSteps(input())),
       all: () => run(allViewSteps(input())),
     },
     tasks: () => taskRows(input()),

@@ -42,8 +42,8 @@ export const inViewSlices = <T>(steps: Generator<void, T>, clock: Clock, weight 
 
 export const roleViews = (input: ViewInput, more?: Iterable<string>) =>
   atOnce(roleViewSteps(input, more));
-export const jobViews = (input: ViewInput) => atOnce(jobRows(input, atOnce(totalsOf(input))));
-export const agentViews = (input: ViewInput) => atOnce(agentRows(input, atOnce(totalsOf(input))));
+export const jobViews = (input: ViewInput) => atOnce(jobViewSteps(input));
+export const agentViews = (input: ViewInput) => atOnce(agentViewSteps(input));
 
 /**
  * Returns one row for each role with an object, a quota, live tasks or offers, and for each role
@@ -51,6 +51,14 @@ export const agentViews = (input: ViewInput) => atOnce(agentRows(input, atOnce(t
  */
 export function* roleViewSteps(input: ViewInput, more: Iterable<string> = []) {
   return yield* roleRows(input, yield* totalsOf(input), more);
+}
+
+export function* jobViewSteps(input: ViewInput) {
+  return yield* jobRows(input, yield* totalsOf(input));
+}
+
+export function* agentViewSteps(input: ViewInput) {
+  return yield* agentRows(input, yield* totalsOf(input));
 }
 
 /** Returns the rows of roles, jobs and agents, which then describe the same moment. */

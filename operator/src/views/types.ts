@@ -76,6 +76,8 @@ export interface Views {
     readonly run: <T>(steps: Generator<void, T>) => Promise<T>;
     clusterHealth(): Promise<ClusterHealth>;
     roles(): Promise<readonly RoleView[]>;
+    jobs(): Promise<readonly JobView[]>;
+    agents(): Promise<readonly AgentView[]>;
     all(): Promise<ViewRows>;
   };
   tasks(): readonly TaskRow[];

@@ -25,7 +25,8 @@ export async function answerReclaim(
     return;
   }
   const { role } = policy.data;
-  if (role !== undefined && !context.views.roles().some((view) => view.role === role)) {
+  const views = context.views.sliced ?? context.views;
+  if (role !== undefined && !(await views.roles()).some((view) => view.role === role)) {
     sendError(response, 400, `No Role has the path ${role}; kubectl get mrole lists the paths`);
     return;
   }

@@ -23,30 +23,40 @@ export function viewRoutes(context: RouteContext): Router {
   const router = Router({ strict: true, caseSensitive: true });
   const serve = <Row>(
     name: string,
-    gather: (namespace: unknown) => View<Row>,
+    gather: (namespace: unknown) => View<Row> | Promise<View<Row>>,
     show: (row: Row) => object,
   ): void => {
     const handler: RequestHandler = async (request, response) => {
       const principal = await guard(request, response);
       if (principal === undefined) return;
-      const view = gather(request.query['namespace']);
+      const view = await gather(request.query['namespace']);
       const found = await seenRows(context, { principal, response }, view);
       if (found !== undefined) response.json({ [name]: found.seen.map(show), ...found.note });
     };
     router.get(`/api/${name}`, handler);
     router.all(`/api/${name}`, methodNotAllowed('GET', 'HEAD'));
   };
-  const jobs = (namespace: unknown): View<JobView> => {
+  const sums = views.sliced ?? views;
+  const jobs = async (namespace: unknown): Promise<View<JobView>> => {
+    const rows = within(namespace, await sums.jobs());
     const frameworks = views.frameworkAccesses();
-    return { rows: within(namespace, views.jobs()), accessOf: (job) => jobAccess(job, frameworks) };
+    return { rows, accessOf: (job) => jobAccess(job, frameworks) };
   };
   const tasks = (namespace: unknown): View<TaskRow> => {
     const frameworks = views.frameworkAccesses();
     const rows = within(namespace, views.tasks());
     return { rows, accessOf: (task) => podAccess(task, frameworks) };
   };
-  serve('roles', () => ({ rows: views.roles(), accessOf: () => ({ ref: ROLES }) }), showRole);
-  serve('agents', () => ({ rows: views.agents(), accessOf: () => ({ ref: AGENTS }) }), showAgent);
+  serve(
+    'roles',
+    async () => ({ rows: await sums.roles(), accessOf: () => ({ ref: ROLES }) }),
+    showRole,
+  );
+  serve(
+    'agents',
+    async () => ({ rows: await sums.agents(), accessOf: () => ({ ref: AGENTS }) }),
+    showAgent,
+  );
   serve('jobs', jobs, showJob);
   serve('tasks', tasks, (task) => ({ ...task, ...held(task) }));
   return router;
