@@ -15,3 +15,12 @@ test('a job stops blaming a hold within 10 s of the start of the task that it wa
   expect(await world.clock.runUntil(says('too little cpus free'), 10_000)).toBe(true);
   expect(world.starts.slice(2)).toEqual(['vip']);
 });
+
+test('a job that has waited for ten minutes still names a new cause within 10 s', async () => {
+  const world = await new QueueWorld({ team: {} }).nodes('node', 1).start();
+  world.batch('huge', 'team', 1, taskOf(0, { cpus: '64' }));
+  await world.clock.advance(600_000);
+  world.nodes('larger', 1, { cpu: '8' });
+  await world.clock.advance(10_000);
+  expect(world.pendingOf('huge')?.summary).toContain('the largest has 8');
+});

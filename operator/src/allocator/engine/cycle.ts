@@ -39,8 +39,8 @@ export class Cycle {
   #agent = NONE;
   /** True if the demands alone decide who wants the current agent: see `#wants`. */
   #isByDemand = false;
-  /** True if all that this visit can offer counts against limits, and must be enough for a task. */
-  #isWithinLimits = false;
+  /** False in the first stage, and on agents with resources that are exempt from limits. */
+  #skipsRolesAtLimit = false;
 
   constructor(ledger: Ledger, constraints: ConstraintTable) {
     this.#ledger = ledger;
@@ -70,7 +70,7 @@ export class Cycle {
     filters.refresh(agent);
     if (!this.demands.isEmpty) {
       this.#sumFree(agent);
-      this.#isWithinLimits = stage === 'rest' && !this.#hasMoreThanUnreserved();
+      this.#skipsRolesAtLimit = stage === 'rest' && !this.#hasMoreThanUnreserved();
     }
     this.#isByDemand =
       !this.demands.isEmpty && agents.holds[agent] === 0 && !this.book.hasAny(agent);
@@ -191,7 +191,7 @@ export class Cycle {
     return (
       this.demands.isEmpty ||
       (this.demands.wants(client, agent, amounts) &&
-        !(this.#isWithinLimits && this.demands.isAtLimit(client))) ||
+        !(this.#skipsRolesAtLimit && this.demands.isAtLimit(client))) ||
       this.book.has(client, agent) ||
       this.#ledger.hasHold(agent, client)
     );

@@ -12,6 +12,7 @@ interface Entry {
   readonly isAtLimit: boolean;
 }
 
+/** For a role in which the scheduler has no pending task. */
 const NO_DEMAND: RoleDemand = { smallest: {}, only: { anyOf: [], samples: [] } };
 
 const wantsAny = ({ only }: RoleDemand): boolean =>
@@ -27,7 +28,7 @@ export class DemandTable {
   readonly #ledger: Ledger;
   readonly #smallest: VectorColumn;
   readonly #room: VectorColumn;
-  /** By client. A client without an entry can use anything. */
+  /** By client. External frameworks have no entry, and may use anything. */
   #entries: (Entry | undefined)[] = [];
   #demands: RoleDemands | undefined;
   #wasCutShort = false;

@@ -24,9 +24,9 @@ interface PermissionFailure {
 }
 
 /**
- * A job reconcile waits for several sequential writes, so with a low limit hundreds of simultaneous
- * updates would delay other jobs. Each may have `CONCURRENT_STOPS` writes waiting, and those of
- * all reconciles must end within a request's deadline.
+ * Jobs that are reconciled at once. A reconcile mostly waits for its writes, so with fewer, hundreds
+ * of updates would delay other jobs. With more, writes could time out in the client's queue: each
+ * reconcile may add `CONCURRENT_STOPS` to it.
  */
 const CONCURRENCY = 24;
 
