@@ -14,7 +14,7 @@ import { RestartTurns } from './shared/restartTurns.ts';
 import { StatusPace } from './shared/statusPace.ts';
 
 interface Options
-  extends Omit<JobContext, 'snapshot' | 'pace' | 'turns' | 'trials' | 'probes'>,
+  extends Omit<JobContext, 'snapshot' | 'currentSnapshot' | 'pace' | 'turns' | 'trials' | 'probes'>,
     PreparationOptions {
   readonly allocation: Pick<AllocationState, 'snapshot'>;
   readonly jobChanges: Channel;
@@ -35,6 +35,7 @@ export function createJobControllers(options: Options): readonly Controller[] {
   const context: JobContext = {
     ...shared,
     snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),
+    currentSnapshot: () => allocation.snapshot(),
     pace: new StatusPace(clock),
     turns: new RestartTurns(clock, jobChanges.send),
     trials,

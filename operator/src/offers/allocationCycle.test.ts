@@ -109,3 +109,39 @@ test('an offer waits for up to 250 ms while Pods are queued in the launcher', as
   await clock.advance(1);
   expect(member.offers).toHaveLength(1);
 });
+
+test.each([
+  ['is held for a job', {}, 'refused'],
+  ['is held for the framework', { framework: FRAMEWORK.id }, 'launching'],
+  ['a job will get from its old task', { isPremature: true }, 'launching'],
+])('a launch beside a last Pod slot that %s', async (_, more, kind) => {
+  const [clock, member] = [new FakeClock(), new Member()];
+  const all = new OperatorWorld(clock);
+  all.node('node-1', { cpu: '4', memory: '4Gi', pods: '1' });
+  const owner = { role: rolePath('web'), jobKey: 'ServiceJob/apps/shop', instance: 0, ...more };
+  const loop = pausingLoop(all, clock, [
+    { ...owner, agent: agentId('node-1'), resources: { cpus: 1000 } },
+  ]);
+  loop.start();
+  loop.scheduling.register(FRAMEWORK, member);
+  await clock.advance(100);
+  const ids = member.offers.map(({ id }) => id);
+  expect(
+    loop.scheduling.perform(FRAMEWORK.id, ids, [{ kind: 'launch', launch: LAUNCH }], 0),
+  ).toMatchObject({ verdicts: [{ kind }] });
+});
+
+test('room whose planned offer was not sent goes to another framework in the next cycle', async () => {
+  const [clock, first, second] = [new FakeClock(), new Member(), new Member()];
+  const all = new OperatorWorld(clock);
+  all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
+  const loop = pausingLoop(all, clock);
+  loop.start();
+  loop.scheduling.register(FRAMEWORK, first);
+  await clock.runUntil(() => loop.state.isOffering(), 100);
+  loop.scheduling.suppress(FRAMEWORK.id, FRAMEWORK.roles);
+  loop.scheduling.register({ ...FRAMEWORK, id: frameworkId('g') }, second);
+  await clock.advance(20);
+  expect(first.offers).toEqual([]);
+  expect(second.offers).toMatchObject([{ resources: { cpus: 4000 } }]);
+});

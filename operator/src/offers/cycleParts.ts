@@ -56,6 +56,7 @@ export class CycleParts {
       priorityClasses: options.priorityClasses,
       tiers: this.tiers,
       judge: (pod, effect) => this.admitted.judge(pod, effect),
+      holdsOn: (agent) => this.agentCache.holds.get(agent) ?? [],
       onDone: trigger,
     });
     this.outstanding = new OutstandingOffers({

@@ -2,7 +2,9 @@ import { type AgentId, type FrameworkId, JOBS_FRAMEWORK } from '../../../common/
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { PodPlaces } from '../capacity/podPlaces.ts';
+import { openHoldsNow } from '../capacity/snapshot.ts';
 import type { TierGate } from '../capacity/tierGate.ts';
 import type {
   FrameworkReservations,
@@ -31,6 +33,8 @@ interface OperationsOptions
   readonly world: Pick<World, 'nodes' | 'pods' | 'agents'>;
   readonly tiers: TierGate;
   readonly launcher: Launcher;
+  /** The holds on an agent, as of the last cycle. */
+  readonly holdsOn: (agent: AgentId) => readonly CapacityHold[];
   readonly judge: AdmittedFit['judge'];
   readonly frameworkReservations: FrameworkReservations;
   readonly metrics: Pick<Metrics, 'launch'>;
@@ -67,7 +71,8 @@ export class Operations {
     const { agent } = offers[0] as OutstandingOffer;
     const { tiers, frameworkReservations } = this.#options;
     const reservations = () => frameworkReservations.current();
-    const room = new LaunchRoom({ offers, tiers, places: this.places(), reservations });
+    const places = this.#placesFor(framework, agent);
+    const room = new LaunchRoom({ offers, tiers, places, reservations });
     const { pool } = room;
     const verdicts = operations.map((operation) =>
       operation.kind === 'launch'
@@ -84,6 +89,16 @@ export class Operations {
   places(): PodPlaces {
     const { world, launcher } = this.#options;
     return new PodPlaces(world, (agent) => launcher.assumed(agent));
+  }
+
+  /** An external framework does not get the Pod slots that are held for others. */
+  #placesFor(framework: FrameworkId, agent: AgentId): PodPlaces {
+    const { world, launcher, holdsOn } = this.#options;
+    const places = this.places();
+    if (framework === JOBS_FRAMEWORK) return places;
+    for (const hold of openHoldsNow(world, launcher.assumed(agent), holdsOn(agent)))
+      if (!hold.isPremature && hold.framework !== framework) places.take(agent);
+    return places;
   }
 
   #launch(

@@ -37,7 +37,7 @@ export interface FitContext {
   /** Counts the job's tasks on agents with this attribute value. */
   readonly sameJobPerValue: (attribute: string, value: string) => number;
   /** Returns how many more Pods the agent accepts. */
-  readonly podsLeft: (agent: AgentId) => number;
+  readonly podsLeft: (agent: Host['agent']) => number;
 }
 
 /**
@@ -87,8 +87,7 @@ const FIT_CHECKS: readonly FitCheck[] = [
   {
     name: 'PodLimit',
     reads: 'podCount',
-    veto: ({ agent }, { podsLeft }) =>
-      agent.unschedulableReason === POD_LIMIT || podsLeft(agent.id) <= 0 ? POD_LIMIT : undefined,
+    veto: ({ agent }, { podsLeft }) => (podsLeft(agent) <= 0 ? POD_LIMIT : undefined),
     sentences: { PodLimitReached: ['is at its Pod limit', 'are at their Pod limit'] },
   },
   {

@@ -3,7 +3,7 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { add, min, NO_RESOURCES, subtract } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
-import type { AgentHost, FitContext, Host } from './fitChecks.ts';
+import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
 import type { SeenCluster, SeenPod } from './podRules/seen.ts';
@@ -102,8 +102,10 @@ export class Simulation<H extends Host = AgentHost> {
       refusals: refusedBy?.(group.jobUid),
       attributesOf: this.#attributesOf,
       sameJobPerValue: (attribute, value) => spread.perValue(attribute, value),
-      podsLeft: (agent) =>
-        (places?.left(agent) ?? Number.POSITIVE_INFINITY) - (this.#addedPods.get(agent) ?? 0),
+      podsLeft: ({ id, unschedulableReason }) => {
+        const unknown = unschedulableReason === POD_LIMIT ? 0 : Number.POSITIVE_INFINITY;
+        return (places?.left(id) ?? unknown) - (this.#addedPods.get(id) ?? 0);
+      },
     };
     this.#contexts.set(group, context);
     return context;

@@ -12,7 +12,7 @@ import {
   MAX_SUMMARY,
   type PendingReport,
 } from '../placement/decidePendingReport.ts';
-import { gatherSimulation } from '../placement/gather/gatherSimulation.ts';
+import { gatherSimulation, type SimulationSources } from '../placement/gather/gatherSimulation.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import { NO_HELP } from '../placement/preemption/searchAgents.ts';
 import { quotaVeto } from '../placement/quotaChecks.ts';
@@ -102,7 +102,7 @@ export function hasEvidentRoom(sources: ClusterSources, waiting: WaitingGroup): 
     if (fits(group.resources, roomOn(agent).resources)) sample.push(agent);
     if (sample.length === SAMPLED_AGENTS) break;
   }
-  return decidePendingReport(simulate(sources, group, snapshot, sample), group).fits;
+  return decidePendingReport(simulate(sources, group, snapshot, { agents: sample }), group).fits;
 }
 
 /** Simulates a snapshot for the tasks of a group. */
@@ -110,13 +110,13 @@ export function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
   { role, jobUid }: TaskGroup,
   snapshot: AllocatorSnapshot,
-  agents = snapshot.agents,
+  only: Pick<SimulationSources, 'agents' | 'places'> = {},
 ): Simulation {
   const gathered = current();
   return gatherSimulation({
     world,
     snapshot,
-    agents,
+    ...only,
     kept: beyondPromised(keptAt(gathered, world), gathered),
     role,
     tasks: world.pods.byIndex('jobUid', jobUid).map(taskViewOf),

@@ -1,9 +1,13 @@
+import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { lazy } from '../../../common/model/memo.ts';
+import { fits } from '../../../common/model/resources.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { hasReclaim } from '../allocator/sharingAt.ts';
+import { slotsLeft } from '../capacity/podPlaces.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { allocationsOn } from '../capacity/snapshot.ts';
-import { agentsById, kindsOf } from '../placement/clusterFigures.ts';
+import { agentsById, clusterFigures, kindsOf } from '../placement/clusterFigures.ts';
 import type { Replaceable } from '../placement/decideReplaceable.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { ruleFor } from '../placement/preemption/rules.ts';
@@ -34,8 +38,23 @@ interface Victims {
   readonly whyNotMore?: string | undefined;
 }
 
-/** Calls `decide` with the cluster as it is without the tasks that the successors may stop now. */
+/**
+ * Calls `decide` with the cluster as it is without the tasks that the successors may stop now.
+ * The shared snapshot may lack the latest successors, so free room is confirmed in a current one.
+ */
 export function roomForUpdate(
+  sources: ClusterSources & { readonly currentSnapshot: ClusterSources['snapshot'] },
+  replacement: Replacement,
+  decide: Decide,
+): Replaceable<TaskView> {
+  const found = findRoom(sources, replacement, decide);
+  const takesFreeRoom = (task: TaskView): boolean =>
+    found.agents?.get(task) !== task.agent || needsMore(replacement.group, task);
+  if (!found.tasks.some(takesFreeRoom)) return found;
+  return findRoom({ ...sources, snapshot: lazy(sources.currentSnapshot) }, replacement, decide);
+}
+
+function findRoom(
   sources: ClusterSources,
   replacement: Replacement,
   decide: Decide,
@@ -79,12 +98,17 @@ function roomInPlace(
   { group, tasks, owesRoom }: Replacement,
   decide: Decide,
 ) {
-  if (owesRoom) return undefined;
+  // A successor that needs no more than its old task takes nothing from the earlier successors.
+  if (owesRoom && tasks.some((task) => needsMore(group, task))) return undefined;
   const { snapshot } = sources.snapshot();
   const own = new Set(tasks.flatMap(({ agent }) => agentsById(snapshot.agents).get(agent) ?? []));
-  const found = decide(simulate(sources, group, snapshot, [...own]));
+  const places = slotsWithout(sources, []);
+  const found = decide(simulate(sources, group, snapshot, { agents: [...own], places }));
   return tasks.every((task) => found.agents?.get(task) === task.agent) ? found : undefined;
 }
+
+const needsMore = ({ tier, resources, revocable }: TaskGroup, old: TaskView): boolean =>
+  tier !== old.tier || !fits(resources, old.resources) || !fits(revocable, old.revocable);
 
 /** Returns the tasks of a lower tier or priority, as far as their budgets allow. */
 function lowerTasks({ world, snapshot, nowMs }: ClusterSources, replacement: Replacement): Victims {
@@ -108,13 +132,29 @@ function lowerTasks({ world, snapshot, nowMs }: ClusterSources, replacement: Rep
 
 function simulateWithout(sources: ClusterSources, group: TaskGroup, victims: readonly TaskView[]) {
   const { snapshot, ledger } = sources.snapshot();
+  const places = slotsWithout(sources, victims);
   if (victims.length === 0 && !snapshot.allocations.some(({ isGathered }) => isGathered))
-    return simulate(sources, group, snapshot);
+    return simulate(sources, group, snapshot, { places });
   const gone = new Set(victims);
   const tasks = ledger.tasks.filter((task) => !gone.has(task));
   const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
   const holds = snapshot.allocations.filter(
     ({ kind, isGathered }) => kind === 'hold' && !isGathered,
   );
-  return simulate(sources, group, { ...snapshot, allocations: [...staying, ...holds] });
+  return simulate(sources, group, { ...snapshot, allocations: [...staying, ...holds] }, { places });
+}
+
+/** The Pod slots that are free after the victims have ended, unless they are held. */
+function slotsWithout(sources: ClusterSources, victims: readonly TaskView[]) {
+  const { snapshot, ledger } = sources.snapshot();
+  const victimsOn = Map.groupBy(victims, ({ agent }) => agent);
+  const left = (id: AgentId): number => {
+    const agent = agentsById(snapshot.agents).get(id);
+    const free = slotsLeft(sources.world, id, ledger) + (victimsOn.get(id)?.length ?? 0);
+    if (free <= 0 || agent === undefined) return free;
+    const { taken } = clusterFigures(snapshot).roomOn(agent);
+    const held = taken.filter((it) => it.kind === 'hold' && !it.isGathered);
+    return Math.max(0, free - held.length);
+  };
+  return { left };
 }

@@ -22,19 +22,13 @@ interface GatheredJob {
 
 /** Adds the facts that only a ServiceJob needs, most of them for its updates. */
 export function gatherServiceJob(
-  {
-    world,
-    snapshot,
-    lateCreates,
-    preemption,
-    scheduler,
-  }: Pick<JobContext, 'scheduler' | 'preemption' | 'world' | 'snapshot' | 'lateCreates'>,
+  { world, snapshot, currentSnapshot, lateCreates, preemption, scheduler }: JobContext,
   readiness: ReadinessWatch,
   { facts, job, reads = {} }: GatheredJob,
 ): ServiceJobFacts {
   const { claims, trial } = reads;
   const { spec, group, templateHash, nowMs } = facts;
-  const cluster = { world, snapshot, nowMs, coming: lateCreates.coming };
+  const cluster = { world, snapshot, currentSnapshot, nowMs, coming: lateCreates.coming };
   return {
     ...reads,
     ...facts,

@@ -25,7 +25,9 @@ export interface JobContext {
   readonly scheduler: WorkloadScheduler;
   readonly preemption: PreemptionAnswers;
   readonly workloads: JobWorkloads;
+  /** Shared by all jobs, and up to half a second old. */
   readonly snapshot: GatherOptions['snapshot'];
+  readonly currentSnapshot: GatherOptions['snapshot'];
   readonly retentionMs: number;
   readonly lateCreates: GatherOptions['lateCreates'];
   readonly pace: StatusPace;

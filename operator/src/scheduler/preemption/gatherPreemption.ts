@@ -7,7 +7,7 @@ import { hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
-import { podLimitOf } from '../../capacity/podPlaces.ts';
+import { slotsLeft } from '../../capacity/podPlaces.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { keptAt } from '../../placement/clusterFigures.ts';
 import { sentenceAbout } from '../../placement/fitChecks.ts';
@@ -205,13 +205,7 @@ function forecastOf(
     quota: quotaOf({ world, index }, gathered, roles),
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
-    places: {
-      left(agent) {
-        const node = world.nodes.get({ name: agent });
-        const limit = node === undefined ? Number.POSITIVE_INFINITY : podLimitOf(node);
-        return limit - (allocation.lastFigures(agent)?.ledger.podCount.get(agent) ?? 0);
-      },
-    },
+    places: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
     offers: rescindableOffers({ allocation }).map((offer) => ({ ...offer, kind: 'offer' })),
   });
 }
