@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { LABEL } from '../../common/model/labels.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
-import { ADHOC_JOBS, ROLES } from '../../common/schema/mezzoKinds.ts';
-import { imageOf, Shop } from './shop.ts';
+import { ADHOC_JOBS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { imageOf, KEY, Shop } from './shop.ts';
 
-function limitPods(shop: Shop, name: string, pods: number): void {
-  const status = { allocatable: { pods: String(pods) } };
+function allow(shop: Shop, name: string, allocatable: object): void {
+  const status = { allocatable };
   shop.all.api.patch(NODES, { name }, 'merge', { status }, { subresource: 'status' });
 }
 
@@ -13,15 +13,19 @@ function limitPods(shop: Shop, name: string, pods: number): void {
 async function shopWithLimits(...limits: readonly number[]): Promise<Shop> {
   const shop = new Shop({ update: { watchSeconds: 1 } });
   await shop.untilRolledOut('good:1');
-  for (const [at, pods] of limits.entries()) limitPods(shop, `node-${at + 1}`, pods);
+  for (const [at, pods] of limits.entries()) allow(shop, `node-${at + 1}`, { pods: `${pods}` });
   await shop.clock.advance(1_000);
   return shop;
 }
 
-/** Cordons the first node and updates all instances at once. Returns the images that are ready. */
-async function updateBesideCordon(shop: Shop): Promise<readonly string[]> {
+async function cordonFirstNode(shop: Shop): Promise<void> {
   shop.all.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } });
   await shop.clock.advance(1_000);
+}
+
+/** Cordons the first node and updates all instances at once. Returns the images that are ready. */
+async function updateBesideCordon(shop: Shop): Promise<readonly string[]> {
+  await cordonFirstNode(shop);
   shop.change({ image: 'good:2', update: { batchSize: 4 } });
   await shop.clock.advance(60_000);
   return shop.ready().map(imageOf).toSorted();
@@ -56,7 +60,7 @@ describe('an update on agents that are at their Pod limit', () => {
     await shop.until('held', isHeld(shop));
     expect(shop.report).toContain('2 agents are at their Pod limit');
     expect(shop.fewestReady).toBe(4);
-    for (const name of ['node-1', 'node-2']) limitPods(shop, name, 2);
+    for (const name of ['node-1', 'node-2']) allow(shop, name, { pods: '2' });
     await shop.untilRolledOut('good:2');
   });
 
@@ -68,7 +72,58 @@ describe('an update on agents that are at their Pod limit', () => {
 
 test('an update does not count on the CPU that its last successors have just taken', async () => {
   const shop = await shopWithLimits();
-  const status = { allocatable: { cpu: '3' } };
-  shop.all.api.patch(NODES, { name: 'node-2' }, 'merge', { status }, { subresource: 'status' });
+  allow(shop, 'node-2', { cpu: '3' });
   expect(await updateBesideCordon(shop)).toEqual(['good:1', 'good:2', 'good:2', 'good:2']);
+});
+
+describe('two updates', () => {
+  const OTHER = { ...KEY, name: 'other' };
+  const specWith = (cpus: string, update = {}) => ({
+    spec: {
+      template: { image: 'good:2', resources: { cpus } },
+      update: { batchSize: 2, ...update },
+    },
+  });
+  const updated = (shop: Shop) => shop.ready().filter((pod) => imageOf(pod) === 'good:2').length;
+
+  /** Each job has one task on a cordoned node, and one on a node with room for one more. */
+  async function twoJobs(resource: string): Promise<Shop> {
+    const shop = new Shop({ instances: 2 });
+    const template = { image: 'good:1', resources: { cpus: '1', mem: '64Mi' } };
+    shop.all.make(SERVICE_JOBS, OTHER.name, { role: 'eng', instances: 2, template });
+    await shop.clock.advance(30_000);
+    allow(shop, 'node-2', { [resource]: '3' });
+    await cordonFirstNode(shop);
+    shop.stopMs.set('good:1', 5_000);
+    shop.callMs = 10;
+    return shop;
+  }
+
+  test.each([
+    { what: 'Pod slot', resource: 'pods', cpus: '1', apartMs: 0, done: 3 },
+    { what: 'CPU to move to', resource: 'cpu', cpus: '1', apartMs: 0, done: 3 },
+    { what: 'CPU to move to', resource: 'cpu', cpus: '1', apartMs: 1_000, done: 3 },
+    { what: 'CPU to grow by', resource: 'cpu', cpus: '2', apartMs: 0, done: 1 },
+  ])(
+    '$apartMs ms apart do not count on the same $what',
+    async ({ resource, cpus, apartMs, done }) => {
+      const shop = await twoJobs(resource);
+      shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', specWith(cpus));
+      await shop.clock.advance(apartMs);
+      shop.all.api.patch(SERVICE_JOBS, OTHER, 'merge', specWith(cpus));
+      await shop.clock.advance(60_000);
+      expect([shop.ready().length, updated(shop)]).toEqual([4, done]);
+      allow(shop, 'node-2', { [resource]: '8' });
+      await shop.until('both are done', () => updated(shop) === 4);
+    },
+  );
+
+  test('leave the room to the one that is not paused', async () => {
+    const shop = await twoJobs('cpu');
+    shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', specWith('1', { paused: true }));
+    await shop.clock.advance(1_000);
+    shop.all.api.patch(SERVICE_JOBS, OTHER, 'merge', specWith('1'));
+    await shop.clock.advance(60_000);
+    expect([shop.ready().length, updated(shop)]).toEqual([4, 2]);
+  });
 });

@@ -35,6 +35,11 @@ export interface ExistingTask extends ChargedTask {
   readonly pod?: Pod;
 }
 
+export interface RoomOnAgent extends Pick<Host, 'resources' | 'revocable'> {
+  readonly agent: AgentId;
+  readonly pods: number;
+}
+
 interface Step {
   readonly by: 1 | -1;
   readonly agent: AgentId;
@@ -154,6 +159,17 @@ export class Simulation<H extends Host = AgentHost> {
       by,
       agent,
       pod,
+    });
+  }
+
+  /** Takes free room out of the simulation before its first step. No role is charged for it. */
+  setAside({ agent, resources, revocable, pods }: RoomOnAgent): void {
+    const host = this.hostOn(agent);
+    if (host === undefined) return;
+    increment(this.#addedPods, agent, pods);
+    Object.assign(host, {
+      resources: subtract(host.resources, resources),
+      revocable: subtract(host.revocable, revocable),
     });
   }
 

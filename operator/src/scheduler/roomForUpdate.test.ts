@@ -22,7 +22,7 @@ test.each([
   const group = { ...tasks[0], resources: { cpus }, constraints: [] } as TaskGroup;
   const agentsRead: number[] = [];
   const found = roomForUpdate(
-    { world, snapshot, currentSnapshot: snapshot, coming: () => [], nowMs: 0 },
+    { world, snapshot, currentSnapshot: snapshot, planned: () => [], coming: () => [], nowMs: 0 },
     { group, tasks, sinceMs: 0, owesRoom: true },
     (simulation) => {
       agentsRead.push(simulation.hosts.length);

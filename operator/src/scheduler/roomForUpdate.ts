@@ -11,7 +11,7 @@ import { agentsById, clusterFigures, kindsOf } from '../placement/clusterFigures
 import type { Replaceable } from '../placement/decideReplaceable.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { ruleFor } from '../placement/preemption/rules.ts';
-import type { Simulation } from '../placement/simulation.ts';
+import type { RoomOnAgent, Simulation } from '../placement/simulation.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
 import { type ClusterSources, simulate } from './explainWaiting.ts';
@@ -30,6 +30,12 @@ export interface Replacement {
   readonly preemption?: PreemptionAnswers | undefined;
 }
 
+interface UpdateSources extends ClusterSources {
+  readonly currentSnapshot: ClusterSources['snapshot'];
+  /** The free room that the updates of other jobs count on. */
+  readonly planned: () => readonly RoomOnAgent[];
+}
+
 type Decide = (simulation: Simulation) => Replaceable<TaskView>;
 
 interface Victims {
@@ -43,7 +49,7 @@ interface Victims {
  * The shared snapshot may lack the latest successors, so free room is confirmed in a current one.
  */
 export function roomForUpdate(
-  sources: ClusterSources & { readonly currentSnapshot: ClusterSources['snapshot'] },
+  sources: UpdateSources,
   replacement: Replacement,
   decide: Decide,
 ): Replaceable<TaskView> {
@@ -51,7 +57,11 @@ export function roomForUpdate(
   const takesFreeRoom = (task: TaskView): boolean =>
     found.agents?.get(task) !== task.agent || needsMore(replacement.group, task);
   if (!found.tasks.some(takesFreeRoom)) return found;
-  return findRoom({ ...sources, snapshot: lazy(sources.currentSnapshot) }, replacement, decide);
+  const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
+  return findRoom(current, replacement, (simulation) => {
+    for (const room of sources.planned()) simulation.setAside(room);
+    return decide(simulation);
+  });
 }
 
 function findRoom(

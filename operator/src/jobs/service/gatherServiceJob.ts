@@ -1,6 +1,7 @@
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type ClusterSources, explainWaiting } from '../../scheduler/explainWaiting.ts';
+import type { PlannedSuccessors } from '../../scheduler/plannedSuccessors.ts';
 import { roomForUpdate } from '../../scheduler/roomForUpdate.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { withFreedClaims } from '../claims/decideClaims.ts';
@@ -23,12 +24,17 @@ interface GatheredJob {
 /** Adds the facts that only a ServiceJob needs, most of them for its updates. */
 export function gatherServiceJob(
   { world, snapshot, currentSnapshot, lateCreates, preemption, scheduler }: JobContext,
-  readiness: ReadinessWatch,
+  {
+    readiness,
+    successors,
+  }: { readonly readiness: ReadinessWatch; readonly successors: PlannedSuccessors },
   { facts, job, reads = {} }: GatheredJob,
 ): ServiceJobFacts {
   const { claims, trial } = reads;
   const { spec, group, templateHash, nowMs } = facts;
-  const cluster = { world, snapshot, currentSnapshot, nowMs, coming: lateCreates.coming };
+  const key = `${facts.namespace}/${facts.name}`;
+  const planned = () => successors.ofOthers(key);
+  const cluster = { world, snapshot, currentSnapshot, planned, nowMs, coming: lateCreates.coming };
   return {
     ...reads,
     ...facts,
@@ -39,11 +45,7 @@ export function gatherServiceJob(
       claims?.fault !== undefined ||
       facts.rejection?.templateHash === templateHash ||
       hasRoomOnlyForFormer(cluster, facts),
-    readinessOf: readiness.forJob(
-      `${facts.namespace}/${facts.name}`,
-      facts.tasks,
-      watchMsOf(facts),
-    ),
+    readinessOf: readiness.forJob(key, facts.tasks, watchMsOf(facts)),
     replaceable: (wish) => {
       if (claims?.fault !== undefined) return { tasks: [], held: claims.fault };
       const unclaimed = groupOf('ServiceJob', { ...job, spec }, { hash: templateHash, trial });
@@ -59,8 +61,8 @@ export function gatherServiceJob(
       const found = roomForUpdate(cluster, replacement, (simulation) =>
         replaceableWithState(simulation, successor, wish, { spec, state: reads.state }),
       );
-      if (found.unplaced !== undefined)
-        scheduler.heldUpdates.set(`${facts.namespace}/${facts.name}`, found.unplaced);
+      if (found.unplaced !== undefined) scheduler.heldUpdates.set(key, found.unplaced);
+      if (found.agents !== undefined) successors.add(key, successor, found.agents);
       return found;
     },
   };

@@ -5,6 +5,7 @@ import {
 import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { Channel, type Controller, watch } from '../../runtime/controller.ts';
+import { PlannedSuccessors } from '../../scheduler/plannedSuccessors.ts';
 import { isCordonChange, watchBudgets } from '../budget/budgetWatches.ts';
 import { deleteBudget } from '../budget/deleteBudget.ts';
 import { decideGatedPlan } from '../dependencies/decideGatedPlan.ts';
@@ -33,6 +34,7 @@ export function createServiceJobController(
 ): Controller {
   const { world } = context;
   const webhookAnswers = new Channel();
+  const successors = new PlannedSuccessors(context.world.pods);
   const readiness = new ReadinessWatch(context.clock);
   const { prepare, forget } = prepareServiceJobs(context, preparation, webhookAnswers.send);
   const claims = new InstanceClaims(context);
@@ -67,11 +69,14 @@ export function createServiceJobController(
       // `gatherServiceJob` enters the update again if it still finds no room.
       context.scheduler.heldUpdates.delete(key);
       const gated = decideGatedPlan(facts, { job, jobs: gatherNeighbours(world, facts) }, () => {
-        const plan = decideServiceJob(gatherServiceJob(context, readiness, { facts, job, reads }));
+        const plan = decideServiceJob(
+          gatherServiceJob(context, { readiness, successors }, { facts, job, reads }),
+        );
         if (facts.spec.perAgent || !plan.status.update?.state.startsWith('ROLLING_'))
           context.scheduler.heldUpdates.delete(key);
         return withPerAgent(withState(plan, facts, reads?.state), facts);
       });
+      successors.review(key, gated.kills);
       return withDiscoverable(gated, facts, reads?.discoverable);
     },
     orphan: async ({ metadata }) => {
@@ -83,6 +88,7 @@ export function createServiceJobController(
       forget(key);
       context.scheduler.heldUpdates.delete(key);
       readiness.forget(key);
+      successors.forget(key);
     },
   });
 }
