@@ -1,8 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { LABEL } from '../../common/model/labels.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
-import { ADHOC_JOBS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS, QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
+
+const NAMES = ['node-1', 'node-2'];
+const TEMPLATE = { image: 'good:1', resources: { cpus: '1', mem: '64Mi' } };
 
 function allow(shop: Shop, name: string, allocatable: object): void {
   const status = { allocatable };
@@ -31,6 +34,12 @@ async function updateBesideCordon(shop: Shop): Promise<readonly string[]> {
   return shop.ready().map(imageOf).toSorted();
 }
 
+async function addBacklog(shop: Shop, role: string): Promise<void> {
+  shop.all.make(ROLES, 'other', { path: 'other' });
+  shop.all.make(ADHOC_JOBS, 'waiting', { role, instances: 4, template: TEMPLATE });
+  await shop.clock.advance(10_000);
+}
+
 const isHeld = (shop: Shop) => () => shop.report.startsWith('UpdateHeld');
 
 describe('an update on agents that are at their Pod limit', () => {
@@ -43,10 +52,7 @@ describe('an update on agents that are at their Pod limit', () => {
 
   test.each(['eng', 'other'])('keeps the slots from waiting tasks of role %s', async (role) => {
     const shop = await shopWithLimits(2, 2);
-    const template = { image: 'good:1', resources: { cpus: '1', mem: '64Mi' } };
-    shop.all.make(ROLES, 'other', { path: 'other' });
-    shop.all.make(ADHOC_JOBS, 'waiting', { role, instances: 4, template });
-    await shop.clock.advance(10_000);
+    await addBacklog(shop, role);
     shop.callMs = 100;
     shop.change({ image: 'good:2' });
     await shop.untilRolledOut('good:2');
@@ -60,8 +66,19 @@ describe('an update on agents that are at their Pod limit', () => {
     await shop.until('held', isHeld(shop));
     expect(shop.report).toContain('2 agents are at their Pod limit');
     expect(shop.fewestReady).toBe(4);
-    for (const name of ['node-1', 'node-2']) allow(shop, name, { pods: '2' });
+    for (const name of NAMES) allow(shop, name, { pods: '2' });
     await shop.untilRolledOut('good:2');
+  });
+
+  test('does not blame the quota that it kept for a successor whose slot is gone', async () => {
+    const shop = await shopWithLimits(2, 2);
+    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+    shop.stopMs.set('good:1', 2_000);
+    shop.change({ image: 'good:2' });
+    await shop.until('one stops', () => shop.ready().length === 3);
+    for (const name of NAMES) allow(shop, name, { pods: '1' });
+    await shop.until('it waits', () => shop.report.startsWith('InstancesPending'));
+    expect(shop.report).toContain('2 agents are at their Pod limit');
   });
 
   test('stops no more tasks on a cordoned agent than the others have slots for', async () => {
@@ -89,8 +106,7 @@ describe('two updates', () => {
   /** Each job has one task on a cordoned node, and one on a node with room for one more. */
   async function twoJobs(resource: string): Promise<Shop> {
     const shop = new Shop({ instances: 2 });
-    const template = { image: 'good:1', resources: { cpus: '1', mem: '64Mi' } };
-    shop.all.make(SERVICE_JOBS, OTHER.name, { role: 'eng', instances: 2, template });
+    shop.all.make(SERVICE_JOBS, OTHER.name, { role: 'eng', instances: 2, template: TEMPLATE });
     await shop.clock.advance(30_000);
     allow(shop, 'node-2', { [resource]: '3' });
     await cordonFirstNode(shop);

@@ -25,6 +25,8 @@ export interface CapacityHold {
   readonly isGathered?: boolean;
   /** True until the instance's victims, and other tasks that it needs the quota of, have ended. */
   readonly isPremature?: boolean;
+  /** True while a victim on the agent has the Pod slot that the instance will get. */
+  readonly inheritsSlot?: true;
   /**
    * Set if the instance needs the last of a quota. Until it is placed, no task that it could preempt
    * starts within `role`, because such a task could take that quota.
@@ -35,3 +37,7 @@ export interface CapacityHold {
 /** Identifies the instance for which room is held. */
 export const holdKey = ({ jobKey, instance }: Pick<CapacityHold, 'jobKey' | 'instance'>): string =>
   `${jobKey}#${instance}`;
+
+/** True if the hold takes a free Pod slot. Room that is still being gathered takes none. */
+export const needsSlot = ({ inheritsSlot, isGathered, isPremature }: CapacityHold): boolean =>
+  inheritsSlot !== true && !(isGathered && isPremature);

@@ -1,9 +1,7 @@
 import type { AgentId } from '../../../common/model/ids.ts';
-import type { PendingTask } from '../../../common/model/job.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { parseCount } from '../../../common/schema/quantity.ts';
 import type { World } from '../runtime/world.ts';
-import { type CapacityHold, holdKey } from './capacityHold.ts';
 import { type Ledger, ledgerOf } from './ledger.ts';
 
 /** How many Pods the kubelet of a node accepts. */
@@ -48,22 +46,4 @@ export class PodPlaces {
   take(agent: AgentId): void {
     this.#left.set(agent, this.left(agent) - 1);
   }
-}
-
-/**
- * Takes the slot of each usable hold whose task is not among `pending`: its job may learn only later
- * that the old task has ended. Placement itself keeps the slots of pending tasks.
- */
-export function besideHolds(
-  places: Pick<PodPlaces, 'left'>,
-  holds: readonly CapacityHold[],
-  pending: readonly PendingTask[],
-): Pick<PodPlaces, 'left'> {
-  if (holds.length === 0) return places;
-  const keys = new Set(
-    pending.map(({ group: { jobKey }, instance }) => holdKey({ jobKey, instance })),
-  );
-  const others = holds.filter((hold) => !hold.isPremature && !keys.has(holdKey(hold)));
-  const heldOn = Map.groupBy(others, ({ agent }) => agent);
-  return { left: (agent) => places.left(agent) - (heldOn.get(agent)?.length ?? 0) };
 }

@@ -112,8 +112,10 @@ test('an offer waits for up to 250 ms while Pods are queued in the launcher', as
 
 test.each([
   ['is held for a job', {}, 'refused'],
+  ['is held for a job that may not start yet', { isPremature: true }, 'refused'],
+  ['is still being gathered', { isPremature: true, isGathered: true }, 'launching'],
   ['is held for the framework', { framework: FRAMEWORK.id }, 'launching'],
-  ['a job will get from its old task', { isPremature: true }, 'launching'],
+  ['a job will get from its old task', { inheritsSlot: true as const }, 'launching'],
 ])('a launch beside a last Pod slot that %s', async (_, more, kind) => {
   const [clock, member] = [new FakeClock(), new Member()];
   const all = new OperatorWorld(clock);

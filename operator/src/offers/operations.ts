@@ -2,7 +2,7 @@ import { type AgentId, type FrameworkId, JOBS_FRAMEWORK } from '../../../common/
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { type CapacityHold, needsSlot } from '../capacity/capacityHold.ts';
 import { PodPlaces } from '../capacity/podPlaces.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
 import type { TierGate } from '../capacity/tierGate.ts';
@@ -97,7 +97,7 @@ export class Operations {
     const places = this.places();
     if (framework === JOBS_FRAMEWORK) return places;
     for (const hold of openHoldsNow(world, launcher.assumed(agent), holdsOn(agent)))
-      if (!hold.isPremature && hold.framework !== framework) places.take(agent);
+      if (needsSlot(hold) && hold.framework !== framework) places.take(agent);
     return places;
   }
 

@@ -3,7 +3,7 @@ import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../common/mod
 import { fits, max, type Resources } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
-import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
+import { type CapacityHold, holdKey, needsSlot } from '../capacity/capacityHold.ts';
 import type { Host } from './fitChecks.ts';
 import { GuaranteeGuard, type GuaranteeInput } from './guaranteeGuard.ts';
 import { inJobOrder, type JobShares } from './jobOrder.ts';
@@ -56,7 +56,12 @@ export interface Placement {
 export function decideMatch(input: MatchInput): readonly Placement[] {
   const hosts = input.offers.map(hostOf);
   const served = servedHolds(input);
-  const simulation = new Simulation({ ...input, hosts, quota: quotaOf(input, served) });
+  const simulation = new Simulation({
+    ...input,
+    hosts,
+    places: slotsOf(input),
+    quota: quotaOf(input, served),
+  });
   const placements: Placement[] = [];
   let places: JobPlaces<(typeof hosts)[number]> | undefined;
   const nominations = nominationsOf(input);
@@ -152,6 +157,20 @@ function nominationsOf({ holds, pending }: MatchInput): ReadonlyMap<PendingTask,
     if (agent !== undefined) nominations.set(task, agent);
   }
   return nominations;
+}
+
+/**
+ * Takes out the Pod slots of the holds without a nomination. Their tasks are not pending yet, as
+ * when a job has not seen the end of an old task.
+ */
+function slotsOf({ places, holds, pending }: MatchInput): MatchInput['places'] {
+  if (places === undefined || holds.length === 0) return places;
+  const keys = new Set(
+    pending.map(({ group: { jobKey }, instance }) => holdKey({ jobKey, instance })),
+  );
+  const others = holds.filter((hold) => needsSlot(hold) && !keys.has(holdKey(hold)));
+  const heldOn = Map.groupBy(others, ({ agent }) => agent);
+  return { left: (agent) => places.left(agent) - (heldOn.get(agent)?.length ?? 0) };
 }
 
 function quotaOf(

@@ -49,7 +49,12 @@ export const holdsOf = (
       );
       const isPremature =
         victims.length > 0 || home?.state === 'held' || premature?.has(holdKey(hold)) === true;
-      const held = { ...hold, resources: subtract(hold.resources, used), isPremature };
+      const held = {
+        ...hold,
+        resources: subtract(hold.resources, used),
+        isPremature,
+        ...(here.length > 0 && { inheritsSlot: true as const }),
+      };
       if (hold.revocable === undefined) return held;
       const borrowed = sumOf(here.map(({ revocable }) => revocable));
       return { ...held, revocable: subtract(hold.revocable, borrowed) };

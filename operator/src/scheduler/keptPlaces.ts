@@ -4,6 +4,7 @@ import { fits, min, type Resources } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
+import { slotsLeft } from '../capacity/podPlaces.ts';
 import { roomFor } from '../capacity/roomFor.ts';
 import { type AgentFigures, allocationsOn } from '../capacity/snapshot.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
@@ -60,7 +61,10 @@ interface Place {
   readonly stoppedMs: number;
   endedMs?: number;
   /** The room that the successor last had, and the figures from which it was computed. */
-  room?: Pick<AgentFigures, 'agent' | 'ledger'> & { readonly resources: Resources };
+  room?: Pick<AgentFigures, 'agent' | 'ledger'> & {
+    readonly resources: Resources;
+    readonly slots: number;
+  };
 }
 
 const isReplaced = ({ metadata }: Pod): boolean =>
@@ -180,8 +184,10 @@ export class KeptPlaces {
         (task) => task.jobKey !== jobKey || task.instance !== instance,
       );
       const others = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
-      place.room = { ...figures, ...roomFor(figures.agent, role, others) };
+      const ownSlots = figures.ledger.tasks.length - tasks.length;
+      const slots = slotsLeft(this.#options.world, agent, figures.ledger) + ownSlots;
+      place.room = { ...figures, ...roomFor(figures.agent, role, others), slots };
     }
-    return fits(resources, place.room.resources);
+    return place.room.slots > 0 && fits(resources, place.room.resources);
   }
 }

@@ -13,7 +13,6 @@ import type { CancelTimer } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { RoleDemands } from '../allocator/types.ts';
 import { type CapacityHold, holdKey } from '../capacity/capacityHold.ts';
-import { besideHolds } from '../capacity/podPlaces.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
 import { decideAnswer } from '../placement/decideAnswer.ts';
 import { byUrgency, type Placement } from '../placement/decideMatch.ts';
@@ -333,7 +332,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       tiers: this.#options.scheduling.tierMeter(),
       kept: this.#options.kept?.(),
       guarantees: this.#options.guarantees?.(),
-      places: besideHolds(this.#options.scheduling.podPlaces(), holds, pending),
+      places: this.#options.scheduling.podPlaces(),
       cluster: this.#options.scheduling.cluster(),
     };
     const answer = decideAnswer(input);

@@ -124,8 +124,12 @@ export class PreemptionPasses {
     for (const hold of transient)
       if (!unspent.has(hold) || pendingGroupOf(workloads, hold) === undefined)
         transientHolds.delete(hold);
-    if (claims().length === 0) transientHolds.homeStates = new Map();
-    if (this.#claimsCheckedAt === version.all || claims().length === 0) return;
+    if (claims().length === 0) {
+      transientHolds.premature = new Set();
+      transientHolds.homeStates = new Map();
+      return;
+    }
+    if (this.#claimsCheckedAt === version.all) return;
     const state = pass.state();
     const [premature, broken] = [new Set<string>(), new Map<string, Map<number, string>>()];
     for (const [hold, claim] of state.claims) {
