@@ -30,6 +30,8 @@ export class Load {
   readonly tasks: Tasks;
   readonly counts = { reports: 0, feedBytes: 0, offers: 0, writes: 0 };
   readonly faults = new Set<string>();
+  /** The agents of which the operator has taken a report. */
+  readonly connected = new Set<string>();
   longestScrapeMs = 0;
   urgentJobs = 0;
   readonly #api: FakeApiServer;
@@ -180,6 +182,7 @@ export class Load {
     const { status, body } = await pool.send(postText(this.#target, {}, report));
     if (status !== 202) throw new Error(`usage report: ${status} ${body}`);
     this.counts.reports += 1;
+    this.connected.add(node);
   }
 
   async #scrape(): Promise<void> {

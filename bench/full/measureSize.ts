@@ -61,6 +61,9 @@ async function startUnderLoad(size: Size) {
   else await load.connect();
   // First come the offers to the new frameworks, the feed's snapshot and a report of every agent.
   await sleep(WARM_UP_MS);
+  // Node accepts one connection per turn of its event loop, so a busy operator takes longer.
+  while (load.connected.size < agents && load.faults.size === 0) await sleep(500);
+  step('all agents have reported');
   load.startChanges(size.changes);
   await sleep(USAGE_MS);
   step('measuring');
