@@ -9,6 +9,8 @@ export interface StepFacts<Victim> {
   readonly placedOn: string | undefined;
   /** False if the workload no longer needs the instance. */
   readonly isNeeded: boolean;
+  /** True if a former leader chose the victims and stopped none. */
+  readonly isInherited?: boolean;
   /** The victims that still hold resources. */
   readonly victims: readonly Victim[];
   /** False while the victim must wait for the end of other victims. */
@@ -23,6 +25,8 @@ export interface Step<Victim> {
 
 /** Time after which the hold on freed capacity is released if the capacity is still unused. */
 const HOLD_MS = 180_000;
+/** An older decision of a former leader is made again, because room may have come free. */
+const MAX_INHERITED_MS = 3_000;
 
 /**
  * Decides the next step of an open preemption. The first rule that applies wins.
@@ -30,7 +34,7 @@ const HOLD_MS = 180_000;
  */
 export function decideStep<Victim extends { readonly deleting: boolean }>(
   record: Preemption,
-  { nowMs, placedOn, isNeeded, victims, isDue }: StepFacts<Victim>,
+  { nowMs, placedOn, isNeeded, isInherited, victims, isDue }: StepFacts<Victim>,
 ): Step<Victim> {
   const finish = (phase: 'Completed' | 'Abandoned', outcome: string): Step<Victim> => ({
     evict: [],
@@ -38,6 +42,11 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   });
   if (placedOn !== undefined) return finish('Completed', `was placed on ${placedOn}`);
   if (!isNeeded) return finish('Abandoned', 'is no longer needed');
+  if (isInherited === true && nowMs - (timeOf(record.startedAt) ?? 0) > MAX_INHERITED_MS)
+    return finish(
+      'Abandoned',
+      'is considered again, because the leader changed before any eviction',
+    );
   // The time limit for using the freed capacity starts when the victims' grace period ends.
   const freeAtMs = Math.max(timeOf(record.startedAt) ?? 0, timeOf(record.graceDeadline) ?? 0);
   // A victim that is stuck in Terminating ends the preemption in the next pass.

@@ -2,6 +2,7 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
@@ -14,7 +15,7 @@ import { inSlices } from '../../runtime/inSlices.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
-import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
 import { type FrameworkParts, FrameworkPasses } from '../frameworks/frameworkPasses.ts';
 import { Shares } from '../shares.ts';
@@ -86,6 +87,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   };
   const passes = new PreemptionPasses(tools);
   const frameworkPasses = options.frameworks && new FrameworkPasses(tools, options.frameworks);
+  const inherited = lazy(() => intendedIn(options.workloads));
   let isConsidering = false;
   return {
     name: 'preemption',
@@ -93,6 +95,8 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     async consider() {
       if (isConsidering) return;
       isConsidering = true;
+      // Read before this leader writes its first record.
+      inherited();
       try {
         await tryEach([passes, frameworkPasses], async (each) => await each?.run());
       } finally {
@@ -102,7 +106,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     whyNot: (key) => passes.whyNot(key),
     shares: () => tools.shares.now(),
     previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
-    reconcile: (key) => drive(tools, key),
+    reconcile: (key) => drive(tools, key, inherited()),
     propose: (group, besides, tasks = 1, replaced) =>
       proposeRoom(tools, group, { besides, tasks, replaced }),
   };
@@ -118,10 +122,31 @@ function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {
   return possible;
 }
 
+const recordKey = ({ uid }: Workload, { id, startedAt }: Preemption): string =>
+  `${uid} ${id} ${startedAt}`;
+
+/** Leaves out gangs, whose records belong together, and frameworks, which would wait anew. */
+function intendedIn(workloads: PlanTools['workloads']): ReadonlySet<string> {
+  const single = workloads.preempting().filter(({ gang, framework }) => !gang && !framework);
+  return new Set(
+    single.flatMap((workload) =>
+      workload.records.preemptions
+        .filter(({ phase }) => phase === 'Intended')
+        .map((record) => recordKey(workload, record)),
+    ),
+  );
+}
+
+function isUntouched(world: PlanTools['world'], record: Preemption): boolean {
+  const running = liveVictims(world, record).filter((task) => !isLeaving(task));
+  return running.length > 0 && running.length === record.victims.length;
+}
+
 /** Takes the next step of each open preemption of a workload, and stores them in one write. */
 async function drive(
   tools: PlanTools & Pick<PreemptionOptions, 'frameworks'>,
   key: string,
+  inherited: ReadonlySet<string>,
 ): Promise<WorkResult> {
   const { world, workloads, clock } = tools;
   const workload = workloads.get(key);
@@ -155,6 +180,7 @@ async function drive(
           !tools.frameworks?.notices.protects(record, task) &&
           (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
         isNeeded: workload.needs(record.instance),
+        isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
         victims: liveVictims(world, record),
       });
       const refusal = await evictAll(tools, workload, record, evict);

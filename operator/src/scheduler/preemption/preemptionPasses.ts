@@ -94,7 +94,7 @@ export class PreemptionPasses {
       if (pass.isSliceOver) await pass.yield();
     } else {
       this.#contenders([]);
-      this.#tools.transientHolds.homeStates = new Map();
+      this.#tools.transientHolds.forgetChecks();
     }
     this.#publishOutcomes();
     const errors = this.#errors.splice(0);
@@ -124,11 +124,7 @@ export class PreemptionPasses {
     for (const hold of transient)
       if (!unspent.has(hold) || pendingGroupOf(workloads, hold) === undefined)
         transientHolds.delete(hold);
-    if (claims().length === 0) {
-      transientHolds.premature = new Set();
-      transientHolds.homeStates = new Map();
-      return;
-    }
+    if (claims().length === 0) return transientHolds.forgetChecks();
     if (this.#claimsCheckedAt === version.all) return;
     const state = pass.state();
     const [premature, broken] = [new Set<string>(), new Map<string, Map<number, string>>()];

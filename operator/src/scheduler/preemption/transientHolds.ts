@@ -32,6 +32,12 @@ export class TransientHolds {
     if (kept) kept.untilMs = Math.min(kept.untilMs, this.#clock.monotonicMs() + HOLD_MS);
   }
 
+  /** Forgets the results of the last pass, which must not apply to an instance's next hold. */
+  forgetChecks(): void {
+    this.premature = new Set();
+    this.homeStates = new Map();
+  }
+
   delete(hold: CapacityHold): void {
     this.#kept.delete(holdKey(hold));
   }
