@@ -20,7 +20,8 @@ export class PreemptionLog {
   readonly #records = new Map<string, PreemptionRecord>();
   #decisions: Decision[] = [];
   #launches: { readonly job: string; readonly atMs: number }[] = [];
-  #evicted = new Set<string>();
+  /** The decisions for which a task was evicted. An abandoned one may name the same victim. */
+  #evicting = new Set<Decision>();
   /** Whether something happened after the step's changes that may cost a preemptor its room. */
   #isDisturbed = false;
   /** Called when a record is first written, and when a victim is evicted. */
@@ -59,7 +60,7 @@ export class PreemptionLog {
     ];
     this.#decisions = [];
     this.#launches = [];
-    this.#evicted = new Set();
+    this.#evicting = new Set();
     this.#isDisturbed = false;
     return findings;
   }
@@ -91,7 +92,7 @@ export class PreemptionLog {
         : isEvicted(pod) && record.victims.some((victim) => victim.uid === uid),
     );
     if (decision === undefined) return;
-    this.#evicted.add(uid);
+    this.#evicting.add(decision);
     this.onProgress('eviction', decision.record);
   }
 
@@ -101,7 +102,7 @@ export class PreemptionLog {
    */
   #judgeOutcome(decision: Decision): readonly Finding[] {
     const { job, record, atMs } = decision;
-    if (!record.victims.some(({ uid }) => this.#evicted.has(uid))) return [];
+    if (!this.#evicting.has(decision)) return [];
     const index = this.#launches.findLastIndex(
       (launch) => launch.job === job && launch.atMs >= atMs,
     );
