@@ -32,6 +32,9 @@ export class Refills {
   }
 
   async #refill(): Promise<void> {
+    for (const outlet of this.#due) if (outlet.unread === 0) this.#due.delete(outlet);
+    this.#isPlanned = this.#due.size > 0;
+    if (!this.#isPlanned) return;
     const startedMs = this.#clock.monotonicMs();
     const queueOf = await readSocketQueues();
     const tookMs = this.#clock.monotonicMs() - startedMs;

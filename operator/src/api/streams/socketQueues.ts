@@ -1,5 +1,6 @@
-import { readFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import type { Socket } from 'node:net';
+import { lazy } from '../../../../common/model/memo.ts';
 
 /**
  * Returns the number of bytes in a connection's kernel send queue, or undefined if unknown. These
@@ -10,12 +11,12 @@ export type QueueOf = (socket: Socket | null) => number | undefined;
 
 const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 /**
- * Matches one line of the socket table. It captures the local port; the last 32 bits of the remote
- * address together with the remote port; and the send queue size.
+ * Matches the line of a socket that has unsent bytes. It captures the local port; the last 32 bits of
+ * the remote address together with the remote port; and the send queue size.
  * Source: Linux `Documentation/networking/proc_net_tcp.rst`.
  */
 const LINE =
-  /^ *\d+: [0-9A-F]+:([0-9A-F]{4}) [0-9A-F]*([0-9A-F]{8}:[0-9A-F]{4}) [0-9A-F]{2} ([0-9A-F]{8}):/gm;
+  /^ *\d+: [0-9A-F]+:([0-9A-F]{4}) [0-9A-F]*([0-9A-F]{8}:[0-9A-F]{4}) [0-9A-F]{2} (?!0{8})([0-9A-F]{8}):/gm;
 
 let pendingRead: Promise<QueueOf> | undefined;
 
@@ -27,13 +28,35 @@ export function readSocketQueues(): Promise<QueueOf> {
   return pendingRead;
 }
 
+/**
+ * Linux answers each read of a table with at most one page, which has 27 connections, and each read
+ * takes a turn of the event loop. One `readv` goes on for as long as it can fill whole parts.
+ */
+const PARTS = { count: 512, bytes: 2048 } as const;
+const scratch = lazy(() => Array.from({ length: PARTS.count }, () => Buffer.alloc(PARTS.bytes)));
+
+async function readTable(path: string): Promise<string> {
+  const file = await open(path);
+  try {
+    for (let text = ''; ; ) {
+      const { bytesRead } = await file.readv(scratch());
+      if (bytesRead === 0) return text;
+      text += Buffer.concat(scratch(), bytesRead).toString('latin1');
+    }
+  } finally {
+    await file.close();
+  }
+}
+
 async function readTables(): Promise<QueueOf> {
-  const tables = await Promise.all(TABLES.map((path) => readFile(path, 'latin1').catch(() => '')));
+  const tables: string[] = [];
+  // One after the other, because they share the parts.
+  for (const path of TABLES) tables.push(await readTable(path).catch(() => ''));
   if (tables.every((text) => text === '')) return () => undefined;
   const queues = new Map<string, number>();
   for (const text of tables)
     for (const [, local, remote, bytes = ''] of text.matchAll(LINE))
-      if (bytes !== '00000000') queues.set(`${local} ${remote}`, Number.parseInt(bytes, 16));
+      queues.set(`${local} ${remote}`, Number.parseInt(bytes, 16));
   return (socket) => (socket === null ? undefined : (queues.get(keyOf(socket)) ?? 0));
 }
 
