@@ -1,3 +1,4 @@
+import { StringDecoder } from 'node:string_decoder';
 import { errorMessage } from '../model/errorMessage.ts';
 import type { CancelTimer, Clock } from '../ports/clock.ts';
 import { KubeApiError } from '../ports/kubeApi.ts';
@@ -298,11 +299,15 @@ class Deadline {
   }
 }
 
+/**
+ * Decodes each chunk at once. Kept buffers count as external memory, whose growth makes V8 collect
+ * the whole heap: in a long list, after every few pages.
+ */
 class BoundedBody {
   readonly #maxBytes: number;
-  readonly #chunks: Buffer[] = [];
+  readonly #decoder = new StringDecoder();
   #bytes = 0;
-  #text: string | undefined;
+  #text = '';
 
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes;
@@ -312,11 +317,11 @@ class BoundedBody {
     this.#bytes += chunk.length;
     if (this.#bytes > this.#maxBytes)
       throw new Error(`the reply is longer than ${this.#maxBytes} bytes; list in smaller pages`);
-    this.#chunks.push(chunk);
+    this.#text += this.#decoder.write(chunk);
   }
 
   text(): string {
-    this.#text ??= Buffer.concat(this.#chunks).toString('utf8');
+    this.#text += this.#decoder.end();
     return this.#text;
   }
 }

@@ -608,6 +608,15 @@ describe('limits', () => {
     expect(server.seen).toHaveLength(4);
   });
 
+  test('reads characters whose bytes arrive in different chunks', async () => {
+    const { api } = await setUp((_request, response) => {
+      for (const byte of Buffer.from(JSON.stringify({ ...pod('a'), fill: 'é日🎵' })))
+        response.write(Buffer.of(byte));
+      response.end();
+    });
+    expect(await api.get(NODES, { name: 'n' })).toMatchObject({ fill: 'é日🎵' });
+  });
+
   test('rejects a response that exceeds the size limit', async () => {
     const { api } = await setUp(
       (_request, response) => json(response, 200, { ...pod('a'), fill: 'x'.repeat(5_000) }),
