@@ -12,7 +12,7 @@ const PROBE_MS = 60_000;
  * Number of extra connections accepted above the maximum, while old idle connections are being
  * closed.
  */
-const SPARE_CONNECTIONS = 100;
+export const SPARE_CONNECTIONS = 100;
 
 /** Options of a server whose clients may keep connections idle without a time limit. */
 export const IDLE_OPTIONS = {

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { joinHostPort, listenHost } from '../model/addresses.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
+import { listenWithAcceptors } from './acceptors.ts';
 import { readCertificate, watchCertificate } from './certificate.ts';
 import { IDLE_OPTIONS, keepIdle } from './idleConnections.ts';
 
@@ -17,6 +18,8 @@ export interface ServerOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly maxConnections?: number;
+  /** How many new connections one turn of the event loop can accept. Default: 1. */
+  readonly acceptors?: number;
   /**
    * Directory with `tls.crt` and `tls.key`. If absent, the server uses plain HTTP. Changed files
    * are reloaded.
@@ -43,17 +46,19 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     if (socket.writable) socket.end('HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n');
     else socket.destroy();
   });
-  await listening(server, options);
+  const acceptors = await listening(server, options);
   const { address, port } = server.address() as AddressInfo;
   options.log.info('listening', { host: address, port, tls: options.tlsDir !== undefined });
   return {
     host: address,
     port,
-    close: (graceMs) => {
+    close: async (graceMs) => {
       stop();
-      const closing = closed(server, options.clock, graceMs);
+      const cancel = options.clock.setTimer(graceMs, () => server.closeAllConnections());
+      const closings = acceptors.map((it) => new Promise((resolve) => it.close(resolve)));
       closeIdle();
-      return closing;
+      await Promise.all(closings);
+      cancel();
     },
   };
 }
@@ -78,27 +83,10 @@ async function createListener({
   return { server, stop };
 }
 
-function listening(server: Server | TlsServer, options: ServerOptions): Promise<void> {
-  const { host, port, isHostLiteral = false } = options;
-  return new Promise((resolve, reject) => {
-    const onError = (cause: Error): void =>
-      reject(
-        new Error(`cannot listen on ${joinHostPort(host, port)}: ${cause.message}`, { cause }),
-      );
-    server.once('error', onError);
-    server.listen(port, isHostLiteral ? host : listenHost(host), () => {
-      server.off('error', onError);
-      resolve();
-    });
-  });
-}
-
-function closed(server: Server | TlsServer, clock: Clock, graceMs: number): Promise<void> {
-  return new Promise((resolve) => {
-    const cancel = clock.setTimer(graceMs, () => server.closeAllConnections());
-    server.close(() => {
-      cancel();
-      resolve();
-    });
+function listening(server: Server | TlsServer, options: ServerOptions) {
+  const { host, port, isHostLiteral = false, acceptors = 1 } = options;
+  const address = { host: isHostLiteral ? host : listenHost(host), port };
+  return listenWithAcceptors(server, address, acceptors).catch((cause: Error) => {
+    throw new Error(`cannot listen on ${joinHostPort(host, port)}: ${cause.message}`, { cause });
   });
 }

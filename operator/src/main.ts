@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { type AccessReviewer, createAccessReview } from '../../common/access/accessReview.ts';
 import { startServer } from '../../common/http/server.ts';
 import { createKubeApi } from '../../common/kube/createKubeApi.ts';
@@ -79,6 +80,9 @@ async function runJournal(argv: readonly string[]): Promise<number> {
 }
 
 async function run(flags: Flags, log: Logger): Promise<number> {
+  // Nearly all objects survive while the caches fill. V8 would conclude that the same code should
+  // always allocate in the old generation, which only a full collection frees.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   const clock = createSystemClock();
   const ids = createSystemIds();
   const metrics = createMetrics();
@@ -284,8 +288,8 @@ async function listen(
   const { httpHost: host, httpPort: port, tlsDir, anonymousListen, anonymousPrincipal } = flags;
   const app = appFor(anonymousListen === undefined ? anonymousPrincipal : undefined);
   // The node agents and actuators of 5,000 nodes alone keep 10,000 connections open.
-  const maxConnections = 20_000;
-  const servers = [await startServer({ app, host, port, tlsDir, maxConnections, clock, log })];
+  const limits = { maxConnections: 20_000, acceptors: 32 };
+  const servers = [await startServer({ app, host, port, tlsDir, ...limits, clock, log })];
   if (anonymousListen !== undefined) {
     // A firewall may guard this port for one address family only.
     const address = { ...anonymousListen, isHostLiteral: true };

@@ -41,7 +41,15 @@ async function start(): Promise<void> {
     response.send('hello');
   });
   const log = { ...silentLog, error: (message: string) => errors.push(message) };
-  server = await startServer({ app, host: '127.0.0.1', port: 0, clock, log, tlsDir: dir });
+  server = await startServer({
+    app,
+    host: '127.0.0.1',
+    port: 0,
+    clock,
+    log,
+    tlsDir: dir,
+    acceptors: 32,
+  });
 }
 
 /** Returns the common name of the certificate presented to a new connection. */
