@@ -93,7 +93,7 @@ export class TurnBudget {
 export const turnBudgetOf = memoize((clock: Clock) => new TurnBudget(clock));
 
 /**
- * The budget for sums over all tasks. A scrape has a timeout and the statuses of roles wait for
- * these sums, so they do not queue behind the controllers. They get up to a third of a busy thread.
+ * The budget for the console's feed and for sums over all tasks. They are needed most when the
+ * controllers are behind, so they do not queue with them. They get up to a third of a busy thread.
  */
 export const viewBudgetOf = memoize((clock: Clock) => new TurnBudget(clock, 1 / 2));

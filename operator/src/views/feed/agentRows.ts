@@ -10,6 +10,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { agentRow, offerRow, roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { FrameworkRows } from './frameworkRows.ts';
+import { readMarked } from './readMarked.ts';
 import type { RunningSums } from './runningSums.ts';
 
 interface AgentRowsOptions {
@@ -69,11 +70,7 @@ export class AgentRows {
 
   /** Updates the rows of the marked agents. */
   *refresh(): Generator<void, void> {
-    for (const agent of this.#marked) {
-      this.#marked.delete(agent);
-      this.#read(agent);
-      yield;
-    }
+    yield* readMarked(this.#marked, (agent) => this.#read(agent));
   }
 
   #read(agent: AgentId): void {

@@ -178,3 +178,17 @@ test('the row of an owner follows its Pods, and is guarded as they are', async (
   expect(rowOf(run, 'jobs', 'StatefulSet/apps/db')).toBeUndefined();
   expect(rowOf(run, 'jobs', web)).toMatchObject({ tasks: 0, counts: { desired: 1 } });
 });
+
+test('the usage and the sizing of an owner follow the reports, although no Pod changes', async () => {
+  all.api.create(NAMESPACES, namespaceIn('eng'));
+  const { uid = '' } = all.pod(ownedPod('web-a')).metadata;
+  const { run } = await follow();
+  const pods = [{ uid, cpuMillis: 512, memoryBytes: 0 }];
+  operator.set.viewInput().usage.report('node-1', pods);
+  operator.set.sizing.observe('node-1', pods);
+  await clock.advance(LOOP_MS);
+  expect(rowOf(run, 'jobs', 'Deployment/apps/web')).toMatchObject({
+    used: { cpus: 512 },
+    guests: { sizing: { requested: { cpus: '1' } } },
+  });
+});

@@ -4,8 +4,8 @@ import { notReadySinceMs } from '../../capacity/notReadySinceMs.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { SizingBook } from '../../jobs/sizing/sizingBook.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { inSlices } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
+import { inViewSlices } from '../gatherViews.ts';
 import { AgentRows } from './agentRows.ts';
 import { type FeedChanges, FeedHistory } from './feedChanges.ts';
 import { FeedTables } from './feedTables.ts';
@@ -30,9 +30,7 @@ export interface FeedOptions {
 
 /** Interval of updates. */
 const EVERY_MS = 1_000;
-/** Maximum time for which an update blocks the event loop. */
-const SLICE_MS = 4;
-/** On a busy thread, the feed gets as much time as the queue of an ordinary controller. */
+/** On a busy thread, the feed gets less time than a scrape and more than the statuses of roles. */
 const TURN_WEIGHT = 2;
 /** Maximum number of changes published in one batch. */
 const MAX_CHANGES_PER_BATCH = 1_000;
@@ -122,7 +120,7 @@ export class FeedRun {
   async #pass(): Promise<void> {
     const { clock, log } = this.#options;
     try {
-      await inSlices(this.#refresh(), { clock, sliceMs: SLICE_MS, weight: TURN_WEIGHT });
+      await inViewSlices(this.#refresh(), clock, TURN_WEIGHT);
       this.#publishChanges();
     } catch (error) {
       // The object with the error is skipped; the others stay marked.
@@ -135,7 +133,7 @@ export class FeedRun {
   *#refresh(): Generator<void, void> {
     for (const tasks of this.#agents.takeTurn(USE_TURNS)) {
       for (const task of tasks) this.#tasks.measure(task);
-      for (const { pod } of tasks) this.#jobs.markOwnerOf(pod);
+      for (const task of tasks) this.#jobs.measure(task);
       yield;
     }
     for (const part of this.#parts)

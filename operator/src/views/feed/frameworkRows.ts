@@ -8,6 +8,7 @@ import {
 import type { World } from '../../runtime/world.ts';
 import { frameworkRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
+import { readMarked } from './readMarked.ts';
 import type { RunningSums } from './runningSums.ts';
 
 interface FrameworkRowsOptions {
@@ -47,11 +48,7 @@ export class FrameworkRows {
   /** Updates the rows of frameworks that are marked or whose sums changed. */
   *refresh(): Generator<void, void> {
     for (const id of this.#options.sums.frameworks.takeChanged()) this.#marked.add(id);
-    for (const id of this.#marked) {
-      this.#marked.delete(id);
-      this.#read(id);
-      yield;
-    }
+    yield* readMarked(this.#marked, (id) => this.#read(id));
   }
 
   #read(id: string): void {

@@ -13,6 +13,12 @@ import { MAX_MESSAGE_LENGTH } from './decideRows.ts';
 
 type JobRow = FeedRows['jobs'];
 
+export interface OwnerRow {
+  readonly row: Omit<JobRow, keyof FeedSums>;
+  /** The uid of one Pod that uses resources, if there is any. */
+  readonly liveUid: string | undefined;
+}
+
 interface Sources {
   readonly world: Pick<World, 'pods' | 'podSets'>;
   readonly sizing: Pick<GuestSizing, 'statusOf'>;
@@ -25,19 +31,15 @@ const MAX_LISTED = 16;
  * Builds the row of the guests of one owner; undefined if it has none. Role, tier and priority are
  * taken from its newest Pod.
  */
-export function gatherOwnerRow(
-  { world, sizing }: Sources,
-  key: string,
-  sums: FeedSums,
-): JobRow | undefined {
+export function gatherOwnerRow({ world, sizing }: Sources, key: string): OwnerRow | undefined {
   const pods = world.pods.byIndex('guestOwner', key);
   const newest = pods.length === 0 ? undefined : pods.reduce(newerOf).guest;
   if (newest === undefined) return undefined;
   const gated = gatedGuests(world, pods);
   const sets = setsOf(world, parseJobKey(key).namespace, [...gated, ...pods]);
   const sinceMs = gated.reduce((first, pod) => Math.min(first, pod.sinceMs ?? first), Infinity);
-  return {
-    ...sums,
+  const live = liveTasksOf(pods);
+  const row = {
     job: key,
     role: newest.role,
     tier: newest.tier,
@@ -52,9 +54,10 @@ export function gatherOwnerRow(
       sets: sets.map(({ metadata }) => metadata.name),
       fault: faultOf(pods, gated),
       roles: rolesOf(pods),
-      sizing: sizing.statusOf(liveTasksOf(pods)),
+      sizing: sizing.statusOf(live),
     },
   };
+  return { row, liveUid: live[0]?.pod.metadata.uid };
 }
 
 const newerOf = (left: Pod, right: Pod): Pod =>

@@ -10,9 +10,11 @@ import { ownerKeyOfPod } from '../../guests/shownJob.ts';
 import { GuestSizing } from '../../jobs/sizing/guestSizing.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { adhocJobRow, cronJobRow, serviceJobRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
-import { gatherOwnerRow } from './gatherOwnerRow.ts';
+import { gatherOwnerRow, type OwnerRow } from './gatherOwnerRow.ts';
+import { readMarked } from './readMarked.ts';
 import type { RunningSums } from './runningSums.ts';
 
 interface JobRowsOptions {
@@ -57,6 +59,8 @@ export class JobRows {
   readonly #marked = new Set<string>();
   /** Pods that existed at startup, and whose owners have not been marked yet. */
   #unread: Iterable<Pod> = [];
+  /** Kept, because a row is read from all Pods of its owner, and mostly only its sums change. */
+  readonly #owners = new Map<string, OwnerRow>();
 
   constructor(options: JobRowsOptions) {
     const { serviceJobs, adhocJobs, cronJobs } = options.world;
@@ -90,20 +94,27 @@ export class JobRows {
     this.#unread = pods.list().values();
     return [
       pods.subscribeToChanges((event) => {
-        if (event.kind === 'modified') this.markOwnerOf(event.previous);
-        this.markOwnerOf(event.object);
+        if (event.kind === 'modified') this.#markOwnerOf(event.previous);
+        this.#markOwnerOf(event.object);
       }),
       podSets.subscribeToChanges(({ object: { metadata, spec } }) => {
         const { namespace = '', name } = metadata;
         this.#marked.add(ownerKeyOf(namespace, spec.owner));
         // The members of a gang may have different owners.
         for (const pod of pods.byIndex('podSet', podSetKeyOf(namespace, name)))
-          this.markOwnerOf(pod);
+          this.#markOwnerOf(pod);
       }),
     ];
   }
 
-  markOwnerOf(pod: Pod): void {
+  /** Call it for each live task in turn. The sizing of each owner is then read once in a round. */
+  measure({ pod }: TaskView): void {
+    const key = ownerKeyOfPod(pod);
+    if (key !== undefined && this.#owners.get(key)?.liveUid === pod.metadata.uid)
+      this.#marked.add(key);
+  }
+
+  #markOwnerOf(pod: Pod): void {
     const key = ownerKeyOfPod(pod);
     if (key !== undefined) this.#marked.add(key);
   }
@@ -111,15 +122,23 @@ export class JobRows {
   /** Updates the rows of jobs that are marked or whose sums changed. */
   *refresh(): Generator<void, void> {
     for (const pod of this.#unread) {
-      this.markOwnerOf(pod);
+      this.#markOwnerOf(pod);
       yield;
     }
-    for (const key of this.#options.sums.jobs.takeChanged()) this.#marked.add(key);
-    for (const key of this.#marked) {
-      this.#marked.delete(key);
+    const summed = new Set(this.#options.sums.jobs.takeChanged());
+    yield* readMarked(this.#marked, (key) => {
+      summed.delete(key);
+      this.#owners.delete(key);
       this.#read(key);
-      yield;
-    }
+    });
+    yield* readMarked(summed, (key) => this.#read(key));
+  }
+
+  #ownerRow(key: string): FeedRows['jobs'] | undefined {
+    const owner = this.#owners.get(key) ?? gatherOwnerRow(this.#options, key);
+    if (owner === undefined) return undefined;
+    this.#owners.set(key, owner);
+    return { ...owner.row, ...this.#options.sums.jobs.of(key) };
   }
 
   #read(key: string): void {
@@ -127,9 +146,7 @@ export class JobRows {
     const { kind, namespace, name } = parseJobKey(key);
     const of = this.#kinds.get(kind);
     const row =
-      of === undefined
-        ? gatherOwnerRow(this.#options, key, sums.jobs.of(key))
-        : of.row({ namespace, name }, sums.jobs.of(key));
+      of === undefined ? this.#ownerRow(key) : of.row({ namespace, name }, sums.jobs.of(key));
     if (row === undefined) tables.delete('jobs', key);
     else tables.set('jobs', key, { row, access: { ref: of?.ref ?? PODS, namespace } });
   }

@@ -5,6 +5,7 @@ import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../../capacity/roleTa
 import type { World } from '../../runtime/world.ts';
 import { roleRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
+import { readMarked } from './readMarked.ts';
 import type { RunningSums } from './runningSums.ts';
 
 interface RoleRowsOptions {
@@ -42,11 +43,7 @@ export class RoleRows {
   /** Updates the rows of roles that are marked or whose sums changed. */
   *refresh(): Generator<void, void> {
     for (const path of this.#options.sums.roles.takeChanged()) this.#marked.add(path);
-    for (const path of this.#marked) {
-      this.#marked.delete(path);
-      this.#read(path);
-      yield;
-    }
+    yield* readMarked(this.#marked, (path) => this.#read(path));
   }
 
   #read(path: string): void {

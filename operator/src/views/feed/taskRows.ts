@@ -12,6 +12,7 @@ import { isLostWithNode } from '../../tasks/endCause.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import { taskRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
+import { readMarked } from './readMarked.ts';
 import type { RunningSums } from './runningSums.ts';
 
 interface TaskRowsOptions {
@@ -77,11 +78,7 @@ export class TaskRows {
       this.#read(metadata);
       yield;
     }
-    for (const [uid, { metadata }] of this.#marked) {
-      this.#marked.delete(uid);
-      this.#read(metadata);
-      yield;
-    }
+    yield* readMarked(this.#marked, ({ metadata }) => this.#read(metadata));
   }
 
   #read(of: ObjectKey): void {

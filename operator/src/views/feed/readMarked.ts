@@ -1,0 +1,22 @@
+interface Marks<Key, Value> {
+  readonly size: number;
+  entries(): Iterable<readonly [Key, Value]>;
+  delete(key: Key): void;
+}
+
+/**
+ * Unmarks and reads the rows that are marked now, one per step. Later marks wait for the next pass:
+ * they may come faster than they are read, and the other tables would then never get their turn.
+ */
+export function* readMarked<Key, Value>(
+  marked: Marks<Key, Value>,
+  read: (value: Value) => void,
+): Generator<void, void> {
+  let left = marked.size;
+  for (const [key, value] of marked.entries()) {
+    if (left-- === 0) return;
+    marked.delete(key);
+    read(value);
+    yield;
+  }
+}
