@@ -21,6 +21,12 @@ const MIN_BATCH_MS = 1;
 const QUEUE_PAUSE = { perPodMs: 0.5, longestMs: 250 } as const;
 
 /**
+ * A slice grows with the pause before it, up to a multiple of `sliceMs`. Otherwise a busy operator
+ * would stretch a cycle over seconds, and answer its offers in many small batches.
+ */
+const GROWTH = { ofPause: 1 / 3, most: 3 } as const;
+
+/**
  * Decides when cycles run, and runs them in slices, so that other work gets at least half of the
  * time.
  */
@@ -71,19 +77,23 @@ export class CyclePacer {
   }
 
   /** Runs one slice of the cycle, then yields to the event loop. */
-  #slice(startedMs: number): void {
+  #slice(startedMs: number, pausedMs = Number.POSITIVE_INFINITY): void {
     const { clock, sliceMs, batchMs, onDone, untilNextMs, queuedPods } = this.#options;
     const fromMs = clock.monotonicMs();
+    const lengthMs = Math.min(
+      Math.max(sliceMs, (fromMs - pausedMs) * GROWTH.ofPause),
+      sliceMs * GROWTH.most,
+    );
     let isDone = this.#steps === undefined;
     let nowMs = fromMs;
-    while (!isDone && (nowMs === fromMs || nowMs - fromMs < sliceMs)) {
+    while (!isDone && (nowMs === fromMs || nowMs - fromMs < lengthMs)) {
       isDone = this.#steps?.next().done !== false;
       nowMs = clock.monotonicMs();
       if (sliceMs === 0) break;
     }
     this.#busyMs += nowMs - fromMs;
     if (!isDone) {
-      this.#batch = clock.setTimer(0, () => this.#slice(startedMs));
+      this.#batch = clock.setTimer(0, () => this.#slice(startedMs, nowMs));
       return;
     }
     this.#batch = undefined;

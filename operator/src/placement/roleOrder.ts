@@ -62,7 +62,9 @@ export class RoleOrder {
   }
 
   #enter(node: ShareNode): RankedNode {
-    const ranked = this.#nodes.get(node.id) ?? { ...node, share: 0, isBelowGuarantee: false };
+    const known = this.#nodes.get(node.id);
+    if (known !== undefined) return known;
+    const ranked = { ...node, share: 0, isBelowGuarantee: false };
     this.#nodes.set(node.id, ranked);
     this.#rank(ranked, ranked.allocated);
     return ranked;
