@@ -400,3 +400,28 @@ test('an edited Quota does not wait for the refreshes of all others', async () =
   queue.push('Quota/c', 0);
   expect([queue.shift(), queue.shift()]).toEqual(['Quota/a', 'Quota/c']);
 });
+
+test('with 100,000 Pods, tasks are added up again after 30 s, or for a role that has changed', async () => {
+  const clock = new FakeClock();
+  jest.spyOn(all.world.pods, 'size', 'get').mockReturnValue(100_000);
+  const roleViews = jest.fn(() => views);
+  const { world, kube } = all;
+  const roles = createRoleController({
+    world,
+    kube,
+    clock,
+    roleViews,
+    shares: () => undefined,
+    consumed: () => consumed,
+  });
+  const sumsAfter = async (ms: number, role: string): Promise<number> => {
+    await clock.advance(ms);
+    await roles.reconcile(`Role/${role}`);
+    return roleViews.mock.calls.length;
+  };
+  all.make(ROLES, 'eng', { path: 'eng' });
+  expect(await sumsAfter(0, 'eng')).toBe(1);
+  all.make(ROLES, 'ops', { path: 'ops' });
+  expect([await sumsAfter(1000, 'eng'), await sumsAfter(0, 'ops')]).toEqual([1, 2]);
+  expect([await sumsAfter(29_000, 'eng'), await sumsAfter(1000, 'eng')]).toEqual([2, 3]);
+});

@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { type Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
@@ -10,6 +11,7 @@ import {
   type RoleObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { TierUse } from '../../allocator/tierCheck.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
 import { liveCapacity } from '../../capacity/agents.ts';
 import { liveTierUse } from '../../capacity/liveTierUse.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
@@ -46,7 +48,9 @@ export interface RoleControllerOptions {
 }
 
 /** The options, plus cached totals that all statuses share for `FIGURES_MS`. */
-interface Context extends RoleControllerOptions {
+interface Context extends Omit<RoleControllerOptions, 'roleViews'> {
+  /** Returns views in which the policy of the given role is current. */
+  readonly roleViews: (path: string) => Promise<readonly RoleView[]>;
   /** Like `consumed`, but never cached. Used for decisions, not for display. */
   readonly consumedNow: RoleControllerOptions['consumed'];
   /** Total capacity of the live agents, used to detect guarantees that cannot be met. */
@@ -68,7 +72,7 @@ const PODS_PER_SECOND = 2_000;
 
 /** Maximum age of the cached totals that all statuses share. */
 const FIGURES_MS = 500;
-const VIEWS_MS_PER_POD = 0.1;
+const VIEWS_MS_PER_POD = 0.3;
 const CAPACITY_MS_PER_NODE = 1;
 
 /** Updates the status of Role and Quota objects. Keys: `Role/<name>` and `Quota/<name>`. */
@@ -119,15 +123,16 @@ function isEdited({ roles, quotas }: World, key: string): boolean {
   return status?.observedGeneration !== metadata?.generation;
 }
 
-/** The views add up all tasks, so with many Pods they are reused longer, until a policy changes. */
+/** The views add up all tasks, so with many Pods they are reused longer, unless the role has changed. */
 function recentViews({ world, clock, roleViews }: RoleControllerOptions): Context['roleViews'] {
-  let known: { specs: unknown; views: ReturnType<typeof roleViews>; atMs?: number } | undefined;
-  return async () => {
+  let known:
+    | { specs: readonly RoleSpec[]; views: ReturnType<typeof roleViews>; atMs?: number }
+    | undefined;
+  return async (path) => {
     const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
-    const maxAgeMs = Math.max(
-      FIGURES_MS,
-      known?.specs === specs ? world.pods.size * VIEWS_MS_PER_POD : 0,
-    );
+    const policyIn = (all?: readonly RoleSpec[]) => all?.find((spec) => spec.path === path);
+    const isCurrent = known?.specs === specs || equalJson(policyIn(known?.specs), policyIn(specs));
+    const maxAgeMs = Math.max(FIGURES_MS, isCurrent ? world.pods.size * VIEWS_MS_PER_POD : 0);
     if (
       known === undefined ||
       (known.atMs !== undefined && clock.monotonicMs() - known.atMs >= maxAgeMs)
@@ -152,7 +157,7 @@ export function refreshMs(statuses: number, pods: number): number {
 }
 
 async function writeRole(options: Context, role: RoleObject): Promise<void> {
-  const views = await options.roleViews();
+  const views = await options.roleViews(role.spec.path);
   const { shadowed } = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const figures = {
     views,
