@@ -95,7 +95,7 @@ function refusalOf(isRefused: boolean, isPressed: boolean): MemoryInput['refusal
 function sharesIn(answer: string): MemoryShares | undefined {
   if (answer === '') return undefined;
   try {
-    return (JSON.parse(answer) as Partial<AgentReportAnswer>).memory;
+    return (JSON.parse(answer) as AgentReportAnswer).memory;
   } catch {
     return undefined;
   }

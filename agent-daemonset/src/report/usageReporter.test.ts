@@ -180,3 +180,14 @@ describe('UsageReporter', () => {
     expect(outcomes).toEqual(['skipped', 'skipped', 'accepted']);
   });
 });
+
+test.each(['<html>', 'null', '{"pause":{"forMs":9000}}', '{"pause":{"ceilings":[999,9999]}}'])(
+  'the answer %s pauses no report',
+  async (answer) => {
+    const { sender, reporter } = scene();
+    sender.answers.push({ kind: 'accepted', answer });
+    await reporter.offer(sample());
+    await reporter.offer(sample());
+    expect(sender.sent).toHaveLength(2);
+  },
+);

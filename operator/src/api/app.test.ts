@@ -524,7 +524,7 @@ describe('POST /agent/v1/report', () => {
         allowAnonymous: false,
         onReport: () => undefined,
         onLending: () => ({ borrowers: [] }),
-        memoryOn: (node) => (node === 'node-1' ? memory : undefined),
+        answerTo: (node) => (node === 'node-1' ? { memory } : undefined),
       },
     });
     const answerTo = async (node: string): Promise<string> =>

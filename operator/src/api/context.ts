@@ -3,7 +3,7 @@ import type { AccessReviewer } from '../../../common/access/accessReview.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Journal } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { AgentReport, MemoryShares } from '../../../common/schema/http/agentReport.ts';
+import type { AgentReport, AgentReportAnswer } from '../../../common/schema/http/agentReport.ts';
 import type { LendingAnswer, LendingReport } from '../../../common/schema/http/lendingReport.ts';
 import type { ImaginedPolicy, ReclaimPreview } from '../../../common/schema/http/whatIf.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
@@ -107,11 +107,8 @@ export interface AppOptions {
     readonly allowAnonymous: boolean;
     readonly onReport: (report: AgentReport) => void;
     readonly onLending: (report: LendingReport) => LendingAnswer;
-    /**
-     * Returns how a node's memory is divided between owners and borrowers, for the node agent. If
-     * this function is absent or returns undefined, the node lends no memory.
-     */
-    readonly memoryOn?: (node: string) => MemoryShares | undefined;
+    /** Called after `onReport`. Without an answer, the node lends no memory and sends every report. */
+    readonly answerTo?: (node: string) => AgentReportAnswer | undefined;
   };
   readonly limits?: Partial<ApiLimits> | undefined;
 }

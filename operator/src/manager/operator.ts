@@ -73,7 +73,7 @@ export interface Operator {
   /** Handles an actuator's report of a CPU shortage among the owners on its node. */
   readonly onLending: ControllerSet['revoker']['answer'];
   /** Returns the memory shares for a node agent whose node lends memory. */
-  readonly memoryOn: ControllerSet['sizing']['memoryOn'];
+  readonly answerTo: ControllerSet['sizing']['answerTo'];
   /** Predicts what would happen to a job; most precise on the leader. */
   readonly whatIf: ControllerSet['whatIf'];
   /** Returns undefined while this process does not know the waiting tasks. */
@@ -140,7 +140,7 @@ class OperatorProcess implements Operator {
   readonly #exit: PromiseWithResolvers<string> = Promise.withResolvers();
   readonly usage: UsageBoard;
   readonly onLending: Operator['onLending'] = (asked) => this.#controllers.revoker.answer(asked);
-  readonly memoryOn: Operator['memoryOn'] = (node) => this.#controllers.sizing.memoryOn(node);
+  readonly answerTo: Operator['answerTo'] = (node) => this.#controllers.sizing.answerTo(node);
   readonly whatIf: Operator['whatIf'] = (imagined) => this.#controllers.whatIf(imagined);
   readonly whatIfReclaim: Operator['whatIfReclaim'] = (policy) =>
     this.#knowsWaiting() ? this.#controllers.preemption.previewReclaim(policy) : undefined;

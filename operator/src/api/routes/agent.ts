@@ -2,11 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { z } from 'zod';
 import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
-import {
-  AGENT_REPORT_PATH,
-  AgentReport,
-  type AgentReportAnswer,
-} from '../../../../common/schema/http/agentReport.ts';
+import { AGENT_REPORT_PATH, AgentReport } from '../../../../common/schema/http/agentReport.ts';
 import { LENDING_REPORT_PATH } from '../../../../common/schema/http/lendingPath.ts';
 import { LendingReport } from '../../../../common/schema/http/lendingReport.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
@@ -61,10 +57,10 @@ export function reportEndpoint(context: RouteContext): Endpoint {
   receive(AGENT_REPORT_PATH, AgentReport, (report, response) => {
     if (rejectIfClockSkewed(context, report, response)) return;
     agents.onReport(report);
-    const memory = agents.memoryOn?.(report.node);
+    const answer = agents.answerTo?.(report.node);
     response.statusCode = 202;
-    if (memory === undefined) response.end();
-    else sendJson(response, 202, { memory } satisfies AgentReportAnswer);
+    if (answer === undefined) response.end();
+    else sendJson(response, 202, answer);
   });
   receive(LENDING_REPORT_PATH, LendingReport, (report, response) => {
     sendJson(response, 200, agents.onLending(report));

@@ -1,7 +1,13 @@
 import { shortHash } from '../../../../common/model/hash.ts';
+import {
+  busyMillis,
+  isWithinBounds,
+  type NodeUse,
+  type UsageBounds,
+} from '../../../../common/model/usageBounds.ts';
+import type { ReportPause } from '../../../../common/schema/http/agentReport.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { nodeCapacity } from '../../capacity/agents.ts';
-import type { PodUsage } from '../../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 
@@ -13,17 +19,15 @@ export interface Ceiling {
 
 /** For a Pod that must be read in every report. */
 export const ALWAYS_READ: Ceiling = { cpuMillis: -1, memoryBytes: -1 };
+/** Above all usage. Unlike infinity, it can be written as JSON. */
+const NO_BOUND = Number.MAX_SAFE_INTEGER;
 /** For a Pod that is not measured. */
-export const NEVER_READ: Ceiling = {
-  cpuMillis: Number.POSITIVE_INFINITY,
-  memoryBytes: Number.POSITIVE_INFINITY,
-};
+export const NEVER_READ: Ceiling = { cpuMillis: NO_BOUND, memoryBytes: NO_BOUND };
+/** For a Pod that is not measured, but whose current usage is needed: its node gets no pause. */
+export const ALWAYS_SENT: Ceiling = { ...NEVER_READ, cpuMillis: Number.POSITIVE_INFINITY };
 
-export interface UsageReport {
+export interface UsageReport extends NodeUse {
   readonly node: string;
-  readonly pods: readonly PodUsage[];
-  /** The node's total CPU usage. */
-  readonly nodeMillis: number;
 }
 
 export interface Reading {
@@ -40,17 +44,19 @@ export interface Reading {
 type Reader = (reading: Reading, ceilings: Map<string, Ceiling>) => void;
 
 /** What is known of the last report of a node that was read. */
-interface LastRead {
+interface LastRead extends UsageBounds {
   readonly nextSampleMs: number;
-  /** The node's CPU usage from which it counts as full. */
-  readonly fullMillis: number;
   readonly wasFull: boolean;
-  readonly uids: readonly string[];
   /** True after a change of the node or of one of its Pods, reported or not. */
   hasChanged: boolean;
-  /** CPU and memory for each uid. A flat array of numbers is the fastest to compare. */
   readonly ceilings: number[];
 }
+
+/**
+ * Node agents sample every 5 s by default. With these pauses a quiet node reports every 10 s from
+ * 2,000 nodes, and every 15 s from 4,000.
+ */
+const PAUSE = { perNodeMs: 2.5, shortestMs: 5_000, longestMs: 12_500 };
 
 /** Above this share of its CPU, a node counts as full. */
 const FULL_THRESHOLD = 0.95;
@@ -60,8 +66,8 @@ export const fractionOf = (key: string): number => Number.parseInt(shortHash(key
 
 /**
  * Selects the reports that sizing must read: one sample per node and interval, and from other
- * reports the Pods that may raise a peak. A large cluster sends a thousand reports a second, and few
- * Pods differ enough from the previous report to matter.
+ * reports the Pods that may raise a peak. Few Pods differ enough from the previous report to
+ * matter, so in a large cluster node agents are told which reports they may leave out.
  * Does not: ever unsubscribe; it lives as long as the caches.
  */
 export class ReportSampler {
@@ -85,10 +91,10 @@ export class ReportSampler {
   maybeRead(report: UsageReport, nowMs: number, read: Reader): void {
     const last = this.#last.get(report.node);
     const isSample = last === undefined || nowMs >= last.nextSampleMs;
-    if (!isSample && isBelowCeilings(report, last)) return;
+    if (!isSample && !last.hasChanged && isWithinBounds(report, last)) return;
     const node = this.#nodes.get({ name: report.node });
     const cpus = node === undefined ? 0 : (nodeCapacity(node)['cpus'] ?? 0);
-    const fullMillis = cpus > 0 ? FULL_THRESHOLD * cpus : Number.POSITIVE_INFINITY;
+    const fullMillis = cpus > 0 ? FULL_THRESHOLD * cpus : NO_BOUND;
     const isFull = busyMillis(report) >= fullMillis;
     const readsAll = isSample || (isFull && !last.wasFull);
     const byUid = readsAll ? new Map<string, Ceiling>() : ceilingsThatHold(report, last);
@@ -103,12 +109,27 @@ export class ReportSampler {
     const nextSampleMs = isSample ? this.#sampleAfter(report.node, nowMs) : last.nextSampleMs;
     this.#last.set(report.node, {
       nextSampleMs,
-      fullMillis,
+      fullMillis: isFull ? NO_BOUND : fullMillis,
       wasFull: isFull,
       uids,
       ceilings,
       hasChanged: false,
     });
+  }
+
+  /** Describes the next reports of a node that `maybeRead` would skip. Call it after each report. */
+  pauseOf(node: string, nowMs: number): ReportPause | undefined {
+    const last = this.#last.get(node);
+    if (last === undefined) return undefined;
+    const { ceilings, fullMillis, nextSampleMs } = last;
+    // The pause ends before the next sample, or the samples would be biased towards peaks.
+    const forMs = Math.min(
+      this.#nodes.size * PAUSE.perNodeMs,
+      PAUSE.longestMs,
+      nextSampleMs - nowMs,
+    );
+    if (forMs <= PAUSE.shortestMs || ceilings.includes(ALWAYS_SENT.cpuMillis)) return undefined;
+    return { forMs, ceilings, fullMillis };
   }
 
   /** Staggered, so that nodes are not all sampled at the same time. */
@@ -125,12 +146,6 @@ export class ReportSampler {
     if (at >= 0) last.ceilings[2 * at] = ALWAYS_READ.cpuMillis;
   }
 }
-
-const busyMillis = ({ pods, nodeMillis }: UsageReport): number =>
-  Math.max(
-    nodeMillis,
-    pods.reduce((sum, pod) => sum + pod.cpuMillis, 0),
-  );
 
 /** Prefers the stored copy of a text, so that the parsed copy is collected while it is young. */
 const sameOr = (stored: string | undefined, parsed: string): string =>
@@ -149,19 +164,4 @@ function ceilingsThatHold({ pods }: UsageReport, last: LastRead): Map<string, Ce
       holding.set(pod.uid, { cpuMillis, memoryBytes });
   }
   return holding;
-}
-
-function isBelowCeilings(report: UsageReport, last: LastRead): boolean {
-  const { uids, ceilings, wasFull, fullMillis } = last;
-  return (
-    !last.hasChanged &&
-    uids.length === report.pods.length &&
-    report.pods.every(
-      ({ uid, cpuMillis, memoryBytes }, at) =>
-        uid === uids[at] &&
-        cpuMillis <= (ceilings[2 * at] ?? 0) &&
-        memoryBytes <= (ceilings[2 * at + 1] ?? 0),
-    ) &&
-    (wasFull || busyMillis(report) < fullMillis)
-  );
 }

@@ -390,7 +390,7 @@ describe('memory that may be lent', () => {
     (overcommit, hears) => {
       all.make(AGENTS, 'node-1', { overcommit });
       const operator = new ControllersByHand(all, clock);
-      expect(operator.set.sizing.memoryOn('node-1') !== undefined).toBe(hears);
+      expect(operator.set.sizing.answerTo('node-1')?.memory !== undefined).toBe(hears);
     },
   );
 });

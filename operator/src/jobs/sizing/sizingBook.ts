@@ -3,7 +3,10 @@ import { parseJobKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { type MemoryShares } from '../../../../common/schema/http/agentReport.ts';
+import type {
+  AgentReportAnswer,
+  MemoryShares,
+} from '../../../../common/schema/http/agentReport.ts';
 import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { PodUsage } from '../../capacity/usage.ts';
@@ -22,6 +25,7 @@ import {
   suggestionOf,
 } from './measurements.ts';
 import {
+  ALWAYS_SENT,
   type Ceiling,
   fractionOf,
   type Reading,
@@ -110,8 +114,16 @@ export class SizingBook {
     this.guests = new GuestSizing(options.world.pods, options.clock, this.#pace);
   }
 
+  /** Returns the answer to a node's report. A node that lends memory needs one after each sample. */
+  answerTo(node: string): AgentReportAnswer | undefined {
+    const memory = this.#memoryOn(node);
+    if (memory !== undefined) return { memory };
+    const pause = this.#sampler.pauseOf(node, this.#options.clock.monotonicMs());
+    return pause && { pause };
+  }
+
   /** Returns how a node's memory is shared; undefined if the node does not lend memory. */
-  memoryOn(name: string): MemoryShares | undefined {
+  #memoryOn(name: string): MemoryShares | undefined {
     const { world, clock } = this.#options;
     const node = world.nodes.get({ name });
     const policy = world.agents.get({ name })?.spec?.overcommit;
@@ -143,6 +155,8 @@ export class SizingBook {
       const { uid = '' } = pod.metadata;
       if (ceilings.has(uid)) continue;
       const task = chargedTaskOf(pod);
+      // Their usage decides which borrowers are evicted.
+      if (task?.tier === 'revocable') ceilings.set(uid, ALWAYS_SENT);
       // Revocable tasks request no resources that could be freed for other tasks.
       if (task?.jobKey === undefined || task.tier === 'revocable') continue;
       const used = usage.get(uid);
