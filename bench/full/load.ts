@@ -1,16 +1,22 @@
 import { get } from 'node:http';
 import { createInterface } from 'node:readline';
+import {
+  mayLeaveOut,
+  type Pause,
+  pauseAfter,
+} from '../../agent-daemonset/src/report/reportPause.ts';
 import { isoTime } from '../../common/model/timestamps.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
 import { FEED_PATH } from '../../common/schema/http/feed.ts';
 import { WHAT_IF_PATH } from '../../common/schema/http/whatIf.ts';
-import { NODES } from '../../common/schema/kubeKinds.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import { AGENTS, API_VERSION, QUOTAS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { roleLabel } from '../../operator/src/tasks/buildTaskPod.ts';
 import type { FakeApiServer } from '../../test/support/fakeApiServer.ts';
 import { agentName, jobSpec, make } from '../allocator/fullCluster.ts';
 import { CallPool, postText, type Target } from '../api/rawHttp.ts';
+import { FeedDelay } from './feedDelay.ts';
 import { Framework } from './framework.ts';
 import { FRAMEWORK_NAMES, type Seeded } from './seed.ts';
 import { Tasks } from './tasks.ts';
@@ -28,16 +34,18 @@ const MAX_FAULTS = 10;
 /** Everything that happens to the operator during a run. */
 export class Load {
   readonly tasks: Tasks;
-  readonly counts = { reports: 0, feedBytes: 0, offers: 0, writes: 0 };
+  readonly counts = { samples: 0, reports: 0, feedBytes: 0, offers: 0, writes: 0 };
   readonly faults = new Set<string>();
   /** The agents of which the operator has taken a report. */
   readonly connected = new Set<string>();
+  readonly feedDelay = new FeedDelay();
   longestScrapeMs = 0;
   urgentJobs = 0;
   readonly #api: FakeApiServer;
   readonly #teams: readonly string[];
   readonly #target: Target;
   readonly #timers: NodeJS.Timeout[] = [];
+  readonly #pauses = new Map<string, Pause | undefined>();
   #isChanging = true;
   #isReporting = true;
 
@@ -46,8 +54,10 @@ export class Load {
     this.#teams = teams;
     this.#target = { host: '127.0.0.1', port, path: AGENT_REPORT_PATH };
     this.tasks = new Tasks(api, pods);
-    api.onCommit(({ by }) => {
-      if (by === 'operator') this.counts.writes += 1;
+    api.onCommit(({ by, ref, change: { type, object } }) => {
+      if (by !== 'operator') return;
+      this.counts.writes += 1;
+      if (ref === PODS && type === 'added') this.feedDelay.expect(object.metadata.name);
     });
   }
 
@@ -166,21 +176,27 @@ export class Load {
   }
 
   async #readFeed(): Promise<void> {
-    for await (const chunk of (await this.#fetch(FEED_PATH)).body ?? [])
+    for await (const chunk of (await this.#fetch(FEED_PATH)).body ?? []) {
       this.counts.feedBytes += (chunk as Uint8Array).length;
+      this.feedDelay.read(chunk as Uint8Array);
+    }
     this.#fail('the feed has ended');
   }
 
   async #report(pool: CallPool, node: string): Promise<void> {
-    const used = { cpuMillis: 600 + (this.counts.reports % 199), memoryBytes: 48 * 2 ** 20 };
-    const pods = Array.from(this.tasks.running.get(node) ?? [], (uid) => ({ uid, ...used }));
+    const used = { cpuMillis: 600 + (this.counts.samples % 199), memoryBytes: 48 * 2 ** 20 };
+    const pods = Array.from(this.tasks.running.get(node) ?? [], (uid = '') => ({ uid, ...used }));
     const nodeUsage = {
       cpuMillis: used.cpuMillis * pods.length,
       memoryBytes: used.memoryBytes * pods.length,
     };
-    const report = JSON.stringify({ node, atMs: Date.now(), nodeUsage, pods });
-    const { status, body } = await pool.send(postText(this.#target, {}, report));
+    const report = { node, atMs: Date.now(), nodeUsage, pods };
+    const sampledMs = performance.now();
+    this.counts.samples += 1;
+    if (mayLeaveOut(report, this.#pauses.get(node), sampledMs)) return;
+    const { status, body } = await pool.send(postText(this.#target, {}, JSON.stringify(report)));
     if (status !== 202) throw new Error(`usage report: ${status} ${body}`);
+    this.#pauses.set(node, pauseAfter(report, body, sampledMs));
     this.counts.reports += 1;
     this.connected.add(node);
   }

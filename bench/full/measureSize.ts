@@ -61,10 +61,10 @@ async function startUnderLoad(size: Size) {
   else await load.connect();
   // First come the offers to the new frameworks, the feed's snapshot and a report of every agent.
   await sleep(WARM_UP_MS);
-  // Node accepts one connection per turn of its event loop, so a busy operator takes longer.
-  while (load.connected.size < agents && load.faults.size === 0) await sleep(500);
+  await until('a report of every agent', load, () => load.connected.size === agents);
   step('all agents have reported');
   load.startChanges(size.changes);
+  await until("the feed's snapshot", load, () => size.bare || load.feedDelay.hasBegun);
   await sleep(USAGE_MS);
   step('measuring');
   return { api, seeded, front, place, load, operator, step };
@@ -100,7 +100,7 @@ export async function measureSize(size: Size) {
   load.stopReports();
   const checks = {
     'too few changes': figures.perSecond.changes >= ENOUGH * size.changes,
-    'too few usage reports': figures.perSecond.reports >= (ENOUGH * agents * 1000) / USAGE_MS,
+    'too few usage samples': figures.perSecond.samples >= (ENOUGH * agents * 1000) / USAGE_MS,
     'tasks of jobs were not replaced': started.jobs >= ENOUGH * ended.jobs,
     'tasks of frameworks were not replaced': started.frameworks >= ENOUGH * ended.frameworks,
     'guests were not replaced': started.guests >= ENOUGH * ended.guests,
@@ -110,7 +110,7 @@ export async function measureSize(size: Size) {
     'urgent jobs do not run': work.urgentRunning >= work.urgentMade - 1,
     'a scrape would time out': load.longestScrapeMs < SCRAPE_TIMEOUT_MS,
     'the journal is behind': work.isJournalCurrent,
-    'the feed is silent': figures.perSecond.feedKb > 0,
+    'the feed is behind': load.feedDelay.longestMs < 2 * ROUND_MS,
   };
   const faults = [
     ...load.faults,
@@ -129,6 +129,7 @@ export async function measureSize(size: Size) {
       ...figures.operator,
       liveHeapMb,
       warnings,
+      longestFeedDelayMs: round(load.feedDelay.longestMs, 0),
       longestScrapeMs: round(load.longestScrapeMs, 0),
     },
     work: { ...work, catchUpSeconds },
@@ -139,6 +140,12 @@ export async function measureSize(size: Size) {
     costMs: { ...costMs, ...(restart && { restart: restart.processorMs }) },
     faults,
   };
+}
+
+async function until(what: string, { faults }: Load, isDone: () => boolean): Promise<void> {
+  for (const endMs = performance.now() + CATCH_UP_MS; !isDone(); await sleep(500))
+    if (performance.now() > endMs)
+      throw new Error([`timed out waiting for ${what}`, ...faults].join('; '));
 }
 
 /** Waits until the operator leads and has reconciled every object once. */
@@ -204,6 +211,7 @@ async function measureLoad(operator: OperatorProcess, { tasks, counts }: Load, r
     perSecond: {
       turns: round(((after.turns - before.turns) * 1000) / wallMs, 0),
       changes: rate('changes'),
+      samples: rate('samples'),
       reports: rate('reports'),
       offers: rate('offers'),
       writes: rate('writes'),
