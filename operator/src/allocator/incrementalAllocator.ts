@@ -350,11 +350,11 @@ export class IncrementalAllocator {
     if (core.ledger.isBoundByQuotas && (!this.#isSettled || hasExpiry)) core.dueAll();
     this.#isSettled = true;
     core.ledger.quota.maxKept = this.#loans?.maxKept();
-    const fresh: PlannedOffer[] = [];
+    let taken = 0;
     const all: PlannedOffer[] = [];
     const run = new Run(core, options, (offer) => {
       this.#isSettled = false;
-      fresh.push(offer);
+      all.push(offer);
     });
     this.#running = run;
     return {
@@ -365,8 +365,8 @@ export class IncrementalAllocator {
         return true;
       },
       take: () => {
-        const offers = fresh.splice(0);
-        for (const offer of offers) all.push(offer);
+        const offers = all.slice(taken);
+        taken = all.length;
         this.#plan = this.#planOf(all);
         return offers;
       },

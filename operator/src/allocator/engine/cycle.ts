@@ -120,9 +120,10 @@ export class Cycle {
     const open = roles.open[parent];
     const closed = includesClosed ? roles.closed[parent] : undefined;
     if (open === undefined) return false;
+    const closedSize = closed?.size ?? 0;
+    if (open.size === 1 && closedSize === 0) return this.#enter(open.at(0), parent, includesClosed);
     open.reorder();
     closed?.reorder();
-    const closedSize = closed?.size ?? 0;
     let next = 0;
     for (let at = 0; at < open.size || next < closedSize; ) {
       const left = at < open.size ? open.at(at) : NONE;

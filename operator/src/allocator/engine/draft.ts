@@ -40,11 +40,39 @@ export class Draft {
    * reservations of ancestor roles are excluded.
    */
   gather(client: number, agent: number, reservations: 'own' | 'own and ancestors'): void {
+    const { agents, pools } = this.#ledger;
+    const pool = agents.firstPool[agent] as number;
+    this.#isHolder = false;
+    const isWhole =
+      pools.next[pool] === NONE &&
+      agents.overdrawn[agent] === 0 &&
+      agents.holds[agent] === 0 &&
+      agents.onlyForJobs[agent] === undefined;
+    if (isWhole) this.#gatherWhole(pool);
+    else this.#gatherPools(client, agent, reservations);
+  }
+
+  /** Most agents have only their unreserved pool, and every client sees all that is free in it. */
+  #gatherWhole(pool: number): void {
+    const { pools, space } = this.#ledger;
+    const { pieces } = this;
+    const { stride } = space;
+    const free = pools.free.data;
+    const amounts = pieces.amounts.data;
+    const sum = this.sum.data;
+    const open = this.open.data;
+    pieces.count = 1;
+    pieces.pool[0] = pool;
+    this.#unreserved = 0;
+    for (let k = 0; k < stride; k++)
+      amounts[k] = sum[k] = open[k] = free[pool * stride + k] as number;
+  }
+
+  #gatherPools(client: number, agent: number, reservations: 'own' | 'own and ancestors'): void {
     const { agents, pools, clients } = this.#ledger;
     this.sum.clear(0);
     this.open.clear(0);
     this.pieces.clear();
-    this.#isHolder = false;
     this.#unreserved = NONE;
     const handles = clients.handles[client] as number;
     const role = clients.role[client] as number;

@@ -383,7 +383,7 @@ export class Ledger {
     shares.count[client] = (shares.count[client] as number) + count;
     if (clients.eligible[client] === 1) clients.groups[role]?.touch(client);
     const own = roles.leaf[role] as number;
-    for (let row = own === NONE ? role : own; row !== NONE; row = roles.parent[row] as number) {
+    for (let row = own === NONE ? role : own; row !== ROOT; row = roles.parent[row] as number) {
       roles.shares.count[row] = (roles.shares.count[row] as number) + count;
       roles.touch(row);
     }

@@ -73,16 +73,21 @@ export class MinimumTable {
    */
   accepts(row: number, amounts: Float64Array, base: number): boolean {
     const { stride } = this.#space;
+    if (!isPositive(amounts, base, stride)) return false;
     const count = this.#count[row] as number;
     const sets = this.#sets.data;
     const first = this.#first[row] as number;
     for (let set = first; set < first + count; set++) {
       let isContained = true;
-      for (let k = 0; k < stride && isContained; k++)
-        if ((sets[set * stride + k] as number) > (amounts[base + k] as number)) isContained = false;
-      if (isContained) return isPositive(amounts, base, stride);
+      for (let k = base, at = set * stride; k < base + stride && isContained; k += 4, at += 4)
+        isContained =
+          (sets[at] as number) <= (amounts[k] as number) &&
+          (sets[at + 1] as number) <= (amounts[k + 1] as number) &&
+          (sets[at + 2] as number) <= (amounts[k + 2] as number) &&
+          (sets[at + 3] as number) <= (amounts[k + 3] as number);
+      if (isContained) return true;
     }
-    return count === 0 && isPositive(amounts, base, stride);
+    return count === 0;
   }
 
   /** The sets of a list, as amounts. */

@@ -15,7 +15,7 @@ const sink = new Float64Array(1);
  * after another. In a short loop, the processor waits for many misses concurrently.
  */
 export function prefetch(ledger: Ledger, order: Int32Array, from: number): void {
-  const { agents, pools, filters, space } = ledger;
+  const { agents, pools, filters, holdings, space } = ledger;
   const { data: blocked, words } = filters.blocked;
   const free = pools.free.data;
   const end = Math.min(order.length, from + PREFETCH_BATCH);
@@ -34,7 +34,8 @@ export function prefetch(ledger: Ledger, order: Int32Array, from: number): void 
     sum += (free[pool * space.stride] as number) + (free[(pool + 1) * space.stride - 1] as number);
     sum += (pools.next[pool] as number) + (pools.owner[pool] as number);
     sum += (agents.needs[agent] as number) + (agents.holds[agent] as number);
-    sum += agents.firstHolding[agent] as number;
+    const holding = Math.max(0, agents.firstHolding[agent] as number);
+    sum += (holdings.client[holding] as number) + (holdings.next[holding] as number);
   }
   sink[0] = sum;
 }

@@ -75,7 +75,7 @@ export class QuotaColumns {
   /** Charges (or credits) a role and its ancestors. */
   consume(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const parent = this.#tree.parent;
-    for (let row = role; row !== NONE; row = parent[row] as number)
+    for (let row = role; row !== ROOT; row = parent[row] as number)
       this.consumed.add(row, amounts, base, sign);
     if (this.guaranteed.size > 0) this.#refreshUnmet(role);
   }

@@ -3,7 +3,7 @@ import { grownBytes, grownInts, RowNumbers } from './columns.ts';
 import { OrderedGroup } from './orderedGroup.ts';
 import { type ClusterTotals, ShareTable } from './shareTable.ts';
 
-/** Row of the root node, the parent of all top-level roles. */
+/** Row of the root node, the parent of all top-level roles. Nothing is charged to it. */
 export const ROOT = 0;
 /** Sentinel value for a missing row. */
 export const NONE = -1;
@@ -105,7 +105,7 @@ export class RoleTree {
   /** Charges (or, with −1, credits) a role and its ancestors. */
   charge(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const own = this.leaf[role] as number;
-    for (let row = own === NONE ? role : own; row !== NONE; row = this.parent[row] as number) {
+    for (let row = own === NONE ? role : own; row !== ROOT; row = this.parent[row] as number) {
       this.shares.charge(row, amounts, base, sign);
       this.touch(row);
     }
