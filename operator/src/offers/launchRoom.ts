@@ -52,7 +52,7 @@ export class LaunchRoom {
     // A task that joins an existing Pod does not count against the agent's Pod limit.
     const takesPlace = launch.instead === undefined;
     if (takesPlace && places.left(agent) <= 0) {
-      const message = `${agent} has reached its maximum number of Pods`;
+      const message = `${agent} has reached its maximum number of Pods, counting the slots that are held for other tasks`;
       return refuse({ kind: 'refused', task, reason: 'AgentFull', message });
     }
     const overTier = this.#tiers.admit(this.#meter, launch.pod);

@@ -108,8 +108,8 @@ export class Simulation<H extends Host = AgentHost> {
       attributesOf: this.#attributesOf,
       sameJobPerValue: (attribute, value) => spread.perValue(attribute, value),
       podsLeft: ({ id, unschedulableReason }) => {
-        const unknown = unschedulableReason === POD_LIMIT ? 0 : Number.POSITIVE_INFINITY;
-        return (places?.left(id) ?? unknown) - (this.#addedPods.get(id) ?? 0);
+        const withoutCount = unschedulableReason === POD_LIMIT ? 0 : Number.POSITIVE_INFINITY;
+        return (places?.left(id) ?? withoutCount) - (this.#addedPods.get(id) ?? 0);
       },
     };
     this.#contexts.set(group, context);

@@ -30,7 +30,7 @@ const MAX_INHERITED_MS = 3_000;
 
 /**
  * Decides the next step of an open preemption. The first rule that applies wins.
- * Guarantees: the step does not depend on the stored phase, so repeating it after a crash is safe.
+ * Guarantees: progress is read from the victims' Pods, so repeating a step after a crash is safe.
  */
 export function decideStep<Victim extends { readonly deleting: boolean }>(
   record: Preemption,
