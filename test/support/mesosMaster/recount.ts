@@ -164,11 +164,13 @@ function vectorFaults(core: Core, again: Recount): readonly string[] {
   for (const role of [ROOT, ...roles.roles()]) {
     const name = `role ${JSON.stringify(roles.paths[role])}`;
     const base = role * space.stride;
-    compare(`${name} consumed`, quota.consumed.data, base, again.consumed.get(role));
     for (const [tier, sums] of again.byTier.entries())
       compare(`${name} ${TIERS[tier]}`, tierUse(core, tier), base, sums.get(role));
     const lent = again.offeredLent.get(role);
     compare(`${name} offered of what is lent`, tiers.offeredLent.data, base, lent);
+    // The root has no quota and no share.
+    if (role === ROOT) continue;
+    compare(`${name} consumed`, quota.consumed.data, base, again.consumed.get(role));
     compare(`${name} allocated`, roles.shares.allocated.data, base, again.byRole.get(role));
   }
   for (const framework of frameworks.values())

@@ -3,7 +3,7 @@ import { grownBytes, grownInts, RowNumbers } from './columns.ts';
 import { OrderedGroup } from './orderedGroup.ts';
 import { type ClusterTotals, ShareTable } from './shareTable.ts';
 
-/** Row of the root node, the parent of all top-level roles. Nothing is charged to it. */
+/** Row of the root node, the parent of all top-level roles. It has no quota and no share. */
 export const ROOT = 0;
 /** Sentinel value for a missing row. */
 export const NONE = -1;
