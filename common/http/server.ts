@@ -1,6 +1,6 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { joinHostPort, listenHost } from '../model/addresses.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -41,6 +41,7 @@ const MAX_CONNECTIONS = 10_000;
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { server, stop } = await createListener(options);
   const closeIdle = keepIdle(server, options.maxConnections ?? MAX_CONNECTIONS);
+  const closeAll = trackSockets(server);
   server.on('clientError', (_error, socket) => {
     // Like Node's default reply, but without writing to a destroyed socket.
     if (socket.writable) socket.end('HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n');
@@ -54,12 +55,25 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     port,
     close: async (graceMs) => {
       stop();
-      const cancel = options.clock.setTimer(graceMs, () => server.closeAllConnections());
+      const cancel = options.clock.setTimer(graceMs, closeAll);
       const closings = acceptors.map((it) => new Promise((resolve) => it.close(resolve)));
       closeIdle();
       await Promise.all(closings);
       cancel();
     },
+  };
+}
+
+/** Returns a function like `closeAllConnections` that also ends unfinished TLS handshakes. */
+function trackSockets(server: Server | TlsServer): () => void {
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket: Socket) => {
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  });
+  return () => {
+    server.closeAllConnections();
+    for (const socket of sockets) socket.destroy();
   };
 }
 

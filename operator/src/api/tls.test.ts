@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
+import { connect as connectPlain } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
@@ -122,3 +124,15 @@ test('fails to start without a valid certificate, and names the directory', asyn
   writeFileSync(join(dir, 'tls.key'), issue(authority, { commonName: 'other' }).key);
   await expect(start()).rejects.toThrow(complaint);
 });
+
+test('closing ends a connection that never began its handshake', async () => {
+  write('first');
+  await start();
+  const silent = connectPlain(server?.port ?? 0, '127.0.0.1');
+  const ended = once(silent, 'close');
+  await shown();
+  const closing = server?.close(10);
+  await clock.advance(10);
+  await Promise.all([closing, ended]);
+  expect(silent.destroyed).toBe(true);
+}, 5_000);
