@@ -8,7 +8,7 @@ import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKi
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import { WAITING_FOR_OFFER } from '../../operator/src/placement/decidePendingReport.ts';
-import { refreshMs } from '../../operator/src/platform/role/roleController.ts';
+import { refreshMs } from '../../operator/src/platform/role/refreshes.ts';
 import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../test/support/fakeApiServer.ts';
 import { agentName } from '../allocator/fullCluster.ts';

@@ -81,7 +81,7 @@ test('a role has the same share in its status, the command, the metrics and the 
 
   for (const path of PATHS) {
     const name = path.replace('/', '.');
-    await operator.reconcile('role', `Role/${name}`);
+    await operator.reconcile('role', name);
     const role = all.api.get(ROLES, { name }) as RoleObject;
     const share = role.status?.dominantShare;
     inStatus[path] = share;

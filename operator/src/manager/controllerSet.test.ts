@@ -66,7 +66,7 @@ describe('the objects that a new leader finds', () => {
     expect(asked).toEqual(
       expect.arrayContaining([
         'serviceJob apps/shop',
-        'role Role/web',
+        'role web',
         'agent node-1',
         'adhocJob apps/gone',
       ]),
@@ -157,12 +157,12 @@ describe('work enqueued by a change', () => {
     all.make(SERVICE_JOBS, 'shop', JOB);
     all.make(ADHOC_JOBS, 'crunch', JOB);
     const role = all.make(ROLES, 'web', { path: 'web' });
-    const jobs = ['adhocJob apps/crunch', 'role Role/web', 'serviceJob apps/shop'];
+    const jobs = ['adhocJob apps/crunch', 'role web', 'serviceJob apps/shop'];
     expect(after(() => specOf(ROLES, role, { path: 'web', weight: 5 }))).toEqual(jobs);
     stop();
     expect(after(() => all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '1' } }))).toEqual([
       'adhocJob apps/crunch',
-      'role Quota/web',
+      'quota web',
       'serviceJob apps/shop',
     ]);
   });
@@ -272,6 +272,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'notice',
     'podSet',
     'preemption',
+    'quota',
     'reservation',
     'role',
     'schedulerVictim',

@@ -28,6 +28,7 @@ import { createAgentController } from '../platform/agent/agentController.ts';
 import { SuspectAgents } from '../platform/agent/suspectAgents.ts';
 import { createMaintenanceController } from '../platform/maintenance/maintenanceController.ts';
 import { agentsInMaintenance, unavailableAgents } from '../platform/maintenance/windows.ts';
+import { createQuotaController } from '../platform/role/quotaController.ts';
 import { createRoleController } from '../platform/role/roleController.ts';
 import { createStageController } from '../platform/stage/stageController.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
@@ -385,6 +386,12 @@ function platformControllers(
       kube,
       clock,
       roleViews: () => inViewSlices(roleViewSteps(viewInput()), clock),
+      shares,
+    }),
+    createQuotaController({
+      world,
+      kube,
+      clock,
       shares,
       consumed: () => consumptionWithoutOffers(allocation.snapshot().snapshot).consumed,
     }),

@@ -20,7 +20,7 @@ test.each<[controller: string, key: string, ref: ResourceRef, spec: object]>([
   ['serviceJob', 'apps/a', SERVICE_JOBS, JOB],
   ['adhocJob', 'apps/a', ADHOC_JOBS, JOB],
   ['cronJob', 'apps/a', CRON_JOBS, { schedule: '0 12 * * *', jobTemplate: { spec: JOB } }],
-  ['role', 'Quota/a', QUOTAS, { role: 'absent', limits: { cpus: '1' } }],
+  ['quota', 'a', QUOTAS, { role: 'absent', limits: { cpus: '1' } }],
   ['reservation', 'a', RESERVATIONS, { role: 'absent', agent: 'node-1', resources: { cpus: '1' } }],
   ['maintenance', 'a', MAINTENANCE_WINDOWS, { ...WINDOW, agents: ['absent'] }],
 ])(

@@ -131,7 +131,7 @@ test('the totals in views, statuses and the feed match totals recomputed from ta
           expect(view).toEqual({ ...view, ...own, dominantSharePpm: Math.round(share * 1e6) });
           expect(feedRow('roles', path)).toEqual({ ...feedRow('roles', path), ...tree });
 
-          await operator.reconcile('role', `Role/${jobName(path)}`);
+          await operator.reconcile('role', jobName(path));
           const { status } = all.api.get(ROLES, { name: jobName(path) }) as RoleObject;
           expect(status).toMatchObject({ tasks: tree.tasks, dominantShare: formatShare(share) });
 

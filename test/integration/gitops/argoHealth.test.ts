@@ -65,15 +65,8 @@ const CRON = { schedule: '0 12 * * *', jobTemplate: { spec: JOB } };
 const WINDOW = { start: '2026-06-01T00:00:00Z', durationSeconds: 60, agents: ['node-1'] };
 
 test.each<[string, string, ResourceRef, string, string, object]>([
-  ['a Role', 'Healthy', ROLES, 'role', 'Role/node-1', { path: 'web' }],
-  [
-    'a Quota whose Role is yet to come',
-    'Progressing',
-    QUOTAS,
-    'role',
-    'Quota/node-1',
-    { role: 'web' },
-  ],
+  ['a Role', 'Healthy', ROLES, 'role', 'node-1', { path: 'web' }],
+  ['a Quota whose Role is yet to come', 'Progressing', QUOTAS, 'quota', 'node-1', { role: 'web' }],
   [
     'a Reservation that is too large',
     'Progressing',

@@ -88,7 +88,7 @@ describe('SET_QUOTA', () => {
     expect(plan).toMatchObject({ ok: true, value: [{ verb: 'create', object: { spec } }] });
     all.make(ROLES, 'a', { path: 'a' });
     all.make(QUOTAS, 'a', spec);
-    await operator.reconcile('role', 'Quota/a');
+    await operator.reconcile('quota', 'a');
     const { status } = all.api.get(QUOTAS, { name: 'a' }) as QuotaObject;
     expect(status?.conditions?.find((condition) => condition.type === 'Ready')?.status).toBe(
       'True',

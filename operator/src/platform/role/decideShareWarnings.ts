@@ -1,3 +1,4 @@
+import { memoize } from '../../../../common/model/memo.ts';
 import {
   amountOf,
   capTo,
@@ -159,11 +160,15 @@ function weightedShareOf({ entitlements }: ShareBook, path: string): Resources {
   return shares.ofBranch.entitled.get(path) ?? {};
 }
 
+const productionRows = memoize(({ input }: Entitlements) =>
+  Array.from(input.production, ([role, held]) => ({ role, held })),
+);
+
 function excessProduction(book: ShareBook, path: string): Resources {
-  const within = [...book.entitlements.input.production].filter(([role]) => isWithin(role, path));
+  const within = rowsWithin(productionRows(book.entitlements), path);
   return within.length === 0
     ? {}
-    : subtract(sumOf(within.map(([, held]) => held)), weightedShareOf(book, path));
+    : subtract(sumOf(within.map(({ held }) => held)), weightedShareOf(book, path));
 }
 
 /** Whether the production tasks of others keep a role below its weighted share of a resource. */

@@ -6,7 +6,7 @@ import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { templateFault } from '../../jobs/shared/templateFault.ts';
 import { needsOf } from '../../tasks/shortTemplate.ts';
-import { createRoleController } from './roleController.ts';
+import { createQuotaController } from './quotaController.ts';
 
 const KUBE = 'nvidia.com/gpu';
 
@@ -17,8 +17,8 @@ async function judged(spec: object) {
   all.node('node-1', { cpu: '4', [KUBE]: '8' });
   all.make(ROLES, 'ml', { path: 'ml' });
   all.make(QUOTAS, 'ml', { role: 'ml', ...spec });
-  const figures = { shares: () => undefined, roleViews: () => [], consumed: () => new Map() };
-  await createRoleController({ world, kube, clock, ...figures }).reconcile('Quota/ml');
+  const figures = { shares: () => undefined, consumed: () => new Map() };
+  await createQuotaController({ world, kube, clock, ...figures }).reconcile('ml');
   const { status } = all.api.get(QUOTAS, { name: 'ml' }) as QuotaObject;
   return {
     role: roleTableOf(world.roles.list(), world.quotas.list()).specs.at(-1),

@@ -13,6 +13,7 @@ import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operato
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import { FairKeys } from '../../runtime/fairKeys.ts';
+import { createQuotaController } from './quotaController.ts';
 import { createRoleController } from './roleController.ts';
 
 const view = (role: string, more: Partial<RoleView> = {}): RoleView => ({
@@ -42,17 +43,17 @@ beforeEach(() => {
   all.node('node-1', { cpu: '8' });
 });
 
-const controller = () =>
-  createRoleController({
-    world: all.world,
-    kube: all.kube,
-    clock: all.api.clock,
-    roleViews: () => views,
-    shares: () => undefined,
-    consumed: () => consumed,
-  });
+const tools = () => ({
+  world: all.world,
+  kube: all.kube,
+  clock: all.api.clock,
+  shares: () => undefined,
+});
+const roleController = () => createRoleController({ ...tools(), roleViews: () => views });
+const quotaController = () => createQuotaController({ ...tools(), consumed: () => consumed });
 const reconcile = async (key: string): Promise<void> => {
-  await controller().reconcile(key);
+  const [kind, name = ''] = key.split('/');
+  await (kind === 'Role' ? roleController() : quotaController()).reconcile(name);
 };
 const roleStatus = (name: string) => (all.api.get(ROLES, { name }) as RoleObject).status;
 const quotaStatus = (name: string) => (all.api.get(QUOTAS, { name }) as QuotaObject).status;
@@ -217,10 +218,10 @@ describe('a Quota', () => {
   test('is checked against current consumption, not cached values', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     all.make(QUOTAS, 'ops', { role: 'ops', limits: { cpus: '1' }, force: true });
-    const caching = controller();
-    await caching.reconcile('Quota/ops');
+    const caching = quotaController();
+    await caching.reconcile('ops');
     consumed = new Map([['web', { cpus: 3000 }]]);
-    await caching.reconcile('Quota/web');
+    await caching.reconcile('web');
     expect(quotaStatus('web')?.inEffect).toEqual({ generation: 0 });
   });
   test('has no effect if it is new and was refused', async () => {
@@ -364,14 +365,14 @@ test('many Quotas with tier limits are refreshed with a single scan of the Pods'
   const roles = ['a', 'b', 'c'];
   for (const role of roles) all.make(QUOTAS, role, { role, tierLimits, force: true });
   const scans = jest.spyOn(all.world.pods, 'list');
-  const shared = controller();
-  for (const role of roles) await shared.reconcile(`Quota/${role}`);
+  const shared = quotaController();
+  for (const role of roles) await shared.reconcile(role);
   expect(scans).toHaveBeenCalledTimes(1);
 });
 
 test('reconciles each role less often when there are many roles', async () => {
   const delayOf = async () => {
-    const result = await controller().reconcile('Role/eng');
+    const result = await roleController().reconcile('eng');
     return result.kind === 'requeueAfter' ? result.delayMs : undefined;
   };
   all.make(ROLES, 'eng', { path: 'eng' });
@@ -390,15 +391,15 @@ test('does not write a status whose values are unchanged', async () => {
 });
 
 test('an edited Quota does not wait for the refreshes of all others', async () => {
-  const queue = new FairKeys(controller().groupOf ?? (() => ''));
+  const queue = new FairKeys(quotaController().groupOf ?? (() => ''));
   for (const role of ['a', 'b', 'c']) {
     all.make(QUOTAS, role, { role, limits: { cpus: '1' } });
     await reconcile(`Quota/${role}`);
-    queue.push(`Quota/${role}`, 0);
+    queue.push(role, 0);
   }
   all.api.patch(QUOTAS, { name: 'c' }, 'merge', { spec: { limits: { cpus: '2' } } });
-  queue.push('Quota/c', 0);
-  expect([queue.shift(), queue.shift()]).toEqual(['Quota/a', 'Quota/c']);
+  queue.push('c', 0);
+  expect([queue.shift(), queue.shift()]).toEqual(['a', 'c']);
 });
 
 test('with 100,000 Pods, tasks are added up again after 30 s, or for a role that has changed', async () => {
@@ -412,11 +413,10 @@ test('with 100,000 Pods, tasks are added up again after 30 s, or for a role that
     clock,
     roleViews,
     shares: () => undefined,
-    consumed: () => consumed,
   });
   const sumsAfter = async (ms: number, role: string): Promise<number> => {
     await clock.advance(ms);
-    await roles.reconcile(`Role/${role}`);
+    await roles.reconcile(role);
     return roleViews.mock.calls.length;
   };
   all.make(ROLES, 'eng', { path: 'eng' });
@@ -424,4 +424,20 @@ test('with 100,000 Pods, tasks are added up again after 30 s, or for a role that
   all.make(ROLES, 'ops', { path: 'ops' });
   expect([await sumsAfter(1000, 'eng'), await sumsAfter(0, 'ops')]).toEqual([1, 2]);
   expect([await sumsAfter(29_000, 'eng'), await sumsAfter(1000, 'eng')]).toEqual([2, 3]);
+});
+
+test('with 5,000 agents, a Quota shows consumption that is at most 5 s old', async () => {
+  const clock = new FakeClock();
+  jest.spyOn(all.world.nodes, 'size', 'get').mockReturnValue(5_000);
+  const quotas = createQuotaController({ ...tools(), clock, consumed: () => consumed });
+  all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '9' }, force: true });
+  const shownAfter = async (ms: number, cpus: number) => {
+    consumed = new Map([['web', { cpus }]]);
+    await clock.advance(ms);
+    await quotas.reconcile('web');
+    return quotaStatus('web')?.consumed;
+  };
+  expect(await shownAfter(0, 1000)).toEqual({ cpus: '1' });
+  expect(await shownAfter(4_999, 2000)).toEqual({ cpus: '1' });
+  expect(await shownAfter(1, 2000)).toEqual({ cpus: '2' });
 });

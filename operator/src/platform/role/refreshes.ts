@@ -1,0 +1,51 @@
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { QuotaObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { CacheReader } from '../../runtime/cache.ts';
+import { type Controller, isSpecChange, ownKey, watch } from '../../runtime/controller.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
+import type { World } from '../../runtime/world.ts';
+import type { ShareBook } from '../../sharing/shareBook.ts';
+
+export interface RefreshOptions {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  /** Returns undefined while the waiting tasks are unknown. Statuses then keep their warnings. */
+  readonly shares: () => ShareBook | undefined;
+}
+
+/**
+ * Interval between status updates. Updates are periodic because shares and consumption change with
+ * every task. Metrics are current at every scrape.
+ */
+export const REFRESH_MS = 5_000;
+/** Maximum average of status updates per second. With many roles, the intervals grow. */
+const CHECKS_PER_SECOND = 20;
+/** Maximum number of Pods that are added up per second. With many Pods, the intervals grow too. */
+const PODS_PER_SECOND = 2_000;
+
+/** Maximum age of the cached totals that all statuses share. */
+export const FIGURES_MS = 500;
+
+/** Returns the interval at which the status of each Role and Quota is refreshed. */
+export function refreshMs(statuses: number, pods: number): number {
+  const seconds = Math.max(statuses / CHECKS_PER_SECOND, pods / PODS_PER_SECOND);
+  return Math.max(REFRESH_MS, seconds * 1000);
+}
+
+export const nextRefresh = ({ roles, quotas, pods }: World): WorkResult => ({
+  kind: 'requeueAfter',
+  delayMs: refreshMs(roles.size + quotas.size, pods.size),
+});
+
+/** Queues each edited object. It does not wait for the refreshes of all others. */
+export const editsFirst = (
+  cache: CacheReader<RoleObject | QuotaObject>,
+): Pick<Controller, 'watches' | 'groupOf'> => ({
+  watches: [watch(cache, (event) => (isSpecChange(event) ? ownKey(event) : []))],
+  groupOf(name) {
+    const { metadata, status } = cache.get({ name }) ?? {};
+    return status?.observedGeneration === metadata?.generation ? 'refreshed' : 'edited';
+  },
+});
