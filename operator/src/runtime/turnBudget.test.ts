@@ -83,6 +83,11 @@ test('views get their own part of every turn', async () => {
   expect(turns.at(-1)).toMatch(/^[ab]{12}w{10}$/);
 });
 
+test('views get 40 ms of a very long turn, so that an overloaded operator can be observed', async () => {
+  const { turns } = await turnsBeside(200, walkWith(viewBudgetOf));
+  expect(turns.at(-1)).toMatch(/^[ab]{12}w{40}$/);
+});
+
 test('long turns are an overload, and long steps overdraw a turn', async () => {
   expect((await turnsBeside(80)).budget.isOverloaded()).toBe(true);
   const { budget, step } = await turnsBeside(30);

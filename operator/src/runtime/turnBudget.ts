@@ -2,13 +2,14 @@ import { memoize } from '../../../common/model/memo.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 
 const TURN_MS = 4;
-/**
- * Under overload the budget grows with the time since the last one ended, up to this. Longer turns
- * would do less: each write takes a turn, and only a fixed number of writes run at once.
- */
-const MAX_TURN_MS = 12;
 const MAX_OVERDRAFT_MS = 10;
 const OVERLOAD_MS = 60;
+
+/** Under overload a budget grows to a part of the time since the last one ended. */
+interface Growth {
+  readonly ofWait: number;
+  readonly maxMs: number;
+}
 
 /**
  * The time that queues and sliced walks together may take in one turn of the event loop. They delay
@@ -18,7 +19,7 @@ const OVERLOAD_MS = 60;
  */
 export class TurnBudget {
   readonly #clock: Clock;
-  readonly #growth: number;
+  readonly #growth: Growth;
   /** Each queue, walk or running reconcile has at most one entry. */
   readonly #waiting: { readonly resume: () => void; readonly weight: number }[] = [];
   /** False until somebody works in this turn. */
@@ -30,8 +31,7 @@ export class TurnBudget {
   #partMs = TURN_MS;
   #partEndMs = 0;
 
-  /** `growth` is the budget's length as a part of the time since the last one ended. */
-  constructor(clock: Clock, growth = 1) {
+  constructor(clock: Clock, growth: Growth) {
     this.#clock = clock;
     this.#growth = growth;
   }
@@ -77,7 +77,8 @@ export class TurnBudget {
     if (!this.#isOpen) {
       this.#waitedMs = this.#waiting.length === 0 ? 0 : nowMs - this.#endMs;
       const weights = this.#waiting.reduce((sum, { weight }) => sum + weight, 0);
-      const lengthMs = Math.min(Math.max(TURN_MS, this.#growth * this.#waitedMs), MAX_TURN_MS);
+      const { ofWait, maxMs } = this.#growth;
+      const lengthMs = Math.min(Math.max(TURN_MS, ofWait * this.#waitedMs), maxMs);
       this.#endMs = nowMs + lengthMs;
       this.#partMs = lengthMs / (weights || 1);
       this.#isOpen = true;
@@ -89,11 +90,18 @@ export class TurnBudget {
   }
 }
 
-/** The budget that all background work of a process shares. A process has one clock. */
-export const turnBudgetOf = memoize((clock: Clock) => new TurnBudget(clock));
+/**
+ * The budget that all background work of a process shares. A process has one clock. Longer turns
+ * would do less: each write takes a turn, and only a fixed number of writes run at once.
+ */
+export const turnBudgetOf = memoize(
+  (clock: Clock) => new TurnBudget(clock, { ofWait: 1, maxMs: 12 }),
+);
 
 /**
  * The budget for the console's feed and for sums over all tasks. They are needed most when the
  * controllers are behind, so they do not queue with them. They get up to a third of a busy thread.
  */
-export const viewBudgetOf = memoize((clock: Clock) => new TurnBudget(clock, 1 / 2));
+export const viewBudgetOf = memoize(
+  (clock: Clock) => new TurnBudget(clock, { ofWait: 1 / 2, maxMs: 40 }),
+);
