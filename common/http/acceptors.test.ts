@@ -11,7 +11,15 @@ import { startServer } from './server.ts';
 const host = '127.0.0.1';
 const onLinux = process.platform === 'linux' ? test : test.skip;
 const start = (app: RequestListener, { port = 0, clock = new FakeClock() } = {}) =>
-  startServer({ app, host, port, clock, acceptors: 16, log: createLogger('error') });
+  startServer({
+    app,
+    host,
+    port,
+    clock,
+    flag: '--port',
+    acceptors: 16,
+    log: createLogger('error'),
+  });
 
 onLinux('200 waiting connections are accepted in few turns of the event loop', async () => {
   const turns: number[] = [];
@@ -30,7 +38,9 @@ onLinux('200 waiting connections are accepted in few turns of the event loop', a
 test('a second server cannot join the port, and gets it once the first has closed', async () => {
   const first = await start(() => undefined);
   const { port } = first;
-  await expect(start(() => undefined, { port })).rejects.toThrow(/^cannot listen on .*EADDRINUSE/);
+  await expect(start(() => undefined, { port })).rejects.toThrow(
+    /^cannot listen on .*EADDRINUSE.*; choose another port with --port$/,
+  );
   await first.close(0);
   await (await start(() => undefined, { port })).close(0);
 });

@@ -15,6 +15,8 @@ export interface ServerOptions {
   readonly isHostLiteral?: boolean;
   /** 0: the system chooses a free port. */
   readonly port: number;
+  /** The flag that sets the port, for error messages. */
+  readonly flag?: string;
   readonly clock: Clock;
   readonly log: Logger;
   readonly maxConnections?: number;
@@ -33,6 +35,9 @@ export interface RunningServer {
   /** Stops listening, waits up to `graceMs` for running requests, then closes all connections. */
   close(graceMs: number): Promise<void>;
 }
+
+/** The address cannot be bound. Only the user can correct that. */
+export class ListenError extends Error {}
 
 const HANDSHAKE_MS = 10_000;
 const MAX_CONNECTIONS = 10_000;
@@ -87,6 +92,8 @@ async function createListener({
   const pair = await readCertificate(tlsDir);
   const tls = { minVersion: 'TLSv1.2', handshakeTimeout: HANDSHAKE_MS } as const;
   const server = createTlsServer({ ...IDLE_OPTIONS, ...tls, ...pair }, app);
+  // No reply can be sent without a handshake, so `clientError` would wait for ever to send its own.
+  server.prependListener('tlsClientError', (_error, socket) => socket.destroy());
   const watching = { dir: tlsDir, clock, log };
   // A new certificate applies to new connections only.
   const stop = watchCertificate(
@@ -98,9 +105,14 @@ async function createListener({
 }
 
 function listening(server: Server | TlsServer, options: ServerOptions) {
-  const { host, port, isHostLiteral = false, acceptors = 1 } = options;
+  const { host, port, flag, isHostLiteral = false, acceptors = 1 } = options;
   const address = { host: isHostLiteral ? host : listenHost(host), port };
-  return listenWithAcceptors(server, address, acceptors).catch((cause: Error) => {
-    throw new Error(`cannot listen on ${joinHostPort(host, port)}: ${cause.message}`, { cause });
+  return listenWithAcceptors(server, address, acceptors).catch((cause: NodeJS.ErrnoException) => {
+    const isPortFault = cause.code === 'EADDRINUSE' || cause.code === 'EACCES';
+    const advice = flag && isPortFault ? `; choose another port with ${flag}` : '';
+    throw new ListenError(
+      `cannot listen on ${joinHostPort(host, port)}: ${cause.message}${advice}`,
+      { cause },
+    );
   });
 }

@@ -1,16 +1,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
 import { type AccessReviewer, createAccessReview } from '../../common/access/accessReview.ts';
-import { startServer } from '../../common/http/server.ts';
+import { ListenError, type ServerOptions, startServer } from '../../common/http/server.ts';
 import { createKubeApi } from '../../common/kube/createKubeApi.ts';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import type { FrameworkAuthorizer } from '../../common/ports/access.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import type { Logger } from '../../common/ports/logger.ts';
 import { runCommand } from '../../common/system/commandLine.ts';
+import { disablePretenuring } from '../../common/system/disablePretenuring.ts';
 import { createHttpWebhook } from '../../common/system/httpWebhook.ts';
 import { createLogger } from '../../common/system/logger.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
@@ -80,9 +81,7 @@ async function runJournal(argv: readonly string[]): Promise<number> {
 }
 
 async function run(flags: Flags, log: Logger): Promise<number> {
-  // Nearly all objects survive while the caches fill. V8 would conclude that the same code should
-  // always allocate in the old generation, which only a full collection frees.
-  setFlagsFromString('--no-allocation-site-pretenuring');
+  disablePretenuring();
   const clock = createSystemClock();
   const ids = createSystemIds();
   const metrics = createMetrics();
@@ -289,19 +288,23 @@ async function listen(
   const app = appFor(anonymousListen === undefined ? anonymousPrincipal : undefined);
   // The node agents and actuators of 5,000 nodes alone keep 10,000 connections open.
   const limits = { maxConnections: 20_000, acceptors: 32 };
-  const servers = [await startServer({ app, host, port, tlsDir, ...limits, clock, log })];
+  const serve = (flag: string, options: Omit<ServerOptions, 'clock' | 'log'>) =>
+    startServer({ ...options, flag, clock, log });
+  const servers = [await serve('--http-port', { app, host, port, tlsDir, ...limits })];
   if (anonymousListen !== undefined) {
     // A firewall may guard this port for one address family only.
     const address = { ...anonymousListen, isHostLiteral: true };
-    servers.push(await startServer({ app: appFor(anonymousPrincipal), ...address, clock, log }));
+    servers.push(
+      await serve('--anonymous-listen', { app: appFor(anonymousPrincipal), ...address }),
+    );
   }
   if (flags.webhookTlsDir !== undefined) {
     const address = { host, port: flags.webhookPort, tlsDir: flags.webhookTlsDir };
-    servers.push(await startServer({ app: createGateWebhook(log), ...address, clock, log }));
+    servers.push(await serve('--webhook-port', { app: createGateWebhook(log), ...address }));
   }
   if (flags.metricsPort !== 0) {
     const probeApp = createProbeApp(optionsFor(undefined));
-    servers.push(await startServer({ app: probeApp, host, port: flags.metricsPort, clock, log }));
+    servers.push(await serve('--metrics-port', { app: probeApp, host, port: flags.metricsPort }));
   }
   return servers;
 }
@@ -330,9 +333,8 @@ function readSecrets(directory: string): ReadonlyMap<string, string> {
 }
 
 process.exitCode = await main(process.argv.slice(2)).catch((error: unknown) => {
-  process.stderr.write(
-    `operator: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`,
-  );
+  const stack = error instanceof Error && !(error instanceof ListenError) ? error.stack : undefined;
+  process.stderr.write(`operator: ${stack ?? errorMessage(error)}\n`);
   return 1;
 });
 // Exit explicitly, so that open client connections do not keep the process alive.

@@ -125,6 +125,14 @@ test('fails to start without a valid certificate, and names the directory', asyn
   await expect(start()).rejects.toThrow(complaint);
 });
 
+test('a connection that never begins its handshake is closed', async () => {
+  write('first');
+  await start();
+  const silent = connectPlain(server?.port ?? 0, '127.0.0.1');
+  await once(silent, 'close');
+  expect(await shown()).toBe('first');
+}, 30_000);
+
 test('closing ends a connection that never began its handshake', async () => {
   write('first');
   await start();
