@@ -34,7 +34,7 @@ type Flags = FlagValues<typeof FLAGS>;
 
 const WARM_UP_CYCLES = 10_000;
 const MAX_WARMING_MS = 60_000;
-const TURNS = ['operator', 'bare'] as const;
+const TURNS = ['operator', 'bare', 'operator', 'pods'] as const;
 /** The operator must not be suspended for so long that it loses its lease. */
 const MAX_TURN_SECONDS = 2.5;
 
@@ -45,14 +45,22 @@ interface Server {
   stop(): void;
 }
 
-/** Bundles both servers as the image bundles the operator, and returns their paths. */
+/** Bundles the servers as the image bundles the operator, and returns their paths. */
 async function bundleServers() {
   const dir = mkdtempSync(join(tmpdir(), 'bench-api-'));
   process.once('exit', () => rmSync(dir, { recursive: true, force: true }));
   // The operator reads its version from this file.
   copyFileSync(join(import.meta.dirname, '../../package.json'), join(dir, 'package.json'));
-  await writeBundles(dir, { operator: 'bench/api/server.ts', bare: 'bench/api/bareServer.ts' });
-  return { operator: join(dir, 'operator.mjs'), bare: join(dir, 'bare.mjs') };
+  await writeBundles(dir, {
+    operator: 'bench/api/server.ts',
+    bare: 'bench/api/bareServer.ts',
+    pods: 'bench/api/podServer.ts',
+  });
+  return {
+    operator: join(dir, 'operator.mjs'),
+    bare: join(dir, 'bare.mjs'),
+    pods: join(dir, 'pods.mjs'),
+  };
 }
 
 async function startServer(program: string, agents: number): Promise<Server> {
@@ -88,15 +96,17 @@ async function measure(flags: Flags) {
   const programs = await bundleServers();
   report(`${flags.frameworks} frameworks, ${flags.agents} agents`);
   const bare = await warmLeg(programs.bare, flags);
+  const pods = await warmLeg(programs.pods, flags);
   const operator = await warmLeg(programs.operator, flags);
-  const peak = await measurePeak({ operator, bare }, flags);
+  const peak = await measurePeak({ operator, bare, pods }, flags);
   stopLeg(bare);
+  stopLeg(pods);
   const latency = await measureLatency(operator, flags.rate || peak.cyclesPerSecond / 2, flags);
   stopLeg(operator);
   return {
     ...peak,
     ...latency,
-    failures: operator.load.failures + bare.load.failures,
+    failures: operator.load.failures + bare.load.failures + pods.load.failures,
     idleSubscribersCores: await measureIdle(programs.operator, flags),
   };
 }
@@ -127,14 +137,17 @@ const maxInFlightFor = (frameworks: number): number => Math.max(400, 5 * framewo
 
 /**
  * Measures the highest rates in turns. A turn lasts until its last task has ended. The operator is
- * suspended during the bare server's turns, so that its deferred work slows only itself.
+ * suspended during the turns of the others, so that its deferred work slows only itself.
  */
-async function measurePeak(legs: Record<'operator' | 'bare', Leg>, { frameworks, seconds }: Flags) {
+async function measurePeak(
+  legs: Record<(typeof TURNS)[number], Leg>,
+  { frameworks, seconds }: Flags,
+) {
   const { operator, bare } = legs;
   const [before, bareBefore] = await Promise.all([operator.server.stats(), bare.server.stats()]);
-  const spentMs = { operator: 0, bare: 0 };
+  const spentMs = { operator: 0, bare: 0, pods: 0 };
   const turnsEach = Math.max(2, Math.ceil(seconds / MAX_TURN_SECONDS));
-  for (let turn = 0; turn < 2 * turnsEach; turn += 1) {
+  for (let turn = 0; turn < TURNS.length * turnsEach; turn += 1) {
     const name = TURNS[turn % TURNS.length] ?? 'operator';
     operator.server.signal(name === 'operator' ? 'SIGCONT' : 'SIGSTOP');
     const startedMs = performance.now();
@@ -153,6 +166,7 @@ async function measurePeak(legs: Record<'operator' | 'bare', Leg>, { frameworks,
     cyclesPerSecond: round(cyclesPerSecond),
     bareCyclesPerSecond: round(bareCyclesPerSecond),
     ratioBare: round(cyclesPerSecond / bareCyclesPerSecond),
+    limit: round((legs.pods.load.cycles * 1_000) / spentMs.pods / bareCyclesPerSecond),
     serverCores: round((after.cpuMs - before.cpuMs) / spentMs.operator),
     cpuUsPerCycle: Math.round(((after.cpuMs - before.cpuMs) * 1_000) / cycles),
     bareCpuUsPerCycle: Math.round(

@@ -1,5 +1,5 @@
-import { LABEL } from '../../common/model/labels.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
+import { disablePretenuring } from '../../common/system/disablePretenuring.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
 import { createSystemRng } from '../../common/system/systemRng.ts';
@@ -10,6 +10,7 @@ import { nodeOf } from '../../test/support/operatorWorld.ts';
 import { createTestOperator } from '../../test/support/testOperator.ts';
 import { serveOperator } from '../../test/support/wholeOperator.ts';
 import { PodStore } from './podStore.ts';
+import { runPods } from './runPods.ts';
 
 // Runs the whole operator, with a real listener, against an in-memory API server. The simulated
 // nodes run and finish Pods immediately. This is a separate process, so its resource usage covers
@@ -27,10 +28,10 @@ export type FromServer =
   | { readonly kind: 'listening'; readonly port: number }
   | { readonly kind: 'stats'; readonly stats: ServerStats };
 
-const TASK_MS = 20;
 const FORGET_MS = 500;
 
 async function main(agents: number): Promise<void> {
+  disablePretenuring();
   const clock = createSystemClock();
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   const allocatable = { cpu: '16', memory: '64Gi', pods: '250' };
@@ -80,37 +81,6 @@ async function agentsReady(api: FakeApiServer): Promise<void> {
   const deadlineMs = lastChangeMs + MAX_SETTLING_MS;
   while (performance.now() - lastChangeMs < QUIET_PERIOD_MS && performance.now() < deadlineMs)
     await new Promise((resolve) => setTimeout(resolve, 100));
-}
-
-/** Makes every task Pod start immediately and succeed shortly afterwards. */
-function runPods(pods: PodStore): void {
-  pods.onCreated = ({ metadata: { name, namespace = '', labels } }) => {
-    if (labels?.[LABEL.framework] === undefined) return;
-    const key = { name, namespace };
-    const startTime = new Date().toISOString();
-    const container = (state: object, ready: boolean) => [
-      { name: 'task', image: 'busybox:1', ready, state },
-    ];
-    // The timer starts only now. In a busy process it could otherwise fire before the Pod runs.
-    setImmediate(() => {
-      pods.report(key, {
-        phase: 'Running',
-        startTime,
-        containerStatuses: container({ running: { startedAt: startTime } }, true),
-      });
-      setTimeout(finish, TASK_MS);
-    });
-    const finish = (): void => {
-      const finishedAt = new Date().toISOString();
-      const times = { startedAt: startTime, finishedAt };
-      const terminated = { exitCode: 0, reason: 'Completed', ...times };
-      pods.report(key, {
-        phase: 'Succeeded',
-        startTime,
-        containerStatuses: container({ terminated }, false),
-      });
-    };
-  };
 }
 
 await main(Number(process.argv[2]));

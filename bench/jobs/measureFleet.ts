@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { report } from '../harness.ts';
-import { cpuMsOf } from '../launch/cpuClock.ts';
+import { cpuMsOf, partOfOthers } from '../launch/cpuClock.ts';
 import { readRequests, writesIn } from '../launch/operatorRequests.ts';
 import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
-import { measured, memoryOf } from './phase.ts';
+import { measured, memoryOf, type Phase } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
 
 /** A start or an update is over when the last instance has been ready for this long. */
@@ -29,13 +29,17 @@ export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
   const pods = await fleet.pods();
   const deletion = await measured(fleet, dir, 'delete');
   const raw = await measureRaw(fleet, all, pods);
+  const ratios = (secondsOf: (phase: Phase) => number) => ({
+    ratioRaw: round(raw.start.seconds / secondsOf(start)),
+    ratioUpdate: round(secondsOf(update) / (raw.start.seconds + raw.deletion.seconds)),
+    ratioDeletion: round(secondsOf(deletion) / raw.deletion.seconds),
+  });
   return {
     instancesPerSecond: round(fleet.instances / start.seconds),
     rawPerSecond: round(fleet.instances / raw.start.seconds),
-    ratioRaw: round(raw.start.seconds / start.seconds),
-    ratioUpdate: round(update.seconds / (raw.start.seconds + raw.deletion.seconds)),
+    ...ratios(({ seconds }) => seconds),
+    limits: ratios(({ seconds, cpu }) => seconds * partOfOthers(cpu)),
     updateWrites: round(writesIn(new Map(Object.entries(update.requests)))),
-    ratioDeletion: round(deletion.seconds / raw.deletion.seconds),
     updateCoresMedian: update.operatorCores,
     rssMb: peakMb,
     restartReadySeconds: restart.seconds,

@@ -1,6 +1,7 @@
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { report } from '../harness.ts';
 import { round } from '../statistics.ts';
+import { partOfOthers } from './cpuClock.ts';
 import type { LegSize } from './legs.ts';
 import { readRequests, requestsPerTask } from './operatorRequests.ts';
 import { QUIET_NODES } from './quietNodes.ts';
@@ -77,12 +78,15 @@ function figuresOf(taken: readonly Turn[], { tasks, onlyMezzo }: TaskSetup): obj
     const perTask = (figure: (turn: Turn) => number): number =>
       turns.reduce((sum, turn) => sum + figure(turn), 0) / tasks;
     const programs = Object.keys(turns[0]?.cpu ?? {});
+    const cpuOf = (span: 'cpu' | 'runningCpu') =>
+      Object.fromEntries(
+        programs.map((key) => [key, round(perTask((turn) => turn[span][key] ?? 0))]),
+      );
     return {
       perSecond: 1_000 / perTask((turn) => turn.runningMs),
       storedPerSecond: 1_000 / perTask((turn) => turn.storedMs),
-      cpu: Object.fromEntries(
-        programs.map((key) => [key, round(perTask(({ cpu }) => cpu[key] ?? 0))]),
-      ),
+      cpu: cpuOf('cpu'),
+      runningCpu: cpuOf('runningCpu'),
     };
   };
   const mezzo = totalOf('mezzo');
@@ -99,7 +103,13 @@ function figuresOf(taken: readonly Turn[], { tasks, onlyMezzo }: TaskSetup): obj
     rawPerSecond: round(raw.perSecond),
     kubeSchedulerPerSecond: round(scheduler.perSecond),
     ...ratios(mezzo.perSecond),
+    limits: ratios(mezzo.perSecond / partOfOthers(mezzo.runningCpu)),
     withAcknowledgements: ratios(mezzo.storedPerSecond),
-    cpu: { mezzo: mezzo.cpu, raw: raw.cpu, kubeScheduler: scheduler.cpu },
+    cpu: {
+      mezzo: mezzo.cpu,
+      mezzoUntilRunning: mezzo.runningCpu,
+      raw: raw.cpu,
+      kubeScheduler: scheduler.cpu,
+    },
   };
 }

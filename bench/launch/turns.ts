@@ -16,6 +16,8 @@ export interface Turn {
   readonly storedMs: number;
   /** Processor time of each process during `storedMs`. */
   readonly cpu: CpuMs;
+  /** The same during `runningMs`. */
+  readonly runningCpu: CpuMs;
 }
 
 const QUIET_CORES = 0.4;
@@ -59,12 +61,14 @@ export class Turns {
     const before = readCpu(this.#dir);
     const startedMs = performance.now();
     await Promise.all([leg.start(count), wait('running', () => pods.count - running)]);
+    const runningCpu = cpuPerTask(before, readCpu(this.#dir), 1);
     if (leg.framework) await wait('acknowledged', () => pods.acknowledged - acknowledged);
     return {
       leg: leg.name,
       runningMs: pods.lastRunningMs - startedMs,
       storedMs: Math.max(pods.lastRunningMs, pods.lastAcknowledgedMs) - startedMs,
       cpu: cpuPerTask(before, readCpu(this.#dir), 1),
+      runningCpu,
     };
   }
 
