@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GCProfiler } from 'node:v8';
 import { isoTime } from '../../common/model/timestamps.ts';
+import type { PodUsage } from '../../common/model/usageBounds.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { AGENTS, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
-import type { PodUsage } from '../../operator/src/capacity/usage.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
 import { directClient } from '../../test/support/fakeApi/directTransport.ts';

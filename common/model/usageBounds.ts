@@ -1,11 +1,11 @@
-interface PodUse {
+export interface PodUsage {
   readonly uid: string;
   readonly cpuMillis: number;
   readonly memoryBytes: number;
 }
 
 export interface NodeUse {
-  readonly pods: readonly PodUse[];
+  readonly pods: readonly PodUsage[];
   /** The node's total CPU usage. */
   readonly nodeMillis: number;
 }

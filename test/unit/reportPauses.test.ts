@@ -30,7 +30,7 @@ function scene(nodes: number) {
   const send = ({ pods, nodeUsage }: AgentReport) => {
     sentMs.push(clock.monotonicMs());
     book.observe(NODE, pods, nodeUsage.cpuMillis);
-    const answer = JSON.stringify(book.answerTo(NODE)) ?? '';
+    const answer = JSON.stringify(book.reportAnswerFor(NODE)) ?? '';
     return Promise.resolve({ kind: 'accepted', answer } as const);
   };
   const reporter = new UsageReporter({

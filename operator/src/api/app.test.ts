@@ -524,13 +524,13 @@ describe('POST /agent/v1/report', () => {
         allowAnonymous: false,
         onReport: () => undefined,
         onLending: () => ({ borrowers: [] }),
-        answerTo: (node) => (node === 'node-1' ? { memory } : undefined),
+        reportAnswerFor: (node) => (node === 'node-1' ? { memory } : undefined),
       },
     });
-    const answerTo = async (node: string): Promise<string> =>
+    const reportAnswerFor = async (node: string): Promise<string> =>
       await (await api.post(report({ node }), agentOf(node), PATH)).text();
-    expect(JSON.parse(await answerTo('node-1'))).toEqual({ memory });
-    expect(await answerTo('node-2')).toBe('');
+    expect(JSON.parse(await reportAnswerFor('node-1'))).toEqual({ memory });
+    expect(await reportAnswerFor('node-2')).toBe('');
   });
 
   test('redirects reports to the leader', async () => {

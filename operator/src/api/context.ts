@@ -108,7 +108,7 @@ export interface AppOptions {
     readonly onReport: (report: AgentReport) => void;
     readonly onLending: (report: LendingReport) => LendingAnswer;
     /** Called after `onReport`. Without an answer, the node lends no memory and sends every report. */
-    readonly answerTo?: (node: string) => AgentReportAnswer | undefined;
+    readonly reportAnswerFor?: (node: string) => AgentReportAnswer | undefined;
   };
   readonly limits?: Partial<ApiLimits> | undefined;
 }

@@ -12,10 +12,10 @@ export function sendError(response: ServerResponse, status: number, message: str
 }
 
 export function sendJson(response: ServerResponse, status: number, value: object): void {
-  const body = Buffer.from(JSON.stringify(value), 'utf8');
+  const body = JSON.stringify(value);
   response.writeHead(status, {
     'Content-Type': 'application/json; charset=utf-8',
-    'Content-Length': body.length,
+    'Content-Length': Buffer.byteLength(body),
   });
   response.end(body);
 }

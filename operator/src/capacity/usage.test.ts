@@ -1,6 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
+import type { PodUsage } from '../../../common/model/usageBounds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { createUsageBoard, type PodUsage, type UsageBoard } from './usage.ts';
+import { createUsageBoard, type UsageBoard } from './usage.ts';
 
 let clock: FakeClock;
 let board: UsageBoard;

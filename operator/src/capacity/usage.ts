@@ -1,14 +1,9 @@
 import { attached } from '../../../common/model/attached.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { resources } from '../../../common/model/resources.ts';
+import type { PodUsage } from '../../../common/model/usageBounds.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-
-export interface PodUsage {
-  readonly uid: string;
-  readonly cpuMillis: number;
-  readonly memoryBytes: number;
-}
 
 type MeasuredTask = Pick<TaskView, 'pod'>;
 

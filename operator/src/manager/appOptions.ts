@@ -27,7 +27,7 @@ export interface HttpOptions
 export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
   const { clock, log, authenticator, metricsAccess, journal, limits, version } = http;
   const { access, impersonate, flags, logLevel, advertised, metrics, agents } = http;
-  const { views, usage, feed, whatIf, kube, onLending, answerTo } = operator;
+  const { views, usage, feed, whatIf, kube, onLending, reportAnswerFor } = operator;
   return {
     clock,
     log,
@@ -61,7 +61,7 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
       ...agents,
       onReport: ({ node, pods, nodeUsage }) => usage.report(node, pods, nodeUsage.cpuMillis),
       onLending,
-      answerTo,
+      reportAnswerFor,
     },
   };
 }

@@ -73,7 +73,7 @@ export interface Operator {
   /** Handles an actuator's report of a CPU shortage among the owners on its node. */
   readonly onLending: ControllerSet['revoker']['answer'];
   /** Returns the memory shares for a node agent whose node lends memory. */
-  readonly answerTo: ControllerSet['sizing']['answerTo'];
+  readonly reportAnswerFor: ControllerSet['sizing']['reportAnswerFor'];
   /** Predicts what would happen to a job; most precise on the leader. */
   readonly whatIf: ControllerSet['whatIf'];
   /** Returns undefined while this process does not know the waiting tasks. */
@@ -140,7 +140,8 @@ class OperatorProcess implements Operator {
   readonly #exit: PromiseWithResolvers<string> = Promise.withResolvers();
   readonly usage: UsageBoard;
   readonly onLending: Operator['onLending'] = (asked) => this.#controllers.revoker.answer(asked);
-  readonly answerTo: Operator['answerTo'] = (node) => this.#controllers.sizing.answerTo(node);
+  readonly reportAnswerFor: Operator['reportAnswerFor'] = (node) =>
+    this.#controllers.sizing.reportAnswerFor(node);
   readonly whatIf: Operator['whatIf'] = (imagined) => this.#controllers.whatIf(imagined);
   readonly whatIfReclaim: Operator['whatIfReclaim'] = (policy) =>
     this.#knowsWaiting() ? this.#controllers.preemption.previewReclaim(policy) : undefined;

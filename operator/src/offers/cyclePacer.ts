@@ -77,11 +77,11 @@ export class CyclePacer {
   }
 
   /** Runs one slice of the cycle, then yields to the event loop. */
-  #slice(startedMs: number, pausedMs = Number.POSITIVE_INFINITY): void {
+  #slice(startedMs: number, pausedAtMs = Number.POSITIVE_INFINITY): void {
     const { clock, sliceMs, batchMs, onDone, untilNextMs, queuedPods } = this.#options;
     const fromMs = clock.monotonicMs();
     const lengthMs = Math.min(
-      Math.max(sliceMs, (fromMs - pausedMs) * GROWTH.ofPause),
+      Math.max(sliceMs, (fromMs - pausedAtMs) * GROWTH.ofPause),
       sliceMs * GROWTH.most,
     );
     let isDone = this.#steps === undefined;

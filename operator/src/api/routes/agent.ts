@@ -57,7 +57,7 @@ export function reportEndpoint(context: RouteContext): Endpoint {
   receive(AGENT_REPORT_PATH, AgentReport, (report, response) => {
     if (rejectIfClockSkewed(context, report, response)) return;
     agents.onReport(report);
-    const answer = agents.answerTo?.(report.node);
+    const answer = agents.reportAnswerFor?.(report.node);
     response.statusCode = 202;
     if (answer === undefined) response.end();
     else sendJson(response, 202, answer);

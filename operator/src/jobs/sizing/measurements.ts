@@ -1,6 +1,6 @@
 import { processNamesOf } from '../../../../common/model/processes/runnerLayout.ts';
 import { min, type Resources } from '../../../../common/model/resources.ts';
-import type { PodUsage } from '../../capacity/usage.ts';
+import type { PodUsage } from '../../../../common/model/usageBounds.ts';
 import { RUNNER_NEEDS } from '../../tasks/runnerPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { ceilingOf, killedAtBytes, needOf } from './podSigns.ts';

@@ -1,8 +1,8 @@
 import { attached } from '../../../../common/model/attached.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
+import type { PodUsage } from '../../../../common/model/usageBounds.ts';
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
-import type { PodUsage } from '../../capacity/usage.ts';
 import { podRequests } from '../../tasks/podRequests.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';

@@ -53,8 +53,8 @@ interface LastRead extends UsageBounds {
 }
 
 /**
- * Node agents sample every 5 s by default. With these pauses a quiet node reports every 10 s from
- * 2,000 nodes, and every 15 s from 4,000.
+ * Node agents sample every 5 s by default. With these pauses a quiet node reports every 10 s above
+ * 2,000 nodes, and every 15 s above 4,000.
  */
 const PAUSE = { perNodeMs: 2.5, shortestMs: 5_000, longestMs: 12_500 };
 

@@ -390,7 +390,7 @@ describe('memory that may be lent', () => {
     (overcommit, hears) => {
       all.make(AGENTS, 'node-1', { overcommit });
       const operator = new ControllersByHand(all, clock);
-      expect(operator.set.sizing.answerTo('node-1')?.memory !== undefined).toBe(hears);
+      expect(operator.set.sizing.reportAnswerFor('node-1')?.memory !== undefined).toBe(hears);
     },
   );
 });
@@ -494,7 +494,7 @@ test("the controller writes sizing data to the job's status, and the Role's stat
     'Oversized True',
     'Ready True',
   ]);
-  await operator.reconcile('role', 'Role/web');
+  await operator.reconcile('role', 'web');
   const role = all.api.get(ROLES, { name: 'web' }) as RoleObject;
   expect(role.status?.saves).toEqual({ cpus: '1760m' });
 });

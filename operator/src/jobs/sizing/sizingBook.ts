@@ -2,6 +2,7 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+import type { PodUsage } from '../../../../common/model/usageBounds.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type {
   AgentReportAnswer,
@@ -9,7 +10,6 @@ import type {
 } from '../../../../common/schema/http/agentReport.ts';
 import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import type { PodUsage } from '../../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
@@ -115,7 +115,7 @@ export class SizingBook {
   }
 
   /** Returns the answer to a node's report. A node that lends memory needs one after each sample. */
-  answerTo(node: string): AgentReportAnswer | undefined {
+  reportAnswerFor(node: string): AgentReportAnswer | undefined {
     const memory = this.#memoryOn(node);
     if (memory !== undefined) return { memory };
     const pause = this.#sampler.pauseOf(node, this.#options.clock.monotonicMs());
