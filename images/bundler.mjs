@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -101,25 +100,10 @@ const SHAKE_PROM_CLIENT = {
  * Replaces the characters of comment lines that are not ASCII; esbuild escapes only those of code.
  * One such character makes Node hold the whole source at two bytes per character.
  */
-function narrowComments(source) {
+async function narrowComments(path) {
+  const source = await readFile(path, 'utf8');
   const narrow = (line) => line.replace(/\P{ASCII}/gu, '?');
-  return source.replace(/^ *(?:\/\/|\/?\*+) .*/gm, narrow);
-}
-
-/**
- * Declares the top-level names of Mezzo's modules with `const` again. esbuild turns them into `var`,
- * which V8 must load and check at each use. A module with a top-level variable stays as it is.
- */
-function restoreConstants(source) {
-  const modules = source.split(/^(?=\/\/ \S+$)/m).map((module) => {
-    const file = /^\/\/ (\S+\.ts)\n/.exec(module)?.[1];
-    if (file === undefined) return module;
-    const hasVariable = /^(?:export )?(?:let|var) /m.test(
-      readFileSync(resolve(ROOT, file), 'utf8'),
-    );
-    return hasVariable ? module : module.replace(/^var (?=\w+ = )/gm, 'const ');
-  });
-  return modules.join('');
+  await writeFile(path, source.replace(/^ *(?:\/\/|\/?\*+) .*/gm, narrow));
 }
 
 /**
@@ -150,8 +134,7 @@ export async function writeBundles(outDir, programs) {
     plugins: [DROP_UNUSED_IMPORTS, REQUIRE_BUILTINS, SHAKE_ZOD, SHAKE_PROM_CLIENT],
   });
   const outputs = Object.entries(metafile.outputs).filter(([, { entryPoint }]) => entryPoint);
-  for (const path of outputs.map(([output]) => resolve(ROOT, output)))
-    await writeFile(path, restoreConstants(narrowComments(await readFile(path, 'utf8'))));
+  for (const [path] of outputs) await narrowComments(resolve(ROOT, path));
   return Object.fromEntries(
     outputs.map(([path, { inputs }]) => [
       basename(path, '.mjs'),
