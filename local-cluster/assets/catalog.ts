@@ -436,6 +436,12 @@ export type AssetName = keyof typeof ASSETS;
 
 export const ASSET_NAMES = Object.keys(ASSETS) as readonly AssetName[];
 
+/** Each takes minutes to build, and no test uses it. */
+const FOR_BENCHMARKS_AND_DRILLS: ReadonlySet<AssetName> = new Set(['kueue', 'karpenter']);
+
+/** The assets that `npm test` prepares. */
+export const TEST_ASSETS = ASSET_NAMES.filter((name) => !FOR_BENCHMARKS_AND_DRILLS.has(name));
+
 export function isAssetName(name: string): name is AssetName {
   return Object.hasOwn(ASSETS, name);
 }

@@ -1,3 +1,4 @@
+import { TEST_ASSETS } from '../../local-cluster/assets/catalog.ts';
 import { OLDEST_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
 
 /**
@@ -225,7 +226,7 @@ export const STEPS: readonly Step[] = [
   binaries('integration', 'control plane', ...CONTROL_PLANE),
   binaries('integration', 'chart tools', ...CHART_TOOLS),
   binaries('e2e', 'the oldest Kubernetes', `--kubernetes=${OLDEST_KUBERNETES}`, ...KUBERNETES),
-  binaries('e2e', 'nodes and the rest'),
+  binaries('e2e', 'nodes and the rest', ...TEST_ASSETS),
   jest({
     tier: 'integration',
     lane: 'timed',

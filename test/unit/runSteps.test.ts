@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { ASSET_NAMES, isAssetName } from '../../local-cluster/assets/catalog.ts';
 import type { StepOutcome } from '../gates/runStep.ts';
 import { runSteps } from '../gates/runSteps.ts';
 import { type Lane, STEPS, type Step } from '../gates/steps.ts';
@@ -97,6 +98,18 @@ describe('the steps of npm test', () => {
   test('a dependency cycle is an error instead of a hang', async () => {
     const ring = [step('a', 'build', 'b'), step('b', 'build', 'a')];
     await expect(stage(ring).done).rejects.toThrow(/wait for each other/);
+  });
+
+  test('no real step builds the programs of benchmarks and drills', () => {
+    const lists = STEPS.filter(({ command }) => command.includes('ensure')).map(({ command }) =>
+      command.filter(isAssetName),
+    );
+    // Without names, the command builds every asset.
+    expect(lists).not.toContainEqual([]);
+    expect(ASSET_NAMES.filter((name) => !lists.flat().includes(name))).toEqual([
+      'kueue',
+      'karpenter',
+    ]);
   });
 
   test('every dependency of a real step names an existing step', () => {
