@@ -38,7 +38,7 @@ interface Totals extends Pick<QuotaControllerOptions, 'consumed'> {
 interface Context extends RefreshOptions {
   /** The totals by which an edit is judged. */
   readonly current: Totals;
-  /** The totals for display, which are older in a large cluster. */
+  /** The totals for display. Their capacity is older in a large cluster. */
   readonly shown: Totals;
   readonly tierUse: () => TierUse;
 }
@@ -59,7 +59,7 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
     ...options,
     current: { consumed, capacity },
     shown: {
-      consumed: rememberFor(clock, () => Math.max(FIGURES_MS, shownMs()), consumed),
+      consumed: rememberFor(clock, FIGURES_MS, consumed),
       capacity: rememberFor(clock, shownMs, capacity),
     },
     tierUse: lazy(() => liveTierUse(world.pods)),

@@ -39,7 +39,7 @@ export const nextRefresh = ({ roles, quotas, pods }: World): WorkResult => ({
   delayMs: refreshMs(roles.size + quotas.size, pods.size),
 });
 
-/** Queues each edited object. It does not wait for the refreshes of all others. */
+/** Queues edited objects in their own lane, which takes turns with the periodic refreshes. */
 export const editsFirst = (
   cache: CacheReader<RoleObject | QuotaObject>,
 ): Pick<Controller, 'watches' | 'groupOf'> => ({

@@ -7,7 +7,9 @@ import {
   type QuotaObject,
   ROLES,
   type RoleObject,
+  SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
@@ -426,7 +428,7 @@ test('with 100,000 Pods, tasks are added up again after 30 s, or for a role that
   expect([await sumsAfter(29_000, 'eng'), await sumsAfter(1000, 'eng')]).toEqual([2, 3]);
 });
 
-test('with 5,000 agents, a Quota shows consumption that is at most 5 s old', async () => {
+test('with 5,000 agents, a Quota shows consumption that is at most half a second old', async () => {
   const clock = new FakeClock();
   jest.spyOn(all.world.nodes, 'size', 'get').mockReturnValue(5_000);
   const quotas = createQuotaController({ ...tools(), clock, consumed: () => consumed });
@@ -438,6 +440,30 @@ test('with 5,000 agents, a Quota shows consumption that is at most 5 s old', asy
     return quotaStatus('web')?.consumed;
   };
   expect(await shownAfter(0, 1000)).toEqual({ cpus: '1' });
-  expect(await shownAfter(4_999, 2000)).toEqual({ cpus: '1' });
+  expect(await shownAfter(499, 2000)).toEqual({ cpus: '1' });
   expect(await shownAfter(1, 2000)).toEqual({ cpus: '2' });
+});
+
+test('with 100,000 Pods, the entitlement follows an edited weight without waiting for the next refresh', async () => {
+  const clock = new FakeClock();
+  all = new OperatorWorld(clock);
+  all.node('node-1', { cpu: '8' });
+  jest.spyOn(all.world.pods, 'size', 'get').mockReturnValue(100_000);
+  const operator = new ControllersByHand(all, clock);
+  const template = { image: 'app:1', resources: { cpus: '1' } };
+  for (const role of ['eng', 'ops']) {
+    all.make(ROLES, role, { path: role });
+    all.make(SERVICE_JOBS, role, { role, tier: 'preemptible', instances: 8, template });
+    await operator.reconcile('serviceJob', `apps/${role}`);
+  }
+  const refresh = async () => {
+    const [next] = await Promise.all([operator.reconcile('role', 'eng'), clock.advance(1)]);
+    return { ...next, cpus: roleStatus('eng')?.entitlement?.['cpus'] };
+  };
+  expect(await refresh()).toMatchObject({ cpus: '4', delayMs: 50_000 });
+  await clock.advance(600);
+  all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { weight: 3 } });
+  expect(await refresh()).toMatchObject({ delayMs: 5_000 });
+  await clock.advance(5_000);
+  expect(await refresh()).toMatchObject({ cpus: '6', delayMs: 50_000 });
 });

@@ -6,8 +6,16 @@ import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import type { Controller } from '../../runtime/controller.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { World } from '../../runtime/world.ts';
+import type { ShareBook } from '../../sharing/shareBook.ts';
 import { decideUnlimitedProduction, withShareWarning } from './decideShareWarnings.ts';
-import { editsFirst, FIGURES_MS, nextRefresh, type RefreshOptions } from './refreshes.ts';
+import {
+  editsFirst,
+  FIGURES_MS,
+  nextRefresh,
+  REFRESH_MS,
+  type RefreshOptions,
+} from './refreshes.ts';
 import { roleStatus } from './roleStatus.ts';
 
 interface RoleControllerOptions extends RefreshOptions {
@@ -29,11 +37,25 @@ export function createRoleController(options: RoleControllerOptions): Controller
     async reconcile(name) {
       const role = world.roles.get({ name });
       if (role === undefined) return { kind: 'awaitChange' };
-      await writeRole(options, role, await viewsFor(role.spec.path));
-      return nextRefresh(world);
+      const views = await viewsFor(role.spec.path);
+      const book = options.shares();
+      await writeRole(options, role, { views, book });
+      return predatesWeight(world, book, role.spec.path)
+        ? { kind: 'requeueAfter', delayMs: REFRESH_MS }
+        : nextRefresh(world);
     },
   };
 }
+
+/** A book is reused for some seconds, so its entitlements may not follow an edit yet. */
+function predatesWeight(world: World, book: ShareBook | undefined, path: string): boolean {
+  const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
+  if (book === undefined || book.roles === specs) return false;
+  return policyOf(book.roles, path)?.weightMilli !== policyOf(specs, path)?.weightMilli;
+}
+
+const policyOf = (specs: readonly RoleSpec[] | undefined, path: string) =>
+  specs?.find((spec) => spec.path === path);
 
 /** The views add up all tasks, so with many Pods they are reused longer, unless the role has changed. */
 function recentViews({ world, clock, roleViews }: RoleControllerOptions): ViewsFor {
@@ -42,8 +64,8 @@ function recentViews({ world, clock, roleViews }: RoleControllerOptions): ViewsF
     | undefined;
   return async (path) => {
     const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
-    const policyIn = (all?: readonly RoleSpec[]) => all?.find((spec) => spec.path === path);
-    const isCurrent = known?.specs === specs || equalJson(policyIn(known?.specs), policyIn(specs));
+    const isCurrent =
+      known?.specs === specs || equalJson(policyOf(known?.specs, path), policyOf(specs, path));
     const maxAgeMs = Math.max(FIGURES_MS, isCurrent ? world.pods.size * VIEWS_MS_PER_POD : 0);
     if (
       known === undefined ||
@@ -62,14 +84,15 @@ function recentViews({ world, clock, roleViews }: RoleControllerOptions): ViewsF
 async function writeRole(
   options: RefreshOptions,
   role: RoleObject,
-  views: readonly RoleView[],
+  { views, book }: { readonly views: readonly RoleView[]; readonly book: ShareBook | undefined },
 ): Promise<void> {
   const { shadowed } = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const figures = {
     views,
+    book,
     winner: shadowed.get(`Role/${role.metadata.name}`),
   };
-  const [book, nowIso] = [options.shares(), isoTime(options.clock.nowMs())];
+  const nowIso = isoTime(options.clock.nowMs());
   const plain = roleStatus(role, figures, nowIso);
   const warning =
     book && figures.winner === undefined

@@ -14,6 +14,7 @@ import type { RoleView } from '../../capacity/roleView.ts';
 import { withSubRoles } from '../../capacity/sums.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
+import type { ShareBook } from '../../sharing/shareBook.ts';
 import { rowsWithin } from './rowsWithin.ts';
 
 type RoleStatus = NonNullable<RoleObject['status']>;
@@ -26,11 +27,12 @@ export function roleStatus(
   role: RoleObject,
   figures: {
     readonly views: readonly RoleView[];
+    readonly book: ShareBook | undefined;
     readonly winner: string | undefined;
   },
   nowIso: string,
 ): RoleStatus {
-  const { views, winner } = figures;
+  const { views, book, winner } = figures;
   const generation = role.metadata.generation ?? 0;
   const condition: ConditionValue =
     winner === undefined
@@ -59,7 +61,7 @@ export function roleStatus(
     headroom: formatWithZeros(view.limit, subtract(view.limit, view.consumed)),
     reserved: formatResources(view.reserved),
     allocated: formatWithZeros(ALWAYS_SHOWN, tree.allocated),
-    ...shareFigures(view, role.status),
+    ...shareFigures(role, book),
     offered: formatWithZeros(ALWAYS_SHOWN, tree.offered),
     ...(tree.used === undefined ? {} : { used: formatWithZeros(ALWAYS_SHOWN, coarse(tree.used)) }),
     ...(tree.unmeasured === undefined ? {} : { unmeasured: formatResources(tree.unmeasured) }),
@@ -70,12 +72,12 @@ export function roleStatus(
 }
 
 /** A new leader keeps the stored figures until it knows the waiting tasks. */
-function shareFigures({ entitlement, borrowed }: RoleView, stored: RoleObject['status']) {
-  if (entitlement === undefined || borrowed === undefined)
+function shareFigures({ spec, status: stored }: RoleObject, book: ShareBook | undefined) {
+  if (book === undefined)
     return stored?.entitlement && { entitlement: stored.entitlement, borrowed: stored.borrowed };
   return {
-    entitlement: formatWithZeros(ALWAYS_SHOWN, inWholeMebibytes(entitlement)),
-    borrowed: formatWithZeros(ALWAYS_SHOWN, inWholeMebibytes(borrowed)),
+    entitlement: formatWithZeros(ALWAYS_SHOWN, inWholeMebibytes(book.entitlementOf(spec.path))),
+    borrowed: formatWithZeros(ALWAYS_SHOWN, inWholeMebibytes(book.borrowedBy(spec.path))),
   };
 }
 
