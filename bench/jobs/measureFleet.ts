@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { report } from '../harness.ts';
-import { cpuMsOf, partOfOthers } from '../launch/cpuClock.ts';
+import { cpuMsOf, nonOperatorShare } from '../launch/cpuClock.ts';
 import { readRequests, writesIn } from '../launch/operatorRequests.ts';
 import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
@@ -38,7 +38,7 @@ export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
     instancesPerSecond: round(fleet.instances / start.seconds),
     rawPerSecond: round(fleet.instances / raw.start.seconds),
     ...ratios(({ seconds }) => seconds),
-    limits: ratios(({ seconds, cpu }) => seconds * partOfOthers(cpu)),
+    limits: ratios(({ seconds, cpu }) => seconds * nonOperatorShare(cpu)),
     updateWrites: round(writesIn(new Map(Object.entries(update.requests)))),
     updateCoresMedian: update.operatorCores,
     rssMb: peakMb,

@@ -57,4 +57,5 @@ export function cpuMsOf(pid: number): number | undefined {
  * Returns the part of all processor time that is not the operator's. While every core is busy, no
  * tuning of the operator's code can shorten a run to less than this part.
  */
-export const partOfOthers = ({ operator = 0, total = 0 }: CpuMs): number => 1 - operator / total;
+export const nonOperatorShare = ({ operator = 0, total = 0 }: CpuMs): number =>
+  1 - operator / total;

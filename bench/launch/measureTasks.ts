@@ -1,7 +1,7 @@
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { report } from '../harness.ts';
 import { round } from '../statistics.ts';
-import { partOfOthers } from './cpuClock.ts';
+import { nonOperatorShare } from './cpuClock.ts';
 import type { LegSize } from './legs.ts';
 import { readRequests, requestsPerTask } from './operatorRequests.ts';
 import { QUIET_NODES } from './quietNodes.ts';
@@ -103,7 +103,7 @@ function figuresOf(taken: readonly Turn[], { tasks, onlyMezzo }: TaskSetup): obj
     rawPerSecond: round(raw.perSecond),
     kubeSchedulerPerSecond: round(scheduler.perSecond),
     ...ratios(mezzo.perSecond),
-    limits: ratios(mezzo.perSecond / partOfOthers(mezzo.runningCpu)),
+    limits: ratios(mezzo.perSecond / nonOperatorShare(mezzo.runningCpu)),
     withAcknowledgements: ratios(mezzo.storedPerSecond),
     cpu: {
       mezzo: mezzo.cpu,

@@ -92,7 +92,7 @@ async function createListener({
   const pair = await readCertificate(tlsDir);
   const tls = { minVersion: 'TLSv1.2', handshakeTimeout: HANDSHAKE_MS } as const;
   const server = createTlsServer({ ...IDLE_OPTIONS, ...tls, ...pair }, app);
-  // No reply can be sent without a handshake, so `clientError` would wait for ever to send its own.
+  // Without a handshake, the reply of `clientError` is never sent, and the socket would stay open.
   server.prependListener('tlsClientError', (_error, socket) => socket.destroy());
   const watching = { dir: tlsDir, clock, log };
   // A new certificate applies to new connections only.

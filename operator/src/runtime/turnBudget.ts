@@ -7,7 +7,7 @@ const OVERLOAD_MS = 60;
 
 /** Under overload a budget grows to a part of the time since the last one ended. */
 interface Growth {
-  readonly ofWait: number;
+  readonly waitFactor: number;
   readonly maxMs: number;
 }
 
@@ -77,8 +77,8 @@ export class TurnBudget {
     if (!this.#isOpen) {
       this.#waitedMs = this.#waiting.length === 0 ? 0 : nowMs - this.#endMs;
       const weights = this.#waiting.reduce((sum, { weight }) => sum + weight, 0);
-      const { ofWait, maxMs } = this.#growth;
-      const lengthMs = Math.min(Math.max(TURN_MS, ofWait * this.#waitedMs), maxMs);
+      const { waitFactor, maxMs } = this.#growth;
+      const lengthMs = Math.min(Math.max(TURN_MS, waitFactor * this.#waitedMs), maxMs);
       this.#endMs = nowMs + lengthMs;
       this.#partMs = lengthMs / (weights || 1);
       this.#isOpen = true;
@@ -95,7 +95,7 @@ export class TurnBudget {
  * would do less: each write takes a turn, and only a fixed number of writes run at once.
  */
 export const turnBudgetOf = memoize(
-  (clock: Clock) => new TurnBudget(clock, { ofWait: 1, maxMs: 12 }),
+  (clock: Clock) => new TurnBudget(clock, { waitFactor: 1, maxMs: 12 }),
 );
 
 /**
@@ -103,5 +103,5 @@ export const turnBudgetOf = memoize(
  * controllers are behind, so they do not queue with them. They get up to a third of a busy thread.
  */
 export const viewBudgetOf = memoize(
-  (clock: Clock) => new TurnBudget(clock, { ofWait: 1 / 2, maxMs: 40 }),
+  (clock: Clock) => new TurnBudget(clock, { waitFactor: 1 / 2, maxMs: 40 }),
 );
