@@ -62,6 +62,7 @@ export const serviceFactsOf = (
   ...factsOf(spec, status, tasks),
   drainingAgents: new Set(),
   replaceable: ({ candidates, count }) => ({ tasks: candidates.slice(0, count) }),
+  queuedForMs: () => 90_000,
   readinessOf: ({ readySinceMs, createdAtMs }) => ({
     sinceMs: readySinceMs ?? createdAtMs,
     hasPassed: false,

@@ -58,6 +58,8 @@ export interface WorkloadScheduler {
    * if no instance is pending.
    */
   pendingSinceMs(key: string): number | undefined;
+  /** Returns the time from which each pending instance of the workload could have started. */
+  queuedSince(key: string): ReadonlyMap<number, number | undefined>;
   /** Returns the workload's place in its role's queue, from 1, if it has a task that may start. */
   positionOf(key: string): number | undefined;
   /**
@@ -196,6 +198,11 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
 
   pendingSinceMs(key: string): number | undefined {
     return this.#queued.get(key)?.pending[0]?.task.sinceMs;
+  }
+
+  queuedSince(key: string) {
+    const { pending = [] } = this.#queued.get(key) ?? {};
+    return new Map(pending.map(({ task }) => [task.instance, this.#options.starts.sinceOf(task)]));
   }
 
   positionOf(key: string): number | undefined {

@@ -1,3 +1,4 @@
+import { lazy } from '../../../../common/model/memo.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type ClusterSources, explainWaiting } from '../../scheduler/explainWaiting.ts';
@@ -34,6 +35,7 @@ export function gatherServiceJob(
   const { spec, group, templateHash, nowMs } = facts;
   const key = `${facts.namespace}/${facts.name}`;
   const planned = () => successors.ofOthers(key);
+  const queuedSince = lazy(() => scheduler.queuedSince(group.jobKey));
   const cluster = { world, snapshot, currentSnapshot, planned, nowMs, coming: lateCreates.coming };
   return {
     ...reads,
@@ -45,6 +47,7 @@ export function gatherServiceJob(
       claims?.fault !== undefined ||
       facts.rejection?.templateHash === templateHash ||
       hasRoomOnlyForFormer(cluster, facts),
+    queuedForMs: (instance) => nowMs - (queuedSince().get(instance) ?? nowMs),
     readinessOf: readiness.forJob(key, facts.tasks, watchMsOf(facts)),
     replaceable: (wish) => {
       if (claims?.fault !== undefined) return { tasks: [], held: claims.fault };

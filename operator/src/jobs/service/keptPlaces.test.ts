@@ -11,7 +11,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
+import { ended, OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
 import { REVOCABLE_CPU, taskViewOf } from '../../tasks/taskView.ts';
 
 let clock: FakeClock;
@@ -268,5 +268,51 @@ test.each([
     await operator.set.preemption.consider();
     const { status } = all.api.get(SERVICE_JOBS, key) as ServiceJobObject;
     expect(status?.preemptions).toMatchObject([{ agent: 'node-2' }]);
+  },
+);
+
+describe.each([
+  { waiting: 'an extra instance', instances: 4, maxSurge: 1 },
+  { waiting: 'an instance of its own', instances: 5, maxSurge: 0 },
+])(
+  'the last batch of a job with $waiting that has long found no room',
+  ({ instances, maxSurge }) => {
+    const key = { name: 'shop', namespace: 'apps' };
+    const stateAfter = async (ms: number) => {
+      await clock.advance(ms);
+      await run('shop');
+      return (all.api.get(SERVICE_JOBS, key) as ServiceJobObject).status?.update?.state;
+    };
+    const endStoppedTask = () => {
+      const pod = livePods('shop').find(({ metadata }) => metadata.deletionTimestamp);
+      all.report(pod?.metadata.name ?? '', ended(143, isoTime(clock.nowMs())));
+    };
+    /** Ends the two old tasks of a batch in turn, without an allocation cycle between them. */
+    const endBatch = async () => {
+      endStoppedTask();
+      await operator.reconcile('serviceJob', 'apps/shop');
+      endStoppedTask();
+    };
+
+    beforeEach(async () => {
+      node('node-1', 8);
+      await start('shop', { instances, update: { maxSurge, batchSize: 2, watchSeconds: 25 } });
+      all.api.patch(SERVICE_JOBS, key, 'merge', { spec: { template: template(2, 'app:2') } });
+      for (const ms of [0, 5_000, 30_000]) await stateAfter(ms);
+      await endBatch();
+      for (const ms of [0, 0, 1_000, 0, 31_000]) await stateAfter(ms);
+      await endBatch();
+    });
+
+    test('is watched like the others', async () => {
+      for (const ms of [0, 0, 1_000, 0]) expect(await stateAfter(ms)).toBe('ROLLING_FORWARD');
+      expect(await stateAfter(25_000)).toBe('ROLLED_FORWARD');
+    });
+
+    test('is waited for until it has itself found no room for 30 s', async () => {
+      all.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } });
+      for (const ms of [0, 0, 29_000]) expect(await stateAfter(ms)).toBe('ROLLING_FORWARD');
+      expect(await stateAfter(1_000)).toBe('ROLLED_FORWARD');
+    });
   },
 );

@@ -66,6 +66,8 @@ export interface ServiceJobFacts extends SharedFacts, ServiceJobReads, PerAgentF
    * whole cluster.
    */
   readonly replaceable: (wish: ReplaceableInput<TaskView>) => Replaceable<TaskView>;
+  /** Returns how long this process has sought room for an instance. It is 0 if it does not. */
+  readonly queuedForMs: (instance: number) => number;
   /** Returns what this process has observed of a task's readiness. */
   readonly readinessOf: (task: TaskView) => Readiness;
 }

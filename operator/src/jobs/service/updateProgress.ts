@@ -67,6 +67,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     watchMs: isAtStepEnd(facts) ? 0 : watchMsOf(facts),
     isShortOfRoom:
       hasWaitedLong(facts, pending) && (facts.pendingReport ?? facts.rejection) !== undefined,
+    isSuccessorOverdue: (instance) => facts.queuedForMs(instance) >= LONG_WAIT_MS,
     before: absencesBefore(facts, live),
     throttled: new Set(
       pending.filter((slot) => slot.notBeforeMs !== undefined).map((slot) => slot.instance),
@@ -182,7 +183,7 @@ function whyBound(facts: ServiceJobFacts, working: number, surge: number): strin
   const why = whyPending(facts);
   return surge === 0 || why === undefined
     ? undefined
-    : `an old instance is stopped once an extra instance has waited ${LONG_WAIT_MS / 1000} s for room: ${why}`;
+    : `no old instance is stopped before an extra instance has started, or has waited ${LONG_WAIT_MS / 1000} s for room: ${why}`;
 }
 
 /**

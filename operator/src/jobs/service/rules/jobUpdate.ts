@@ -47,8 +47,10 @@ export interface UpdateInput {
   readonly tolerated?: ReadonlySet<number>;
   /** Instances without a Pod that restart with their old template until it is their turn. */
   readonly behind?: ReadonlySet<number>;
-  /** True if the instances without a Pod have long been waiting for capacity. */
+  /** True if some instance without a Pod has long been waiting for capacity. */
   readonly isShortOfRoom?: boolean;
+  /** True if that is so for this instance's successor, whose wait began when its old Pod was gone. */
+  readonly isSuccessorOverdue?: (instance: number) => boolean;
   /** True if a broken instance may recover, so that it is stopped only if its successor fits. */
   readonly mayRecover?: (instance: number) => boolean;
   /** True while no Pod of the target template can be created. */
@@ -173,9 +175,11 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
   const updated = onTarget.filter((item) => progressByInstance.has(item.instance)).length;
   const figures = { updated, arrived: having('Arrived').length, failed: having('Failed').length };
   const done = figures.arrived + figures.failed;
+  const isOverdue = (instance: number) =>
+    !live.has(instance) && input.isSuccessorOverdue?.(instance) === true;
   const unplaced =
     input.isShortOfRoom === true && figures.arrived > 0
-      ? having('Waiting', 'Replaced').filter((instance) => !live.has(instance)).length
+      ? having('Waiting').length + having('Replaced').filter(isOverdue).length
       : 0;
   if (done + unplaced === input.wanted.length) return { kind: 'RolledForward', ...figures };
 
