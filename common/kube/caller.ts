@@ -12,7 +12,7 @@ import { MAX_WAITING, TokenBucket } from './limits.ts';
 import { parseObject } from './objects.ts';
 import { errorOfReply } from './statusError.ts';
 
-/** Called after each call; `code` is `ok` or the error's code. Must not throw. */
+/** Called after each call; `code` is `ok`, `cancelled` or the error's code. Must not throw. */
 export interface KubeApiMetrics {
   callFinished(call: {
     readonly verb: Verb;
@@ -35,6 +35,8 @@ export interface Call {
   readonly contentType?: string;
   readonly headers?: Readonly<Record<string, string | string[]>>;
   readonly signal?: AbortSignal | undefined;
+  /** True once the caller has ended a watch. That is no failure of the server. */
+  readonly isCancelled?: () => boolean;
   readonly stillWanted?: (() => boolean) | undefined;
 }
 
@@ -214,7 +216,7 @@ export class Caller {
           : new KubeApiError('unavailable', `${describe(call)}: ${String(error)}`, {
               cause: error,
             });
-      finished(typed.code);
+      finished(call.isCancelled?.() === true ? 'cancelled' : typed.code);
       throw typed;
     }
   }

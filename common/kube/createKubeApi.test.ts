@@ -783,6 +783,19 @@ describe('watch', () => {
     while (server.sockets.size > 0) await new Promise((resolve) => setTimeout(resolve, 5));
   });
 
+  test('a watch that its caller ends is counted as cancelled, not as an outage', async () => {
+    const codes: string[] = [];
+    const { api } = await setUp(
+      (_request, response) => void response.write(line('ADDED', pod('a'))),
+      {
+        metrics: { callFinished: ({ code }) => codes.push(code) },
+      },
+    );
+    const abort = new AbortController();
+    await failure(open(api, () => abort.abort(), abort.signal));
+    expect(codes).toEqual(['cancelled']);
+  });
+
   test('a watch is exempt from the call deadline, but is aborted after its own timeout plus the grace period', async () => {
     const clock = new FakeClock();
     let opened = false;

@@ -167,7 +167,11 @@ async function watch<T extends KubeObject>(
   const stream = new WatchStream<T>(`watch ${path}`, ref, options.isHeld, onEvent);
   try {
     await tools.caller.stream(
-      { ...callOf('watch', 'GET', ref, path), signal: AbortSignal.any([signal, stuck.signal]) },
+      {
+        ...callOf('watch', 'GET', ref, path),
+        signal: AbortSignal.any([signal, stuck.signal]),
+        isCancelled: () => signal.aborted,
+      },
       (chunk) => stream.push(chunk),
     );
     stream.end();

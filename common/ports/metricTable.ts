@@ -101,11 +101,10 @@ export const OPERATOR_METRICS = {
     ['controller'],
   ),
   mezzo_failing_objects: gauge('Objects whose last reconciliation failed.', ['controller']),
-  mezzo_kube_requests_total: counter('Requests to the API server by verb, resource and code.', [
-    'verb',
-    'resource',
-    'code',
-  ]),
+  mezzo_kube_requests_total: counter(
+    'Requests to the API server by verb, resource and code. A watch that the operator ends, as after five quiet minutes, has the code cancelled.',
+    ['verb', 'resource', 'code'],
+  ),
   mezzo_kube_request_duration_seconds: histogram(
     'Duration of requests to the API server by verb.',
     ['verb'],
