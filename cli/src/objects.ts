@@ -137,7 +137,11 @@ export interface QuotaObject extends KubeObject {
     readonly guarantees?: Amounts;
     readonly limits?: Amounts;
   };
-  readonly status?: { readonly consumed?: Amounts };
+  readonly status?: {
+    readonly conditions?: readonly Condition[];
+    readonly consumed?: Amounts;
+    readonly inEffect?: { readonly guarantees?: Amounts; readonly limits?: Amounts };
+  };
 }
 
 export interface AgentObject extends KubeObject {

@@ -28,3 +28,22 @@ test.each([
   const answer = await mezzoWith(`echo '{"items":[]}'`, { args: [word] });
   expect(answer).toEqual({ code: 0, stdout, stderr: '' });
 });
+
+test('mezzo quota shows the limit in effect for a refused edit, and says why it was refused', async () => {
+  const ready = {
+    type: 'Ready',
+    status: 'False',
+    message: 'limits.cpus 1 is below the 2 consumed',
+  };
+  const quota = {
+    kind: 'Quota',
+    metadata: { name: 'shop' },
+    spec: { role: 'web', limits: { cpus: '1' } },
+    status: { conditions: [ready], consumed: { cpus: '2' }, inEffect: { limits: { cpus: '3' } } },
+  };
+  const { stdout } = await mezzoWith(`echo '${JSON.stringify({ items: [quota] })}'`, {
+    args: ['quota'],
+  });
+  expect(stdout).toMatch(/^web +2 +3 /m);
+  expect(stdout).toContain(`Quota shop does not apply as written: ${ready.message}`);
+});

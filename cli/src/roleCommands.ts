@@ -37,14 +37,25 @@ const ROLE_COLUMNS: readonly Column<RoleObject>[] = [
   ['MEM BORROWED', ({ status }) => status?.borrowed?.['mem']],
 ];
 
+const faultOf = ({ status }: QuotaObject) =>
+  status?.conditions?.find((it) => it.type === 'Ready' && it.status === 'False');
+
+/** After a refused edit, the former amounts stay in effect. */
+const amountsOf = (quota: QuotaObject) => (faultOf(quota) ? quota.status?.inEffect : quota.spec);
+
+function faultNote(quota: QuotaObject): readonly string[] {
+  const fault = faultOf(quota);
+  return fault ? [`Quota ${quota.metadata.name} does not apply as written: ${fault.message}`] : [];
+}
+
 const QUOTA_COLUMNS: readonly Column<QuotaObject>[] = [
   ['ROLE', ({ spec }) => spec.role],
   ['CPU', ({ status }) => status?.consumed?.['cpus']],
-  ['CPU LIMIT', ({ spec }) => spec.limits?.['cpus']],
-  ['CPU GUARANTEE', ({ spec }) => spec.guarantees?.['cpus']],
+  ['CPU LIMIT', (quota) => amountsOf(quota)?.limits?.['cpus']],
+  ['CPU GUARANTEE', (quota) => amountsOf(quota)?.guarantees?.['cpus']],
   ['MEM', ({ status }) => status?.consumed?.['mem']],
-  ['MEM LIMIT', ({ spec }) => spec.limits?.['mem']],
-  ['MEM GUARANTEE', ({ spec }) => spec.guarantees?.['mem']],
+  ['MEM LIMIT', (quota) => amountsOf(quota)?.limits?.['mem']],
+  ['MEM GUARANTEE', (quota) => amountsOf(quota)?.guarantees?.['mem']],
 ];
 
 /** A row that may be printed without its parent needs its whole path. */
@@ -74,7 +85,12 @@ export const ROLE_COMMANDS: readonly CommandEntry[] = [
     ...listing([], async ({ cluster, options }) => {
       const quotas = await cluster.list<QuotaObject>('quotas.mezzo.dev', ...inScope(options));
       const sorted = quotas.toSorted((a, b) => byPath(a.spec.role, b.spec.role));
-      return { objects: sorted, columns: () => QUOTA_COLUMNS, none: 'no quotas' };
+      return {
+        objects: sorted,
+        columns: () => QUOTA_COLUMNS,
+        none: 'no quotas',
+        details: () => sorted.flatMap(faultNote),
+      };
     }),
   },
 ];
