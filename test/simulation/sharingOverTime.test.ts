@@ -136,6 +136,19 @@ describe('gathered room', () => {
     expect(trial.victims.size).toBe(0);
   });
 
+  test('does not blame its limit for the room that it has gathered itself', async () => {
+    const trial = new Trial();
+    await trial.play([
+      ...nodes(1),
+      ...ROLES,
+      quota('b', { limits: { cpus: 8 } }),
+      job('a', 4, { runSeconds: 999, spec: { maxRunSeconds: 150 } }),
+    ]);
+    await trial.play([job('b', 1, { cpus: 8 })], 60);
+    const { summary } = statusOf(trial, 'b').pending ?? {};
+    expect(summary).toMatch(/^the only agent does not fit; .*room is being gathered/);
+  });
+
   test('gathers the quota of a role whose small tasks fill its limit', async () => {
     const trial = new Trial();
     await trial.play([

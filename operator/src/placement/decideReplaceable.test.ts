@@ -27,6 +27,7 @@ interface Case {
   readonly guarantee?: number;
   readonly leaving?: readonly string[];
   readonly owed?: number;
+  readonly cordoned?: string;
   readonly constraints?: readonly PlacementConstraint[];
   /** If set, all tasks need host port 80, and other Pods already use it on these agents. */
   readonly portTakenOn?: readonly string[];
@@ -61,6 +62,15 @@ const CASES: readonly Case[] = [
     next: 700,
     replaced: [],
     held: 'none of 2 agents fits; 2 agents have too little cpus free (nearest: a, which lacks 100m cpus)',
+  },
+  {
+    name: 'counts the room of an old task on an open agent, although the first task is on a cordoned one',
+    free: { a: 0, b: 100 },
+    old: ['a', 'b'],
+    cordoned: 'a',
+    next: 700,
+    replaced: [],
+    held: 'none of 2 agents fits; 1 agent has too little cpus free (nearest: b, which lacks 100m cpus); 1 agent is cordoned',
   },
   {
     name: 'no agent is large enough, even when empty',
@@ -240,7 +250,10 @@ function decide(given: Case) {
     ...(given.portTakenOn === undefined ? {} : { placement }),
   };
   const hosts = Object.entries(given.free).map(([name, cpus]) => ({
-    agent: agentOf(name),
+    agent: {
+      ...agentOf(name),
+      ...(name === given.cordoned && { schedulable: false, unschedulableReason: 'NodeCordoned' }),
+    },
     role: WEB,
     resources: { cpus },
     revocable: {},

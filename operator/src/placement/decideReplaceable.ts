@@ -2,7 +2,7 @@ import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
-import { type AgentHost, failedCheck } from './fitChecks.ts';
+import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
 import { quotaVeto, requestOn } from './quotaChecks.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
 
@@ -68,21 +68,34 @@ export function decideReplaceable<Task extends ExistingTask>(
     if (placeSuccessor(old) === undefined) simulation.undo();
   }
   for (let successor = 0; successor < owed; successor++) placeAny();
-  let held: string | undefined;
+  const reasons: { onOpenAgent?: string; onClosedAgent?: string } = {};
   for (const old of candidates) {
     if (agents.size >= count) break;
     simulation.remove(old);
     const agent = placeSuccessor(old);
     if (agent !== undefined) agents.set(old, agent);
     else {
-      held ??= whyNoRoom(simulation, groupOf?.(old) ?? group);
+      if (reasons.onOpenAgent === undefined) {
+        const successor = groupOf?.(old) ?? group;
+        const place = isOpenTo(simulation, old.agent, successor) ? 'onOpenAgent' : 'onClosedAgent';
+        reasons[place] ??= whyNoRoom(simulation, successor);
+      }
       simulation.undo();
     }
   }
+  // A task on a closed agent frees no usable room, so its reason overstates what is lacking.
+  const held = reasons.onOpenAgent ?? reasons.onClosedAgent;
   const found = { tasks: [...agents.keys()], agents };
   return agents.size >= count || held === undefined
     ? found
     : { ...found, held, unplaced: unplaced() };
+}
+
+const AGENT_CHECKS = checksReading('agent');
+
+function isOpenTo(simulation: Simulation, agent: AgentId, group: TaskGroup): boolean {
+  const host = simulation.hostOn(agent);
+  return host !== undefined && !failedCheck(host, simulation.contextOf(group), AGENT_CHECKS);
 }
 
 /** The simulation lacks the old task, so its consumption differs from the one in a Quota's status. */

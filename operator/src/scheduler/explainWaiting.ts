@@ -60,7 +60,8 @@ export function explainWaiting(
 ): PendingReport {
   const { world, nowMs } = sources;
   const beingMade = roomBeingMade(preemptions);
-  const simulation = simulate(sources, group, sources.snapshot().snapshot);
+  const gatheredFor = gathering && group.jobKey;
+  const simulation = simulate(sources, group, sources.snapshot().snapshot, { gatheredFor });
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
   const why = whyNotPreempting(role, { sinceMs, nowMs });
   const report = decidePendingReport(simulation, group, {
@@ -110,7 +111,7 @@ export function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
   { role, jobUid }: TaskGroup,
   snapshot: AllocatorSnapshot,
-  only: Pick<SimulationSources, 'agents' | 'places'> = {},
+  only: Pick<SimulationSources, 'agents' | 'places' | 'gatheredFor'> = {},
 ): Simulation {
   const gathered = current();
   return gatherSimulation({

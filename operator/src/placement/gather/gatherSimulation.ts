@@ -1,10 +1,13 @@
-import type { AllocatorAgent } from '../../allocator/types.ts';
+import { subtract, sumOf } from '../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { chargeReservations } from '../../allocator/chargeReservations.ts';
+import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import type { KeptRoom } from '../../capacity/keptRoom.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { clusterFigures } from '../clusterFigures.ts';
 import type { AgentHost } from '../fitChecks.ts';
-import { quotaUseOf } from '../quotaChecks.ts';
+import { type QuotaUse, quotaUseOf } from '../quotaChecks.ts';
 import { refusalsOf } from '../refusals.ts';
 import { Simulation, type SimulationInput } from '../simulation.ts';
 import { gatherOccupancy, type OccupancySources } from './gatherOccupancy.ts';
@@ -15,6 +18,8 @@ export interface SimulationSources
   readonly kept: readonly KeptRoom[];
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
+  /** The key of a workload whose gathered room does not count as consumed: its task will use it. */
+  readonly gatheredFor?: string | undefined;
   /** The agents on which tasks may be placed. Default: all. */
   readonly agents?: readonly AllocatorAgent[] | undefined;
 }
@@ -37,6 +42,25 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     cluster,
     places,
     occupancy: gatherOccupancy(sources),
-    quota: quotaUseOf(snapshot, kept),
+    quota: withoutGathered(quotaUseOf(snapshot, kept), sources),
   });
+}
+
+function withoutGathered(
+  use: QuotaUse,
+  { snapshot, role, gatheredFor }: SimulationSources,
+): QuotaUse {
+  if (gatheredFor === undefined) return use;
+  const { roomOn } = clusterFigures(snapshot);
+  const isOwn = ({ isGathered, heldFor }: Allocation) =>
+    isGathered === true && heldFor === gatheredFor;
+  const charges = snapshot.agents
+    .filter((agent) => roomOn(agent).taken.some(isOwn))
+    .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
+    .filter(isOwn);
+  const gathered = sumOf(charges.map(({ unreserved }) => unreserved));
+  const consumed = new Map(use.consumed);
+  for (const path of pathAndAncestors(role))
+    consumed.set(path, subtract(consumed.get(path) ?? {}, gathered));
+  return { ...use, consumed };
 }
