@@ -134,7 +134,7 @@ const FLAGS = {
   'anonymous-principal': {
     type: NAME,
     fallback: 'none; local with --insecure-loopback',
-    help: 'Principal of callers without credentials.',
+    help: 'Principal of callers without credentials. Required with --anonymous-listen.',
   },
   'anonymous-listen': {
     type: HOST_AND_PORT,

@@ -3,7 +3,13 @@ import { allowsNamespace } from '../../../common/model/stages/names.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 
 /** Maximum number of roles or namespaces that a message lists. */
-export const MAX_LISTED = 8;
+const MAX_LISTED = 8;
+
+/** Joins the first names for a message, and counts the others. */
+export function shortList(names: readonly string[]): string {
+  const others = names.length - MAX_LISTED;
+  return names.slice(0, MAX_LISTED).join(', ') + (others > 0 ? ` and ${others} more` : '');
+}
 
 /** Returns why work of a namespace may not use the role. */
 export function namespaceFault(
@@ -14,7 +20,7 @@ export function namespaceFault(
   if (allowsNamespace(allowed, namespace)) return undefined;
   return {
     reason: 'NamespaceNotAllowed',
-    message: `role \`${path}\` may not be used from namespace ${namespace}; its spec.namespaces allows: ${allowed.slice(0, MAX_LISTED).join(', ')}`,
+    message: `role \`${path}\` may not be used from namespace ${namespace}; its spec.namespaces allows: ${shortList(allowed)}`,
   };
 }
 

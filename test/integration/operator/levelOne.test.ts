@@ -142,7 +142,7 @@ describe('a Quota', () => {
       reason: 'GuaranteesAboveCapacity',
     });
     expect(condition.message).toMatch(
-      /add up to 5 including this quota, but the cluster has only 4; lower guarantees by 1/,
+      /add up to 5 including this quota, but the live agents have only 4; lower guarantees by 1/,
     );
     const ops = await join('ops');
     await eventually('offers of both agents', () =>

@@ -7,7 +7,7 @@ import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
-import { MAX_LISTED, namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
+import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { runnerResources } from '../../tasks/runnerPod.ts';
 import { decideGangFault, type GangPolicy } from '../gang/decideGangFault.ts';
@@ -71,10 +71,9 @@ function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable) {
   if (table.roleOf.has(role) || role === DEFAULT_ROLE) return undefined;
   const isUsable = (other: TaskGroup): boolean =>
     (namespaceNotAllowed(job, other, table) ?? tierNotAllowed(job, other, table)) === undefined;
-  const known = [...table.roleOf.keys()]
-    .filter((path) => isUsable({ ...group, role: path }))
-    .slice(0, MAX_LISTED)
-    .join(', ');
+  const known = shortList(
+    [...table.roleOf.keys()].filter((path) => isUsable({ ...group, role: path })),
+  );
   // The role of a stored job is immutable, unlike the role in the template of a CronJob.
   const isStored = job.metadata.creationTimestamp !== undefined;
   const change = isStored ? 'delete the job and create it again with' : 'use';

@@ -109,7 +109,7 @@ describe('a guarantee', () => {
       { quotas: { eng: { guarantees: '6' }, ops: { guarantees: '4', holds: 'same' } } },
       {
         eng:
-          'GuaranteesAboveCapacity: guarantees.cpus of all roles add up to 10 including this quota, but the cluster has only 8; lower ' +
+          'GuaranteesAboveCapacity: guarantees.cpus of all roles add up to 10 including this quota, but the live agents have only 8; lower ' +
           'guarantees by 2, add agents, or set spec.force',
       },
     ],

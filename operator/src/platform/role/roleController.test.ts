@@ -238,7 +238,7 @@ describe('a Quota', () => {
           status: 'False',
           reason: 'GuaranteesAboveCapacity',
           message:
-            'guarantees.cpus of all roles add up to 10 including this quota, but the cluster has only 8; lower guarantees by 2, add agents, ' +
+            'guarantees.cpus of all roles add up to 10 including this quota, but the live agents have only 8; lower guarantees by 2, add agents, ' +
             'or set spec.force. Until then the quota has no effect.',
         },
         { type: 'Reconciling' },

@@ -1,12 +1,13 @@
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { MAX_STATUS_NAMES } from '../../../../common/schema/crd/stage.ts';
 import type { StageObject } from '../../../../common/schema/mezzoKinds.ts';
+import { shortList } from '../../capacity/rolePermissions.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { stallsAtMs, withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { overriddenNames } from './decideAliases.ts';
 import { nameOf, type StageFacts } from './rules/facts.ts';
 import { expiryMs } from './rules/lineage.ts';
-import { listed, type StageFault, stageFault } from './rules/stageChecks.ts';
+import { type StageFault, stageFault } from './rules/stageChecks.ts';
 
 /** The result of the writes for a stage. */
 export interface Provision {
@@ -38,7 +39,7 @@ function expiringCondition({ stage, dependants, nowMs }: StageFacts): ConditionV
   if (nowMs < announceAtMs(stage)) return undefined;
   const isExpired = expiryMs(stage) <= nowMs;
   const when =
-    dependants.length === 0 ? 'then' : `once it is no longer the base of ${listed(dependants)}`;
+    dependants.length === 0 ? 'then' : `once it is no longer the base of ${shortList(dependants)}`;
   return {
     type: EXPIRING,
     status: 'True',

@@ -2,7 +2,7 @@ import { STALLED } from '../../../../../common/model/progress.ts';
 import { PARAMETERS_NAME } from '../../../../../common/model/stages/names.ts';
 import { referencesIn } from '../../../../../common/model/stages/references.ts';
 import type { ServiceJobObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { MAX_LISTED, namespaceFault } from '../../../capacity/rolePermissions.ts';
+import { namespaceFault, shortList } from '../../../capacity/rolePermissions.ts';
 import { isAlias, isOwnedBy, nameOf, type StageFacts } from './facts.ts';
 import { expiryMs, MAX_BASES, mergedParameters } from './lineage.ts';
 
@@ -40,10 +40,6 @@ export const stageFault = firstOf(
   overrideMissing,
   jobsNotReady,
 );
-
-export const listed = (names: readonly string[]): string =>
-  names.slice(0, MAX_LISTED).join(', ') +
-  (names.length > MAX_LISTED ? ` and ${names.length - MAX_LISTED} more` : '');
 
 function namespaceNotUsable({ stage, namespace }: StageFacts) {
   const name = nameOf(stage);
@@ -164,7 +160,7 @@ function missingParameter({ stage, bases, serviceJobs, adhocJobs, cronJobs }: St
   if (missing.length === 0) return undefined;
   return {
     reason: 'MissingParameter',
-    message: `no value is set for ${listed([...new Set(missing)].toSorted())}; add it to spec.parameters`,
+    message: `no value is set for ${shortList([...new Set(missing)].toSorted())}; add it to spec.parameters`,
   };
 }
 
@@ -176,7 +172,7 @@ function overrideMissing({ stage, services, serviceJobs }: StageFacts) {
   if (missing.length === 0) return undefined;
   return {
     reason: 'OverrideMissing',
-    message: `the namespace has no Service or ServiceJob named ${listed(missing)}; create it, repeat an interrupted \`mezzo stage create\`, or remove the name from spec.overrides`,
+    message: `the namespace has no Service or ServiceJob named ${shortList(missing)}; create it, repeat an interrupted \`mezzo stage create\`, or remove the name from spec.overrides`,
   };
 }
 
@@ -203,7 +199,7 @@ function jobsNotReady({ stage, serviceJobs }: StageFacts) {
   return (
     first && {
       reason: isStalled(first) ? 'JobStalled' : 'JobsNotReady',
-      message: `waiting for ${listed(unready.map((job) => `${nameOf(job)} (${whyNotServing(job)})`))}; see \`mezzo job why ${nameOf(first)} -n ${nameOf(stage)}\``,
+      message: `waiting for ${shortList(unready.map((job) => `${nameOf(job)} (${whyNotServing(job)})`))}; see \`mezzo job why ${nameOf(first)} -n ${nameOf(stage)}\``,
     }
   );
 }
