@@ -29,21 +29,23 @@ test.each([
   expect(answer).toEqual({ code: 0, stdout, stderr: '' });
 });
 
-test('mezzo quota shows the limit in effect for a refused edit, and says why it was refused', async () => {
-  const ready = {
-    type: 'Ready',
-    status: 'False',
-    message: 'limits.cpus 1 is below the 2 consumed',
-  };
-  const quota = {
-    kind: 'Quota',
-    metadata: { name: 'shop' },
-    spec: { role: 'web', limits: { cpus: '1' } },
-    status: { conditions: [ready], consumed: { cpus: '2' }, inEffect: { limits: { cpus: '3' } } },
-  };
-  const { stdout } = await mezzoWith(`echo '${JSON.stringify({ items: [quota] })}'`, {
-    args: ['quota'],
-  });
-  expect(stdout).toMatch(/^web +2 +3 /m);
-  expect(stdout).toContain(`Quota shop does not apply as written: ${ready.message}`);
-});
+test.each([
+  { reason: 'LimitBelowConsumption', row: /^web +2 +3 /m },
+  { reason: 'RoleNotFound', row: /^web +2 +- /m },
+])(
+  'after $reason, mezzo quota shows the limit in effect, and the cause',
+  async ({ reason, row }) => {
+    const ready = { type: 'Ready', status: 'False', reason, message: 'the cause' };
+    const quota = {
+      kind: 'Quota',
+      metadata: { name: 'shop' },
+      spec: { role: 'web', limits: { cpus: '1' } },
+      status: { conditions: [ready], consumed: { cpus: '2' }, inEffect: { limits: { cpus: '3' } } },
+    };
+    const { stdout } = await mezzoWith(`echo '${JSON.stringify({ items: [quota] })}'`, {
+      args: ['quota'],
+    });
+    expect(stdout).toMatch(row);
+    expect(stdout).toContain('Quota shop does not apply as written: the cause');
+  },
+);

@@ -40,8 +40,12 @@ const ROLE_COLUMNS: readonly Column<RoleObject>[] = [
 const faultOf = ({ status }: QuotaObject) =>
   status?.conditions?.find((it) => it.type === 'Ready' && it.status === 'False');
 
-/** After a refused edit, the former amounts stay in effect. */
-const amountsOf = (quota: QuotaObject) => (faultOf(quota) ? quota.status?.inEffect : quota.spec);
+/** After a refused edit, the former amounts stay in effect. A Quota without its Role has none. */
+function amountsOf(quota: QuotaObject) {
+  const fault = faultOf(quota);
+  if (fault === undefined) return quota.spec;
+  return fault.reason === 'RoleNotFound' ? undefined : quota.status?.inEffect;
+}
 
 function faultNote(quota: QuotaObject): readonly string[] {
   const fault = faultOf(quota);
