@@ -23,6 +23,8 @@ interface ReadinessInput {
   };
   readonly live: readonly TaskView[];
   readonly waiting: WaitingInstances;
+  /** True if none but the extra instances of an update wait. */
+  readonly waitsOnlyForSurge: boolean;
   /** Number of instances whose ended Pod must be gone before they get another. */
   readonly vacating: number;
   readonly updateHeld: UpdateBlocker | undefined;
@@ -153,6 +155,7 @@ function instancesPending(facts: ServiceJobFacts, input: ReadinessInput) {
   const detail = describeWaiting(facts, waiting) + describeUnready(live, ';');
   const reason = counts.pending > 0 ? 'InstancesPending' : 'InstancesThrottled';
   if (!isUnderWay(facts.status.update)) return { reason, detail };
+  if (updateHeld === undefined && input.waitsOnlyForSurge) return undefined;
   // Each successor of a healthy update waits for its offer.
   if (updateHeld === undefined && isQueued(facts, waiting)) return { reason: 'Updating', detail };
   const progress = `the update has reached ${counts.updated} of ${counts.desired} instances`;

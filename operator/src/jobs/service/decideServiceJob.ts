@@ -64,6 +64,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     counts,
     live: common.live,
     waiting,
+    waitsOnlyForSurge: areAllSurge(waiting, numbers),
     vacating: common.slots.vacating,
     updateHeld: whyHeld(rolling.held, rolling.status),
     update: updateProblem(facts, rolling.status),
@@ -104,6 +105,9 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     wakeAtMs: wakes.length === 0 ? undefined : Math.min(...wakes),
   };
 }
+
+const areAllSurge = ({ slots }: WaitingInstances, { own, surge }: JobNumbers): boolean =>
+  slots.length <= surge && slots.every(({ instance }) => !own.has(instance));
 
 /** True if the job's first template has failed before, and has not passed a watch since. */
 const isSuspect = ({ status, tasks }: ServiceJobFacts, { isProven }: RollingPlan): boolean =>

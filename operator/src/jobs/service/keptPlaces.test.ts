@@ -316,3 +316,17 @@ describe.each([
     });
   },
 );
+
+test('a job is Updating while an old task stops and only its extra instance lacks room', async () => {
+  const key = { name: 'shop', namespace: 'apps' };
+  node('node-1', 4);
+  await start('shop', { instances: 2, update: { maxSurge: 1 } });
+  all.api.patch(SERVICE_JOBS, key, 'merge', { spec: { template: template(2, 'app:2') } });
+  for (const ms of [0, 5_000, 30_000, 11_000]) {
+    await clock.advance(ms);
+    await run('shop');
+  }
+  const { status } = all.api.get(SERVICE_JOBS, key) as ServiceJobObject;
+  expect(status?.counts).toMatchObject({ running: 1, pending: 1 });
+  expect(status?.conditions?.find(({ type }) => type === 'Ready')?.reason).toBe('Updating');
+});
