@@ -1,7 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 import type { VisibleScopes } from '../../../../common/access/visibility.ts';
-import { ReviewUnavailable } from '../../../../common/access/visibility.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import { JSON_TYPE } from '../../../../common/http/mediaType.ts';
 import type { AccessScope, Principal } from '../../../../common/ports/access.ts';
@@ -9,17 +8,12 @@ import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { Feed } from '../../views/feed/feed.ts';
-import type { FeedChanges } from '../../views/feed/feedChanges.ts';
-import type { FeedRun } from '../../views/feed/feedRun.ts';
+import { FeedChanges } from '../../views/feed/feedChanges.ts';
+import { type FeedRun, TURN_WEIGHT } from '../../views/feed/feedRun.ts';
+import { inViewSlices } from '../../views/gatherViews.ts';
 import type { StoredRecord } from '../streams/storedRecord.ts';
 import { type StreamReader, StreamReaders } from '../streams/streamReaders.ts';
-import {
-  type FeedSnapshot,
-  positionRecord,
-  recordsOf,
-  revisionAt,
-  snapshotOf,
-} from './feedRecords.ts';
+import { positionRecord, recordsOf, revisionAt, snapshotSteps } from './feedRecords.ts';
 import { feedVisibilityFor } from './feedVisibility.ts';
 
 export interface FeedReadersOptions {
@@ -47,6 +41,18 @@ interface Opening extends Pick<Reader, 'visibility' | 'reviewed'> {
   readonly first: readonly StoredRecord[];
 }
 
+/** All rows that are visible to readers with a given set of permissions. */
+interface Snapshot {
+  /** The records contain at least all changes up to this revision. */
+  readonly revision: number;
+  readonly records: Promise<readonly StoredRecord[]>;
+}
+
+/** What a new reader gets first: the records, and then the changes that they may lack. */
+interface Start extends Pick<Snapshot, 'records'> {
+  readonly missed: FeedChanges;
+}
+
 /** Interval of heartbeats to every reader. */
 const HEARTBEAT_MS = 15_000;
 /**
@@ -69,7 +75,9 @@ export class FeedReaders {
   readonly #options: FeedReadersOptions;
   readonly #streams: StreamReaders;
   readonly #all = new Set<Reader>();
-  readonly #snapshots: ExpiringCache<Promise<FeedSnapshot>>;
+  readonly #snapshots: ExpiringCache<Snapshot>;
+  /** The changes for each reader that waits for a snapshot, which may outlast the feed's history. */
+  readonly #missed = new Set<FeedChanges>();
   #opening = 0;
   #beats = 0;
   #following: ReturnType<Feed['follow']> | undefined;
@@ -78,7 +86,7 @@ export class FeedReaders {
   constructor(options: FeedReadersOptions) {
     this.#options = options;
     this.#streams = new StreamReaders({ ...options, stream: 'feed' });
-    this.#snapshots = new ExpiringCache<Promise<FeedSnapshot>>(options.clock, MAX_SNAPSHOTS);
+    this.#snapshots = new ExpiringCache<Snapshot>(options.clock, MAX_SNAPSHOTS);
   }
 
   get size(): number {
@@ -91,24 +99,22 @@ export class FeedReaders {
    */
   async add(response: ServerResponse, principal: Principal, position?: string): Promise<void> {
     this.#opening += 1;
+    let start: Start | undefined;
     try {
       const run = this.#follow();
       await run.ready;
       const rules = run.tables.accesses();
       const visibility = await feedVisibilityFor(rules, principal, this.#options.access);
-      const known = revisionAt(position, run, visibility);
-      const isKnown = known !== undefined && run.changesSince(known) !== undefined;
-      const start = isKnown
-        ? { revision: known, records: [] }
-        : await this.#snapshot(run, visibility);
+      start = this.#startAt(position, run, visibility);
+      this.#missed.add(start.missed);
+      const records = await start.records;
       // No await from here on, or changes would be missed.
-      const changes = run.changesSince(start.revision);
-      if (changes === undefined) throw new ReviewUnavailable('Too many changes now; try again');
-      const first = [...start.records, ...recordsOf(run, changes, visibility)];
+      const first = [...records, ...recordsOf(run, start.missed, visibility)];
       const reviewed = new WeakSet(rules);
       if (!visibility.isWhole) markPartial(response);
       if (!response.destroyed) this.#open(response, { principal, visibility, reviewed, first });
     } finally {
+      if (start !== undefined) this.#missed.delete(start.missed);
       this.#opening -= 1;
       this.#stopIfNoReaders();
     }
@@ -135,22 +141,27 @@ export class FeedReaders {
   }
 
   /**
-   * Returns a cached snapshot if all later changes are still available. Otherwise takes a new
-   * snapshot.
+   * Starts from the reader's position or from a cached snapshot, if all later changes are still
+   * available. Otherwise takes a new snapshot.
    */
-  async #snapshot(run: FeedRun, visibility: VisibleScopes): Promise<FeedSnapshot> {
+  #startAt(position: string | undefined, run: FeedRun, visibility: VisibleScopes): Start {
     const key = `${run.id} ${visibility.key}`;
-    const cached = this.#snapshots.get(key);
-    if (cached !== undefined) {
-      const known = await cached;
-      if (run.changesSince(known.revision) !== undefined) return known;
+    const resumed = {
+      revision: revisionAt(position, run, visibility),
+      records: Promise.resolve([]),
+    };
+    for (const known of [resumed, this.#snapshots.get(key)]) {
+      if (known?.revision === undefined) continue;
+      const missed = run.changesSince(known.revision);
+      if (missed !== undefined) return { records: known.records, missed };
     }
-    const made = snapshotOf(run, visibility);
-    this.#snapshots.set(key, made, SNAPSHOT_MS);
-    return await made;
+    const records = inViewSlices(snapshotSteps(run, visibility), this.#options.clock, TURN_WEIGHT);
+    this.#snapshots.set(key, { revision: run.revision, records }, SNAPSHOT_MS);
+    return { records, missed: new FeedChanges() };
   }
 
   #send(changes: FeedChanges): void {
+    for (const missed of this.#missed) missed.addAll(changes);
     this.#sendAll((run, visibility) => recordsOf(run, changes, visibility));
     this.#reviewNew();
   }

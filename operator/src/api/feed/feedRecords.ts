@@ -7,30 +7,17 @@ import type { FeedChanges } from '../../views/feed/feedChanges.ts';
 import type { FeedRun } from '../../views/feed/feedRun.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../streams/storedRecord.ts';
 
-/** All rows that are visible to readers with a given set of permissions. */
-export interface FeedSnapshot {
-  /**
-   * The snapshot contains at least all changes up to this revision. Later changes must be sent
-   * after the snapshot.
-   */
-  readonly revision: number;
-  readonly records: readonly StoredRecord[];
-}
-
 type Run = Pick<FeedRun, 'id' | 'revision' | 'tables'>;
 
-/**
- * Encodes all rows that readers with the given permissions may see. Yields to the event loop after
- * each part.
- */
-export async function snapshotOf(
-  { revision, tables }: Run,
+/** Encodes all rows that readers with the given permissions may see. Rows may change meanwhile. */
+export function* snapshotSteps(
+  { tables }: Run,
   { sees }: VisibleScopes,
-): Promise<FeedSnapshot> {
+): Generator<void, readonly StoredRecord[]> {
   const records = [plain({ columns: FEED_COLUMNS })];
   for (const update of allRows(tables, sees))
-    records.push(await packRecord([Buffer.from(textOf(update), 'utf8')]));
-  return { revision, records };
+    records.push(yield* packRecord([Buffer.from(textOf(update), 'utf8')]));
+  return records;
 }
 
 /**

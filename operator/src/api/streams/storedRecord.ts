@@ -1,5 +1,4 @@
-import { promisify } from 'node:util';
-import { deflateRaw, inflateRawSync } from 'node:zlib';
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 
 /**
@@ -17,7 +16,6 @@ export interface StoredRecord {
 /** Approximate size of a piece. Each piece is sent in a single write. */
 export const PIECE_BYTES = 64 * 1024;
 
-const deflated = promisify(deflateRaw);
 /** The fastest compression level. It compresses these records almost as well as the best level. */
 const FASTEST = { level: 1 };
 
@@ -51,14 +49,15 @@ export const storedAsIs = (record: Buffer): StoredRecord => ({
 
 /**
  * Packs the parts (ASCII strings or buffers) into one compressed RecordIO record. A snapshot of a
- * whole cluster shrinks to a tenth of its size. Yields to the event loop between pieces.
+ * whole cluster shrinks to a tenth of its size. Each piece is one step. zlib's thread pool would
+ * need a turn of the event loop for each, which adds up to minutes on a busy operator.
  */
-export async function packRecord(parts: Iterable<string | Buffer>): Promise<StoredRecord> {
+export function* packRecord(parts: Iterable<string | Buffer>): Generator<void, StoredRecord> {
   const pieces: PackedPiece[] = [];
   let next: Buffer[] = [];
   let length = 0;
-  const pack = async (): Promise<void> => {
-    pieces.push({ packed: await deflated(Buffer.concat(next), FASTEST), length });
+  const pack = (): void => {
+    pieces.push({ packed: deflateRawSync(Buffer.concat(next), FASTEST), length });
     next = [];
     length = 0;
   };
@@ -66,9 +65,12 @@ export async function packRecord(parts: Iterable<string | Buffer>): Promise<Stor
     for (const bytes of piecesOf(part)) {
       next.push(bytes);
       length += bytes.length;
-      if (length >= PIECE_BYTES) await pack();
+      if (length < PIECE_BYTES) continue;
+      pack();
+      yield;
     }
-  if (length > 0) await pack();
+  if (length > 0) pack();
+  yield;
   const sum = (lengths: readonly number[]): number => lengths.reduce((all, size) => all + size, 0);
   const body = sum(pieces.map((piece) => piece.length));
   const head = Buffer.from(`${body}\n`, 'latin1');

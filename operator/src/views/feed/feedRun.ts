@@ -31,7 +31,7 @@ export interface FeedOptions {
 /** Interval of updates. */
 const EVERY_MS = 1_000;
 /** On a busy thread, the feed gets less time than a scrape and more than the statuses of roles. */
-const TURN_WEIGHT = 2;
+export const TURN_WEIGHT = 2;
 /** Maximum number of changes published in one batch. */
 const MAX_CHANGES_PER_BATCH = 1_000;
 /**

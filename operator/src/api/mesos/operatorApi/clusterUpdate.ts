@@ -6,6 +6,7 @@ import type { Clock } from '../../../../../common/ports/clock.ts';
 import { OPERATOR_EVENT_CODEC } from '../../../../../common/schema/mesos/operatorCodec.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
 import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import { inViewSlices } from '../../../views/gatherViews.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../../streams/storedRecord.ts';
 import type { ClusterEvent } from './diffEvents.ts';
 import { jsonTexts } from './jsonTexts.ts';
@@ -59,7 +60,10 @@ export class ClusterUpdate {
   async snapshot(principal: Principal, type: WireType): Promise<StoredRecord> {
     const visibility = await this.#visibility('view', this.view, principal);
     return await this.#once(`snapshot ${type} ${visibility.key}`, () =>
-      this.#writeSnapshot(visiblePart(this.view, visibility), type),
+      inViewSlices(
+        this.#snapshotSteps(visiblePart(this.view, visibility), type),
+        this.#options.clock,
+      ),
     );
   }
 
@@ -114,12 +118,12 @@ export class ClusterUpdate {
     return made;
   }
 
-  async #writeSnapshot(visible: ClusterView, type: WireType): Promise<StoredRecord> {
+  *#snapshotSteps(visible: ClusterView, type: WireType): Generator<void, StoredRecord> {
     const { heartbeatSeconds: heartbeat_interval_seconds } = this.#options;
     if (type !== JSON_TYPE) {
       const subscribed = { get_state: getState(visible), heartbeat_interval_seconds };
       const bytes = OPERATOR_EVENT_CODEC.toProto({ type: 'SUBSCRIBED', subscribed });
-      return await packRecord([bytes]);
+      return yield* packRecord([bytes]);
     }
     const get_state = {
       get_tasks: () => getTasks(visible),
@@ -128,7 +132,7 @@ export class ClusterUpdate {
       get_agents: () => getAgents(visible),
     };
     const subscribed = { get_state, heartbeat_interval_seconds };
-    return await packRecord(jsonTexts({ type: 'SUBSCRIBED', subscribed }));
+    return yield* packRecord(jsonTexts({ type: 'SUBSCRIBED', subscribed }));
   }
 }
 

@@ -110,7 +110,9 @@ export class Subscribers {
       const snapshot = await this.#snapshot(update, principal, mediaType);
       if (!(await update.isWholeFor(principal))) markPartial(response);
       if (missed.length > MAX_BEHIND)
-        throw new ReviewUnavailable('The permissions could not be reviewed in time; try again');
+        throw new ReviewUnavailable(
+          'The review of permissions and the snapshot took too long; try again',
+        );
       if (response.destroyed) return;
       const subscriber = this.#open(response, { principal, mediaType, snapshot });
       this.#send(subscriber, HEARTBEAT);
