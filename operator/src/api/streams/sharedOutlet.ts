@@ -8,7 +8,8 @@ import { PIECE_BYTES, type StoredRecord } from './storedRecord.ts';
  * The window grows up to `MAX_WINDOW` while the reader keeps up.
  */
 const FIRST_WINDOW = 2 * PIECE_BYTES;
-const MAX_WINDOW = 16 * PIECE_BYTES;
+/** A reader gets one window per refill, and on a busy operator refills are seconds apart. */
+const MAX_WINDOW = 64 * PIECE_BYTES;
 
 /**
  * Counts the bytes queued for all readers or in flight to slow readers. A shared record counts
