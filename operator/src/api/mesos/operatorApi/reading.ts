@@ -30,6 +30,13 @@ export async function readFor(
   const visibility = await visibilityFor(all, principal, operatorApi.access);
   if (!visibility.isWhole) markPartial(response);
   const visible = visiblePart(all, visibility);
-  const mayFlags = await operatorApi.access.may(principal, FLAGS_QUESTION);
-  return { all, visible, flags: mayFlags.kind === 'allowed' ? operatorApi.flags : undefined };
+  return { all, visible, flags: await flagsFor(operatorApi, principal) };
+}
+
+/** Returns the operator's flags, or undefined if the caller may not see them. */
+export async function flagsFor(
+  { access, flags }: RouteContext['operatorApi'],
+  principal: Principal,
+): Promise<Reading['flags']> {
+  return (await access.may(principal, FLAGS_QUESTION)).kind === 'allowed' ? flags : undefined;
 }

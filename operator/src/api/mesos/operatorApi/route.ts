@@ -23,13 +23,13 @@ import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from '../
 import { countStream } from '../../streams/countStream.ts';
 import { type CallWriter, statusOfWrite } from './callWriter.ts';
 import { metricsSnapshot } from './metricsSnapshot.ts';
-import { readFor } from './reading.ts';
+import { flagsFor, readFor } from './reading.ts';
 import { isRead, type ReadCall, replyTo } from './replies.ts';
 import type { Subscribers } from './subscribers.ts';
 
 const PATHS = ['/api/v1', '/master/api/v1'];
 /**
- * Maximum calls per second for each principal, because every call builds a view of the whole
+ * Maximum calls per second for each principal, because most calls build a view of the whole
  * cluster.
  */
 const CALLS_PER_SECOND = 50;
@@ -128,16 +128,19 @@ async function answerRead(
   kind: ReadCall,
   { principal, mediaType, response }: Caller,
 ): Promise<void> {
-  const { all, visible, flags } = await readFor(context, principal, response);
-  const { facts, logLevel } = context.operatorApi;
-  const uptimeMs = context.clock.monotonicMs() - startedMs;
-  const reply = replyTo(kind, {
-    view: visible,
-    facts: facts(),
-    flags,
-    logLevel,
-    metrics: () =>
-      metricsSnapshot({ all, visible, elected: true, uptimeMs, subscribers: subscribers.size }),
+  const { operatorApi, clock } = context;
+  const reply = await replyTo(kind, {
+    master: async () => ({
+      facts: operatorApi.facts(),
+      logLevel: operatorApi.logLevel,
+      flags: await flagsFor(operatorApi, principal),
+    }),
+    async cluster() {
+      const { all, visible } = await readFor(context, principal, response);
+      const uptimeMs = clock.monotonicMs() - startedMs;
+      const input = { all, visible, elected: true, uptimeMs, subscribers: subscribers.size };
+      return { view: visible, metrics: () => metricsSnapshot(input) };
+    },
   });
   if (reply === undefined) sendError(response, 403, 'Missing: get /flags');
   else sendReply(response, mediaType, reply);
