@@ -33,6 +33,7 @@ export const TALKS = [
   'api/npmClient',
   'api/wire',
   'api/streams/eventStream',
+  'api/streams/streamReaders',
 ];
 
 /** Tests of the unit tier, as jest finds them. */

@@ -48,6 +48,8 @@ export interface OutletOptions {
    * them has to be disconnected.
    */
   readonly isCrowded: () => boolean;
+  /** The largest window that every reader can have at the same time. */
+  readonly fairWindow: () => number;
   /**
    * Called when records are waiting for the reader to catch up; `refill` must then be called later.
    */
@@ -92,7 +94,11 @@ export class SharedOutlet {
 
   push(record: StoredRecord): void {
     if (this.#response.destroyed) return;
-    if (this.#waiting.length === 0) this.#takenMs = this.#options.clock.monotonicMs();
+    if (this.#waiting.length === 0) {
+      this.#takenMs = this.#options.clock.monotonicMs();
+      // More readers may have come since the window grew.
+      this.#resize(this.#window);
+    }
     this.#waiting.push(record);
     this.#bytes += record.length;
     this.#options.all.add(record);
@@ -104,10 +110,16 @@ export class SharedOutlet {
     const queued = (queue ?? 0) + this.#response.writableLength;
     if (queued !== this.#queued || queued === 0) this.#takenMs = this.#options.clock.monotonicMs();
     this.#queued = queued;
-    if (this.#options.isCrowded()) this.#window = Math.max(this.#window / 2, FIRST_WINDOW);
-    else if (queued < this.#window / 2) this.#window = Math.min(this.#window * 2, MAX_WINDOW);
+    if (this.#options.isCrowded()) this.#resize(this.#window / 2);
+    else this.#resize(queued < this.#window / 2 ? this.#window * 2 : this.#window);
     this.#credit = this.#window - queued;
     this.#write();
+  }
+
+  #resize(window: number): void {
+    const allowed = Math.min(window, MAX_WINDOW, this.#options.fairWindow());
+    this.#window = Math.max(Math.floor(allowed), FIRST_WINDOW);
+    this.#credit = Math.min(this.#credit, this.#window);
   }
 
   #write(): void {

@@ -89,6 +89,7 @@ export class StreamReaders {
         clock: this.#options.clock,
         all: this.#waiting,
         isCrowded: () => this.waitingBytes > this.#maxWaitingBytes / 2,
+        fairWindow: () => this.#maxWaitingBytes / 2 / this.size,
         onBehind: (outlet) => this.#refills.add(outlet),
       }),
       firstBytes: first.reduce((bytes, firstRecord) => bytes + firstRecord.length, 0),
