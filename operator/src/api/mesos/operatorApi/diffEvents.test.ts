@@ -38,6 +38,7 @@ const view = (...tasks: ViewedTask[]): ClusterView => ({
 
 const RUNNING = task('t', 'TASK_RUNNING');
 const FINISHED = task('t', 'TASK_FINISHED');
+const SUCCESSOR = { ...RUNNING, podUid: 'uid-next' };
 test.each<[string, ClusterView, ClusterView, ViewedTask[], string[]]>([
   [
     'ended and was removed between two views gets TASK_UPDATED',
@@ -56,6 +57,27 @@ test.each<[string, ClusterView, ClusterView, ViewedTask[], string[]]>([
   ],
   ['is still there', view(RUNNING), view(FINISHED), [], ['TASK_UPDATED TASK_FINISHED']],
   ['is there again', view(RUNNING), view(RUNNING), [FINISHED], []],
+  [
+    'was removed ends before a successor with its id is added',
+    view(RUNNING),
+    view(SUCCESSOR),
+    [FINISHED],
+    ['TASK_UPDATED TASK_FINISHED', 'TASK_ADDED TASK_RUNNING'],
+  ],
+  [
+    'is still listed ends before a successor with its id is added',
+    view(RUNNING),
+    view(SUCCESSOR, FINISHED),
+    [],
+    ['TASK_UPDATED TASK_FINISHED', 'TASK_ADDED TASK_RUNNING'],
+  ],
+  [
+    'is first seen ended comes before a successor with its id',
+    view(),
+    view(SUCCESSOR, FINISHED),
+    [],
+    ['TASK_ADDED TASK_FINISHED', 'TASK_ADDED TASK_RUNNING'],
+  ],
 ])('a task that %s', (_what, before, after, departed, events) => {
   const found = diffEvents(before, after, departed).map((event) =>
     'task' in event ? `${event.kind} ${event.task.state}` : event.kind,

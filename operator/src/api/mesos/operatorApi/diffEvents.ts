@@ -19,7 +19,8 @@ export type ClusterEvent =
 
 /**
  * Returns the events between two views. Events that add agents and frameworks come before the task
- * events, and events that remove them come after. `departed` lists the tasks that disappeared
+ * events, and events that remove them come after. Ends come before starts, because a successor may
+ * have the id of the task that it replaces. `departed` lists the tasks that disappeared
  * between the views, in their final state.
  */
 export function diffEvents(
@@ -38,16 +39,19 @@ export function diffEvents(
     ...frameworks.kept
       .filter(([was, is]) => !equalJson(registrationOf(was), registrationOf(is)))
       .map(([, framework]) => ({ kind: 'FRAMEWORK_UPDATED', framework }) as const),
-    ...tasks.added.map((task) => ({ kind: 'TASK_ADDED', task }) as const),
     ...tasks.kept
       .filter(([was, is]) => was.state !== is.state)
       .map(([, task]) => ({ kind: 'TASK_UPDATED', task }) as const),
     ...departures(tasks, departed),
+    ...tasks.added
+      .toSorted((a, b) => Number(hasEnded(b)) - Number(hasEnded(a)))
+      .map((task) => ({ kind: 'TASK_ADDED', task }) as const),
     ...frameworks.removed.map((framework) => ({ kind: 'FRAMEWORK_REMOVED', framework }) as const),
     ...agents.removed.map((agent) => ({ kind: 'AGENT_REMOVED', agent }) as const),
   ];
 }
 
+const hasEnded = ({ state }: ViewedTask): boolean => BUCKETS[state] === 'completed';
 const keyOfTask = (task: ViewedTask): string => `${task.podUid} ${task.id}`;
 
 /**
@@ -63,7 +67,7 @@ function departures(
   const present = new Set([...added, ...kept.map(([, task]) => task)].map(keyOfTask));
   return departed.flatMap((task): readonly ClusterEvent[] => {
     const was = known.get(keyOfTask(task));
-    if (present.has(keyOfTask(task)) || (was && BUCKETS[was.state] === 'completed')) return [];
+    if (present.has(keyOfTask(task)) || (was && hasEnded(was))) return [];
     const ended = { kind: 'TASK_UPDATED', task } as const;
     const launched = { ...task, state: 'TASK_STAGING', statuses: [] } as const;
     return was === undefined ? [{ kind: 'TASK_ADDED', task: launched }, ended] : [ended];
