@@ -185,7 +185,7 @@ export function parseOperatorProtoCall(bytes: Uint8Array): Result<OperatorCall, 
 function callOf(wire: WireObject): Result<OperatorCall, string> {
   const type = wire['type'];
   if (typeof type !== 'string' || !Object.hasOwn(BODIES, type))
-    return refuse("Expecting 'type' to be present and a known call type");
+    return refuse("Expecting 'type' to be present and a known call type, such as GET_STATE");
   const kind = type as OperatorCallType;
   const described = BODIES[kind];
   if (described === undefined) return ok({ kind, body: undefined } as OperatorCall);
