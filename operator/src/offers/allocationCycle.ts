@@ -1,3 +1,4 @@
+import { equalJson } from '../../../common/model/hash.ts';
 import { type AgentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { lazy } from '../../../common/model/memo.ts';
 import { fits, isEmpty, sumOf } from '../../../common/model/resources.ts';
@@ -11,10 +12,13 @@ import type {
 } from '../allocator/types.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
+import { atOnce } from '../runtime/inSlices.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { decideRescinds, mayShiftShares, newestFirst, type Rescind } from './decideRescinds.ts';
 import type { LedgerChanges } from './ledgerUpdater.ts';
 import { offersToMeetLimits } from './rescindRules.ts';
+
+type Holds = CycleParts['agentCache']['holds'];
 
 /** Number of agents or offers that a run processes between two yields. */
 const RUN_STEPS = 64;
@@ -55,15 +59,32 @@ export class AllocationCycle {
     this.#expire(startedMs);
     const endCheck = admitted.beginCheck();
     agentCache.detectChanges();
+    const firstHolds = agentCache.holds;
     yield* agentCache.refresh();
     const changes: LedgerChanges = { agents: new Map(), formerSpecs: undefined };
     yield* updater.update(changes);
+    const holds = this.#enterHoldsSince(firstHolds, changes);
     const unavailable = options.unavailable();
     yield* this.#rescindHarmful(changes, unavailable);
+    this.#enterHoldsSince(holds, changes);
     endCheck();
     yield* this.#offer(unavailable);
     inverse.refresh(unavailable, () => this.#holdersOn(unavailable.keys()), options.notices?.());
     options.metrics.oldestOffer(Math.max(0, startedMs - outstanding.oldestAtMs()));
+  }
+
+  /**
+   * A hold grows when its victim ends. An agent that was read after a pause may have the end without
+   * the growth, so that its room and quota would seem free. This step therefore never pauses.
+   * Output: the holds that the ledger now has.
+   */
+  #enterHoldsSince(former: Holds, changes: LedgerChanges): Holds {
+    const { agentCache, updater } = this.#parts;
+    agentCache.updateHolds();
+    const { holds } = agentCache;
+    if (holds !== former)
+      atOnce(updater.updateAgents(new Set(changedKeys(former, holds) as AgentId[]), changes));
+    return holds;
   }
 
   /** Unanswered offers expire, so that a silent framework does not starve the others. */
@@ -224,12 +245,11 @@ function isStillHeld(
   return fits(fromHold, sumOf(here.map(({ resources }) => resources)));
 }
 
-function changedKeys(
-  before: ReadonlyMap<string, Unavailability>,
-  now: ReadonlyMap<string, Unavailability>,
+function changedKeys<T>(
+  before: ReadonlyMap<string, T>,
+  now: ReadonlyMap<string, T>,
 ): readonly string[] {
-  return [...new Set([...before.keys(), ...now.keys()])].filter((key) => {
-    const [former, present] = [before.get(key), now.get(key)];
-    return former?.startMs !== present?.startMs || former?.durationMs !== present?.durationMs;
-  });
+  return [...new Set([...before.keys(), ...now.keys()])].filter(
+    (key) => !equalJson(before.get(key), now.get(key)),
+  );
 }

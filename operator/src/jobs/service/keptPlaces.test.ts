@@ -111,6 +111,53 @@ test('an update keeps its part of a tier limit', async () => {
   expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-1'], []]);
 });
 
+describe.each([
+  { name: 'a limit', quota: { role: 'web', limits: { cpus: '2' } }, moves: false },
+  {
+    name: 'a limit if the successor moves',
+    quota: { role: 'web', limits: { cpus: '2' } },
+    moves: true,
+  },
+  { name: 'a guarantee', quota: { role: 'other', guarantees: { cpus: '12' } }, moves: false },
+])('waiting work keeps to $name', ({ quota, moves }) => {
+  // Each cycle visits the agents in another order.
+  test.each([
+    [0, 1],
+    [1, 2],
+    [2, 3],
+    [3, 1],
+    [4, 3],
+  ])('although the old task ends %i cycles later, after step %i', async (cycles, step) => {
+    operator.kill();
+    operator = new ControllersByHand(all, clock, { config: { sliceMs: 0 } });
+    node('node-1', 2);
+    await start('shop');
+    for (let at = 2; at <= 7; at += 1) node(`node-${at}`, 2);
+    all.make(QUOTAS, quota.role, quota);
+    await operator.reconcile('quota', quota.role);
+    await startFiller({ role: 'web' });
+    await clock.advance(2_000);
+    const elsewhere = { attribute: 'hostname', operator: 'NotIn', values: ['node-1'] };
+    await update({ template: template(2, 'app:2'), ...(moves && { constraints: [elsewhere] }) });
+    for (let at = 0; at < cycles; at += 1) await run('filler');
+    // The next cycle reads the old task's agent last.
+    for (const name of ['node-3', 'node-1'])
+      await all.kube.patch(
+        NODES,
+        { name },
+        'merge',
+        { status: { allocatable: { memory: '9Gi' } } },
+        { subresource: 'status' },
+      );
+    operator.set.loop.trigger();
+    const fired = clock.firedCount + step;
+    await clock.runUntil(() => clock.firedCount === fired);
+    await endOldTask();
+    await run('shop');
+    expect([agentsOf('shop').length, agentsOf('filler').length]).toEqual([1, 0]);
+  });
+});
+
 test('an update keeps room on the agent to which the successor must move', async () => {
   node('node-1', 2);
   await start('shop');

@@ -60,6 +60,8 @@ export class AgentCache {
   #assumed = new Set<Pod>();
   readonly #assumedOn = new Map<string, Pod[]>();
   #holds = new Map<string, readonly CapacityHold[]>();
+  /** True if a Pod has changed since the holds were computed. */
+  #areHoldsOld = false;
   #reservations = new Map<string, readonly AgentReservation[]>();
   #maintained: ReadonlySet<string> = new Set();
   #suspects: ReadonlySet<string> = new Set();
@@ -77,6 +79,7 @@ export class AgentCache {
     pods.subscribe((event) => {
       // If the outcome of a launch is unknown, its resources count again after its Pod is deleted.
       if (isAfterPodEnd(event) && sources.launcher.assumed().length === 0) return;
+      this.#areHoldsOld = true;
       this.#invalidateName(agentOfPod(event.object));
       if (event.kind === 'modified') this.#invalidateName(agentOfPod(event.previous));
     });
@@ -93,7 +96,7 @@ export class AgentCache {
     return this.#version;
   }
 
-  /** The open holds by agent, as of the last `detectChanges`. */
+  /** The open holds by agent, as of the last `detectChanges` or `updateHolds`. */
   get holds(): ReadonlyMap<string, readonly CapacityHold[]> {
     return this.#holds;
   }
@@ -134,6 +137,11 @@ export class AgentCache {
     this.#suspects = this.#compareNames(this.#suspects, this.#suspectsNow());
     this.#expireEstimates(nowMs);
     this.#checkedAtMs = nowMs;
+  }
+
+  /** Computes the holds again if a Pod has changed since `detectChanges`. */
+  updateHolds(): void {
+    if (this.#areHoldsOld) this.#compareHolds();
   }
 
   /**
@@ -330,6 +338,7 @@ export class AgentCache {
     const now = new Map(Map.groupBy(open, (hold): string => hold.agent));
     this.#invalidateDifferences(this.#holds, now);
     this.#holds = now;
+    this.#areHoldsOld = false;
   }
 
   #compareReservations(): void {
