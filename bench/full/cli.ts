@@ -7,7 +7,7 @@ import { PROGRAMS } from '../../images/bundle.ts';
 import { writeBundles } from '../../images/bundler.mjs';
 import { COUNT, runBenchmark } from '../harness.ts';
 import { round } from '../statistics.ts';
-import { measureBare, measureSize } from './measureSize.ts';
+import { measureBare, measureReads, measureSize } from './measureSize.ts';
 
 const AGENTS: typeof COUNT = {
   ...COUNT,
@@ -27,6 +27,10 @@ const FLAGS = {
   'skip-tenth': { type: SWITCH, help: 'Run only the full size.' },
   'skip-restart': { type: SWITCH, help: 'Do not measure a restart.' },
   bare: { type: SWITCH, help: 'Measure a program that decides nothing, instead of the operator.' },
+  'mesos-reads': {
+    type: SWITCH,
+    help: "Measure the requests of Mesos's tools, instead of rounds.",
+  },
   profile: { type: PATH, help: 'Write the CPU profile to this file.' },
 } as const;
 
@@ -37,6 +41,7 @@ async function measure(flags: FlagValues<typeof FLAGS>): Promise<object[]> {
   await writeBundles(folder, { operator, journal: PROGRAMS.journal });
   const size = { ...flags, folder };
   if (flags.bare) return [await measureBare(size)];
+  if (flags.mesosReads) return await measureReads(size);
   if (flags.skipTenth) return [await measureSize(size)];
   const tenth = await measureSize({
     ...size,

@@ -147,10 +147,10 @@ export class Load {
   }
 
   async text(path: string, init?: RequestInit): Promise<string> {
-    return await (await this.#fetch(path, init)).text();
+    return await (await this.fetch(path, init)).text();
   }
 
-  async #fetch(path: string, init?: RequestInit): Promise<Response> {
+  async fetch(path: string, init?: RequestInit): Promise<Response> {
     const response = await fetch(`http://127.0.0.1:${this.#target.port}${path}`, init);
     if (!response.ok) throw new Error(`${path}: ${response.status} ${await response.text()}`);
     return response;
@@ -176,7 +176,7 @@ export class Load {
   }
 
   async #readFeed(): Promise<void> {
-    for await (const chunk of (await this.#fetch(FEED_PATH)).body ?? []) {
+    for await (const chunk of (await this.fetch(FEED_PATH)).body ?? []) {
       this.counts.feedBytes += (chunk as Uint8Array).length;
       this.feedDelay.read(chunk as Uint8Array);
     }

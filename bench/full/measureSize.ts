@@ -18,6 +18,7 @@ import { type Activity, timeByActivity, withSourceFiles } from './activities.ts'
 import { ApiFront } from './apiFront.ts';
 import { Load, ROUND_MS, USAGE_MS } from './load.ts';
 import { memoryLatencyNs, watchSteal } from './machine.ts';
+import { measureMesosReads } from './mesosReads.ts';
 import { type OperatorPlace, OperatorProcess } from './operatorProcess.ts';
 import { AGENTS_PER_ROLE, seed, TASKS_PER_AGENT } from './seed.ts';
 
@@ -80,6 +81,20 @@ export async function measureBare(size: Size) {
   await operator.stop();
   front.close();
   return { ...figures, liveHeapMb, faults };
+}
+
+/** Measures the requests of Mesos's tools while tasks are replaced. */
+export async function measureReads(size: Size): Promise<object[]> {
+  const { front, load, operator } = await startUnderLoad(size);
+  if (size.profile !== undefined) await operator.ask('startProfile');
+  const rows = await measureMesosReads(operator, load);
+  if (size.profile !== undefined) await stopProfile(operator, size);
+  load.stop();
+  const faults = [...load.faults];
+  const liveHeapMb = round(await operator.ask('liveHeapMb'), 0);
+  await operator.stop();
+  front.close();
+  return [...rows, { liveHeapMb, faults }];
 }
 
 /** Runs the operator under load at one size, and then restarts it. */
@@ -220,6 +235,13 @@ async function measureLoad(operator: OperatorProcess, { tasks, counts }: Load, r
   };
 }
 
+async function stopProfile(operator: OperatorProcess, size: Size) {
+  const bundle = readFileSync(join(size.folder, 'operator.mjs'), 'utf8');
+  const profile = withSourceFiles(await operator.ask('stopProfile'), bundle);
+  if (size.profile !== undefined) writeFileSync(size.profile, JSON.stringify(profile));
+  return profile;
+}
+
 /** Profiles as many rounds as it takes to refresh the status of every Role and Quota. */
 async function profileRounds(operator: OperatorProcess, size: Size) {
   const intervalMs = refreshMs((2 * size.agents) / AGENTS_PER_ROLE, size.agents * TASKS_PER_AGENT);
@@ -228,9 +250,7 @@ async function profileRounds(operator: OperatorProcess, size: Size) {
   const before = await operator.ask('read');
   await sleep(rounds * ROUND_MS);
   const after = await operator.ask('read');
-  const bundle = readFileSync(join(size.folder, 'operator.mjs'), 'utf8');
-  const profile = withSourceFiles(await operator.ask('stopProfile'), bundle);
-  if (size.profile !== undefined) writeFileSync(size.profile, JSON.stringify(profile));
+  const profile = await stopProfile(operator, size);
   const times = timeByActivity(profile, after.threadMs - before.threadMs);
   const wallMs = after.wallMs - before.wallMs;
   const msOf = (name: Activity): number => round(times.get(name) ?? 0, 0);

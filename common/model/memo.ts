@@ -18,6 +18,13 @@ export function memoize<Key extends object, Value extends object>(
   };
 }
 
+/** Returns the entry of a key, and creates it first if there is none. */
+export function entryOf<Key, T>(entries: Map<Key, T>, key: Key, create: () => NoInfer<T>): T {
+  let entry = entries.get(key);
+  if (entry === undefined) entries.set(key, (entry = create()));
+  return entry;
+}
+
 type Readers<Fields> = { readonly [Name in keyof Fields]: () => Fields[Name] };
 
 const readersOf = attached<object, Readers<Record<string, unknown>>>();

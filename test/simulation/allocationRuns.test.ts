@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { atOnce } from '../../operator/src/runtime/inSlices.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
@@ -8,7 +9,8 @@ test('the leader counts its allocation runs in a Mesos-compatible metric', async
   const clock = new FakeClock();
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   const operator = await startOperatorIn(api, clock);
-  const runs = (): number => operator.cluster().counts?.['allocator/mesos/allocation_runs'] ?? 0;
+  const runs = (): number =>
+    atOnce(operator.cluster()).counts?.['allocator/mesos/allocation_runs'] ?? 0;
   await clock.advance(10_000);
   const before = runs();
   expect(before).toBeGreaterThan(0);

@@ -12,7 +12,7 @@ import type { AppOptions, Leadership } from '../../operator/src/api/context.ts';
 import type { OperatorApiOptions } from '../../operator/src/api/mesos/operatorApi/options.ts';
 import type { FrameworkHubConfig } from '../../operator/src/mesos/frameworks/types.ts';
 import { CALM_CLUSTER, CALM_PROCESS } from './calmHealth.ts';
-import { AN_AGENT, clusterOf } from './clusterOf.ts';
+import { AN_AGENT, clusterOf, viewerOf } from './clusterOf.ts';
 import { FrameworkHarness, silentLog } from './frameworkHarness.ts';
 
 /**
@@ -192,7 +192,10 @@ export class ApiHarness {
 
   get operatorApi(): OperatorApiOptions {
     return {
-      cluster: () => ({ ...clusterOf(this.world), agents: [AN_AGENT] }),
+      cluster: viewerOf((scope) => ({
+        ...clusterOf(this.world, undefined, scope),
+        agents: [AN_AGENT].filter(({ id }) => id === (scope?.agent ?? id)),
+      })),
       access: { may: () => Promise.resolve({ kind: 'allowed' }) },
       kube: this.world.kube,
       impersonate: false,

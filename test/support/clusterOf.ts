@@ -6,14 +6,22 @@ import {
   PODS,
   SERVICES,
 } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
 import { gatherSnapshot } from '../../operator/src/capacity/snapshot.ts';
 import { createUsageBoard } from '../../operator/src/capacity/usage.ts';
 import type { PortRange } from '../../operator/src/mesos/frameworks/pod/podConfig.ts';
 import { gatherClusterView } from '../../operator/src/mesos/state/gatherClusterView.ts';
-import type { ClusterView, ViewedAgent } from '../../operator/src/mesos/state/types.ts';
+import type {
+  ClusterView,
+  ClusterViewer,
+  ViewedAgent,
+  ViewScope,
+} from '../../operator/src/mesos/state/types.ts';
 import { reservedByAgent } from '../../operator/src/reservations/reservedByAgent.ts';
+import { atOnce } from '../../operator/src/runtime/inSlices.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
+import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
 import type { FrameworkHarness } from './frameworkHarness.ts';
 
 /**
@@ -22,6 +30,7 @@ import type { FrameworkHarness } from './frameworkHarness.ts';
 export function clusterOf(
   { api, hub, scheduling, clock }: FrameworkHarness,
   agentPorts?: PortRange,
+  scope?: ViewScope,
 ): ClusterView {
   const reader = (ref: ResourceRef): never => {
     const list = (): readonly KubeObject[] => api.list(ref, {}).items;
@@ -29,7 +38,8 @@ export function clusterOf(
       list,
       get: (key: { readonly name: string }) =>
         list().find((object) => object.metadata.name === key.name),
-      byIndex: () => [],
+      byIndex: (index: string, value: string) =>
+        index === 'node' ? list().filter((pod) => agentOfPod(pod as Pod) === value) : [],
       subscribe: () => () => undefined,
     } as never;
   };
@@ -63,19 +73,31 @@ export function clusterOf(
     counts: [],
     nowMs: clock.nowMs(),
   });
-  return gatherClusterView({
-    world,
-    gathered,
-    plan: undefined,
-    usage: createUsageBoard(clock),
-    summaries: hub.frameworks(),
-    outstanding: (framework) => scheduling.outstanding(framework),
-    nowMs: clock.nowMs(),
-    agentPorts,
-    portsIn: (offer) => hub.portsIn(offer),
-    inverseAnswers: [],
-  });
+  const steps = gatherClusterView(
+    {
+      world,
+      gathered,
+      plan: undefined,
+      usage: createUsageBoard(clock),
+      summaries: hub.frameworks(),
+      outstanding: (framework) => scheduling.outstanding(framework),
+      nowMs: clock.nowMs(),
+      agentPorts,
+      portsIn: (offer) => hub.portsIn(offer),
+      inverseAnswers: [],
+    },
+    scope,
+  );
+  return atOnce(steps);
 }
+
+/** A viewer that takes its view in the first of two steps. */
+export const viewerOf = (viewOf: (scope?: ViewScope) => ClusterView): ClusterViewer =>
+  function* (scope) {
+    const view = viewOf(scope);
+    yield;
+    return view;
+  };
 
 /** Treats every reservation that names an agent as bound to that agent. */
 function boundToNamedAgents(world: World): ReturnType<typeof reservedByAgent> {

@@ -3,7 +3,7 @@ import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
 import { API_VERSION } from '../../common/schema/mezzoKinds.ts';
 import { ApiHarness } from './apiHarness.ts';
-import { clusterOf } from './clusterOf.ts';
+import { clusterOf, viewerOf } from './clusterOf.ts';
 import { nodeOf } from './operatorWorld.ts';
 
 export type AnyObject = KubeObject & { readonly spec: { readonly [field: string]: unknown } };
@@ -36,7 +36,7 @@ export async function startOperatorApi(
               : { kind: 'denied', missing: JSON.stringify(question) },
           ),
       },
-      cluster: () => clusterOf(api.world),
+      cluster: viewerOf(() => clusterOf(api.world)),
     },
   });
   api.world.api.create(

@@ -52,7 +52,7 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
       flags,
       logLevel,
       kube,
-      cluster: () => operator.cluster(),
+      cluster: (scope) => operator.cluster(scope),
       facts: masterFacts(operator, http),
       onChange: (listener) => operator.onChange(listener),
       onWritten: (call) => operator.onWritten(call),

@@ -1,10 +1,9 @@
-import type { UsageBoard } from '../capacity/usage.ts';
 import { createFrameworkHub, type FrameworkHub } from '../mesos/frameworks/hub.ts';
 import { MasterCounts } from '../mesos/frameworks/masterCounts.ts';
 import type { FrameworkHubOptions } from '../mesos/frameworks/types.ts';
 import { departedTasks } from '../mesos/state/departedTasks.ts';
-import { gatherClusterView } from '../mesos/state/gatherClusterView.ts';
-import type { ClusterListener, ClusterView } from '../mesos/state/types.ts';
+import { type ClusterViewInput, gatherClusterView } from '../mesos/state/gatherClusterView.ts';
+import type { ClusterListener, ClusterView, ViewScope } from '../mesos/state/types.ts';
 import type { World } from '../runtime/world.ts';
 import type { ControllerSet } from './controllerSet.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
@@ -12,7 +11,6 @@ import type { OperatorConfig } from './operatorConfig.ts';
 interface MesosSideOptions
   extends Pick<FrameworkHubOptions, 'kube' | 'authorizer' | 'clock' | 'ids' | 'rng' | 'log'> {
   readonly world: World;
-  readonly usage: UsageBoard;
   readonly controllers: Pick<ControllerSet, 'loop' | 'launcher' | 'viewInput' | 'placeholders'>;
   readonly config: OperatorConfig['frameworks'];
   readonly onAction: NonNullable<FrameworkHubOptions['onAction']>;
@@ -62,10 +60,10 @@ export class MesosSide {
     return this.#hub;
   }
 
-  cluster(): ClusterView {
+  *cluster(scope?: ViewScope): Generator<void, ClusterView> {
     const { controllers, clock, config } = this.#options;
     const { loop } = controllers;
-    return gatherClusterView({
+    const input: ClusterViewInput = {
       ...controllers.viewInput(),
       plan: loop.state.lastPlan(),
       summaries: this.#hub?.frameworks() ?? [],
@@ -79,7 +77,8 @@ export class MesosSide {
         'allocator/mesos/allocation_runs': loop.cycles(),
       },
       inverseAnswers: loop.state.inverseAnswers(),
-    });
+    };
+    return yield* gatherClusterView(input, scope);
   }
 
   /**
@@ -87,10 +86,10 @@ export class MesosSide {
    * listener.
    */
   onChange(listener: ClusterListener): () => void {
-    const { world, usage } = this.#options;
+    const { world } = this.#options;
     const { pods, nodes, frameworks, agents } = world;
     const stops = [
-      pods.subscribe((event) => listener(departedTasks(event, usage))),
+      pods.subscribe((event) => listener(departedTasks(event))),
       ...[nodes, frameworks, agents].map((cache) => cache.subscribe(() => listener())),
     ];
     return () => {

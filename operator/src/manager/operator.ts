@@ -18,7 +18,7 @@ import {
 } from '../journal/operatorJournal.ts';
 import type { WrittenCall } from '../mesos/calls/types.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
-import type { ClusterListener, ClusterView } from '../mesos/state/types.ts';
+import type { ClusterListener, ClusterView, ViewScope } from '../mesos/state/types.ts';
 import { triggerOnChanges } from '../offers/triggerOnChanges.ts';
 import type { Unreadable } from '../runtime/cache.ts';
 import { EventRecorder } from '../runtime/eventRecorder.ts';
@@ -87,7 +87,7 @@ export interface Operator {
    */
   readonly kube: KubeApi;
   /** The cluster as a Mesos master describes it. */
-  cluster(): ClusterView;
+  cluster(scope?: ViewScope): Generator<void, ClusterView>;
   /**
    * Calls the listener whenever `cluster` changes. Returns a function that unsubscribes the
    * listener.
@@ -276,8 +276,8 @@ class OperatorProcess implements Operator {
     return this.#mesos.onChange(listener);
   }
 
-  cluster(): ClusterView {
-    return this.#mesos.cluster();
+  cluster(scope?: ViewScope): Generator<void, ClusterView> {
+    return this.#mesos.cluster(scope);
   }
 
   liveness(): readonly string[] {
@@ -390,7 +390,6 @@ class OperatorProcess implements Operator {
       log,
       kube: this.#kube,
       world: this.#watches.world,
-      usage: this.usage,
       controllers: this.#controllers,
       config: config.frameworks,
       onAction: (framework, action) => this.#journal?.source.action(framework, action),

@@ -56,3 +56,32 @@ export function* mapInSteps<Item, T>(
   }
   return results;
 }
+
+const ITEMS_PER_BATCH = 200;
+
+/** Splits a list whose items take too little time to be a step each. */
+export function* inBatches<T>(items: readonly T[]): Generator<readonly T[]> {
+  for (let at = 0; at < items.length; at += ITEMS_PER_BATCH)
+    yield items.slice(at, at + ITEMS_PER_BATCH);
+}
+
+/** Like `forEach`, with one batch per step. */
+export function* forEachInSteps<T>(
+  items: readonly T[],
+  act: (item: T) => unknown,
+): Generator<void> {
+  for (const batch of inBatches(items)) {
+    for (const item of batch) act(item);
+    yield;
+  }
+}
+
+/** Like `filter`, with one batch per step. */
+export function* filterInSteps<T>(
+  items: readonly T[],
+  isKept: (item: T) => boolean,
+): Generator<void, T[]> {
+  const kept: T[] = [];
+  yield* forEachInSteps(items, (item) => isKept(item) && kept.push(item));
+  return kept;
+}

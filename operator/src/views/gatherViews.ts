@@ -40,17 +40,13 @@ const SLICE_MS = 4;
 export const inViewSlices = <T>(steps: Generator<void, T>, clock: Clock, weight = 1): Promise<T> =>
   inSlices(steps, { clock, sliceMs: SLICE_MS, budget: viewBudgetOf(clock), weight });
 
-export const roleViews = (input: ViewInput, more?: Iterable<string>) =>
-  atOnce(roleViewSteps(input, more));
+export const roleViews = (input: ViewInput) => atOnce(roleViewSteps(input));
 export const jobViews = (input: ViewInput) => atOnce(jobViewSteps(input));
 export const agentViews = (input: ViewInput) => atOnce(agentViewSteps(input));
 
-/**
- * Returns one row for each role with an object, a quota, live tasks or offers, and for each role
- * in `more`.
- */
-export function* roleViewSteps(input: ViewInput, more: Iterable<string> = []) {
-  return yield* roleRows(input, yield* totalsOf(input), more);
+/** Returns one row for each role with an object, a quota, live tasks or offers. */
+export function* roleViewSteps(input: ViewInput) {
+  return yield* roleRows(input, yield* totalsOf(input), []);
 }
 
 export function* jobViewSteps(input: ViewInput) {
@@ -71,9 +67,9 @@ export function* allViewSteps(input: ViewInput): Generator<void, ViewRows> {
   };
 }
 
-type Totals = TaskTotals & Pick<RoleConsumption, 'consumed'>;
+export type Totals = TaskTotals & Pick<RoleConsumption, 'consumed'>;
 
-function* totalsOf({ gathered, usage }: ViewInput): Generator<void, Totals> {
+export function* totalsOf({ gathered, usage }: ViewInput): Generator<void, Totals> {
   // Read first, because the running sums are cheapest for the newest snapshot.
   const { consumed } = consumptionWithoutOffers(gathered.snapshot);
   yield;
@@ -89,7 +85,8 @@ function sumsOf(tallies: readonly (Tally | undefined)[], offers: Totals['offers'
 
 const tallyOf = ({ tally }: JobTasks): Tally => tally;
 
-function* roleRows(
+/** Also returns a row for each role in `more`. */
+export function* roleRows(
   { world, gathered, sizing, shares }: ViewInput,
   { consumed, ofJobs, offers }: Totals,
   more: Iterable<string>,

@@ -1,5 +1,6 @@
 import { attached } from '../../../common/model/attached.ts';
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import type { Allocation } from '../allocator/types.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { Tally, taskSums } from '../capacity/sums.ts';
@@ -57,12 +58,6 @@ export function* taskTotalSteps(
     yield;
   }
   return { ofJobs: [...ofJobs.values()], byAgent, offers };
-}
-
-function entryOf<T>(entries: Map<string, T>, key: string, create: () => T): T {
-  let entry = entries.get(key);
-  if (entry === undefined) entries.set(key, (entry = create()));
-  return entry;
 }
 
 const jobOf = (task: TaskView): string => shownJobOf(task) ?? `Framework//${task.framework}`;

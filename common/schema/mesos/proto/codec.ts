@@ -1,6 +1,6 @@
 import type { Result } from '../../../model/result.ts';
 import { decodeProto } from './decodeProto.ts';
-import { encodeProto } from './encodeProto.ts';
+import { encodeProto, encodeProtoInSteps } from './encodeProto.ts';
 import { readJson } from './readJson.ts';
 import { linkSchema } from './schema.ts';
 import type { WireObject, WireTables } from './types.ts';
@@ -13,6 +13,7 @@ export interface MessageCodec {
   fromJson(json: unknown): Result<WireObject, string>;
   fromProto(bytes: Uint8Array): Result<WireObject, string>;
   toProto(value: WireObject): Buffer;
+  toProtoInSteps(value: WireObject): Generator<void, Buffer>;
 }
 
 /**
@@ -27,6 +28,7 @@ export function createCodecs(...parts: readonly WireTables[]): (message: string)
       fromJson: (json) => readJson(type, json),
       fromProto: (bytes) => decodeProto(type, bytes),
       toProto: (value) => encodeProto(type, value),
+      toProtoInSteps: (value) => encodeProtoInSteps(type, value),
     };
   };
 }

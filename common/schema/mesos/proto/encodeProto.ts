@@ -1,3 +1,4 @@
+import { hasLongList, LongList } from '../../../model/longList.ts';
 import { invariant } from '../../../model/result.ts';
 import type { Field, FieldType, MessageType, ScalarType, WireObject } from './types.ts';
 import { WIRE } from './wireReader.ts';
@@ -15,24 +16,59 @@ export function encodeProto(type: MessageType, value: WireObject): Buffer {
   return writer.bytes();
 }
 
+/** Like `encodeProto`, with one step for each element of a `LongList`. */
+export function* encodeProtoInSteps(type: MessageType, value: WireObject): Generator<void, Buffer> {
+  const writer = new WireWriter();
+  yield* messageSteps(writer, type, value);
+  return writer.bytes();
+}
+
 /** Writes back to front, so that the length of a nested message is known when it is written. */
 function writeMessage(writer: WireWriter, type: MessageType, value: WireObject): void {
   for (let index = type.fields.length - 1; index >= 0; index -= 1) {
     const field = type.fields[index];
-    if (field === undefined) continue;
-    const fieldValue = value[field.name];
-    if (fieldValue === undefined) {
-      invariant(field.label !== 'required', `${type.name}.${field.name} is set`);
-      continue;
-    }
-    writeField(writer, field, fieldValue);
+    if (field !== undefined) writeIfSet(writer, type, field, value[field.name]);
   }
+}
+
+function* messageSteps(writer: WireWriter, type: MessageType, value: WireObject): Generator<void> {
+  for (const field of type.fields.toReversed()) {
+    const fieldValue = value[field.name];
+    if (fieldValue instanceof LongList) yield* elementSteps(writer, field, fieldValue);
+    else if (fieldValue !== undefined && isOneMessage(field))
+      yield* nestedSteps(writer, field, fieldValue);
+    else writeIfSet(writer, type, field, fieldValue);
+  }
+}
+
+const isOneMessage = ({ type, label }: Field): boolean =>
+  type.kind === 'message' && (label === 'optional' || label === 'required');
+
+function* elementSteps(writer: WireWriter, field: Field, list: LongList): Generator<void> {
+  for (const element of list.reversed()) {
+    if (hasLongList(element)) yield* nestedSteps(writer, field, element);
+    else writeTagged(writer, field.no, field.type, element);
+    yield;
+  }
+}
+
+function* nestedSteps(writer: WireWriter, { no, type }: Field, value: unknown): Generator<void> {
+  invariant(type.kind === 'message', 'only a message has fields');
+  const end = writer.size;
+  yield* messageSteps(writer, type.of, value as WireObject);
+  writer.small(writer.size - end);
+  writer.tag(no, WIRE.bytes);
+}
+
+function writeIfSet(writer: WireWriter, type: MessageType, field: Field, value: unknown): void {
+  if (value !== undefined) writeField(writer, field, value);
+  else if (field.label === 'required') invariant(false, `${type.name}.${field.name} is set`);
 }
 
 function writeField(writer: WireWriter, field: Field, value: unknown): void {
   switch (field.label) {
     case 'repeated': {
-      const list = value as readonly unknown[];
+      const list = value instanceof LongList ? [...value] : (value as readonly unknown[]);
       for (let index = list.length - 1; index >= 0; index -= 1)
         writeTagged(writer, field.no, field.type, list[index]);
       return;

@@ -18,6 +18,8 @@ import { wireMaintenanceStatus, wireSchedule } from './operatorApi/maintenanceWi
 import { metricsSnapshot } from './operatorApi/metricsSnapshot.ts';
 import { wireQuota, wireWeights } from './operatorApi/quotaWire.ts';
 import { FLAGS_QUESTION, type Reading, readFor } from './operatorApi/reading.ts';
+import { type Reader, ReadQueue } from './operatorApi/readQueue.ts';
+import { sendReply } from './operatorApi/sendReply.ts';
 import type { Subscribers } from './operatorApi/subscribers.ts';
 
 const both = (path: string): string[] => [path, `/master${path}`];
@@ -30,7 +32,7 @@ const READS_PER_SECOND = 50;
 /** Source: Mesos `src/master/http.cpp`, `TASK_LIMIT`. */
 const TASK_LIMIT = 100;
 
-interface Read extends Reading {
+interface Read extends Reading, Pick<Reader, 'run'> {
   readonly context: RouteContext;
   readonly request: Request;
   readonly uptimeMs: number;
@@ -38,6 +40,8 @@ interface Read extends Reading {
 }
 
 interface Gate {
+  readonly context: RouteContext;
+  readonly reads: ReadQueue;
   readonly guard: Guard;
   readonly limit: RateLimit;
   readonly startedMs: number;
@@ -47,19 +51,22 @@ interface Gate {
 /** The reply for each path. */
 const READS = {
   '/state': (read) => legacyState(read.visible, read.context.operatorApi.facts(), read.flags),
-  '/state-summary': (read) => legacyStateSummary(read.visible, read.context.operatorApi.facts()),
+  '/state-summary': (read) =>
+    read.run(legacyStateSummary(read.visible, read.context.operatorApi.facts())),
   '/frameworks': (read) => legacyFrameworks(read.visible, textOf(read, 'framework_id')),
   '/slaves': (read) => legacyAgents(read.visible, textOf(read, 'slave_id')),
   '/agents': (read) =>
     legacyAgents(read.visible, textOf(read, 'agent_id') ?? textOf(read, 'slave_id')),
   '/tasks': (read) =>
-    legacyTasks(read.visible, {
-      limit: countOf(read, 'limit') ?? TASK_LIMIT,
-      offset: countOf(read, 'offset') ?? 0,
-      ascending: textOf(read, 'order') === 'asc',
-      frameworkId: textOf(read, 'framework_id'),
-      taskId: textOf(read, 'task_id'),
-    }),
+    read.run(
+      legacyTasks(read.visible, {
+        limit: countOf(read, 'limit') ?? TASK_LIMIT,
+        offset: countOf(read, 'offset') ?? 0,
+        ascending: textOf(read, 'order') === 'asc',
+        frameworkId: textOf(read, 'framework_id'),
+        taskId: textOf(read, 'task_id'),
+      }),
+    ),
   '/roles': (read) => legacyRoles(read.visible),
   '/weights': (read) => wireWeights(read.visible),
   '/quota': (read) => wireQuota(read.visible),
@@ -67,7 +74,7 @@ const READS = {
   '/maintenance/status': (read) => wireMaintenanceStatus(read.visible),
   '/metrics/snapshot': ({ all, visible, uptimeMs, subscribers }) =>
     metricsSnapshot({ all, visible, elected: true, uptimeMs, subscribers: subscribers.size }),
-} as const satisfies { readonly [path: string]: (read: Read) => unknown };
+} as const satisfies { readonly [path: string]: (read: Read) => object | Promise<object> };
 
 /** The Mesos master's legacy read endpoints. Each is also served under `/master`. */
 export function masterRoutes(context: RouteContext, subscribers: Subscribers): Router {
@@ -83,14 +90,16 @@ export function masterRoutes(context: RouteContext, subscribers: Subscribers): R
   });
   router.get(both('/redirect'), redirect(context));
   router.get(both('/flags'), flags(context, guard));
-  for (const [path, render] of Object.entries(READS)) {
-    const handler: RequestHandler = async (request, response) => {
-      const gate = { guard, limit, startedMs, subscribers };
-      const read = await reading(context, gate, request, response);
-      if (read !== undefined) response.json(render(read));
-    };
-    router.get(both(path), handler);
-  }
+  const gate = {
+    context,
+    guard,
+    limit,
+    reads: new ReadQueue(context.clock),
+    startedMs,
+    subscribers,
+  };
+  for (const path of Object.keys(READS) as (keyof typeof READS)[])
+    router.get(both(path), (request, response) => answerRead(gate, path, request, response));
   const all = ['/health', '/version', '/redirect', '/flags', ...Object.keys(READS)].flatMap(both);
   router.all(all, methodNotAllowed('GET', 'HEAD'));
   return router;
@@ -119,34 +128,26 @@ function flags(context: RouteContext, guard: Guard): RequestHandler {
   };
 }
 
-/** Gathers the data for a read request. Returns undefined if an error response was sent instead. */
-async function reading(
-  context: RouteContext,
-  gate: Gate,
+async function answerRead(
+  { context, guard, limit, reads, startedMs, subscribers }: Gate,
+  path: keyof typeof READS,
   request: Request,
   response: Response,
-): Promise<Read | undefined> {
-  if (answeredElsewhere(context.leadership(), request, response)) return undefined;
-  const principal = await gate.guard(request, response);
-  if (principal === undefined) return undefined;
-  if (!gate.limit.take(principal.name)) {
-    tooManyRequests(response);
-    return undefined;
-  }
+): Promise<void> {
+  if (answeredElsewhere(context.leadership(), request, response)) return;
+  const principal = await guard(request, response);
+  if (principal === undefined) return;
+  if (!limit.take(principal.name)) return tooManyRequests(response);
   try {
-    const { startedMs, subscribers } = gate;
-    const seen = await readFor(context, principal, response);
-    return {
-      ...seen,
-      context,
-      request,
-      uptimeMs: context.clock.monotonicMs() - startedMs,
-      subscribers,
-    };
+    await reads.answer(path, { principal, response }, async (reader) => {
+      const seen = await readFor(context, reader);
+      const uptimeMs = context.clock.monotonicMs() - startedMs;
+      const read = { ...seen, run: reader.run, context, request, uptimeMs, subscribers };
+      await sendReply(reader, 'application/json; charset=utf-8', await READS[path](read));
+    });
   } catch (error) {
     if (!(error instanceof ReviewUnavailable)) throw error;
     sendError(response, 503, error.message);
-    return undefined;
   }
 }
 

@@ -8,6 +8,7 @@ import {
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { atOnce } from '../../runtime/inSlices.ts';
 import { gatherClusterView } from '../state/gatherClusterView.ts';
 import type { ClusterView } from '../state/types.ts';
 import { decideQuota, decideSetQuota } from './decideQuota.ts';
@@ -28,15 +29,17 @@ beforeEach(() => {
 });
 
 const view = (): ClusterView =>
-  gatherClusterView({
-    ...operator.set.viewInput(),
-    plan: operator.set.allocation.lastPlan(),
-    summaries: [],
-    outstanding: (framework) => operator.set.scheduling.outstanding(framework),
-    nowMs: clock.nowMs(),
-    portsIn: () => [],
-    inverseAnswers: [],
-  });
+  atOnce(
+    gatherClusterView({
+      ...operator.set.viewInput(),
+      plan: operator.set.allocation.lastPlan(),
+      summaries: [],
+      outstanding: (framework) => operator.set.scheduling.outstanding(framework),
+      nowMs: clock.nowMs(),
+      portsIn: () => [],
+      inverseAnswers: [],
+    }),
+  );
 
 const cpusOf = (value: number) => ({ cpus: { value } });
 const update = (role: string, cpus: number) =>

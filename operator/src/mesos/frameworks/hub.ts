@@ -1,4 +1,9 @@
-import { type FrameworkId, frameworkId, type OfferId } from '../../../../common/model/ids.ts';
+import {
+  type FrameworkId,
+  frameworkId,
+  type OfferId,
+  taskId,
+} from '../../../../common/model/ids.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import type { Principal } from '../../../../common/ports/access.ts';
 import type {
@@ -234,5 +239,5 @@ const summaryOf = ({ place, profile, presence }: Registration, tasks: Tasks): Fr
   roles: profile.roles,
   connected: presence.kind === 'connected',
   completed: isCompleted(presence),
-  tasks: tasks.statusesOf(place.id).map(({ task, agent, state }) => ({ id: task, agent, state })),
+  sentStateOf: (task) => tasks.statusOf(place.id, taskId(task))?.state,
 });

@@ -179,9 +179,6 @@ export interface FrameworkSummary {
   readonly roles: readonly string[];
   readonly connected: boolean;
   readonly completed: boolean;
-  readonly tasks: readonly {
-    readonly id: string;
-    readonly agent: string;
-    readonly state: string;
-  }[];
+  /** Returns the state that was last sent for a task, as of the call. */
+  readonly sentStateOf: (task: string) => MesosTaskState | undefined;
 }

@@ -1,14 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { ANNOTATION, EXECUTOR_TASK_PREFIX, LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
-import { createUsageBoard } from '../../capacity/usage.ts';
 import { departedTasks } from './departedTasks.ts';
 
-const usage = createUsageBoard(new FakeClock());
 const statesOf = (event: Parameters<typeof departedTasks>[0]): readonly string[] =>
-  departedTasks(event, usage).map((task) => task.state);
+  departedTasks(event).map((task) => task.state);
 const gone = (pod: Pod) => ({ kind: 'deleted', object: pod, learntFrom: 'watch' }) as const;
 
 test.each<[string, NonNullable<Pod['status']>, string]>([
@@ -46,9 +43,9 @@ test("an executor's task is reported as departed, with its last state, when its 
     },
   });
   const previous = pod('TASK_RUNNING', 'TASK_FINISHED');
-  expect(
-    departedTasks({ kind: 'modified', previous, object: pod('TASK_RUNNING') }, usage),
-  ).toMatchObject([{ id: 't1', state: 'TASK_FINISHED' }]);
+  expect(departedTasks({ kind: 'modified', previous, object: pod('TASK_RUNNING') })).toMatchObject([
+    { id: 't1', state: 'TASK_FINISHED' },
+  ]);
 });
 
 function stored(at: number, state: string): string {

@@ -1,9 +1,8 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { UsageBoard } from '../../capacity/usage.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { executorViewOf } from '../frameworks/executor/executorRecord.ts';
 import { updatesOf } from '../frameworks/status/podUpdates.ts';
-import { viewedTasks } from './gatherTasks.ts';
+import { NOTHING_SENT, viewedTasks } from './gatherTasks.ts';
 import { BUCKETS, type ViewedTask } from './types.ts';
 
 /**
@@ -11,23 +10,23 @@ import { BUCKETS, type ViewedTask } from './types.ts';
  * Without this, a task's end could be missed: if the end is acknowledged quickly, the task can
  * disappear between two snapshots.
  */
-export function departedTasks(event: CacheEvent<Pod>, usage: UsageBoard): readonly ViewedTask[] {
+export function departedTasks(event: CacheEvent<Pod>): readonly ViewedTask[] {
   switch (event.kind) {
     case 'added':
       return [];
     case 'deleted':
-      return endedTasks(event.object, usage);
+      return endedTasks(event.object);
     case 'modified': {
       // The tasks of a custom executor are stored in its Pod's annotations.
       if (executorViewOf(event.previous) === undefined) return [];
       const left = new Set<string>(executorViewOf(event.object)?.tasks.keys() ?? []);
-      return endedTasks(event.previous, usage).filter((task) => !left.has(task.id));
+      return endedTasks(event.previous).filter((task) => !left.has(task.id));
     }
   }
 }
 
-function endedTasks(pod: Pod, usage: UsageBoard): readonly ViewedTask[] {
-  return viewedTasks([pod], new Map(), usage).map((task) =>
+function endedTasks(pod: Pod): readonly ViewedTask[] {
+  return viewedTasks(pod, NOTHING_SENT).map((task) =>
     BUCKETS[task.state] === 'completed' ? task : { ...task, state: lastStateOf(pod, task) },
   );
 }

@@ -4,7 +4,7 @@ import { frameworkId } from '../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
 import { TASK_STATES } from '../../../../common/model/taskState.ts';
-import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
+import { NAMESPACES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   AGENTS,
@@ -18,11 +18,12 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { namespaceIn, ownedPod } from '../../../../test/support/ownedPod.ts';
+import { atOnce } from '../../runtime/inSlices.ts';
 import { frameworkObjectName } from '../frameworks/names.ts';
 import type { FrameworkSummary } from '../frameworks/types.ts';
 import { gatherClusterView } from './gatherClusterView.ts';
 import { MESOS_STATES } from './mesosTaskState.ts';
-import { BUCKETS, type ClusterView } from './types.ts';
+import { BUCKETS, type ClusterView, type ViewScope } from './types.ts';
 
 let all: OperatorWorld;
 let clock: FakeClock;
@@ -32,16 +33,21 @@ const CHANGED_LATER = [
   { type: 'ContainersReady', status: 'True', lastTransitionTime: '2026-01-01T00:00:30Z' },
 ];
 
-function gather(summaries: readonly FrameworkSummary[] = []): ClusterView {
-  return gatherClusterView({
-    ...operator.set.viewInput(),
-    plan: operator.set.allocation.lastPlan(),
-    summaries,
-    outstanding: (framework) => operator.set.scheduling.outstanding(framework),
-    nowMs: clock.nowMs(),
-    portsIn: () => [],
-    inverseAnswers: operator.set.allocation.inverseAnswers(),
-  });
+const gather = (summaries?: readonly FrameworkSummary[]): ClusterView => atOnce(steps(summaries));
+
+function steps(summaries: readonly FrameworkSummary[] = [], scope?: ViewScope) {
+  return gatherClusterView(
+    {
+      ...operator.set.viewInput(),
+      plan: operator.set.allocation.lastPlan(),
+      summaries,
+      outstanding: (framework) => operator.set.scheduling.outstanding(framework),
+      nowMs: clock.nowMs(),
+      portsIn: () => [],
+      inverseAnswers: operator.set.allocation.inverseAnswers(),
+    },
+    scope,
+  );
 }
 
 function ofFramework(status?: Pod['status']): Pod {
@@ -118,7 +124,12 @@ describe('frameworks', () => {
   });
 
   test("are connected if the hub reports them as connected, regardless of their object's status", () => {
-    const summary = { id: 'Marathon_1', connected: true, completed: false, tasks: [] };
+    const summary = {
+      id: 'Marathon_1',
+      connected: true,
+      completed: false,
+      sentStateOf: () => undefined,
+    };
     expect(gather([summary as never]).frameworks[1]?.connected).toBe(true);
   });
 });
@@ -437,4 +448,39 @@ test('a guest is a task in all totals unless it is gated, and does not delay a d
   ]);
   expect(agents[1]).toMatchObject({ drain: 'DRAINED', allocated: { resources: { cpus: 1000 } } });
   expect(frameworks[0]?.allocated.resources['cpus']).toBe(1500);
+});
+
+describe('in steps', () => {
+  const sending = (state: string) => [{ id: 'Marathon_1', sentStateOf: () => state } as never];
+  const statesOf = ({ tasks }: ClusterView) => tasks.map(({ state }) => state);
+
+  test('a task is read again only if its Pod or its sent state has changed', () => {
+    all.pod(ofFramework(RUNNING));
+    const before = gather(sending('TASK_STARTING'));
+    expect(gather(sending('TASK_STARTING')).tasks[1]).toBe(before.tasks[1]);
+    expect(statesOf(before)).toEqual(['TASK_RUNNING', 'TASK_STARTING']);
+    expect(statesOf(gather(sending('TASK_UNREACHABLE')))).toEqual([
+      'TASK_RUNNING',
+      'TASK_UNREACHABLE',
+    ]);
+  });
+
+  test('a task that is replaced after the first step does not get the state of its successor', () => {
+    const { metadata } = all.pod(ofFramework(RUNNING));
+    const begun = steps(sending('TASK_STAGING'));
+    begun.next();
+    all.api.patch(PODS, metadata, 'merge', { metadata: { finalizers: null } });
+    all.api.delete(PODS, metadata, { gracePeriodSeconds: 0 });
+    all.pod(ofFramework());
+    expect(statesOf(atOnce(begun))).toEqual(['TASK_RUNNING', 'TASK_RUNNING']);
+  });
+
+  test('the view of one agent has only its tasks', () => {
+    all.pod(taskPod({ job: 'other', agent: 'node-2', status: RUNNING }));
+    expect(atOnce(steps([], { agent: 'node-2', withoutRoles: true }))).toMatchObject({
+      agents: [{ id: 'node-2' }],
+      tasks: [{ name: 'other' }],
+      roles: [],
+    });
+  });
 });

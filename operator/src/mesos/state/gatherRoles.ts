@@ -5,7 +5,7 @@ import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { RoleShare } from '../../allocator/types.ts';
 import { quotaAsked, quotaShown, roleTableOf } from '../../capacity/roleTable.ts';
 import { withSubRoles } from '../../capacity/sums.ts';
-import { roleViews, type ViewInput } from '../../views/gatherViews.ts';
+import { roleRows, type Totals, type ViewInput } from '../../views/gatherViews.ts';
 import type { ViewedFramework, ViewedRole } from './types.ts';
 
 /**
@@ -13,24 +13,25 @@ import type { ViewedFramework, ViewedRole } from './types.ts';
  * include sub-roles.
  * Source: Mesos `src/master/master.cpp`, `Master::knownRoles` and `RoleResourceBreakdown`.
  */
-export function viewedRoles(
-  input: ViewInput,
+export function* viewedRoles(
+  { world, gathered, usage }: ViewInput,
+  totals: Totals,
   frameworks: readonly ViewedFramework[],
   shares: readonly RoleShare[],
-): readonly ViewedRole[] {
-  const { world, gathered } = input;
+): Generator<void, readonly ViewedRole[]> {
   const table = roleTableOf(world.roles.list(), world.quotas.list());
   const live = frameworks.filter((framework) => !framework.completed);
   const named = new Set<string>([
     ...table.specs.map((spec) => spec.path),
-    ...gathered.ledger.tasks.map((task) => task.role),
+    ...totals.ofJobs.map((job) => job.role),
     ...gathered.snapshot.agents.flatMap((agent) =>
       agent.reservations.map((reservation) => reservation.role),
     ),
     ...live.flatMap((framework) => framework.roles),
   ]);
-  const rows = roleViews(
-    input,
+  const rows = yield* roleRows(
+    { world, gathered, usage },
+    totals,
     [...named].flatMap((role) => pathAndAncestors(role)),
   );
   const treeSums = withSubRoles(rows);

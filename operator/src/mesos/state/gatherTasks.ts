@@ -1,3 +1,4 @@
+import { attached } from '../../../../common/model/attached.ts';
 import { type Guest, UNOWNED } from '../../../../common/model/guest.ts';
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
@@ -5,7 +6,6 @@ import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
-import type { UsageBoard } from '../../capacity/usage.ts';
 import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
 import { verdictOf } from '../../tasks/taskHealth.ts';
 import { chargedTaskOf, splitRevocable, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
@@ -19,58 +19,58 @@ import { type PodTask, podTasks } from '../frameworks/pod/podMetadata.ts';
 import { hostPortsOf, rangesOf } from '../frameworks/pod/portRanges.ts';
 import { amountsOf } from '../frameworks/pod/taskResources.ts';
 import { containerIdOf } from '../frameworks/status/wireStatus.ts';
-import type { FrameworkSummary } from '../frameworks/types.ts';
 import { MESOS_STATES } from './mesosTaskState.ts';
-import { BUCKETS, type ViewedStatus, type ViewedTask } from './types.ts';
+import type { ViewedStatus, ViewedTask } from './types.ts';
 
-/** The states last sent to frameworks, by framework and task id. */
-export type SentStates = ReadonlyMap<string, MesosTaskState>;
+/** Returns the state last sent to a framework for one of its tasks. */
+export type SentStates = (framework: string, task: string) => MesosTaskState | undefined;
 
-const keyOf = (framework: string, task: string): string => `${framework}\u0000${task}`;
+export const NOTHING_SENT: SentStates = () => undefined;
 
-export function sentStates(summaries: readonly FrameworkSummary[]): SentStates {
-  return new Map(
-    summaries.flatMap(({ id, tasks }) =>
-      tasks.flatMap((task) =>
-        Object.hasOwn(BUCKETS, task.state)
-          ? [[keyOf(id, task.id), task.state as MesosTaskState] as const]
-          : [],
-      ),
-    ),
-  );
+interface KnownTasks {
+  readonly tasks: readonly ViewedTask[];
+  /** The sent state of each task when it was read. */
+  readonly sent: readonly (MesosTaskState | undefined)[];
 }
 
-/** The tasks of all Pods that a role pays for; ended tasks are listed until their Pod is removed. */
-export function viewedTasks(
-  pods: readonly Pod[],
-  sent: SentStates,
-  usage: UsageBoard,
-): readonly ViewedTask[] {
-  return pods.flatMap((pod) => {
-    if (chargedTaskOf(pod) === undefined) return [];
-    if (pod.guest !== undefined) return [guestTask(pod, pod.guest, usage)];
-    const executor = executorViewOf(pod);
-    if (executor !== undefined) return executorTasks(pod, executor, sent, usage);
-    const members = podTasks(pod);
-    if (members.length < 2) return [singleTask(pod, sent, usage)];
-    return members.map((member, index) => groupTask(pod, member, { index, sent, usage }));
-  });
+const knownTasks = attached<Pod, KnownTasks>();
+
+/**
+ * The tasks of a Pod that a role pays for; ended tasks are listed until their Pod is removed.
+ * Guarantees: they stay the same objects until the Pod or a sent state changes.
+ */
+export function viewedTasks(pod: Pod, sent: SentStates): readonly ViewedTask[] {
+  const sentFor = ({ framework, id }: ViewedTask) => sent(framework, id);
+  const known = knownTasks.get(pod);
+  if (known?.tasks.every((task, at) => sentFor(task) === known.sent[at])) return known.tasks;
+  const tasks = readTasks(pod, sent);
+  knownTasks.set(pod, { tasks, sent: tasks.map(sentFor) });
+  return tasks;
+}
+
+function readTasks(pod: Pod, sent: SentStates): readonly ViewedTask[] {
+  if (chargedTaskOf(pod) === undefined) return [];
+  if (pod.guest !== undefined) return [guestTask(pod, pod.guest)];
+  const executor = executorViewOf(pod);
+  if (executor !== undefined) return executorTasks(pod, executor, sent);
+  const members = podTasks(pod);
+  if (members.length < 2) return [singleTask(pod, sent)];
+  return members.map((member, index) => groupTask(pod, member, { index, sent }));
 }
 
 /** A guest is named after its owner. Its first container provides its logs. */
-const guestTask = (pod: Pod, { owner }: Guest, usage: UsageBoard): ViewedTask => ({
-  ...singleTask(pod, new Map(), usage),
+const guestTask = (pod: Pod, { owner }: Guest): ViewedTask => ({
+  ...singleTask(pod, NOTHING_SENT),
   ...sharedOf(pod, taskViewOf(pod), pod.spec.containers[0]?.name ?? ''),
   name: owner.kind === UNOWNED.kind ? pod.metadata.name : owner.name,
   isGuest: true,
 });
 
-function singleTask(pod: Pod, sent: SentStates, usage: UsageBoard): ViewedTask {
+function singleTask(pod: Pod, sent: SentStates): ViewedTask {
   const task = taskViewOf(pod);
   // Show the state last sent to the framework, because the Pod's state may be newer.
   const state =
-    (task.terminal ? undefined : sent.get(keyOf(task.framework, task.task))) ??
-    MESOS_STATES[task.state.state];
+    (task.terminal ? undefined : sent(task.framework, task.task)) ?? MESOS_STATES[task.state.state];
   return {
     ...sharedOf(pod, task, TASK_CONTAINER),
     id: task.task,
@@ -83,7 +83,6 @@ function singleTask(pod: Pod, sent: SentStates, usage: UsageBoard): ViewedTask {
     state,
     statuses: statusesOf(task, state, TASK_CONTAINER),
     image: pod.spec.containers[0]?.image,
-    used: usage.usedBy(pod.metadata.uid ?? ''),
     ...readTaskInfo(pod.metadata.annotations?.[ANNOTATION.taskInfo]),
   };
 }
@@ -98,7 +97,6 @@ function groupTask(
   context: {
     readonly index: number;
     readonly sent: SentStates;
-    readonly usage: UsageBoard;
   },
 ): ViewedTask {
   const task = taskViewOf(pod);
@@ -122,7 +120,6 @@ function groupTask(
     state,
     statuses: statusesOf(task, state, member.container),
     image: container?.image,
-    used: isFirst ? context.usage.usedBy(pod.metadata.uid ?? '') : undefined,
     ...readTaskInfo(pod.metadata.annotations?.[ANNOTATION.taskGroup], context.index),
   };
 }
@@ -131,15 +128,10 @@ function groupTask(
  * The tasks of a custom executor share its container, so each task's resources are taken from its
  * launch request.
  */
-function executorTasks(
-  pod: Pod,
-  { tasks }: ExecutorView,
-  sent: SentStates,
-  usage: UsageBoard,
-): readonly ViewedTask[] {
+function executorTasks(pod: Pod, { tasks }: ExecutorView, sent: SentStates): readonly ViewedTask[] {
   const view = taskViewOf(pod);
-  return [...tasks].map(([id, stored], index) => {
-    const state = sent.get(keyOf(view.framework, id)) ?? newestState(stored);
+  return [...tasks].map(([id, stored]) => {
+    const state = sent(view.framework, id) ?? newestState(stored);
     const amounts = amountsOf(stored.info);
     return {
       ...sharedOf(pod, view, TASK_CONTAINER),
@@ -152,8 +144,6 @@ function executorTasks(
       state,
       statuses: statusesOf(view, state),
       image: pod.spec.containers[0]?.image,
-      // Usage is measured per Pod, so it is shown for the first task only.
-      used: index === 0 ? usage.usedBy(pod.metadata.uid ?? '') : undefined,
       labels: stored.info.labels?.labels,
       discovery: stored.info.discovery,
     };
@@ -161,7 +151,7 @@ function executorTasks(
 }
 
 function memberState(pod: Pod, task: TaskView, member: PodTask, sent: SentStates): MesosTaskState {
-  const known = sent.get(keyOf(task.framework, member.task));
+  const known = sent(task.framework, member.task);
   if (known !== undefined && !task.terminal) return known;
   const status = pod.status?.containerStatuses?.find(
     (candidate) => candidate.name === member.container,

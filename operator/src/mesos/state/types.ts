@@ -23,6 +23,16 @@ export interface ClusterView {
   readonly reservations?: ReadonlyMap<string, ReservationObject>;
 }
 
+/** Leaves out the parts of a view that its reader does not need. */
+export interface ViewScope {
+  /** Only this agent and its tasks. The sums of frameworks then cover only these tasks. */
+  readonly agent?: string;
+  readonly withoutRoles?: true;
+}
+
+/** Builds a view. Its first step decides which agents, frameworks, offers and tasks the view has. */
+export type ClusterViewer = (scope?: ViewScope) => Generator<void, ClusterView>;
+
 export interface ViewedExecutor extends Pick<ViewedTask, 'framework' | 'namespace' | 'agent'> {
   readonly id: string;
   readonly type: 'CUSTOM' | 'DEFAULT';
@@ -170,8 +180,6 @@ export interface ViewedTask extends Holding {
   readonly podIp: string | undefined;
   /** Container id as sent to the framework; undefined until the container exists. */
   readonly containerId?: string | undefined;
-  /** Measured usage; undefined if not measured yet. */
-  readonly used: Resources | undefined;
   /** True if another controller created its Pod. A drain does not stop it. */
   readonly isGuest?: true;
 }

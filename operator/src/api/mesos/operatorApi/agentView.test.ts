@@ -20,7 +20,7 @@ beforeEach(async () => {
   harness = await ApiHarness.start({
     operatorApi: {
       ...options,
-      cluster: () => harness?.operatorApi.cluster() ?? options.cluster(),
+      cluster: (scope) => (harness?.operatorApi ?? options).cluster(scope),
       access: {
         may: (_who, question) =>
           Promise.resolve(

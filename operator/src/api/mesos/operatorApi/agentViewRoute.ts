@@ -13,7 +13,8 @@ import {
 } from '../../../../../common/schema/http/agentView.ts';
 import { faultOf } from '../../../../../common/schema/mesos/lenient.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
-import { BUCKETS, type ClusterView, type ViewedTask } from '../../../mesos/state/types.ts';
+import { BUCKETS, type ViewedTask } from '../../../mesos/state/types.ts';
+import { atOnce } from '../../../runtime/inSlices.ts';
 import type { RouteContext } from '../../context.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';
 import { reporter } from '../../routes/agent.ts';
@@ -88,18 +89,13 @@ async function viewFor(
   principal: Principal,
   node: string,
 ): Promise<AgentView> {
-  const all = operatorApi.cluster();
-  const onNode: ClusterView = {
-    ...all,
-    agents: all.agents.filter((candidate) => candidate.id === node),
-    tasks: all.tasks.filter((task) => task.agent === node),
-  };
+  const onNode = atOnce(operatorApi.cluster({ agent: node, withoutRoles: true }));
   const visibility = await visibilityFor(onNode, principal, operatorApi.access);
-  const view = visiblePart(onNode, visibility);
+  const view = atOnce(visiblePart(onNode, visibility));
   const may = async (question: AccessQuestion): Promise<boolean> =>
     (await operatorApi.access.may(principal, question)).kind === 'allowed';
   const own = new Set(
-    all.frameworks
+    onNode.frameworks
       .filter((framework) => framework.principal === principal.name)
       .map((framework) => framework.id),
   );

@@ -4,6 +4,7 @@ import { sleep } from '../../../../../common/ports/clock.ts';
 import type { OperatorCallType } from '../../../../../common/schema/mesos/operatorCall.ts';
 import { planCall, type WriteCall } from '../../../mesos/calls/planCall.ts';
 import type { CallRefusal } from '../../../mesos/calls/types.ts';
+import { atOnce } from '../../../runtime/inSlices.ts';
 import type { RouteContext } from '../../context.ts';
 import { applyWrites } from './applyWrites.ts';
 
@@ -33,7 +34,9 @@ export function createCallWriter(context: RouteContext): CallWriter {
     const perform = async (): Promise<CallRefusal | undefined> => {
       const { cluster, kube, access, impersonate, onWritten } = context.operatorApi;
       const nowMs = context.clock.nowMs();
-      const plan = planCall(call, { view: cluster(), principal: principal.name, nowMs });
+      // Without a break: a task that started meanwhile could use the volume that the call destroys.
+      const view = atOnce(cluster());
+      const plan = planCall(call, { view, principal: principal.name, nowMs });
       if (!plan.ok) return plan.refusal;
       const refusal = await applyWrites(plan.value, { kube, access, principal, impersonate });
       if (refusal === undefined)

@@ -6,22 +6,12 @@ import type { Clock } from '../../../../../common/ports/clock.ts';
 import { OPERATOR_EVENT_CODEC } from '../../../../../common/schema/mesos/operatorCodec.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
 import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import { mapInSteps } from '../../../runtime/inSlices.ts';
 import { inViewSlices } from '../../../views/gatherViews.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../../streams/storedRecord.ts';
 import type { ClusterEvent } from './diffEvents.ts';
 import { jsonTexts } from './jsonTexts.ts';
-import {
-  getAgents,
-  getExecutors,
-  getFrameworks,
-  getState,
-  getTasks,
-  v1Agent,
-  v1Framework,
-  v1FrameworkInfo,
-  v1NewestStatus,
-  v1Task,
-} from './v1.ts';
+import { getState, v1Agent, v1Framework, v1FrameworkInfo, v1NewestStatus, v1Task } from './v1.ts';
 import { type Visibility, visibilityFor, visibleFramework, visiblePart } from './visibility.ts';
 
 export interface ObservedChange {
@@ -42,13 +32,11 @@ interface UpdateOptions {
  * shared by all callers with the same permissions.
  */
 export class ClusterUpdate {
-  readonly view: ClusterView;
   readonly #change: ObservedChange;
   readonly #options: UpdateOptions;
   readonly #made = new Map<string, Promise<unknown>>();
 
   constructor(change: ObservedChange, options: UpdateOptions) {
-    this.view = change.view;
     this.#change = change;
     this.#options = options;
   }
@@ -58,12 +46,9 @@ export class ClusterUpdate {
    * `ReviewUnavailable` if permissions cannot be checked.
    */
   async snapshot(principal: Principal, type: WireType): Promise<StoredRecord> {
-    const visibility = await this.#visibility('view', this.view, principal);
+    const visibility = await this.#visibility('view', [], principal);
     return await this.#once(`snapshot ${type} ${visibility.key}`, () =>
-      inViewSlices(
-        this.#snapshotSteps(visiblePart(this.view, visibility), type),
-        this.#options.clock,
-      ),
+      inViewSlices(this.#snapshotSteps(visibility, type), this.#options.clock),
     );
   }
 
@@ -72,7 +57,7 @@ export class ClusterUpdate {
    * cannot be checked.
    */
   async isWholeFor(principal: Principal): Promise<boolean> {
-    return (await this.#visibility('view', this.view, principal)).isWhole;
+    return (await this.#visibility('view', [], principal)).isWhole;
   }
 
   /**
@@ -80,31 +65,20 @@ export class ClusterUpdate {
    * permissions cannot be checked.
    */
   async records(principal: Principal, type: WireType): Promise<readonly StoredRecord[]> {
-    const { view, events, departed } = this.#change;
     // Removed tasks need the same permissions as current tasks.
-    const judged = departed.length === 0 ? view : { ...view, tasks: [...view.tasks, ...departed] };
-    const visibility = await this.#visibility('events', judged, principal);
-    return await this.#once(`events ${type} ${visibility.key}`, () => {
-      const visible = visiblePart(view, visibility);
-      const nowMs = this.#options.clock.nowMs();
-      const visibleEvents = events
-        .filter((event) => isVisible(event, visibility, visible))
-        .map((event) =>
-          'framework' in event
-            ? { ...event, framework: visibleFramework(event.framework, visibility, visible.tasks) }
-            : event,
-        );
-      return Promise.resolve(
-        visibleEvents.map((event) =>
-          storedAsIs(recordOf(toWireEvent(event, visible, nowMs), type)),
-        ),
-      );
-    });
+    const visibility = await this.#visibility('events', this.#change.departed, principal);
+    return await this.#once(`events ${type} ${visibility.key}`, () =>
+      inViewSlices(this.#recordSteps(visibility, type), this.#options.clock),
+    );
   }
 
-  #visibility(what: string, view: ClusterView, principal: Principal): Promise<Visibility> {
+  #visibility(
+    what: string,
+    departed: readonly ViewedTask[],
+    principal: Principal,
+  ): Promise<Visibility> {
     return this.#once(`${what} for ${JSON.stringify(principal)}`, () =>
-      visibilityFor(view, principal, this.#options.access),
+      visibilityFor(this.#change.view, principal, this.#options.access, departed),
     );
   }
 
@@ -118,21 +92,27 @@ export class ClusterUpdate {
     return made;
   }
 
-  *#snapshotSteps(visible: ClusterView, type: WireType): Generator<void, StoredRecord> {
-    const { heartbeatSeconds: heartbeat_interval_seconds } = this.#options;
-    if (type !== JSON_TYPE) {
-      const subscribed = { get_state: getState(visible), heartbeat_interval_seconds };
-      const bytes = OPERATOR_EVENT_CODEC.toProto({ type: 'SUBSCRIBED', subscribed });
-      return yield* packRecord([bytes]);
-    }
-    const get_state = {
-      get_tasks: () => getTasks(visible),
-      get_executors: () => getExecutors(visible),
-      get_frameworks: () => getFrameworks(visible),
-      get_agents: () => getAgents(visible),
-    };
-    const subscribed = { get_state, heartbeat_interval_seconds };
-    return yield* packRecord(jsonTexts({ type: 'SUBSCRIBED', subscribed }));
+  *#snapshotSteps(visibility: Visibility, type: WireType): Generator<void, StoredRecord> {
+    const get_state = getState(yield* visiblePart(this.#change.view, visibility));
+    const subscribed = { get_state, heartbeat_interval_seconds: this.#options.heartbeatSeconds };
+    const event = { type: 'SUBSCRIBED', subscribed };
+    return yield* packRecord(
+      type === JSON_TYPE ? jsonTexts(event) : [yield* OPERATOR_EVENT_CODEC.toProtoInSteps(event)],
+    );
+  }
+
+  *#recordSteps(visibility: Visibility, type: WireType): Generator<void, readonly StoredRecord[]> {
+    const visible = yield* visiblePart(this.#change.view, visibility);
+    const nowMs = this.#options.clock.nowMs();
+    const records = yield* mapInSteps(this.#change.events, (event) => {
+      if (!isVisible(event, visibility, visible)) return [];
+      const shown =
+        'framework' in event
+          ? { ...event, framework: visibleFramework(event.framework, visibility, visible.tasks) }
+          : event;
+      return [storedAsIs(recordOf(toWireEvent(shown, visible, nowMs), type))];
+    });
+    return records.flat();
   }
 }
 

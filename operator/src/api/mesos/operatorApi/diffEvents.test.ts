@@ -1,43 +1,11 @@
 import { expect, test } from '@jest/globals';
+import { viewOf as view, viewedTask } from '../../../../../test/support/clusterViews.ts';
 import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import { atOnce } from '../../../runtime/inSlices.ts';
 import { diffEvents } from './diffEvents.ts';
 
-const task = (id: string, state: ViewedTask['state']): ViewedTask => ({
-  podUid: `uid-${id}`,
-  podName: id,
-  namespace: 'apps',
-  container: 'task',
-  labels: undefined,
-  discovery: undefined,
-  id,
-  name: id,
-  framework: 'f',
-  executor: undefined,
-  agent: 'node-1',
-  role: 'web',
-  resources: {},
-  revocable: {},
-  reserved: {},
-  volumes: [],
-  state,
-  message: '',
-  statuses: [],
-  image: undefined,
-  podIp: undefined,
-  used: undefined,
-});
-const view = (...tasks: ViewedTask[]): ClusterView => ({
-  agents: [],
-  reservations: new Map(),
-  frameworks: [],
-  tasks,
-  roles: [],
-  windows: [],
-  inverseAnswers: [],
-});
-
-const RUNNING = task('t', 'TASK_RUNNING');
-const FINISHED = task('t', 'TASK_FINISHED');
+const RUNNING = viewedTask('t');
+const FINISHED = viewedTask('t', { state: 'TASK_FINISHED' });
 const SUCCESSOR = { ...RUNNING, podUid: 'uid-next' };
 test.each<[string, ClusterView, ClusterView, ViewedTask[], string[]]>([
   [
@@ -79,7 +47,7 @@ test.each<[string, ClusterView, ClusterView, ViewedTask[], string[]]>([
     ['TASK_ADDED TASK_FINISHED', 'TASK_ADDED TASK_RUNNING'],
   ],
 ])('a task that %s', (_what, before, after, departed, events) => {
-  const found = diffEvents(before, after, departed).map((event) =>
+  const found = atOnce(diffEvents(before, after, departed)).map((event) =>
     'task' in event ? `${event.kind} ${event.task.state}` : event.kind,
   );
   expect(found).toEqual(events);

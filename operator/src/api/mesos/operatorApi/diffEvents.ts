@@ -6,6 +6,7 @@ import {
   type ViewedFramework,
   type ViewedTask,
 } from '../../../mesos/state/types.ts';
+import { filterInSteps, forEachInSteps } from '../../../runtime/inSlices.ts';
 
 /** A change between two views of the cluster, as a Mesos event. */
 export type ClusterEvent =
@@ -23,16 +24,16 @@ export type ClusterEvent =
  * have the id of the task that it replaces. `departed` lists the tasks that disappeared
  * between the views, in their final state.
  */
-export function diffEvents(
+export function* diffEvents(
   before: ClusterView,
   after: ClusterView,
   departed: readonly ViewedTask[] = [],
-): readonly ClusterEvent[] {
+): Generator<void, readonly ClusterEvent[]> {
   const agents = compare(before.agents, after.agents, (agent) => agent.id);
   const registered = (view: ClusterView): readonly ViewedFramework[] =>
     view.frameworks.filter((framework) => !framework.completed);
   const frameworks = compare(registered(before), registered(after), (framework) => framework.id);
-  const tasks = compare(before.tasks, after.tasks, keyOfTask);
+  const tasks = yield* compareTasks(before.tasks, after.tasks, departed);
   return [
     ...agents.added.map((agent) => ({ kind: 'AGENT_ADDED', agent }) as const),
     ...frameworks.added.map((framework) => ({ kind: 'FRAMEWORK_ADDED', framework }) as const),
@@ -49,6 +50,22 @@ export function diffEvents(
     ...frameworks.removed.map((framework) => ({ kind: 'FRAMEWORK_REMOVED', framework }) as const),
     ...agents.removed.map((agent) => ({ kind: 'AGENT_REMOVED', agent }) as const),
   ];
+}
+
+/** Leaves out the tasks that are the same object in both views, unless their Pod has a departure. */
+function* compareTasks(
+  before: readonly ViewedTask[],
+  after: readonly ViewedTask[],
+  departed: readonly ViewedTask[],
+): Generator<void, Comparison<ViewedTask>> {
+  const pods = new Set(departed.map(({ podUid }) => podUid));
+  const former = new Set<ViewedTask>();
+  yield* forEachInSteps(before, (task) => former.add(task));
+  const changed = yield* filterInSteps(
+    after,
+    (task) => pods.has(task.podUid) || !former.delete(task),
+  );
+  return compare([...former], changed, keyOfTask);
 }
 
 const hasEnded = ({ state }: ViewedTask): boolean => BUCKETS[state] === 'completed';

@@ -5,6 +5,7 @@ import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
 import { viewedExecutors } from '../../../mesos/state/gatherExecutors.ts';
 import type { ClusterView } from '../../../mesos/state/types.ts';
+import { atOnce } from '../../../runtime/inSlices.ts';
 import { getExecutors } from './v1.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 
@@ -19,13 +20,15 @@ const executorPod = (id: string, more: object = {}, status: Pod['status'] = RUNN
 const custom = { [ANNOTATION.executorInfo]: '{}' };
 
 const view: ClusterView = {
-  executors: viewedExecutors([
-    executorPod('Own_1', custom),
-    executorPod('Group'),
-    executorPod('Group'),
-    executorPod('Over', custom, { phase: 'Succeeded' }),
-    taskPod(),
-  ]),
+  executors: atOnce(
+    viewedExecutors([
+      executorPod('Own_1', custom),
+      executorPod('Group'),
+      executorPod('Group'),
+      executorPod('Over', custom, { phase: 'Succeeded' }),
+      taskPod(),
+    ]),
+  ),
   agents: [],
   frameworks: [],
   tasks: [],
@@ -39,7 +42,7 @@ test('every live executor is listed once, with or without tasks', () => {
     agent_id: { value: 'node-1' },
     executor_info: { executor_id: { value: id }, framework_id: { value: 'fw-1' }, type },
   });
-  expect(getExecutors(view)).toEqual({
+  expect(JSON.parse(JSON.stringify(getExecutors(view)))).toEqual({
     executors: [executor('Own_1', 'CUSTOM'), executor('Group', 'DEFAULT')],
   });
 });
@@ -56,7 +59,7 @@ test('an executor is visible to callers who may list Pods in its namespace', asy
   const shownIn = async (namespace: string): Promise<number | undefined> => {
     const principal = { name: 'alice', groups: [] };
     const visibility = await visibilityFor(view, principal, access(namespace));
-    return visiblePart(view, visibility).executors?.length;
+    return atOnce(visiblePart(view, visibility)).executors?.length;
   };
   expect(await shownIn(executorPod('Own_1').metadata.namespace ?? '')).toBe(2);
   expect(await shownIn('elsewhere')).toBe(0);

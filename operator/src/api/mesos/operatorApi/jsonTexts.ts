@@ -1,41 +1,57 @@
 import { asciiJson } from '../../../../../common/http/recordIo.ts';
+import { hasLongList, LongList } from '../../../../../common/model/longList.ts';
 
-/** Number of list elements per chunk. */
-const ELEMENTS_PER_CHUNK = 64;
-
-/** A JSON value whose long lists are built lazily, when they are serialized. */
-export interface Parts {
-  readonly [field: string]: Parts | string | number | (() => Lists);
-}
-type Lists = { readonly [field: string]: unknown };
+/** Approximate length of a text. */
+const TEXT_LENGTH = 16 * 1024;
 
 /** Encodes JSON as ASCII in a sequence of short strings, so that the event loop is not blocked. */
-export function* jsonTexts(value: Parts): Generator<string> {
-  yield '{';
-  for (const [index, [name, part]] of Object.entries(value).entries()) {
-    yield `${index === 0 ? '' : ','}${asciiJson(name)}:`;
-    if (typeof part === 'function') yield* listsIn(part());
-    else if (typeof part === 'object') yield* jsonTexts(part);
-    else yield asciiJson(part);
-  }
-  yield '}';
+export function* jsonTexts(value: object): Generator<string> {
+  const output = { text: '' };
+  yield* write(value, output);
+  yield output.text;
 }
 
-function* listsIn(lists: Lists): Generator<string> {
-  yield '{';
-  for (const [index, [name, list]] of Object.entries(lists).entries()) {
-    yield `${index === 0 ? '' : ','}${asciiJson(name)}:`;
-    if (Array.isArray(list)) yield* elementsOf(list);
-    else yield asciiJson(list);
-  }
-  yield '}';
+interface Output {
+  text: string;
 }
 
-function* elementsOf(list: readonly unknown[]): Generator<string> {
-  yield '[';
-  for (let at = 0; at < list.length; at += ELEMENTS_PER_CHUNK) {
-    const some = list.slice(at, at + ELEMENTS_PER_CHUNK).map(asciiJson);
-    yield `${at === 0 ? '' : ','}${some.join(',')}`;
+function* write(value: unknown, output: Output): Generator<string> {
+  if (value instanceof LongList) yield* writeElements(value, output);
+  else if (isObject(value)) yield* writeFields(value, output);
+  else output.text += asciiJson(value);
+}
+
+const isObject = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+function* writeFields(fields: object, output: Output): Generator<string> {
+  output.text += '{';
+  let comma = '';
+  for (const [name, value] of Object.entries(fields)) {
+    if (value === undefined) continue;
+    output.text += `${comma}${asciiJson(name)}:`;
+    comma = ',';
+    yield* write(value, output);
+    if (output.text.length >= TEXT_LENGTH) yield take(output);
   }
-  yield ']';
+  output.text += '}';
+}
+
+function* writeElements(list: LongList, output: Output): Generator<string> {
+  output.text += '[';
+  let comma = '';
+  for (const element of list) {
+    output.text += comma;
+    comma = ',';
+    if (hasLongList(element)) yield* writeFields(element, output);
+    else output.text += asciiJson(element);
+    if (output.text.length >= TEXT_LENGTH) yield take(output);
+  }
+  output.text += ']';
+}
+
+function take(output: Output): string {
+  const { text } = output;
+  output.text = '';
+  return text;
 }

@@ -1,7 +1,6 @@
-import { add, type Resources } from '../../../../../common/model/resources.ts';
+import type { Resources } from '../../../../../common/model/resources.ts';
 import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
 import type { PortRange } from '../../../mesos/frameworks/pod/podConfig.ts';
-import { joined } from '../../../mesos/frameworks/pod/portRanges.ts';
 import type { Holding } from '../../../mesos/state/types.ts';
 
 /** Scalar resources by name, in Mesos's units. */
@@ -44,12 +43,3 @@ export function scalars(of: Resources | Holding): Scalars {
 }
 
 const isHolding = (of: Resources | Holding): of is Holding => typeof of['resources'] === 'object';
-
-export function together(left: Holding, right: Holding): Holding {
-  const ports = joined([...(left.ports ?? []), ...(right.ports ?? [])]);
-  return {
-    resources: add(left.resources, right.resources),
-    revocable: add(left.revocable, right.revocable),
-    ...(ports.length === 0 ? {} : { ports }),
-  };
-}

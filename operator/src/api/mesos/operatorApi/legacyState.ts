@@ -1,19 +1,23 @@
 import { ipFamily, joinHostPort } from '../../../../../common/model/addresses.ts';
+import { LongList } from '../../../../../common/model/longList.ts';
+import { entryOf } from '../../../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../../../common/model/resources.ts';
 import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
-import {
-  BUCKETS,
-  type ClusterView,
-  type TaskBucket,
-  type ViewedAgent,
-  type ViewedFramework,
-  type ViewedTask,
+import { sumOfHoldings } from '../../../mesos/state/holdings.ts';
+import { TaskSet } from '../../../mesos/state/taskIndex.ts';
+import type {
+  ClusterView,
+  TaskBucket,
+  ViewedAgent,
+  ViewedFramework,
+  ViewedTask,
 } from '../../../mesos/state/types.ts';
 import { indexOf } from '../../../mesos/state/viewIndex.ts';
-import { quantities, scalars, together, written } from './legacyResources.ts';
+import { forEachInSteps, mapInSteps } from '../../../runtime/inSlices.ts';
+import { quantities, scalars, written } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
-import { agentResources, heldResources, inBothForms } from './wireResources.ts';
+import { agentResources, heldTogether, inBothForms } from './wireResources.ts';
 
 /**
  * JSON of the read endpoints, in Mesos's format. Source: Mesos `src/master/readonly_handler.cpp`,
@@ -71,10 +75,10 @@ function summaryOf(framework: ViewedFramework): object {
 }
 
 /** Renders a framework. `tasks` must contain only that framework's tasks. */
-export function legacyFramework(framework: ViewedFramework, tasks: readonly ViewedTask[]): object {
+export function legacyFramework(framework: ViewedFramework, tasks: TaskSet): object {
   const { id, roles, registeredMs, reregisteredMs } = framework;
-  const inBucket = (bucket: TaskBucket): object[] =>
-    tasks.filter((task) => BUCKETS[task.state] === bucket).map(legacyTask);
+  const inBucket = (bucket: TaskBucket): LongList =>
+    LongList.map(tasks.byBucket[bucket], legacyTask);
   const wasBack = reregisteredMs !== undefined && reregisteredMs !== registeredMs;
   return {
     ...summaryOf(framework),
@@ -84,13 +88,13 @@ export function legacyFramework(framework: ViewedFramework, tasks: readonly View
     registered_time: seconds(registeredMs),
     unregistered_time: seconds(framework.unregisteredMs),
     ...(framework.principal === undefined ? {} : { principal: framework.principal }),
-    resources: written(together(framework.allocated, framework.offered)),
+    resources: written(sumOfHoldings([framework.allocated, framework.offered])),
     ...(wasBack ? { reregistered_time: seconds(reregisteredMs) } : {}),
     ...(framework.capabilities.includes('MULTI_ROLE') ? { roles } : { role: roles[0] ?? '*' }),
     tasks: inBucket('live'),
     unreachable_tasks: inBucket('unreachable'),
     completed_tasks: inBucket('completed'),
-    offers: framework.offers.map((offer) => ({
+    offers: LongList.map(framework.offers, (offer) => ({
       id: offer.id,
       framework_id: id,
       allocation_info: { role: offer.role },
@@ -137,7 +141,7 @@ export function legacyAgent(agent: ViewedAgent): object {
 
 /** Renders an agent for `/slaves`. That endpoint lists all resources in full detail. */
 function legacyAgentInFull(agent: ViewedAgent, view: ClusterView): object {
-  const here = indexOf(view).liveOn(agent.id);
+  const here = indexOf(view).tasks.liveOn(agent.id);
   const offers = indexOf(view).offersOn(agent.id);
   const { reserved, unreserved } = agentResources(agent);
   return {
@@ -149,28 +153,33 @@ function legacyAgentInFull(agent: ViewedAgent, view: ClusterView): object {
       ]),
     ),
     unreserved_resources_full: unreserved.map(inBothForms),
-    used_resources_full: here.flatMap(heldResources).map(inBothForms),
-    offered_resources_full: offers.flatMap(heldResources).map(inBothForms),
+    used_resources_full: heldTogether(here),
+    offered_resources_full: heldTogether(offers),
   };
 }
 
 export function legacyAgents(view: ClusterView, agentId: string | undefined): object {
-  const slaves = view.agents
-    .filter((agent) => agentId === undefined || agent.id === agentId)
-    .map((agent) => legacyAgentInFull(agent, view));
+  const wanted = view.agents.filter((agent) => agentId === undefined || agent.id === agentId);
+  const slaves = LongList.map(wanted, (agent) => legacyAgentInFull(agent, view));
   return { slaves, recovered_slaves: [] };
 }
 
 export function legacyFrameworks(view: ClusterView, frameworkId: string | undefined): object {
-  const { tasksOf } = indexOf(view);
+  const { tasks } = indexOf(view);
   const wanted = view.frameworks.filter(
     (framework) => frameworkId === undefined || framework.id === frameworkId,
   );
   const render = (framework: ViewedFramework): object =>
-    legacyFramework(framework, tasksOf(framework.id));
+    legacyFramework(framework, tasks.of(framework.id));
   return {
-    frameworks: wanted.filter((framework) => !framework.completed).map(render),
-    completed_frameworks: wanted.filter((framework) => framework.completed).map(render),
+    frameworks: LongList.map(
+      wanted.filter((framework) => !framework.completed),
+      render,
+    ),
+    completed_frameworks: LongList.map(
+      wanted.filter((framework) => framework.completed),
+      render,
+    ),
     unregistered_frameworks: [],
   };
 }
@@ -194,7 +203,7 @@ export function legacyState(
     leader: facts.pid,
     leader_info: { id: facts.id, pid: facts.pid, port: facts.port, hostname: facts.hostname },
     ...(flags === undefined ? {} : { flags }),
-    slaves: view.agents.map(legacyAgent),
+    slaves: LongList.map(view.agents, legacyAgent),
     recovered_slaves: [],
     ...legacyFrameworks(view, undefined),
     orphan_tasks: [],
@@ -227,38 +236,34 @@ const SUMMARISED = [
   'TASK_UNREACHABLE',
 ] as const satisfies readonly MesosTaskState[];
 
-function stateCounts(tasks: readonly ViewedTask[]): { [state: string]: number } {
-  const counts: { [state: string]: number } = {};
-  for (const state of SUMMARISED)
-    counts[state] = tasks.reduce((sum, task) => sum + (task.state === state ? 1 : 0), 0);
-  return counts;
-}
+const stateCounts = ({ counts }: TaskSet): object =>
+  Object.fromEntries(SUMMARISED.map((state) => [state, counts[state] ?? 0]));
 
-export function legacyStateSummary(view: ClusterView, facts: MasterFacts): object {
+export function* legacyStateSummary(
+  view: ClusterView,
+  facts: MasterFacts,
+): Generator<void, object> {
+  const { tasks } = indexOf(view);
   const frameworks = view.frameworks.filter((framework) => !framework.completed);
-  const shown = new Set(frameworks.map((framework) => framework.id));
-  const tasks = view.tasks.filter((task) => shown.has(task.framework));
-  const tasksOn = Map.groupBy(tasks, (task) => task.agent);
-  const tasksOf = Map.groupBy(tasks, (task) => task.framework);
-  const distinct = (all: readonly string[]): string[] => [...new Set(all)].toSorted();
+  const agentsOf = new Map(frameworks.map(({ id }) => [id, new Set<string>()]));
+  yield* forEachInSteps(view.tasks, ({ framework, agent }) => agentsOf.get(framework)?.add(agent));
   return {
     hostname: facts.hostname,
-    slaves: view.agents.map((agent) => {
-      const here = tasksOn.get(agent.id) ?? [];
+    slaves: LongList.map(view.agents, (agent) => {
+      const shown = tasks.on(agent.id).filter(({ framework }) => agentsOf.has(framework));
+      const here = new TaskSet();
+      for (const task of shown) here.add(task);
       return {
         ...legacyAgent(agent),
         ...stateCounts(here),
-        framework_ids: distinct(here.map((task) => task.framework)),
+        framework_ids: [...new Set(shown.map((task) => task.framework))].toSorted(),
       };
     }),
-    frameworks: frameworks.map((framework) => {
-      const own = tasksOf.get(framework.id) ?? [];
-      return {
-        ...summaryOf(framework),
-        ...stateCounts(own),
-        slave_ids: distinct(own.map((task) => task.agent)),
-      };
-    }),
+    frameworks: LongList.map(frameworks, (framework) => ({
+      ...summaryOf(framework),
+      ...stateCounts(tasks.of(framework.id)),
+      slave_ids: [...(agentsOf.get(framework.id) ?? [])].toSorted(),
+    })),
   };
 }
 
@@ -273,22 +278,24 @@ export interface TaskQuery {
 /**
  * Renders tasks sorted by the time of their first status. A task without a status counts as oldest.
  */
-export function legacyTasks(view: ClusterView, query: TaskQuery): object {
-  const sign = query.ascending ? 1 : -1;
-  const startOf = (task: ViewedTask): number => task.statuses[0]?.atMs ?? Number.NEGATIVE_INFINITY;
-  const tasks = view.tasks
-    .filter((task) => query.frameworkId === undefined || task.framework === query.frameworkId)
-    .filter((task) => query.taskId === undefined || task.id === query.taskId)
-    .toSorted((left, right) => {
-      const [a, b] = [startOf(left), startOf(right)];
-      return a === b ? 0 : sign * (a < b ? -1 : 1);
-    });
-  return { tasks: tasks.slice(query.offset, query.offset + query.limit).map(legacyTask) };
+export function* legacyTasks(view: ClusterView, query: TaskQuery): Generator<void, object> {
+  const { frameworkId, taskId, offset, limit } = query;
+  const byStart = new Map<number, ViewedTask[]>();
+  yield* forEachInSteps(view.tasks, (task) => {
+    if (frameworkId !== undefined && task.framework !== frameworkId) return;
+    if (taskId !== undefined && task.id !== taskId) return;
+    entryOf(byStart, task.statuses[0]?.atMs ?? Number.NEGATIVE_INFINITY, () => []).push(task);
+  });
+  // A sort cannot pause, and that of plain numbers is the shortest.
+  const starts = Float64Array.from(byStart.keys()).sort();
+  if (!query.ascending) starts.reverse();
+  const groups = yield* mapInSteps(starts, (start) => byStart.get(start) ?? []);
+  return { tasks: LongList.map(groups.flat().slice(offset, offset + limit), legacyTask) };
 }
 
 export function legacyRoles(view: ClusterView): object {
   return {
-    roles: view.roles.map((viewedRole) => ({
+    roles: LongList.map(view.roles, (viewedRole) => ({
       name: viewedRole.role,
       weight: viewedRole.weight,
       quota: {

@@ -1,6 +1,8 @@
 import { systemFigures } from '../../../../../common/http/systemFigures.ts';
 import { add, type Resources, sumOf } from '../../../../../common/model/resources.ts';
+import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
+import { type TaskSet, taskIndexOf } from '../../../mesos/state/taskIndex.ts';
 import {
   BUCKETS,
   type ClusterView,
@@ -66,16 +68,14 @@ export function metricsSnapshot(input: SnapshotInput): Snapshot {
     (agent) => !agent.unreachable,
   );
   snapshot['master/slaves_unreachable'] = all.agents.filter((agent) => agent.unreachable).length;
-  for (const state of ['staging', 'starting', 'running', 'killing', 'unreachable'])
-    snapshot[`master/tasks_${state}`] = all.tasks.filter(
-      (task) => task.state === `TASK_${state.toUpperCase()}`,
-    ).length;
+  const { counts } = taskIndexOf(all.tasks);
+  for (const state of ['STAGING', 'STARTING', 'RUNNING', 'KILLING', 'UNREACHABLE'] as const)
+    snapshot[`master/tasks_${state.toLowerCase()}`] = counts[`TASK_${state}`] ?? 0;
   addEnds(snapshot, all);
   addCapacity(snapshot, all.agents);
   for (const role of visible.roles) addRole(snapshot, role);
-  const tasksOf = Map.groupBy(visible.tasks, (task) => task.framework);
   for (const framework of visible.frameworks.filter((candidate) => !candidate.completed))
-    addFramework(snapshot, framework, tasksOf.get(framework.id) ?? []);
+    addFramework(snapshot, framework, taskIndexOf(visible.tasks).of(framework.id));
   return snapshot;
 }
 
@@ -85,10 +85,10 @@ export function metricsSnapshot(input: SnapshotInput): Snapshot {
  */
 function addEnds(snapshot: Snapshot, { counts, tasks }: ClusterView): void {
   if (counts === undefined) return;
-  for (const { state } of tasks) {
-    if (BUCKETS[state] !== 'completed') continue;
+  for (const [state, count] of Object.entries(taskIndexOf(tasks).counts)) {
+    if (BUCKETS[state as MesosTaskState] !== 'completed') continue;
     const key = `master/${state.toLowerCase().replace('task_', 'tasks_')}`;
-    snapshot[key] = (snapshot[key] ?? 0) + 1;
+    snapshot[key] = (snapshot[key] ?? 0) + count;
   }
 }
 
@@ -149,19 +149,14 @@ function addRole(snapshot: Snapshot, role: ViewedRole): void {
   }
 }
 
-function addFramework(
-  snapshot: Snapshot,
-  framework: ViewedFramework,
-  tasks: ClusterView['tasks'],
-): void {
+function addFramework(snapshot: Snapshot, framework: ViewedFramework, tasks: TaskSet): void {
   const prefix = `master/frameworks/${encodeURIComponent(framework.name)}/${framework.id}`;
   snapshot[`${prefix}/subscribed`] = framework.connected ? 1 : 0;
   for (const [fate, count] of Object.entries(framework.counts ?? {}))
     snapshot[`${prefix}/offers/${fate}`] = count;
   for (const [state, bucket] of Object.entries(BUCKETS)) {
     if (bucket !== 'live' || state === 'TASK_UNKNOWN') continue;
-    snapshot[`${prefix}/tasks/active/${state.toLowerCase()}`] = tasks.filter(
-      (task) => task.state === state,
-    ).length;
+    snapshot[`${prefix}/tasks/active/${state.toLowerCase()}`] =
+      tasks.counts[state as MesosTaskState] ?? 0;
   }
 }

@@ -19,22 +19,23 @@ import {
   ROLES,
 } from '../../../../../common/schema/mezzoKinds.ts';
 import { ApiHarness, type RawStream, until } from '../../../../../test/support/apiHarness.ts';
-import { clusterOf } from '../../../../../test/support/clusterOf.ts';
+import { clusterOf, viewerOf } from '../../../../../test/support/clusterOf.ts';
 import { launchOf, silentLog, taskInfo } from '../../../../../test/support/frameworkHarness.ts';
 import { nodeOf, RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
-import { createUsageBoard } from '../../../capacity/usage.ts';
 import { departedTasks } from '../../../mesos/state/departedTasks.ts';
 import type { ClusterListener, ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
 import { Cache } from '../../../runtime/cache.ts';
 
 let api: ApiHarness;
 let rights: (question: AccessQuestion, who: string) => boolean;
+let reviewed: (who: string) => Promise<void> | undefined;
 let changed: ClusterListener;
 let watching = 0;
 let synthetic: ClusterView | undefined;
 
 beforeEach(async () => {
   rights = () => true;
+  reviewed = () => undefined;
   watching = 0;
   synthetic = undefined;
   changed = () => undefined;
@@ -48,6 +49,7 @@ async function start(limits: object = {}): Promise<ApiHarness> {
   await first.stop();
   const may = async (who: { name: string }, question: AccessQuestion): Promise<AccessVerdict> => {
     await new Promise((resolve) => setImmediate(resolve));
+    await reviewed(who.name);
     return rights(question, who.name)
       ? { kind: 'allowed' }
       : { kind: 'denied', missing: JSON.stringify(question) };
@@ -68,7 +70,7 @@ async function start(limits: object = {}): Promise<ApiHarness> {
       ...options,
       kube: kube as never,
       access: { may },
-      cluster: () => synthetic ?? clusterOf(world()),
+      cluster: viewerOf(() => synthetic ?? clusterOf(world())),
       onChange: (listener) => {
         watching += 1;
         changed = listener;
@@ -690,7 +692,6 @@ describe('SUBSCRIBE', () => {
 
   test('the event stream reports the end of a task that is acknowledged and removed between two updates', async () => {
     const pods = new Cache<Pod>({ log: silentLog });
-    const usage = createUsageBoard(api.world.clock);
     api.world.api.watch(PODS, { resourceVersion: '0', timeoutSeconds: 3_600 }, (event) =>
       pods.applyWatch(event),
     );
@@ -698,7 +699,7 @@ describe('SUBSCRIBE', () => {
     const stream = await subscribe();
     await until('the snapshot', () => typesOf(stream).length === 2);
     const departed: ViewedTask[] = [];
-    pods.subscribe((event) => departed.push(...departedTasks(event, usage)));
+    pods.subscribe((event) => departed.push(...departedTasks(event)));
     const resources = { cpus: 1_000, mem: 2 ** 30 };
     const offer = api.world.scheduling.offer(frameworkId(who.id), { resources });
     api.world.call(who, 'ACCEPT', launchOf([offer.id], [taskInfo('brief')]));
@@ -727,6 +728,28 @@ describe('SUBSCRIBE', () => {
       },
     ]);
     stream.socket.destroy();
+  });
+
+  test('a subscriber that shares an older snapshot gets the events since', async () => {
+    const watcher = await subscribe();
+    await until('its snapshot', () => typesOf(watcher).length === 2);
+    const review = Promise.withResolvers<void>();
+    let isReviewing = false;
+    reviewed = (who) => {
+      isReviewing ||= who === 'mallory';
+      return who === 'mallory' ? review.promise : undefined;
+    };
+    const slow = subscribe('mallory');
+    await until('the slow review', () => isReviewing);
+    api.world.api.create(NODES, nodeOf('new', { cpu: '1', memory: '1Gi' }));
+    changed();
+    await until('the event', () => typesOf(watcher).length === 3);
+    const late = await subscribe();
+    await until('the late one', () => typesOf(late).length === 3);
+    review.resolve();
+    const stream = await slow;
+    await until('the slow one', () => typesOf(stream).length === 3);
+    expect([late.events(), stream.events()]).toEqual([watcher.events(), watcher.events()]);
   });
 
   test('the event stream can be encoded in protobuf', async () => {

@@ -1,12 +1,12 @@
 import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
 import type { KubeApi } from '../../../../../common/ports/kubeApi.ts';
 import type { WrittenCall } from '../../../mesos/calls/types.ts';
-import type { ClusterListener, ClusterView } from '../../../mesos/state/types.ts';
+import type { ClusterListener, ClusterViewer } from '../../../mesos/state/types.ts';
 import type { MasterFacts } from './masterFacts.ts';
 
 /** Options of the read endpoints and the operator API. */
 export interface OperatorApiOptions {
-  readonly cluster: () => ClusterView;
+  readonly cluster: ClusterViewer;
   readonly access: AccessReviewer;
   /**
    * Kubernetes client that writes only while this process is the leader. Its writes are visible in

@@ -1,8 +1,8 @@
-import type { ServerResponse } from 'node:http';
 import { markPartial } from '../../../../../common/http/markPartial.ts';
 import type { Principal } from '../../../../../common/ports/access.ts';
 import type { ClusterView } from '../../../mesos/state/types.ts';
 import type { RouteContext } from '../../context.ts';
+import type { Reader } from './readQueue.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 
 export interface Reading {
@@ -23,13 +23,12 @@ export const FLAGS_QUESTION = { path: '/flags', verb: 'get' } as const;
  */
 export async function readFor(
   { operatorApi }: Pick<RouteContext, 'operatorApi'>,
-  principal: Principal,
-  response: ServerResponse,
+  { principal, response, run }: Reader,
 ): Promise<Reading> {
-  const all = operatorApi.cluster();
+  const all = await run(operatorApi.cluster());
   const visibility = await visibilityFor(all, principal, operatorApi.access);
   if (!visibility.isWhole) markPartial(response);
-  const visible = visiblePart(all, visibility);
+  const visible = await run(visiblePart(all, visibility));
   return { all, visible, flags: await flagsFor(operatorApi, principal) };
 }
 

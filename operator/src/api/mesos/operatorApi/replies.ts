@@ -1,3 +1,4 @@
+import { LongList } from '../../../../../common/model/longList.ts';
 import type { OperatorCallType } from '../../../../../common/schema/mesos/operatorCall.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
@@ -56,7 +57,7 @@ type MasterCall = keyof typeof MASTER_REPLIES;
 
 const CLUSTER_REPLIES = {
   GET_METRICS: ({ metrics }) => ({
-    metrics: Object.entries(metrics()).map(([name, value]) => ({ name, value })),
+    metrics: LongList.map(Object.entries(metrics()), ([name, value]) => ({ name, value })),
   }),
   GET_STATE: ({ view }) => getState(view),
   GET_AGENTS: ({ view }) => getAgents(view),

@@ -13,8 +13,6 @@ import {
   parseOperatorCall,
   parseOperatorProtoCall,
 } from '../../../../../common/schema/mesos/operatorCall.ts';
-import { OPERATOR_REPLY_CODEC } from '../../../../../common/schema/mesos/operatorCodec.ts';
-import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
 import type { WriteCall } from '../../../mesos/calls/planCall.ts';
 import type { RouteContext } from '../../context.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';
@@ -24,7 +22,9 @@ import { countStream } from '../../streams/countStream.ts';
 import { type CallWriter, statusOfWrite } from './callWriter.ts';
 import { metricsSnapshot } from './metricsSnapshot.ts';
 import { flagsFor, readFor } from './reading.ts';
+import { type Reader, ReadQueue } from './readQueue.ts';
 import { isRead, type ReadCall, replyTo } from './replies.ts';
+import { sendReply } from './sendReply.ts';
 import type { Subscribers } from './subscribers.ts';
 
 const PATHS = ['/api/v1', '/master/api/v1'];
@@ -39,15 +39,10 @@ interface OperatorContext {
   readonly context: RouteContext;
   readonly guard: Guard;
   readonly limit: RateLimit;
+  readonly reads: ReadQueue;
   readonly subscribers: Subscribers;
   readonly startedMs: number;
   readonly write: CallWriter;
-}
-
-interface Caller {
-  readonly principal: Principal;
-  readonly mediaType: WireType;
-  readonly response: Response;
 }
 
 /**
@@ -63,6 +58,7 @@ export function operatorRoutes(
     context,
     guard: createGuard(context),
     limit: limitOf(context.clock, CALLS_PER_SECOND),
+    reads: new ReadQueue(context.clock),
     subscribers,
     startedMs: context.clock.monotonicMs(),
     write,
@@ -98,12 +94,15 @@ async function handlePost(
     sendError(response, 406, `Expecting 'Accept' to allow '${JSON_TYPE}' or '${PROTOBUF_TYPE}'`);
     return;
   }
-  const caller = { principal, mediaType, response };
+  const { kind } = call;
   try {
-    if (call.kind === 'SUBSCRIBE') {
+    if (kind === 'SUBSCRIBE') {
       await operator.subscribers.add(response, principal, mediaType);
       countStream(operator.context, 'operatorApi', response);
-    } else if (isRead(call.kind)) await answerRead(operator, call.kind, caller);
+    } else if (isRead(kind))
+      await operator.reads.answer(kind, { principal, response }, (reader) =>
+        answerRead(operator, kind, mediaType, reader),
+      );
     else {
       const write = call as WriteCall;
       const refusal = await operator.write(write, principal);
@@ -126,33 +125,23 @@ const CALL_FORM = {
 async function answerRead(
   { context, subscribers, startedMs }: OperatorContext,
   kind: ReadCall,
-  { principal, mediaType, response }: Caller,
+  mediaType: WireType,
+  reader: Reader,
 ): Promise<void> {
   const { operatorApi, clock } = context;
   const reply = await replyTo(kind, {
     master: async () => ({
       facts: operatorApi.facts(),
       logLevel: operatorApi.logLevel,
-      flags: await flagsFor(operatorApi, principal),
+      flags: await flagsFor(operatorApi, reader.principal),
     }),
     async cluster() {
-      const { all, visible } = await readFor(context, principal, response);
+      const { all, visible } = await readFor(context, reader);
       const uptimeMs = clock.monotonicMs() - startedMs;
       const input = { all, visible, elected: true, uptimeMs, subscribers: subscribers.size };
       return { view: visible, metrics: () => metricsSnapshot(input) };
     },
   });
-  if (reply === undefined) sendError(response, 403, 'Missing: get /flags');
-  else sendReply(response, mediaType, reply);
-}
-
-function sendReply(response: Response, mediaType: WireType, reply: WireObject): void {
-  const body =
-    mediaType === JSON_TYPE
-      ? Buffer.from(JSON.stringify(reply), 'utf8')
-      : OPERATOR_REPLY_CODEC.toProto(reply);
-  // Bypasses express, which would add a charset to the content type: Mesos's clients compare the
-  // whole header.
-  response.writeHead(200, { 'Content-Type': mediaType, 'Content-Length': body.length });
-  response.end(body);
+  if (reply === undefined) sendError(reader.response, 403, 'Missing: get /flags');
+  else await sendReply(reader, mediaType, reply);
 }

@@ -3,7 +3,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { until } from '../../../../../test/support/apiHarness.ts';
-import { AN_AGENT } from '../../../../../test/support/clusterOf.ts';
+import { AN_AGENT, viewerOf } from '../../../../../test/support/clusterOf.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
 import type { ClusterView } from '../../../mesos/state/types.ts';
@@ -56,7 +56,7 @@ beforeEach(async () => {
       warn: (_message: string, fields?: object) => reasons.push(JSON.stringify(fields)),
     },
     access: { may: () => Promise.resolve({ kind: 'allowed' }) },
-    cluster: () => view,
+    cluster: viewerOf(() => view),
     onChange: (listener) => {
       changed = listener;
       return () => undefined;

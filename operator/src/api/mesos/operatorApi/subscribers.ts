@@ -3,21 +3,22 @@ import type { AccessReviewer } from '../../../../../common/access/accessReview.t
 import { ReviewUnavailable } from '../../../../../common/access/visibility.ts';
 import { markPartial } from '../../../../../common/http/markPartial.ts';
 import type { WireType } from '../../../../../common/http/mediaType.ts';
+import { invariant } from '../../../../../common/model/result.ts';
 import type { Principal } from '../../../../../common/ports/access.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
-import type { ClusterListener, ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import type { ClusterListener, ClusterViewer } from '../../../mesos/state/types.ts';
 import { type StoredRecord, storedAsIs } from '../../streams/storedRecord.ts';
 import { type StreamReader, StreamReaders } from '../../streams/streamReaders.ts';
 import { ClusterUpdate, type ObservedChange, recordOf } from './clusterUpdate.ts';
-import { diffEvents } from './diffEvents.ts';
+import { ClusterWatch } from './clusterWatch.ts';
 
 export interface SubscribersOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly access: AccessReviewer;
-  readonly cluster: () => ClusterView;
+  readonly cluster: ClusterViewer;
   /** Calls the listener after every relevant change; returns a function that unsubscribes. */
   readonly onChange: (listener: ClusterListener) => () => void;
   /**
@@ -35,22 +36,20 @@ export interface SubscribersOptions {
 /** Source: Mesos `src/master/constants.hpp`, `DEFAULT_HEARTBEAT_INTERVAL`. */
 const HEARTBEAT_MS = 15_000;
 const HEARTBEAT = { type: 'HEARTBEAT' };
-/** Changes within this time are combined into one update. */
-const UPDATE_MS = 100;
-/**
- * Limits the time spent on updates to 1/`UPDATE_SHARE` of the elapsed time. Snapshots have the same
- * limit.
- */
-const UPDATE_SHARE = 10;
+/** Limits the time spent on snapshots to 1/`SNAPSHOT_SHARE` of the elapsed time. */
+const SNAPSHOT_SHARE = 10;
 /** Maximum wait for a snapshot that is shared with other subscribers. */
 const MAX_SNAPSHOT_WAIT_MS = 1_000;
 /** Maximum number of updates queued for a subscriber while its permissions are checked. */
 const MAX_BEHIND = 100;
-/**
- * Maximum number of removed tasks to buffer between updates. If more are removed, the next update
- * runs immediately.
- */
-const MAX_DEPARTED = 5_000;
+/** A new subscriber shares a snapshot that is under way, unless this many updates have followed. */
+const MAX_SHARED_BEHIND = 20;
+
+/** The update from which a new subscriber gets its snapshot, and the updates since. */
+interface Start {
+  update: ClusterUpdate | undefined;
+  readonly missed: ClusterUpdate[];
+}
 
 interface Subscriber {
   readonly principal: Principal;
@@ -71,15 +70,12 @@ interface Opening extends Pick<Subscriber, 'principal' | 'mediaType'> {
 export class Subscribers {
   readonly #options: SubscribersOptions;
   readonly #all = new Set<Subscriber>();
-  /** For each new subscriber, the updates that arrived while its permissions were being checked. */
-  readonly #opening = new Set<ClusterUpdate[]>();
+  /** One for each subscriber that waits for its snapshot. */
+  readonly #opening = new Set<Start>();
   readonly #readers: StreamReaders;
   #last: ClusterUpdate | undefined;
-  #departed: ViewedTask[] = [];
-  #stopWatching: () => void = () => undefined;
-  #cancelUpdate: CancelTimer | undefined;
+  #watch: ClusterWatch | undefined;
   #cancelHeartbeat: CancelTimer = () => undefined;
-  #pauseMs = UPDATE_MS;
   /** Whether the latest update has a snapshot, and when the next snapshot may be created. */
   #hasSnapshot = false;
   #nextSnapshotMs = 0;
@@ -103,10 +99,13 @@ export class Subscribers {
    * anything.
    */
   async add(response: ServerResponse, principal: Principal, mediaType: WireType): Promise<void> {
-    const update = await this.#updateForSnapshot();
-    const missed: ClusterUpdate[] = [];
-    this.#opening.add(missed);
+    await this.#waitForSnapshot();
+    const start = this.#start();
+    this.#opening.add(start);
     try {
+      await this.#watching();
+      const { update, missed } = start;
+      invariant(update !== undefined, 'a watch that has started has a view');
       const snapshot = await this.#snapshot(update, principal, mediaType);
       if (!(await update.isWholeFor(principal))) markPartial(response);
       if (missed.length > MAX_BEHIND)
@@ -118,21 +117,24 @@ export class Subscribers {
       this.#send(subscriber, HEARTBEAT);
       for (const missedUpdate of missed) this.#queue(subscriber, missedUpdate);
     } finally {
-      this.#opening.delete(missed);
+      this.#opening.delete(start);
       this.#stopWatchingIfUnused();
     }
   }
 
   /**
-   * Returns the update from which to build a new subscriber's snapshot. If a snapshot was created
-   * recently, waits for the next update. All subscribers that arrive during the wait share that
-   * update.
+   * If a snapshot was created recently, waits for the next update. All subscribers that arrive
+   * during the wait share that update.
    */
-  async #updateForSnapshot(): Promise<ClusterUpdate> {
+  async #waitForSnapshot(): Promise<void> {
     const { clock } = this.#options;
     const waitMs = this.#nextSnapshotMs - clock.monotonicMs();
     if (!this.#hasSnapshot && waitMs > 0) await sleep(clock, waitMs);
-    return this.#latest();
+  }
+
+  #start(): Start {
+    const shared = [...this.#opening].find(({ missed }) => missed.length < MAX_SHARED_BEHIND);
+    return { update: shared?.update ?? this.#last, missed: [...(shared?.missed ?? [])] };
   }
 
   async #snapshot(
@@ -142,11 +144,11 @@ export class Subscribers {
   ): Promise<StoredRecord> {
     const { clock } = this.#options;
     const startedMs = clock.monotonicMs();
-    this.#hasSnapshot = true;
+    this.#hasSnapshot ||= update === this.#last;
     const snapshot = await update.snapshot(principal, mediaType);
     const endedMs = clock.monotonicMs();
     this.#nextSnapshotMs =
-      endedMs + Math.min((endedMs - startedMs) * UPDATE_SHARE, MAX_SNAPSHOT_WAIT_MS);
+      endedMs + Math.min((endedMs - startedMs) * SNAPSHOT_SHARE, MAX_SNAPSHOT_WAIT_MS);
     return snapshot;
   }
 
@@ -167,49 +169,30 @@ export class Subscribers {
     return subscriber;
   }
 
-  /** Returns the latest update. Starts watching the cluster when the first subscriber arrives. */
-  #latest(): ClusterUpdate {
-    if (this.#last === undefined) {
-      this.#last = this.#updateOf({ view: this.#options.cluster(), events: [], departed: [] });
-      this.#stopWatching = this.#options.onChange((departed = []) => this.#onChange(departed));
+  /** Starts watching the cluster when the first subscriber arrives. */
+  #watching(): Promise<void> {
+    if (this.#watch === undefined) {
+      this.#watch = new ClusterWatch({
+        ...this.#options,
+        onView: (change) => this.#onView(change),
+        onFault: (error) => {
+          for (const subscriber of this.#all) this.#cut(subscriber, error);
+        },
+      });
       this.#planHeartbeat();
     }
-    return this.#last;
+    return this.#watch.started;
   }
 
-  #updateOf(change: ObservedChange): ClusterUpdate {
-    return new ClusterUpdate(change, { ...this.#options, heartbeatSeconds: HEARTBEAT_MS / 1000 });
-  }
-
-  #onChange(departed: readonly ViewedTask[]): void {
-    this.#departed.push(...departed);
-    if (this.#departed.length > MAX_DEPARTED) this.#updateAll();
-    else this.#planUpdate();
-  }
-
-  #planUpdate(): void {
-    this.#cancelUpdate ??= this.#options.clock.setTimer(this.#pauseMs, () => {
-      this.#cancelUpdate = undefined;
-      this.#updateAll();
-    });
-  }
-
-  #updateAll(): void {
-    const before = this.#last;
-    if (before === undefined) return;
-    const { clock, cluster } = this.#options;
-    const startedMs = clock.monotonicMs();
-    const view = cluster();
-    const departed = this.#departed;
-    this.#departed = [];
-    const events = diffEvents(before.view, view, departed);
-    this.#pauseMs = Math.max(UPDATE_MS, (clock.monotonicMs() - startedMs) * UPDATE_SHARE);
-    const update = this.#updateOf({ events, view, departed });
+  #onView(change: ObservedChange): void {
+    const heartbeatSeconds = HEARTBEAT_MS / 1000;
+    const update = new ClusterUpdate(change, { ...this.#options, heartbeatSeconds });
     this.#last = update;
     this.#hasSnapshot = false;
-    if (events.length === 0) return;
+    for (const start of this.#opening) start.update ??= update;
+    if (change.events.length === 0) return;
     for (const subscriber of this.#all) this.#queue(subscriber, update);
-    for (const missed of this.#opening) if (missed.length <= MAX_BEHIND) missed.push(update);
+    for (const { missed } of this.#opening) if (missed.length <= MAX_BEHIND) missed.push(update);
   }
 
   #queue(subscriber: Subscriber, update: ClusterUpdate): void {
@@ -225,12 +208,11 @@ export class Subscribers {
     };
     subscriber.work = subscriber.work
       .then(send)
-      .catch((error: unknown) =>
-        this.#readers.cut(
-          subscriber.reader,
-          error instanceof Error ? error.message : 'unknown error',
-        ),
-      );
+      .catch((error: unknown) => this.#cut(subscriber, error));
+  }
+
+  #cut({ reader }: Subscriber, error: unknown): void {
+    this.#readers.cut(reader, error instanceof Error ? error.message : 'unknown error');
   }
 
   #send(subscriber: Subscriber, event: WireObject): void {
@@ -250,12 +232,10 @@ export class Subscribers {
 
   #stopWatchingIfUnused(): void {
     if (this.#all.size > 0 || this.#opening.size > 0) return;
-    this.#stopWatching();
-    this.#cancelUpdate?.();
-    this.#cancelUpdate = undefined;
+    this.#watch?.stop();
+    this.#watch = undefined;
     this.#cancelHeartbeat();
     this.#last = undefined;
     this.#hasSnapshot = false;
-    this.#departed = [];
   }
 }

@@ -1,21 +1,21 @@
 import { ipFamily, joinHostPort } from '../../../../../common/model/addresses.ts';
+import { LongList } from '../../../../../common/model/longList.ts';
 import { sumOf } from '../../../../../common/model/resources.ts';
 import { ipToMesosInt } from '../../../../../common/schema/mesos/event.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
-import {
-  BUCKETS,
-  type ClusterView,
-  type TaskBucket,
-  type ViewedAgent,
-  type ViewedFramework,
-  type ViewedStatus,
-  type ViewedTask,
+import type {
+  ClusterView,
+  TaskBucket,
+  ViewedAgent,
+  ViewedFramework,
+  ViewedStatus,
+  ViewedTask,
 } from '../../../mesos/state/types.ts';
 import { indexOf } from '../../../mesos/state/viewIndex.ts';
 import { scalars } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
-import { heldResources, inBothForms, totalResources } from './wireResources.ts';
+import { heldResources, heldTogether, inBothForms, totalResources } from './wireResources.ts';
 
 /**
  * Messages of the v1 operator API, for both JSON and protobuf. Empty lists are omitted, as in
@@ -26,8 +26,9 @@ const id = (value: string): WireObject => ({ value });
 const timeInfo = (ms: number): WireObject => ({ nanoseconds: ms * 1_000_000 });
 
 /** Returns `{ [field]: list }`, or an empty object if the list is empty. */
-function listed(field: string, list: readonly unknown[]): WireObject {
-  return list.length === 0 ? {} : { [field]: list };
+function listed(field: string, list: Iterable<unknown>): WireObject {
+  const [first] = list;
+  return first === undefined ? {} : { [field]: list };
 }
 
 function timed(field: string, ms: number | undefined): WireObject {
@@ -106,7 +107,7 @@ export function v1FrameworkInfo(framework: ViewedFramework): WireObject {
 
 export function v1Framework(framework: ViewedFramework, view: ClusterView): WireObject {
   const { registeredMs, reregisteredMs, unregisteredMs } = framework;
-  const held = indexOf(view).liveOf(framework.id);
+  const byRole = [...indexOf(view).tasks.of(framework.id).liveByRole.values()];
   return {
     framework_info: v1FrameworkInfo(framework),
     active: framework.connected && !framework.completed,
@@ -117,7 +118,7 @@ export function v1Framework(framework: ViewedFramework, view: ClusterView): Wire
     ...timed('unregistered_time', unregisteredMs),
     ...listed(
       'offers',
-      framework.offers.map((offer) => ({
+      LongList.map(framework.offers, (offer) => ({
         id: id(offer.id),
         framework_id: id(framework.id),
         agent_id: id(offer.agent),
@@ -126,13 +127,13 @@ export function v1Framework(framework: ViewedFramework, view: ClusterView): Wire
         ...listed('resources', heldResources(offer)),
       })),
     ),
-    ...listed('allocated_resources', held.flatMap(heldResources).map(inBothForms)),
-    ...listed('offered_resources', framework.offers.flatMap(heldResources).map(inBothForms)),
+    ...listed('allocated_resources', LongList.flatMap(byRole, heldTogether)),
+    ...listed('offered_resources', heldTogether(framework.offers)),
   };
 }
 
 export function v1Agent(agent: ViewedAgent, view: ClusterView): WireObject {
-  const held = indexOf(view).liveOn(agent.id);
+  const held = indexOf(view).tasks.liveOn(agent.id);
   const offers = indexOf(view).offersOn(agent.id);
   const total = totalResources(agent);
   return {
@@ -156,8 +157,8 @@ export function v1Agent(agent: ViewedAgent, view: ClusterView): WireObject {
     pid: `slave(1)@${joinHostPort(agent.ip, agent.port)}`,
     ...timed('registered_time', agent.registeredMs),
     ...listed('total_resources', total.map(inBothForms)),
-    ...listed('allocated_resources', held.flatMap(heldResources).map(inBothForms)),
-    ...listed('offered_resources', offers.flatMap(heldResources).map(inBothForms)),
+    ...listed('allocated_resources', heldTogether(held)),
+    ...listed('offered_resources', heldTogether(offers)),
     capabilities: AGENT_CAPABILITIES.map((type) => ({ type })),
     ...(agent.drain === undefined
       ? {}
@@ -168,14 +169,15 @@ export function v1Agent(agent: ViewedAgent, view: ClusterView): WireObject {
 export const getAgents = (view: ClusterView): WireObject =>
   listed(
     'agents',
-    view.agents.map((agent) => v1Agent(agent, view)),
+    LongList.map(view.agents, (agent) => v1Agent(agent, view)),
   );
 
 export function getFrameworks(view: ClusterView): WireObject {
-  const written = (completed: boolean): readonly WireObject[] =>
-    view.frameworks
-      .filter((framework) => framework.completed === completed)
-      .map((framework) => v1Framework(framework, view));
+  const written = (completed: boolean): LongList =>
+    LongList.map(
+      view.frameworks.filter((framework) => framework.completed === completed),
+      (framework) => v1Framework(framework, view),
+    );
   return {
     ...listed('frameworks', written(false)),
     ...listed('completed_frameworks', written(true)),
@@ -183,8 +185,8 @@ export function getFrameworks(view: ClusterView): WireObject {
 }
 
 export function getTasks(view: ClusterView): WireObject {
-  const inBucket = (bucket: TaskBucket): readonly WireObject[] =>
-    view.tasks.filter((task) => BUCKETS[task.state] === bucket).map(v1Task);
+  const inBucket = (bucket: TaskBucket): LongList =>
+    LongList.map(indexOf(view).tasks.byBucket[bucket], v1Task);
   return {
     ...listed('tasks', inBucket('live')),
     ...listed('unreachable_tasks', inBucket('unreachable')),
@@ -195,7 +197,7 @@ export function getTasks(view: ClusterView): WireObject {
 export const getExecutors = ({ executors = [] }: ClusterView): WireObject =>
   listed(
     'executors',
-    executors.map((executor) => ({
+    LongList.map(executors, (executor) => ({
       agent_id: id(executor.agent),
       executor_info: {
         executor_id: id(executor.id),
@@ -216,7 +218,7 @@ export const getState = (view: ClusterView): WireObject => ({
 export const getRoles = (view: ClusterView): WireObject =>
   listed(
     'roles',
-    view.roles.map((viewedRole) => ({
+    LongList.map(view.roles, (viewedRole) => ({
       name: viewedRole.role,
       weight: viewedRole.weight,
       ...listed('frameworks', viewedRole.frameworks.map(id)),

@@ -9,7 +9,9 @@ import {
   QUOTAS,
   ROLES,
 } from '../../../../../common/schema/mezzoKinds.ts';
+import { taskIndexOf, taskIndexSteps } from '../../../mesos/state/taskIndex.ts';
 import type { ClusterView, ViewedFramework, ViewedTask } from '../../../mesos/state/types.ts';
+import { filterInSteps } from '../../../runtime/inSlices.ts';
 
 const KINDS = [AGENTS, ROLES, QUOTAS, MAINTENANCE_WINDOWS, FRAMEWORKS, PODS];
 
@@ -33,12 +35,13 @@ export interface Visibility {
 
 /**
  * Determines which objects `principal` may list. Throws `ReviewUnavailable` if permissions cannot
- * be checked.
+ * be checked. `departed` lists tasks that have left the view, and are judged too.
  */
 export async function visibilityFor(
   view: ClusterView,
   principal: Principal,
   access: AccessReviewer,
+  departed: readonly ViewedTask[] = [],
 ): Promise<Visibility> {
   const owners = new Map(view.frameworks.map((framework) => [framework.id, framework.principal]));
   const frameworkScope = ({ id, namespace }: FrameworkIdentity): AccessScope => ({
@@ -46,8 +49,11 @@ export async function visibilityFor(
     namespace,
     owner: owners.get(id),
   });
+  const taskScopes = [...taskIndexOf(view.tasks).byFramework]
+    .flatMap(([framework, of]) => [...of.namespaces].map((namespace) => ({ framework, namespace })))
+    .concat(departed);
   const podNamespaces = new Set(
-    [...view.tasks, ...(view.executors ?? [])].map(({ namespace }) => namespace),
+    [...taskScopes, ...(view.executors ?? [])].map(({ namespace }) => namespace),
   );
   const scopes = [
     ...KINDS.map((ref) => ({ ref })),
@@ -59,7 +65,7 @@ export async function visibilityFor(
   const task: Visibility['task'] = ({ namespace, framework }) =>
     sees({ ref: PODS, namespace, owner: owners.get(framework) });
   // Mezzo's own job scheduler has no namespace: callers see it if they see any task.
-  const seesJobs = view.tasks.some(task);
+  const seesJobs = taskScopes.some(task);
   return {
     key,
     isWhole,
@@ -83,7 +89,7 @@ export function visibleFramework(
   tasks: readonly ViewedTask[],
 ): ViewedFramework {
   if (framework.namespace !== undefined || (allRoles && allAgents)) return framework;
-  const used = new Set<string>(tasks.map((task) => task.role));
+  const used = taskIndexOf(tasks).roles();
   const seesRole = (role: string): boolean => allRoles || used.has(role);
   return {
     ...framework,
@@ -96,19 +102,27 @@ export function visibleFramework(
  * Returns the part of the cluster that a caller may see. If a task or offer is visible, its agent,
  * role and maintenance windows are visible too.
  */
-export function visiblePart(view: ClusterView, visibility: Visibility): ClusterView {
-  const tasks = view.tasks.filter((task) => visibility.task(task));
+export function* visiblePart(
+  view: ClusterView,
+  visibility: Visibility,
+): Generator<void, ClusterView> {
+  const tasks = visibility.isWhole
+    ? view.tasks
+    : yield* filterInSteps(view.tasks, (task) => visibility.task(task));
+  const index = yield* taskIndexSteps(tasks);
   const frameworks = view.frameworks
     .filter((framework) => visibility.framework(framework))
     .map((framework) => visibleFramework(framework, visibility, tasks));
   const executors = (view.executors ?? []).filter((executor) => visibility.task(executor));
   const offers = frameworks.flatMap((framework) => framework.offers);
-  const agents = new Set([...tasks, ...executors, ...offers].map((holder) => holder.agent));
+  const agents = new Set([...executors, ...offers].map((holder) => holder.agent));
   const roles = new Set([
-    ...[...tasks, ...offers].map((holder) => holder.role),
+    ...index.roles(),
+    ...offers.map((offer) => offer.role),
     ...frameworks.flatMap((framework) => framework.roles),
   ]);
-  const seesAgent = (id: string): boolean => visibility.allAgents || agents.has(id);
+  const seesAgent = (id: string): boolean =>
+    visibility.allAgents || index.byAgent.has(id) || agents.has(id);
   const seesRole = (role: string): boolean => visibility.allRoles || roles.has(role);
   return {
     tasks,

@@ -48,7 +48,9 @@ test("agents, offers and tasks include their ports, and a container's id matches
   for (const status of who.sink.updates()) world.acknowledge(who, status);
   world.scheduling.offer(frameworkId(who.id), offered);
   const view = clusterOf(world, agentPorts);
-  const { slaves, frameworks } = legacyState(view, FACTS, undefined) as {
+  const { slaves, frameworks } = JSON.parse(
+    JSON.stringify(legacyState(view, FACTS, undefined)),
+  ) as {
     slaves: { [field: string]: { ports?: string } }[];
     frameworks: { tasks: object[]; offers: object[] }[];
   };

@@ -2,6 +2,7 @@ import { min, type Resources, subtract, sumOf } from '../../../../../common/mode
 import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
 import type { PortRange } from '../../../mesos/frameworks/pod/podConfig.ts';
 import { PORTS } from '../../../mesos/frameworks/pod/ports.ts';
+import { sumOfHoldings } from '../../../mesos/state/holdings.ts';
 import type { Holding, ViewedAgent, ViewedReservation } from '../../../mesos/state/types.ts';
 
 /** A Mesos `Resource` of the operator API, with its full reservations. */
@@ -97,10 +98,10 @@ export function totalResources(agent: ViewedAgent): readonly FullResource[] {
   return [...reserved.map((entry) => entry.resource), ...unreserved];
 }
 
+type Held = Holding & { readonly role: string; readonly reserved: Resources };
+
 /** The resources of a task or an offer, allocated to its role. */
-export function heldResources(
-  held: Holding & { readonly role: string; readonly reserved: Resources },
-): readonly FullResource[] {
+export function heldResources(held: Held): readonly FullResource[] {
   const { resources, revocable, role } = held;
   const reserved = min(held.reserved, resources);
   const allocation_info = { role };
@@ -111,3 +112,10 @@ export function heldResources(
     ...written(revocable, { allocation_info, revocable: {} }),
   ];
 }
+
+/** The resources of tasks or offers in both forms. As in Mesos, they are added up for each role. */
+export const heldTogether = (all: readonly Held[]): readonly FullResource[] =>
+  [...Map.groupBy(all, ({ role }) => role)].flatMap(([role, parts]) => {
+    const reserved = sumOf(parts.map((part) => min(part.reserved, part.resources)));
+    return heldResources({ ...sumOfHoldings(parts), role, reserved }).map(inBothForms);
+  });

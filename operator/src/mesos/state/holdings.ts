@@ -1,0 +1,13 @@
+import { sumOf } from '../../../../common/model/resources.ts';
+import type { PortRange } from '../frameworks/pod/podConfig.ts';
+import { joined } from '../frameworks/pod/portRanges.ts';
+import type { Holding } from './types.ts';
+
+export const sumOfHoldings = (parts: readonly Holding[]): Holding => ({
+  resources: sumOf(parts.map((part) => part.resources)),
+  revocable: sumOf(parts.map((part) => part.revocable)),
+  ...portsField(joined(parts.flatMap((part) => part.ports ?? []))),
+});
+
+export const portsField = (ports: readonly PortRange[]): Pick<Holding, 'ports'> =>
+  ports.length === 0 ? {} : { ports };
