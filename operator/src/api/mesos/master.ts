@@ -48,6 +48,8 @@ interface Gate {
   readonly subscribers: Subscribers;
 }
 
+type Render = (read: Read) => object | Promise<object>;
+
 /** The reply for each path. */
 const READS = {
   '/state': (read) => legacyState(read.visible, read.context.operatorApi.facts(), read.flags),
@@ -74,7 +76,7 @@ const READS = {
   '/maintenance/status': (read) => wireMaintenanceStatus(read.visible),
   '/metrics/snapshot': ({ all, visible, uptimeMs, subscribers }) =>
     metricsSnapshot({ all, visible, elected: true, uptimeMs, subscribers: subscribers.size }),
-} as const satisfies { readonly [path: string]: (read: Read) => object | Promise<object> };
+} as const satisfies { readonly [path: string]: Render };
 
 /** The Mesos master's legacy read endpoints. Each is also served under `/master`. */
 export function masterRoutes(context: RouteContext, subscribers: Subscribers): Router {
@@ -138,12 +140,13 @@ async function answerRead(
   const principal = await guard(request, response);
   if (principal === undefined) return;
   if (!limit.take(principal.name)) return tooManyRequests(response);
+  const render: Render = READS[path];
   try {
     await reads.answer(path, { principal, response }, async (reader) => {
       const seen = await readFor(context, reader);
       const uptimeMs = context.clock.monotonicMs() - startedMs;
       const read = { ...seen, run: reader.run, context, request, uptimeMs, subscribers };
-      await sendReply(reader, 'application/json; charset=utf-8', await READS[path](read));
+      await sendReply(reader, 'application/json; charset=utf-8', await render(read));
     });
   } catch (error) {
     if (!(error instanceof ReviewUnavailable)) throw error;

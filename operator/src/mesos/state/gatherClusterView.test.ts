@@ -148,8 +148,8 @@ describe('tasks', () => {
 
   test('have the state last sent to their framework, until they have ended', () => {
     all.pod(ofFramework(RUNNING));
-    const tasks = [{ id: 'Task.A', agent: 'node-1', state: 'TASK_STARTING' }];
-    const summary = { id: 'Marathon_1', connected: true, completed: false, tasks } as never;
+    const sentStateOf = (task: string) => (task === 'Task.A' ? 'TASK_STARTING' : undefined);
+    const summary = { id: 'Marathon_1', connected: true, completed: false, sentStateOf } as never;
     const state = (): string | undefined =>
       gather([summary]).tasks.find((task) => task.id === 'Task.A')?.state;
     expect(state()).toBe('TASK_STARTING');

@@ -4,6 +4,7 @@ import {
   type KubeObject,
   type WriteOptions,
 } from '../../../../../common/ports/kubeApi.ts';
+import { viewerOf } from '../../../../../test/support/clusterOf.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
 import type { WriteCall } from '../../../mesos/calls/planCall.ts';
@@ -33,10 +34,10 @@ async function callThrough(conflicts: number) {
     if (options?.dryRun !== true) written += 1;
     return object;
   };
-  const cluster = (): typeof VIEW => {
+  const cluster = viewerOf(() => {
     reads += 1;
     return VIEW;
-  };
+  });
   const access = { may: () => Promise.resolve({ kind: 'allowed' }) };
   const calls: string[] = [];
   const onWritten = ({ kind, principal, writes }: WrittenCall) =>

@@ -280,7 +280,9 @@ describe("responses in Mesos's format", () => {
       ],
     });
     const used = first?.['used_resources_full'] as { name: string; allocation_info: object }[];
-    expect(used.filter((resource) => resource.name === 'cpus')).toHaveLength(2);
+    expect(used.filter((resource) => resource.name === 'cpus')).toMatchObject([
+      { scalar: { value: 1 } },
+    ]);
     expect(used[0]?.allocation_info).toEqual({ role: 'eng/web' });
   });
 
