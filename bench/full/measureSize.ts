@@ -89,6 +89,7 @@ export async function measureReads(size: Size): Promise<object[]> {
   if (size.profile !== undefined) await operator.ask('startProfile');
   const rows = await measureMesosReads(operator, load);
   if (size.profile !== undefined) await stopProfile(operator, size);
+  operator.stopCountingWarnings();
   load.stop();
   const faults = [...load.faults];
   const liveHeapMb = round(await operator.ask('liveHeapMb'), 0);

@@ -53,3 +53,8 @@ function stored(at: number, state: string): string {
   const info = { name: id.value, task_id: id, agent_id: { value: 'node-1' }, resources: [] };
   return JSON.stringify({ info, state, updates: [], known: [] });
 }
+
+test('a task that departs while it runs gets the message of its end', () => {
+  const [task] = departedTasks(gone({ ...taskPod(), status: { phase: 'Running' } }));
+  expect(task?.message).toMatch(/deleted|removed/);
+});

@@ -27,13 +27,13 @@ export function departedTasks(event: CacheEvent<Pod>): readonly ViewedTask[] {
 
 function endedTasks(pod: Pod): readonly ViewedTask[] {
   return viewedTasks(pod, NOTHING_SENT).map((task) =>
-    BUCKETS[task.state] === 'completed' ? task : { ...task, state: lastStateOf(pod, task) },
+    BUCKETS[task.state] === 'completed' ? task : { ...task, ...lastStateOf(pod, task) },
   );
 }
 
 /** The final state of a task whose Pod was removed before the task ended. */
-function lastStateOf(pod: Pod, { container }: ViewedTask): ViewedTask['state'] {
-  if (executorViewOf(pod) !== undefined) return 'TASK_GONE';
+function lastStateOf(pod: Pod, { container }: ViewedTask): Pick<ViewedTask, 'state' | 'message'> {
+  if (executorViewOf(pod) !== undefined) return { state: 'TASK_GONE', message: '' };
   const end = updatesOf(pod, true, container).find((update) => update.step === 'ended');
-  return end?.state ?? 'TASK_GONE';
+  return { state: end?.state ?? 'TASK_GONE', message: end?.message ?? '' };
 }

@@ -475,6 +475,14 @@ describe('in steps', () => {
     expect(statesOf(atOnce(begun))).toEqual(['TASK_RUNNING', 'TASK_RUNNING']);
   });
 
+  test.each([
+    ['TASK_RUNNING', 'running'],
+    ['TASK_KILLED', ''],
+  ])('a task with a running Pod and %s has the message "%s"', (state, message) => {
+    all.pod(ofFramework(RUNNING));
+    expect(gather(sending(state)).tasks[1]).toMatchObject({ state, message });
+  });
+
   test('the view of one agent has only its tasks', () => {
     all.pod(taskPod({ job: 'other', agent: 'node-2', status: RUNNING }));
     expect(atOnce(steps([], { agent: 'node-2', withoutRoles: true }))).toMatchObject({

@@ -6,12 +6,12 @@ import {
 } from '../../../../common/model/ids.ts';
 import { type FrameworkObject, frameworkIdOf } from '../../../../common/schema/mezzoKinds.ts';
 import type { Offer } from '../../offers/types.ts';
-import { inBatches, mapInSteps } from '../../runtime/inSlices.ts';
+import { filterInSteps } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { PortRange } from '../frameworks/pod/podConfig.ts';
 import type { FrameworkSummary } from '../frameworks/types.ts';
-import { portsField, sumOfHoldings } from './holdings.ts';
+import { portsField, sumOfHoldings, sumOfHoldingsInSteps } from './holdings.ts';
 import type { TaskIndex } from './taskIndex.ts';
 import type { ViewedFramework } from './types.ts';
 
@@ -47,14 +47,14 @@ export function* withTasks(
   for (const framework of frameworks) {
     const isOwn = framework.objectName === undefined;
     const { byBucket, liveByRole } = index.of(framework.id);
-    const sums = yield* mapInSteps(inBatches(byBucket.live), (tasks) =>
-      sumOfHoldings(tasks.filter(({ namespace }) => isOwn || namespace === framework.namespace)),
-    );
+    const live = isOwn
+      ? byBucket.live
+      : yield* filterInSteps(byBucket.live, ({ namespace }) => namespace === framework.namespace);
     const roles = isOwn
       ? [...new Set([...liveByRole.keys(), ...framework.offers.map(({ role }) => role)])].toSorted()
       : framework.roles;
     if (!isOwn || roles.length > 0)
-      viewed.push({ ...framework, roles, allocated: sumOfHoldings(sums) });
+      viewed.push({ ...framework, roles, allocated: yield* sumOfHoldingsInSteps(live) });
   }
   return viewed;
 }

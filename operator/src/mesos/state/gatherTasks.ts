@@ -43,7 +43,9 @@ export function viewedTasks(pod: Pod, sent: SentStates): readonly ViewedTask[] {
   const sentFor = ({ framework, id }: ViewedTask) => sent(framework, id);
   const known = knownTasks.get(pod);
   if (known?.tasks.every((task, at) => sentFor(task) === known.sent[at])) return known.tasks;
-  const tasks = readTasks(pod, sent);
+  const tasks = readTasks(pod, sent).map((task) =>
+    task.state === MESOS_STATES[taskViewOf(pod).state.state] ? task : { ...task, message: '' },
+  );
   knownTasks.set(pod, { tasks, sent: tasks.map(sentFor) });
   return tasks;
 }

@@ -1,4 +1,5 @@
 import { sumOf } from '../../../../common/model/resources.ts';
+import { inBatches, mapInSteps } from '../../runtime/inSlices.ts';
 import type { PortRange } from '../frameworks/pod/podConfig.ts';
 import { joined } from '../frameworks/pod/portRanges.ts';
 import type { Holding } from './types.ts';
@@ -8,6 +9,10 @@ export const sumOfHoldings = (parts: readonly Holding[]): Holding => ({
   revocable: sumOf(parts.map((part) => part.revocable)),
   ...portsField(joined(parts.flatMap((part) => part.ports ?? []))),
 });
+
+export function* sumOfHoldingsInSteps(parts: readonly Holding[]): Generator<void, Holding> {
+  return sumOfHoldings(yield* mapInSteps(inBatches(parts), sumOfHoldings));
+}
 
 export const portsField = (ports: readonly PortRange[]): Pick<Holding, 'ports'> =>
   ports.length === 0 ? {} : { ports };

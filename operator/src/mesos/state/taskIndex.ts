@@ -54,6 +54,13 @@ export class TaskIndex extends TaskSet {
     return this.byFramework.get(framework) ?? new FrameworkTasks();
   }
 
+  /** The distinct pairs on which it depends who may see a task. */
+  scopes(): readonly Pick<ViewedTask, 'framework' | 'namespace'>[] {
+    return [...this.byFramework].flatMap(([framework, { namespaces }]) =>
+      [...namespaces].map((namespace) => ({ framework, namespace })),
+    );
+  }
+
   roles(): ReadonlySet<string> {
     return new Set([...this.byFramework.values()].flatMap((of) => [...of.liveByRole.keys()]));
   }

@@ -173,6 +173,7 @@ export interface ViewedTask extends Holding {
   /** Names of the task's persistent volumes, which are part of the reserved resources. */
   readonly volumes: readonly string[];
   readonly state: MesosTaskState;
+  /** Describes the state of the task's Pod; empty while the task has another state. */
   readonly message: string;
   /** Past statuses that are known from the task's Pod, oldest first. */
   readonly statuses: readonly ViewedStatus[];

@@ -12,11 +12,11 @@ import { packRecord, type StoredRecord, storedAsIs } from '../../streams/storedR
 import type { ClusterEvent } from './diffEvents.ts';
 import { jsonTexts } from './jsonTexts.ts';
 import { getState, v1Agent, v1Framework, v1FrameworkInfo, v1NewestStatus, v1Task } from './v1.ts';
-import { type Visibility, visibilityFor, visibleFramework, visiblePart } from './visibility.ts';
+import { type Visibility, visibilityFor, visiblePart } from './visibility.ts';
+import { type ViewEvents, visibleEvents } from './visibleEvents.ts';
 
-export interface ObservedChange {
+export interface ObservedChange extends ViewEvents {
   readonly view: ClusterView;
-  readonly events: readonly ClusterEvent[];
   /** Tasks that have left the view. */
   readonly departed: readonly ViewedTask[];
 }
@@ -104,15 +104,9 @@ export class ClusterUpdate {
   *#recordSteps(visibility: Visibility, type: WireType): Generator<void, readonly StoredRecord[]> {
     const visible = yield* visiblePart(this.#change.view, visibility);
     const nowMs = this.#options.clock.nowMs();
-    const records = yield* mapInSteps(this.#change.events, (event) => {
-      if (!isVisible(event, visibility, visible)) return [];
-      const shown =
-        'framework' in event
-          ? { ...event, framework: visibleFramework(event.framework, visibility, visible.tasks) }
-          : event;
-      return [storedAsIs(recordOf(toWireEvent(shown, visible, nowMs), type))];
-    });
-    return records.flat();
+    return yield* mapInSteps(visibleEvents(this.#change, visibility, visible), (event) =>
+      storedAsIs(recordOf(toWireEvent(event, visible, nowMs), type)),
+    );
   }
 }
 
@@ -120,22 +114,6 @@ export const recordOf = (event: WireObject, type: WireType): Buffer =>
   type === JSON_TYPE
     ? Buffer.from(encodeJsonRecord(event), 'latin1')
     : frameRecord(OPERATOR_EVENT_CODEC.toProto(event));
-
-function isVisible(event: ClusterEvent, visibility: Visibility, visible: ClusterView): boolean {
-  switch (event.kind) {
-    case 'TASK_ADDED':
-    case 'TASK_UPDATED':
-      return visibility.task(event.task);
-    case 'FRAMEWORK_ADDED':
-    case 'FRAMEWORK_UPDATED':
-    case 'FRAMEWORK_REMOVED':
-      return visibility.framework(event.framework);
-    case 'AGENT_ADDED':
-      return visible.agents.some((agent) => agent.id === event.agent.id);
-    case 'AGENT_REMOVED':
-      return visibility.allAgents;
-  }
-}
 
 function toWireEvent(event: ClusterEvent, view: ClusterView, nowMs: number): WireObject {
   switch (event.kind) {

@@ -87,6 +87,6 @@ export class ClusterWatch {
     this.#hasChanged = false;
     const view = yield* this.#options.cluster({ withoutRoles: true });
     const events = this.#view === undefined ? [] : yield* diffEvents(this.#view, view, departed);
-    return { view, events, departed };
+    return { view, events, departed, formerTasks: this.#view?.tasks ?? [] };
   }
 }

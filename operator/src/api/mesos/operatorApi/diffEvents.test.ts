@@ -23,6 +23,13 @@ test.each<[string, ClusterView, ClusterView, ViewedTask[], string[]]>([
     [FINISHED],
     ['TASK_ADDED TASK_STAGING', 'TASK_UPDATED TASK_FINISHED'],
   ],
+  [
+    'has ended does not end again',
+    view(FINISHED),
+    view({ ...FINISHED, state: 'TASK_KILLED' }),
+    [],
+    [],
+  ],
   ['is still there', view(RUNNING), view(FINISHED), [], ['TASK_UPDATED TASK_FINISHED']],
   ['is there again', view(RUNNING), view(RUNNING), [FINISHED], []],
   [

@@ -41,7 +41,7 @@ export function* diffEvents(
       .filter(([was, is]) => !equalJson(registrationOf(was), registrationOf(is)))
       .map(([, framework]) => ({ kind: 'FRAMEWORK_UPDATED', framework }) as const),
     ...tasks.kept
-      .filter(([was, is]) => was.state !== is.state)
+      .filter(([was, is]) => was.state !== is.state && !(hasEnded(was) && hasEnded(is)))
       .map(([, task]) => ({ kind: 'TASK_UPDATED', task }) as const),
     ...departures(tasks, departed),
     ...tasks.added

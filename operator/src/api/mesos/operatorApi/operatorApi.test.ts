@@ -767,6 +767,23 @@ describe('SUBSCRIBE', () => {
     expect(event).toMatchObject({ ok: true, value: { type: 'SUBSCRIBED' } });
   });
 
+  test('a tenant learns of an agent and of the job scheduler once, before its first task, and sees only its own use', async () => {
+    rights = (question) => 'namespace' in question && question.namespace === 'apps';
+    runTask(taskPod({ job: 'other', agent: 'big', cpus: '4', metadata: { namespace: 'secret' } }));
+    const stream = await subscribe();
+    await until('the snapshot', () => typesOf(stream).length === 2);
+    for (const job of ['first', 'second']) {
+      runTask(taskPod({ job, agent: 'big', cpus: '1' }));
+      changed();
+      await until('the task', () => stream.bytes.includes(`"name":"${job}"`));
+    }
+    const state = await api.get('/state', { authorization: 'Bearer alice' });
+    expect([typesOf(stream).slice(2), await state.json()]).toMatchObject([
+      ['AGENT_ADDED', 'FRAMEWORK_ADDED', 'TASK_ADDED', 'TASK_ADDED'],
+      { frameworks: [{ used_resources: { cpus: 2 } }] },
+    ]);
+  });
+
   test('each subscriber receives only the objects it may see', async () => {
     rights = (_question, who) => who !== 'mallory';
     const streams = [await subscribe('alice'), await subscribe('mallory')];

@@ -83,7 +83,7 @@ export function v1NewestStatus(task: ViewedTask, nowMs: number): WireObject {
     state,
     atMs: nowMs,
   };
-  return { ...v1Status(task, newest), message };
+  return { ...v1Status(task, newest), ...(message === '' ? {} : { message }) };
 }
 
 export function v1FrameworkInfo(framework: ViewedFramework): WireObject {

@@ -1,5 +1,6 @@
 import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
 import { permissionCheckFor, reviewScopes } from '../../../../../common/access/visibility.ts';
+import { JOBS_FRAMEWORK } from '../../../../../common/model/ids.ts';
 import type { AccessScope, Principal } from '../../../../../common/ports/access.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import {
@@ -9,6 +10,7 @@ import {
   QUOTAS,
   ROLES,
 } from '../../../../../common/schema/mezzoKinds.ts';
+import { sumOfHoldings, sumOfHoldingsInSteps } from '../../../mesos/state/holdings.ts';
 import { taskIndexOf, taskIndexSteps } from '../../../mesos/state/taskIndex.ts';
 import type { ClusterView, ViewedFramework, ViewedTask } from '../../../mesos/state/types.ts';
 import { filterInSteps } from '../../../runtime/inSlices.ts';
@@ -49,9 +51,7 @@ export async function visibilityFor(
     namespace,
     owner: owners.get(id),
   });
-  const taskScopes = [...taskIndexOf(view.tasks).byFramework]
-    .flatMap(([framework, of]) => [...of.namespaces].map((namespace) => ({ framework, namespace })))
-    .concat(departed);
+  const taskScopes = [...taskIndexOf(view.tasks).scopes(), ...departed];
   const podNamespaces = new Set(
     [...taskScopes, ...(view.executors ?? [])].map(({ namespace }) => namespace),
   );
@@ -91,10 +91,12 @@ export function visibleFramework(
   if (framework.namespace !== undefined || (allRoles && allAgents)) return framework;
   const used = taskIndexOf(tasks).roles();
   const seesRole = (role: string): boolean => allRoles || used.has(role);
+  const offers = framework.offers.filter((offer) => allAgents && seesRole(offer.role));
   return {
     ...framework,
     roles: framework.roles.filter(seesRole),
-    offers: framework.offers.filter((offer) => allAgents && seesRole(offer.role)),
+    offers,
+    offered: sumOfHoldings(offers),
   };
 }
 
@@ -110,8 +112,12 @@ export function* visiblePart(
     ? view.tasks
     : yield* filterInSteps(view.tasks, (task) => visibility.task(task));
   const index = yield* taskIndexSteps(tasks);
+  const ofJobs = tasks.length < view.tasks.length && {
+    allocated: yield* sumOfHoldingsInSteps(index.of(JOBS_FRAMEWORK).byBucket.live),
+  };
   const frameworks = view.frameworks
     .filter((framework) => visibility.framework(framework))
+    .map((framework) => (framework.id === JOBS_FRAMEWORK ? { ...framework, ...ofJobs } : framework))
     .map((framework) => visibleFramework(framework, visibility, tasks));
   const executors = (view.executors ?? []).filter((executor) => visibility.task(executor));
   const offers = frameworks.flatMap((framework) => framework.offers);
