@@ -38,7 +38,7 @@ export function frameworksWithoutTasks(input: FrameworkSources): readonly Withou
   ];
 }
 
-/** Adds what follows from the tasks. The job scheduler is listed only while it has tasks or offers. */
+/** Adds the allocated resources. The job scheduler is listed only while it has tasks or offers. */
 export function* withTasks(
   frameworks: readonly WithoutTasks[],
   index: TaskIndex,

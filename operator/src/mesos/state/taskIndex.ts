@@ -31,7 +31,7 @@ class FrameworkTasks extends TaskSet {
   }
 }
 
-/** The result of one pass over the tasks of a view, so that no reply needs a pass of its own. */
+/** The tasks of a view by state, agent and framework. */
 export class TaskIndex extends TaskSet {
   readonly byAgent = new Map<string, ViewedTask[]>();
   readonly byFramework = new Map<string, FrameworkTasks>();
@@ -54,7 +54,7 @@ export class TaskIndex extends TaskSet {
     return this.byFramework.get(framework) ?? new FrameworkTasks();
   }
 
-  /** The distinct pairs on which it depends who may see a task. */
+  /** The distinct pairs of framework and namespace, which decide who may see a task. */
   scopes(): readonly Pick<ViewedTask, 'framework' | 'namespace'>[] {
     return [...this.byFramework].flatMap(([framework, { namespaces }]) =>
       [...namespaces].map((namespace) => ({ framework, namespace })),

@@ -34,7 +34,7 @@ export function createCallWriter(context: RouteContext): CallWriter {
     const perform = async (): Promise<CallRefusal | undefined> => {
       const { cluster, kube, access, impersonate, onWritten } = context.operatorApi;
       const nowMs = context.clock.nowMs();
-      // Without a break: a task that started meanwhile could use the volume that the call destroys.
+      // Not in slices: a task could start between two slices and use a volume that the call destroys.
       const view = atOnce(cluster());
       const plan = planCall(call, { view, principal: principal.name, nowMs });
       if (!plan.ok) return plan.refusal;

@@ -52,7 +52,7 @@ export function* diffEvents(
   ];
 }
 
-/** Leaves out the tasks that are the same object in both views, unless their Pod has a departure. */
+/** Skips tasks that are the same object in both views, unless a task of their Pod has departed. */
 function* compareTasks(
   before: readonly ViewedTask[],
   after: readonly ViewedTask[],

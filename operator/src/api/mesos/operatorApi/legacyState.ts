@@ -286,7 +286,7 @@ export function* legacyTasks(view: ClusterView, query: TaskQuery): Generator<voi
     if (taskId !== undefined && task.id !== taskId) return;
     entryOf(byStart, task.statuses[0]?.atMs ?? Number.NEGATIVE_INFINITY, () => []).push(task);
   });
-  // A sort cannot pause, and that of plain numbers is the shortest.
+  // A sort blocks the event loop, so only the distinct start times are sorted.
   const starts = Float64Array.from(byStart.keys()).sort();
   if (!query.ascending) starts.reverse();
   const groups = yield* mapInSteps(starts, (start) => byStart.get(start) ?? []);

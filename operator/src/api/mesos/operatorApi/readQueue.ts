@@ -20,7 +20,7 @@ export interface Reader {
 
 /**
  * Runs a principal's reads of the same name one at a time, because each holds a view and a reply
- * that grow with the cluster. Nobody waits for another principal, and no small read for a large one.
+ * that grow with the cluster. Reads of other principals, endpoints or calls run concurrently.
  */
 export class ReadQueue {
   readonly #clock: Clock;

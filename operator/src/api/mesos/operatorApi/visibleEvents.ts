@@ -31,7 +31,7 @@ export function visibleEvents(
   return [...introductions({ events: shown, formerTasks }, visibility, visible), ...shown];
 }
 
-/** A caller's first task on an agent makes that agent visible, and its first of all the job scheduler. */
+/** Announces the agents, and the job scheduler, that new tasks have made visible to the caller. */
 function introductions(
   { events, formerTasks }: ViewEvents,
   visibility: Visibility,
