@@ -1,22 +1,38 @@
 import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { createServer } from 'node:net';
 
 // This range is below the kernel's ephemeral ports, so that no outgoing connection takes a server's
 // port while the server restarts. It is also outside the usual NodePort range.
-const FIRST = 15_000;
-const LAST = 29_900;
+const randomPort = (): number => randomInt(15_000, 29_900);
 const ATTEMPTS = 200;
 
-/** Finds free ports, chosen at random so that parallel callers rarely conflict. */
-export async function freePorts(count: number): Promise<readonly number[]> {
-  const found = new Set<number>();
-  for (let attempt = 0; attempt < ATTEMPTS && found.size < count; attempt++) {
-    const port = randomInt(FIRST, LAST);
-    if (!found.has(port) && (await isFree(port))) found.add(port);
+/**
+ * Finds free TCP ports. While this process runs, no other caller on the machine gets them, so their
+ * servers may start late or restart.
+ */
+export async function freePorts(count: number, pick = randomPort): Promise<readonly number[]> {
+  const found: number[] = [];
+  for (let attempt = 0; attempt < ATTEMPTS && found.length < count; attempt++) {
+    const port = pick();
+    if ((await claim(port)) && (await isFree(port))) found.push(port);
   }
-  if (found.size < count)
-    throw new Error(`could not find ${count} free TCP ports between ${FIRST} and ${LAST}`);
-  return [...found];
+  if (found.length < count)
+    throw new Error(`could not find ${count} free TCP ports in ${ATTEMPTS} attempts`);
+  return found;
+}
+
+/** Binds the UDP port of the same number as a lock, which the kernel releases when the process ends. */
+async function claim(port: number): Promise<boolean> {
+  const lock = createSocket('udp4').unref();
+  try {
+    await once(lock.bind(port, '127.0.0.1'), 'listening');
+    return true;
+  } catch {
+    lock.close();
+    return false;
+  }
 }
 
 function isFree(port: number): Promise<boolean> {
