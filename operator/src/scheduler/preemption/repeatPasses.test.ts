@@ -1,4 +1,5 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
+import { KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { repeatPasses } from './repeatPasses.ts';
@@ -10,13 +11,18 @@ function start(pass: () => Promise<void>) {
     passes += 1;
     return pass();
   };
-  return { clock, stop: repeatPasses({ consider }, clock, silentLog), passes: () => passes };
+  const warn = jest.fn();
+  const stop = repeatPasses({ consider }, clock, { ...silentLog, warn });
+  return { clock, stop, warn, passes: () => passes };
 }
 
-test('passes continue after one has failed', async () => {
-  const { clock, passes } = start(() => Promise.reject(new Error('conflict')));
+test.each([
+  ['forbidden', 3],
+  ['conflict', 0],
+] as const)('passes continue after the error %s, with %i warnings', async (code, warnings) => {
+  const { clock, passes, warn } = start(() => Promise.reject(new KubeApiError(code, 'refused')));
   await clock.advance(3_000);
-  expect(passes()).toBe(3);
+  expect([passes(), warn.mock.calls.length]).toEqual([3, warnings]);
 });
 
 test('no further pass starts if the loop is stopped during a pass', async () => {

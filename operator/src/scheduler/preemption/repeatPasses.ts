@@ -1,4 +1,5 @@
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { PreemptionController } from './preemptionController.ts';
 
@@ -16,7 +17,8 @@ export function repeatPasses(
     try {
       await preemption.consider();
     } catch (error) {
-      log.warn('preemption pass failed', { error });
+      // A conflict is routine: an object changed during the pass, and the next pass reads it again.
+      log[isKubeError(error, 'conflict') ? 'debug' : 'warn']('preemption pass failed', { error });
     }
     if (!isStopped) cancel = clock.setTimer(PAUSE_MS, () => void pass());
   }
