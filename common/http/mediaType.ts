@@ -10,6 +10,12 @@ export function wireTypeOf(contentType: string): WireType | undefined {
   return contentType === JSON_TYPE || contentType === PROTOBUF_TYPE ? contentType : undefined;
 }
 
+/** The message for a header that has no wire type. It starts with the text of Mesos. */
+export function unsupportedTypeMessage(contentType: string): string {
+  const hint = contentType.includes(';') ? ', without parameters such as charset' : '';
+  return `Expecting 'Content-Type' of '${JSON_TYPE}' or '${PROTOBUF_TYPE}'${hint}`;
+}
+
 /** The wire type of a reply: JSON if the client accepts both, undefined if it accepts neither. */
 export function replyType(accept: string | undefined): WireType | undefined {
   return [JSON_TYPE, PROTOBUF_TYPE].find((type): type is WireType => accepts(accept, type));

@@ -11,6 +11,7 @@ import {
   JSON_TYPE,
   PROTOBUF_TYPE,
   replyType,
+  unsupportedTypeMessage,
   type WireType,
   wireTypeOf,
 } from '../../../common/http/mediaType.ts';
@@ -99,10 +100,7 @@ async function answer(
   const type = request.headers['content-type'];
   if (type === undefined) return send(response, 400, "Expecting 'Content-Type' to be present");
   const wireType = wireTypeOf(type);
-  if (wireType === undefined) {
-    const expected = `Expecting 'Content-Type' of '${JSON_TYPE}' or '${PROTOBUF_TYPE}'`;
-    return send(response, 415, expected);
-  }
+  if (wireType === undefined) return send(response, 415, unsupportedTypeMessage(type));
   const body = await readBody(request, MAX_BODY_BYTES);
   if (!body.ok) {
     response.setHeader('Connection', 'close');

@@ -77,6 +77,13 @@ describe('POST /api/v1/scheduler, request validation', () => {
     expect((await api.post(SUBSCRIBE, { 'content-type': type })).status).toBe(status);
   });
 
+  test('names the charset as the reason for refusing a known content type', async () => {
+    const refusal = async (type: string) =>
+      await (await api.post(SUBSCRIBE, { 'content-type': type })).text();
+    expect(await refusal('application/json; charset=utf-8')).toContain('such as charset');
+    expect(await refusal('text/plain')).not.toContain('charset');
+  });
+
   test('returns 400 without a content type', async () => {
     const stream = await api.rawRequest(
       `POST ${SCHEDULER} HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer alice\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}`,

@@ -3,6 +3,7 @@ import { type BodyFault, parseJson, readBody } from '../../../common/http/jsonBo
 import {
   JSON_TYPE,
   PROTOBUF_TYPE,
+  unsupportedTypeMessage,
   type WireType,
   wireTypeOf,
 } from '../../../common/http/mediaType.ts';
@@ -38,7 +39,7 @@ export async function readCall<Call>(
   }
   const wireType = wireTypeOf(type);
   if (wireType === undefined) {
-    sendError(response, 415, `Expecting 'Content-Type' of '${JSON_TYPE}' or '${PROTOBUF_TYPE}'`);
+    sendError(response, 415, unsupportedTypeMessage(type));
     return undefined;
   }
   const body = await readBody(request, bodyBytes);
