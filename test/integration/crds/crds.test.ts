@@ -1,6 +1,5 @@
-import { mkdtemp, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
 import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
@@ -377,7 +376,7 @@ describe('kubectl', () => {
   });
 
   test('apply keeps the instance count set by an autoscaler, unless the manifest sets instances', async () => {
-    const file = join(await mkdtemp(join(tmpdir(), 'grown-')), 'job.json');
+    const file = join(dirname(cluster.kubeconfigPath), 'grown.json');
     const apply = async (named: object): Promise<void> => {
       const template = { image: `web:${Object.keys(named).length}`, resources: { cpus: 1 } };
       const spec = { role: 'eng/web', template, ...named };
