@@ -18,6 +18,7 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { namespaceIn, ownedPod } from '../../../../test/support/ownedPod.ts';
+import { triggerOnChanges } from '../../offers/triggerOnChanges.ts';
 import { atOnce } from '../../runtime/inSlices.ts';
 import { frameworkObjectName } from '../frameworks/names.ts';
 import type { FrameworkSummary } from '../frameworks/types.ts';
@@ -430,6 +431,24 @@ test('a quota shows its latest spec, or the values still in effect if the latest
 test("a role's dominant share includes the resources offered to the role, as in Mesos", async () => {
   await operator.hoard(clock, 'idle');
   expect(gather().roles.find(({ role }) => role === 'idle')?.sorterSharePpm).toBeGreaterThan(0);
+});
+
+test('an offer overlaps with a Pod that kube-scheduler placed only until the next cycle', async () => {
+  all.api.create(NAMESPACES, namespaceIn('web'));
+  all.make(FRAMEWORKS, 'hoarder', { frameworkId: 'hoarder' });
+  await operator.hoard(clock, 'idle');
+  triggerOnChanges(all.world, () => operator.set.loop.trigger());
+  await clock.advance(50);
+  const usedAndOffered = () => {
+    const agent = gather().agents[0];
+    return [agent?.allocated.resources['cpus'], agent?.offered.resources['cpus']];
+  };
+  // The remaining 500m are kept for the guarantee of web.
+  expect(usedAndOffered()).toEqual([500, 3000]);
+  all.pod(ownedPod('web-a'));
+  expect(usedAndOffered()).toEqual([1500, 3000]);
+  await clock.advance(50);
+  expect(usedAndOffered()).toEqual([1500, 2500]);
 });
 
 test('a guest is a task in all totals unless it is gated, and does not delay a drain', () => {
