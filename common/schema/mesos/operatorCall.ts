@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { ok, type Result, refuse } from '../../model/result.ts';
 import { faultOf, IdValue } from './lenient.ts';
+import { misspeltField } from './misspeltFields.ts';
 import { OPERATOR_CALL_CODEC } from './operatorCodec.ts';
 import type { MASTER_TABLES } from './proto/tables/master.ts';
 import type { WireObject } from './proto/types.ts';
@@ -173,7 +174,9 @@ export type OperatorCallOf<Type extends OperatorCallType> = Extract<
  */
 export function parseOperatorCall(json: unknown): Result<OperatorCall, string> {
   const wire = OPERATOR_CALL_CODEC.fromJson(json);
-  return wire.ok ? callOf(wire.value) : wire;
+  const call = wire.ok ? callOf(wire.value) : wire;
+  const typo = call.ok ? misspeltField(json, BODIES[call.value.kind]?.field) : undefined;
+  return typo === undefined ? call : refuse(typo);
 }
 
 /** Parses one call from protobuf, with the same errors as `parseOperatorCall`. */

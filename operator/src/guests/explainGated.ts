@@ -1,6 +1,7 @@
 import type { Guest } from '../../../common/model/guest.ts';
 import type { JobFault } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
+import { nearestNames } from '../../../common/model/nearestNames.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { namespaceFault } from '../capacity/rolePermissions.ts';
@@ -15,7 +16,6 @@ import { type GuestDemand, PENDING } from './decideDemand.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
-import { nearestNames } from './rules/nearestNames.ts';
 import { ownerKeyOfPod } from './shownJob.ts';
 
 export interface ExplainSources extends ClusterSources {

@@ -1,5 +1,6 @@
 import { ADMITTED_LABEL, GUEST_SETTING, type GuestGang } from '../../../../common/model/guest.ts';
 import { TIERS, type Tier } from '../../../../common/model/job.ts';
+import { resembles } from '../../../../common/model/nearestNames.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { MAX_GANG_SIZE, MAX_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
 import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
@@ -7,7 +8,6 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { mezzoNameOf, parseQuantity, parseResources } from '../../../../common/schema/quantity.ts';
 import { podRequests } from '../../tasks/podRequests.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
-import { editDistance } from './nearestNames.ts';
 
 /** The valid settings of a Pod. */
 export interface Settings {
@@ -55,7 +55,6 @@ export const settingOf = ({ metadata }: Pod, key: string): string | undefined =>
   (metadata.labels?.[key] ?? metadata.annotations?.[key])?.trim() || undefined;
 
 const KEYS: readonly string[] = Object.values(GUEST_SETTING);
-const MAX_TYPOS = 2;
 
 /** A misspelt setting would otherwise be ignored, and a gang would start in parts. */
 function misspeltKeys({ metadata: { labels, annotations } }: Pod): string[] {
@@ -64,7 +63,7 @@ function misspeltKeys({ metadata: { labels, annotations } }: Pod): string[] {
     if (!key.startsWith('mezzo.dev/') || KEYS.includes(key)) return [];
     if (key === REVOCABLE_CPU)
       return `${key} is a resource, and belongs in the limits of a container`;
-    const meant = KEYS.find((known) => editDistance(key, known) <= MAX_TYPOS);
+    const meant = KEYS.find((known) => resembles(key, known));
     return meant === undefined ? [] : `${key} is no setting, but ${meant} is`;
   });
 }

@@ -356,6 +356,15 @@ describe('(describe) write calls', () => {
     update_quota: { force, quota_configs: configs },
   });
 
+  test('a misspelt limit leaves the quota as it was, and the corrected call changes it', async () => {
+    make(QUOTAS, 'web', { role: 'web', limits: { cpus: '1' } });
+    const cpus = { cpus: { value: 2 } };
+    expect((await send(quota([{ role: 'web', limit: cpus }]))).status).toBe(400);
+    expect(all(QUOTAS)[0]?.spec['limits']).toEqual({ cpus: '1' });
+    expect((await send(quota([{ role: 'web', limits: cpus }]))).status).toBe(200);
+    expect(all(QUOTAS)[0]?.spec['limits']).toEqual({ cpus: '2' });
+  });
+
   test('UPDATE_QUOTA replaces all guarantees and limits, and removes empty quotas', async () => {
     const first = {
       role: 'web',

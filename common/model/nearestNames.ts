@@ -1,4 +1,9 @@
 const MAX_NAMES = 3;
+const MAX_TYPOS = 2;
+
+/** True if a name is the known one, or a likely misspelling of it. */
+export const resembles = (name: string, known: string): boolean =>
+  Math.abs(name.length - known.length) <= MAX_TYPOS && editDistance(name, known) <= MAX_TYPOS;
 
 /** Returns the names that a misspelt name most resembles, nearest first. */
 export const nearestNames = (misspelt: string, names: readonly string[]): readonly string[] =>
@@ -9,7 +14,7 @@ export const nearestNames = (misspelt: string, names: readonly string[]): readon
     .map(({ name }) => name);
 
 /** Source: Wagner and Fischer, "The String-to-String Correction Problem". */
-export function editDistance(from: string, to: string): number {
+function editDistance(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_unused, at) => at);
   for (const letter of from) {
     const above = row;
