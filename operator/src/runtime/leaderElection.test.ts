@@ -151,6 +151,7 @@ describe('LeaderElection', () => {
     }
     expect(bothMs).toBe(0);
     expect(term.aborted).toBe(true);
+    expect(String(term.reason)).toContain('could not be renewed at the API server');
     expect(leader.calls.at(-1)).toBe('lost renewFailed');
     expect(other.calls).toEqual(['leading 2']);
   });

@@ -25,7 +25,14 @@ export interface Leadership {
   epoch(): number | undefined;
 }
 
-export type LossReason = 'stopped' | 'renewFailed' | 'unhealthy' | 'takenOver' | 'olderMezzoLeads';
+const LOSS_MESSAGES = {
+  stopped: 'the operator is stopping',
+  renewFailed: 'the lease could not be renewed at the API server in time',
+  unhealthy: 'the watches are not healthy',
+  takenOver: 'another operator has the lease',
+  olderMezzoLeads: 'an older installation of Mezzo leads',
+} as const;
+export type LossReason = keyof typeof LOSS_MESSAGES;
 
 export type LeadershipState =
   | { readonly kind: 'standby' }
@@ -362,7 +369,7 @@ export class LeaderElection implements Leadership {
     if (this.#state.kind === 'ended') return;
     this.#state = { kind: 'ended', reason };
     this.#cancelDeadline();
-    this.#term.abort(new Error(`no longer leading: ${reason}`));
+    this.#term.abort(new Error(`no longer leading: ${LOSS_MESSAGES[reason]}`));
   }
 
   async #release(): Promise<void> {

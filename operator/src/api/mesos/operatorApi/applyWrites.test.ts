@@ -6,6 +6,7 @@ import {
   type WriteOptions,
 } from '../../../../../common/ports/kubeApi.ts';
 import { FRAMEWORKS, ROLES } from '../../../../../common/schema/mezzoKinds.ts';
+import { OperatorError } from '../../../../../common/system/errors.ts';
 import { decideWeights } from '../../../mesos/calls/decideWeights.ts';
 import type { PlannedWrite } from '../../../mesos/calls/types.ts';
 import { applyWrites, type Writer } from './applyWrites.ts';
@@ -103,6 +104,15 @@ describe('applyWrites', () => {
       expect(recorder.sent).toEqual(['try create a']);
     },
   );
+
+  test('a write after the end of the term is named once, with what to do', async () => {
+    const writer = new Recorder().writer(false);
+    const create = () => Promise.reject(new OperatorError('notLeader', 'create Role a: not sent'));
+    expect(await applyWrites(WRITES, { ...writer, kube: { ...writer.kube, create } })).toEqual({
+      kind: 'unavailable',
+      message: 'create Role a: not sent, because this operator no longer leads; retry later',
+    });
+  });
 
   test('a failure half-way reports how many changes were made', async () => {
     const recorder = new Recorder();

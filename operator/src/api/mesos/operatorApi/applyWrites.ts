@@ -113,7 +113,10 @@ function refusalOf(error: unknown, write: PlannedWrite, done: number): CallRefus
     const refusal = { kind: REFUSALS[error.code], message: `${what}: ${error.message}` };
     return error.code === 'conflict' && done === 0 ? { ...refusal, isStale: true } : refusal;
   }
-  if (error instanceof OperatorError)
-    return { kind: 'unavailable', message: `${what}: ${error.message}` };
-  throw error;
+  if (!(error instanceof OperatorError)) throw error;
+  const why =
+    error.code === 'notLeader'
+      ? 'not sent, because this operator no longer leads; retry later'
+      : error.message;
+  return { kind: 'unavailable', message: `${what}: ${why}` };
 }
