@@ -10,7 +10,7 @@ export function wireTypeOf(contentType: string): WireType | undefined {
   return contentType === JSON_TYPE || contentType === PROTOBUF_TYPE ? contentType : undefined;
 }
 
-/** The message for a header that has no wire type. It starts with the text of Mesos. */
+/** Mesos's message for an unsupported Content-Type, with a hint if the header has parameters. */
 export function unsupportedTypeMessage(contentType: string): string {
   const hint = contentType.includes(';') ? ', without parameters such as charset' : '';
   return `Expecting 'Content-Type' of '${JSON_TYPE}' or '${PROTOBUF_TYPE}'${hint}`;

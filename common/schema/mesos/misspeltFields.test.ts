@@ -31,7 +31,7 @@ test.each([
     inWindow({ unavailability: { start: TIME, duratoin: TIME } }),
   ],
 ])('%s.%s is refused as a misspelling of %s', (field, path, meant, body) => {
-  const refusal = `${field}.${path}: unknown field; write '${meant}', or remove it`;
+  const refusal = `${field}.${path}: unknown field; write '${meant}' instead`;
   expect(parse(field, body)).toEqual({ ok: false, refusal });
 });
 

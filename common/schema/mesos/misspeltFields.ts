@@ -1,8 +1,8 @@
 import { resembles } from '../../model/nearestNames.ts';
 
 /**
- * Optional fields of operator calls. Unknown fields are ignored, as in Mesos, so a call that misspells
- * one of these would succeed, and remove a quota or a schedule, or silently leave out its change.
+ * Every field along these paths is checked for misspellings. Unknown fields are otherwise ignored, as
+ * in Mesos, so a typo here would delete a quota or a schedule, or drop a part of the change.
  */
 const GUARDED_PATHS = [
   'update_quota.quota_configs.limits',
@@ -37,5 +37,5 @@ function* misspellings(json: unknown, path: readonly string[], at: string): Gene
   }
   for (const name of given.keys())
     if (resembles(name.toLowerCase(), field))
-      yield `${at}.${name}: unknown field; write '${field}', or remove it`;
+      yield `${at}.${name}: unknown field; write '${field}' instead`;
 }
