@@ -1,5 +1,6 @@
 import { startServer } from '../../common/http/server.ts';
 import { createAuthenticator } from '../../operator/src/api/auth/authenticator.ts';
+import { createGateWebhook } from '../../operator/src/api/gateWebhook.ts';
 import { createJournalStoreApp } from '../../operator/src/api/journalStore.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { startStoredAgent } from './agentServers.ts';
@@ -9,13 +10,15 @@ import { isSince, type Release } from './release.ts';
 import {
   agentRequests,
   executorRequests,
+  GATE_REQUEST,
   JOURNAL_REQUESTS,
   LENDING_REQUEST,
   laterRequests,
   MASTER_READS,
   MASTER_WRITES,
   NODE_REQUESTS,
-  RETURN,
+  RECLAIM_REQUEST,
+  RETURNS,
   relayRequests,
   TASKS,
   TIMED_REQUESTS,
@@ -37,7 +40,7 @@ export async function answersOver(release: Release, prefixes: Prefixes): Promise
   const master = url + prefixes.master;
   const agent = await startStoredAgent(url, clock, task);
   try {
-    const framework = await cluster.whileTimePasses(send(master, 'local', RETURN));
+    const framework = await cluster.whileTimePasses(send(master, 'local', RETURNS[release]));
     // Offers are made and stand while the clock does.
     await clock.advance(1_000);
     const answers = {
@@ -79,18 +82,27 @@ async function laterAnswers(cluster: ServedCluster, release: Release): Promise<A
     }),
     client: 'local',
   });
-  const store = await startServer({ ...tools, app, host: '127.0.0.1', port: 0 });
+  const loopback = { ...tools, host: '127.0.0.1', port: 0 };
+  const store = await startServer({ ...loopback, app });
+  const webhook = await startServer({ ...loopback, app: createGateWebhook(silentLog) });
+  const hasGuests = isSince(release, '8c42a8d9');
+  const timed = hasGuests ? [...TIMED_REQUESTS, RECLAIM_REQUEST] : TIMED_REQUESTS;
   try {
     return {
       operator: {
         ...(await ask(url, undefined, [LENDING_REQUEST])),
         ...(await ask(url, 'local', laterRequests(TASKS[release]))),
-        ...(await cluster.whileTimePasses(ask(url, 'local', TIMED_REQUESTS))),
+        ...(await cluster.whileTimePasses(ask(url, 'local', timed))),
       },
       journal: await ask(`http://127.0.0.1:${store.port}`, 'local', JOURNAL_REQUESTS),
-      mezzo: await commandAnswers(cluster),
+      webhook: await ask(
+        `http://127.0.0.1:${webhook.port}`,
+        undefined,
+        hasGuests ? [GATE_REQUEST] : [],
+      ),
+      mezzo: await commandAnswers(cluster, release),
     };
   } finally {
-    await cluster.whileTimePasses(store.close(100));
+    await cluster.whileTimePasses(Promise.all([store.close(100), webhook.close(100)]));
   }
 }

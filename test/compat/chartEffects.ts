@@ -49,11 +49,11 @@ export function lostEffects(
   ];
 }
 
-/** Paths of the values, `operator.replicas`; maps and lists that are empty by default are values themselves. */
+/** Paths of the values, such as `operator.replicas`. A list, an empty map or a map of labels is one value. */
 export function valuePaths(values: unknown, path = ''): readonly string[] {
   if (typeof values !== 'object' || values === null || Array.isArray(values)) return [path];
   const entries = Object.entries(values);
-  if (entries.length === 0) return [path];
+  if (entries.length === 0 || entries.some(([name]) => name.includes('.'))) return [path];
   return entries.flatMap(([name, inner]) =>
     valuePaths(inner, path === '' ? name : `${path}.${name}`),
   );

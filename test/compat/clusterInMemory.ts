@@ -30,6 +30,10 @@ export class ClusterInMemory extends Cluster {
     throw new Error(`ClusterInMemory has no replacement for kubectl ${args.join(' ')}; add one`);
   }
 
+  override async namespace(): Promise<string> {
+    return this.#namespace;
+  }
+
   override in(namespace: string | undefined): Cluster {
     return new ClusterInMemory(this.#served, namespace ?? this.#namespace);
   }

@@ -1,21 +1,22 @@
 import { join } from 'node:path';
 import { written } from '../../cli/src/print.ts';
 import { type Answer, type Answers, jsonFields } from './asking.ts';
+import type { Release } from './release.ts';
 import { runCommand } from './runCommand.ts';
 import type { ServedCluster } from './servedCluster.ts';
 
-/**
- * Every command with JSON output, in an order in which each succeeds on the objects of d61e1363.
- * `@name` is a file in `inputs/`.
- */
-const COMMAND_LINES = [
+const IMPORTS = [
+  'import deployment @deployment.json --role shop',
+  'import marathon @marathon.json --role shop --image busybox:1.36',
+  'import aurora @hello.aurora --role shop --image busybox:1.36',
+  'import singularity @request.json @deploy.json --role shop --image busybox:1.36',
+  'import chronos @chronos.json --role shop --image busybox:1.36',
+];
+
+/** Commands that read, and name no job. */
+const OVERVIEWS = [
   'job list -A',
-  'job status canary -n shop',
-  'job why filler',
   'job diff -f @job.json',
-  'task status canary -n shop',
-  'task history migrate -n shop',
-  'task history tick',
   'top jobs',
   'top tasks',
   'top roles',
@@ -27,38 +28,91 @@ const COMMAND_LINES = [
   'quota list',
   'agent list',
   'framework list -A',
-  'framework why tick-tock',
   'framework why persistent-counter',
   'offers',
   'completion bash',
-  'import deployment @deployment.json --role shop',
-  'import marathon @marathon.json --role shop --image busybox:1.36',
-  'import aurora @hello.aurora --role shop --image busybox:1.36',
-  'import singularity @request.json @deploy.json --role shop --image busybox:1.36',
-  'import chronos @chronos.json --role shop --image busybox:1.36',
-  'job update -f @job.json --timeout 0s',
-  'job scale hello 2',
-  'job restart hello',
-  'job pause canary -n shop',
-  'job resume canary -n shop',
-  'job abort canary -n shop',
-  'job rollback canary -n shop --to 1',
-  'job kill giant',
-  'cron run tick',
-  'cron suspend tick',
-  'cron resume tick',
-  'agent freeze mezzo-node-1',
-  'agent drain mezzo-node-1',
-  'agent activate mezzo-node-1',
-] as const;
+];
+
+const AGENT_CHANGES = ['freeze', 'drain', 'activate'].map((verb) => `agent ${verb} mezzo-node-1`);
+
+/**
+ * Every command with JSON output, in an order in which each succeeds on the objects of the release.
+ * `@name` is a file in `inputs/`.
+ */
+const COMMAND_LINES: Readonly<Record<Release, readonly string[]>> = {
+  '2b77a2c': [],
+  d61e1363: [
+    'job status canary -n shop',
+    'job why filler',
+    'task status canary -n shop',
+    'task history migrate -n shop',
+    'task history tick',
+    ...OVERVIEWS,
+    'framework why tick-tock',
+    ...IMPORTS,
+    'job update -f @job.json --timeout 0s',
+    'job scale hello 2',
+    'job restart hello',
+    'job pause canary -n shop',
+    'job resume canary -n shop',
+    'job abort canary -n shop',
+    'job rollback canary -n shop --to 1',
+    'job kill giant',
+    'cron run tick',
+    'cron suspend tick',
+    'cron resume tick',
+    ...AGENT_CHANGES,
+  ],
+  '8c42a8d9': [
+    'job status checkout -n shop',
+    'job history checkout -n shop',
+    'job history checkout -n shop --revision 1',
+    'job wait db -n shop --timeout 0s',
+    'job graph',
+    'job graph seed -n shop',
+    'job why filler',
+    'job why tuning',
+    'job why deployment/search -n data',
+    'task status -A',
+    'task status checkout -n shop',
+    'task history schema -n shop',
+    'task history deployment/search -n data',
+    ...OVERVIEWS,
+    'what-if --reclaim FairShare',
+    'framework why keeper',
+    'journal list -A --last 500',
+    'usage',
+    'stage list',
+    ...IMPORTS,
+    'import statefulset @statefulset.json --role shop',
+    'job update -f @job.json --timeout 0s',
+    'job scale filler --replicas 2',
+    'job restart urgent',
+    'job set image embed busybox:1.37',
+    'job approve checkout -n shop',
+    'job pause checkout -n shop',
+    'job resume checkout -n shop',
+    'job abort checkout -n shop',
+    'job rollback checkout -n shop --to 1',
+    'job retry schema -n shop --mark-succeeded',
+    'job run report --set CUSTOMER=acme',
+    'job kill giant',
+    'cron run extract',
+    'cron suspend extract',
+    'cron resume extract',
+    'stage extend stage-one --ttl 100h',
+    'stage delete stage-one',
+    ...AGENT_CHANGES,
+  ],
+};
 
 const withPath = (word: string): string =>
   word.startsWith('@') ? join(import.meta.dirname, 'inputs', word.slice(1)) : word;
 
 /** The exit code of each command, and the fields that it prints with `--output json`. */
-export async function commandAnswers(served: ServedCluster): Promise<Answers> {
+export async function commandAnswers(served: ServedCluster, release: Release): Promise<Answers> {
   const answers: { [line: string]: Answer } = {};
-  for (const line of COMMAND_LINES) {
+  for (const line of COMMAND_LINES[release]) {
     const running = runCommand(served, [...line.split(' ').map(withPath), '--output=json']);
     // Only this one waits for the clock; reports of usage and offers must not expire meanwhile.
     const answer = await (line.startsWith('what-if') ? served.whileTimePasses(running) : running);

@@ -10,6 +10,7 @@ import { bundle } from '../../images/bundle.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { answersOver } from './answers.ts';
 import { commandLines } from './commandLines.ts';
+import { metricLines } from './metricLines.ts';
 import { isRelease, RELEASES } from './release.ts';
 
 // `node test/compat/keepRelease.ts NAME`, in a checkout of the release: what its users install, and what its programs answer
@@ -74,6 +75,7 @@ const answers = await answersOver(name, { master: '', agent: '' });
 const kept = {
   'answers.json': Buffer.from(`${JSON.stringify(answers, null, 2)}\n`),
   'commands.json': Buffer.from(`${JSON.stringify(commandLines(), null, 2)}\n`),
+  'metrics.json': Buffer.from(`${JSON.stringify(metricLines(), null, 2)}\n`),
   'programs.tar.br': await promisify(brotliCompress)(await tarOf(await programs()), { params }),
   'chart.tgz': await promisify(gzip)(await tarOf(await chart()), { level: 9 }),
 };

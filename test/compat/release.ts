@@ -9,7 +9,7 @@ import type { Bundle, Program } from '../../images/bundle.ts';
 import type { AllAnswers } from './asking.ts';
 
 /** The releases, oldest first. README.md says how to add the next. */
-export const RELEASES = ['2b77a2c', 'd61e1363'] as const;
+export const RELEASES = ['2b77a2c', 'd61e1363', '8c42a8d9'] as const;
 export type Release = (typeof RELEASES)[number];
 
 export const isRelease = (name: unknown): name is Release =>
@@ -61,6 +61,10 @@ export const releasedAnswers = (release: Release): Promise<AllAnswers> =>
 /** The commands, arguments and flags of `mezzo`, as `commandLines.ts` lists them. */
 export const releasedCommandLines = (release: Release): Promise<readonly string[]> =>
   readJson(release, 'commands.json');
+
+/** The metrics and their labels, as `metricLines.ts` lists them. */
+export const releasedMetricLines = (release: Release): Promise<readonly string[]> =>
+  readJson(release, 'metrics.json');
 
 /** The objects that a cluster of the release had stored. */
 export async function storedObjects(release: Release): Promise<readonly KubeObject[]> {

@@ -28,6 +28,11 @@ export const TASKS: Readonly<Record<Release, StoredTask>> = {
     pod: 'tock-1798274382382-yw4deqwhaumn',
     uid: '9b026e58-6e69-4ab0-8b8d-41f1ac9fb159',
   },
+  '8c42a8d9': {
+    id: 'keeper-1',
+    pod: 'keeper-1-k447loae57yt',
+    uid: '7cfe07e6-2055-47d6-87ff-22f28ca53d60',
+  },
 };
 
 const gets = (...paths: readonly string[]): readonly Asked[] =>
@@ -110,7 +115,11 @@ export const resubscription = (
 });
 
 /** The framework that was connected subscribes again. */
-export const RETURN: Asked = resubscription(FRAMEWORK, { name: 'tick-tock' });
+export const RETURNS: Readonly<Record<Release, Asked>> = {
+  '2b77a2c': resubscription(FRAMEWORK, { name: 'tick-tock' }),
+  d61e1363: resubscription(FRAMEWORK, { name: 'tick-tock' }),
+  '8c42a8d9': resubscription(FRAMEWORK, { name: 'keeper', role: 'eng/batch' }),
+};
 
 /** What only the operator serves. */
 export const VIEW_REQUESTS: readonly Asked[] = gets(
@@ -195,3 +204,18 @@ export const JOURNAL_REQUESTS: readonly Asked[] = [
     { method: 'prune', beforeMs: 0, limit: 1 },
   ].map((call) => ({ ...post('/journal/v1', call), variant: call.method })),
 ];
+
+/** The route of the operator since 8c42a8d9. It answers only while the clock advances. */
+export const RECLAIM_REQUEST: Asked = post('/api/what-if/reclaim', { reclaim: 'FairShare' });
+
+/** The request of the API server to the operator's webhook, since 8c42a8d9. */
+export const GATE_REQUEST: Asked = post('/gate', {
+  apiVersion: 'admission.k8s.io/v1',
+  kind: 'AdmissionReview',
+  request: {
+    uid: 'review',
+    namespace: 'data',
+    operation: 'CREATE',
+    object: { metadata: { name: 'new' }, spec: { containers: [{ name: 'c', image: 'i' }] } },
+  },
+});

@@ -11,7 +11,7 @@ export async function runCommand(
   words: readonly string[],
 ): Promise<Answer> {
   const command = await parse(words);
-  const path = [command.parent?.name(), command.name()].join(' ').replace(/^mezzo /, '');
+  const path = pathOf(command).join(' ');
   const entry = COMMANDS.find(({ usage }) => `${usage} `.startsWith(`${path} `));
   const options = command.optsWithGlobals<Options & { readonly namespace?: string }>();
   const running = () =>
@@ -26,6 +26,9 @@ export async function runCommand(
   if (answer === undefined) throw new Error(`mezzo ${words.join(' ')} returns no result`);
   return answer;
 }
+
+const pathOf = (command: Command): readonly string[] =>
+  command.parent === null ? [] : [...pathOf(command.parent), command.name()];
 
 /** Commands print notes for people there, which would land in the report of the tests. */
 async function withoutStderr<T>(work: () => T): Promise<Awaited<T>> {

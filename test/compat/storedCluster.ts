@@ -3,19 +3,24 @@ import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
 import {
+  BATCH_JOBS,
   CONFIG_MAPS,
   CONTROLLER_REVISIONS,
+  DISRUPTION_BUDGETS,
   LEASES,
+  NAMESPACES,
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   PODS,
+  ROLE_BINDINGS,
   SERVICES,
 } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../common/schema/mezzoKinds.ts';
 import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
+import { hostGuests } from '../simulation/guests/controllers.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
@@ -25,14 +30,22 @@ import { NO_METRICS, nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { startOperatorIn, WHOLE_CONFIG } from '../support/testOperator.ts';
 
-/** Kinds whose objects Mezzo creates, owns or follows. */
+const DEPLOYMENTS = { ...BATCH_JOBS, group: 'apps', kind: 'Deployment', plural: 'deployments' };
+
+/** Kinds whose objects Mezzo creates, owns or follows, and the owners of guests. */
 export const STORED_KINDS: readonly ResourceRef[] = [
   ...KIND_TABLE.map(({ ref }) => ref),
+  NAMESPACES,
+  DEPLOYMENTS,
+  { ...DEPLOYMENTS, kind: 'ReplicaSet', plural: 'replicasets' },
+  BATCH_JOBS,
   PERSISTENT_VOLUMES,
   PERSISTENT_VOLUME_CLAIMS,
   CONTROLLER_REVISIONS,
   SERVICES,
   CONFIG_MAPS,
+  DISRUPTION_BUDGETS,
+  ROLE_BINDINGS,
   PODS,
 ];
 
@@ -58,6 +71,8 @@ export async function openStoredCluster(
   };
   const clock = new FakeClock({ startMs: Date.parse(lease.spec.renewTime) });
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
+  api.register({ ref: DEPLOYMENTS });
+  hostGuests(api);
   void new GarbageCollector(api, clock, () => 1_000);
   const pods = objects.filter(({ kind }) => kind === 'Pod') as Pod[];
   const agents = objects.filter(({ kind }) => kind === 'Agent') as AgentObject[];
@@ -83,6 +98,7 @@ export async function openStoredCluster(
     });
   const operator = await startOperatorIn(api, clock, {
     ...(buffer && { journal: buffer }),
+    config: { runner: { image: 'mezzo:today', pullSecrets: [], volume: 'copy' } },
     metrics: { ...NO_METRICS, illegalTransition: (from, to) => illegal.push(`${from} to ${to}`) },
   });
   return {

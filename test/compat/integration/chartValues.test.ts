@@ -16,6 +16,12 @@ const RENDERINGS: Readonly<Record<Release, readonly (readonly string[])[]>> = {
     ['off.yaml'],
     ['partly.yaml', 'partly-d61e1363.yaml'],
   ],
+  '8c42a8d9': [
+    ['on.yaml', 'on-d61e1363.yaml', 'on-8c42a8d9.yaml'],
+    ['off.yaml', 'off-8c42a8d9.yaml'],
+    ['partly.yaml', 'partly-d61e1363.yaml', 'partly-8c42a8d9.yaml'],
+    ['less-8c42a8d9.yaml'],
+  ],
 };
 const pathOf = (file: string): string => join(import.meta.dirname, '..', 'values', file);
 

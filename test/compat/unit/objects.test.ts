@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
-import { RELEASES, storedObjects } from '../release.ts';
+import { isSince, RELEASES, storedObjects } from '../release.ts';
 
 const stored = await Promise.all(
   RELEASES.map(async (release) => ({ release, objects: await storedObjects(release) })),
 );
 
-describe.each(stored)('stored by $release', ({ objects }) => {
+describe.each(stored)('stored by $release', ({ release, objects }) => {
   test.each(
     (KIND_TABLE as readonly KindEntry[]).flatMap((entry) =>
       objects
@@ -23,9 +23,9 @@ describe.each(stored)('stored by $release', ({ objects }) => {
     },
   );
 
-  test('all nine kinds of that release are among them', () => {
+  test('all kinds of that release are among them', () => {
     const kinds = new Set(objects.map(({ kind }) => kind));
     const newer = KIND_TABLE.map(({ ref }) => ref.kind).filter((kind) => !kinds.has(kind));
-    expect(newer).toEqual(['PodSet', 'Stage']);
+    expect(newer).toEqual(isSince(release, '8c42a8d9') ? [] : ['PodSet', 'Stage']);
   });
 });

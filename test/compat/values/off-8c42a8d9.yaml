@@ -1,0 +1,2 @@
+# Applied over off.yaml.
+guests: {gate: none}
