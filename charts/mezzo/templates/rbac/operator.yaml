@@ -3,6 +3,7 @@
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
 {{- $account := include "mezzo.operator.serviceAccount" . -}}
 {{- $namespace := .Release.Namespace -}}
+{{- $missing := include "mezzo.missingNamespaces" . | fromJsonArray -}}
 {{- if .Values.operator.serviceAccount.create }}
 apiVersion: v1
 kind: ServiceAccount
@@ -205,6 +206,7 @@ rules:
     verbs: [get, list, watch, create, update, patch, delete]
 {{- if .Values.operator.watchNamespaces }}
 {{- range .Values.operator.watchNamespaces }}
+{{- if has . $missing }}{{ continue }}{{ end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -240,6 +242,7 @@ subjects:
     namespace: {{ $namespace }}
 {{- end }}
 {{- range $in, $privileges := .Values.rbac.taskPrivileges }}
+{{- if has $in $missing }}{{ continue }}{{ end }}
 ---
 # The admission policy of task Pods checks this permission; no API serves such a resource.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -273,6 +276,7 @@ subjects:
     namespace: {{ $namespace }}
 {{- end }}
 {{- range $in, $config := .Values.rbac.followConfig }}
+{{- if has $in $missing }}{{ continue }}{{ end }}
 ---
 # By name: without names a rule would allow all objects of the kind.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -310,7 +314,7 @@ subjects:
     namespace: {{ $namespace }}
 {{- end }}
 {{- range $in, $secrets := .Values.rbac.noticeSecrets }}
-{{- if $secrets }}
+{{- if and $secrets (not (has $in $missing)) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
