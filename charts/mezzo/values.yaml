@@ -153,6 +153,7 @@ guests:
   gate: auto
   # When no operator has led for this long (30 or more), a watchdog lets gated Pods through; while the webhook does not answer, new
   # Pods get no gate. never: no watchdog runs, gated Pods wait, and while the webhook does not answer, new Pods are refused.
+  # Either way the gate lapses when the release's namespace is deleted.
   releaseAfterSeconds: 300
   webhook:
     # Port of the operator's Pods. It has the kubelet's number, which firewalls usually leave open for the API server.

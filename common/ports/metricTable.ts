@@ -51,6 +51,14 @@ export const OPERATOR_METRICS = {
     'Pods that were deleted while they waited for Mezzo. Kinds beyond the first 32 count as Other.',
     ['owner_kind'],
   ),
+  mezzo_gate_probes_total: counter(
+    'Dry runs of a Pod by which the leader tests the gate, by result: gated, failed, or inconclusive if the Pod was refused for another reason.',
+    ['result'],
+  ),
+  mezzo_certificate_expiry_timestamp_seconds: gauge(
+    'When the certificate of a server (api or webhook) expires, as Unix time.',
+    ['server'],
+  ),
   mezzo_notices_total: counter(
     'Notices, once per receiver, by outcome: delivered, dropped, or cancelled because the receiver was removed.',
     ['event', 'outcome'],

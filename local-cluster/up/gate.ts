@@ -27,6 +27,7 @@ export interface GateOptions {
 
 interface Manifest {
   readonly apiVersion: string;
+  readonly spec?: { paramRef?: object };
   readonly webhooks?: {
     clientConfig: { service?: { path: string }; url?: string; caBundle: string };
   }[];
@@ -46,6 +47,8 @@ export async function installGate(cluster: Cluster, options: GateOptions = {}): 
   ];
   const manifests = loadAll(await renderChart(flags, options.assets)) as (Manifest | null)[];
   const items = manifests.filter((item) => item?.apiVersion.startsWith('admissionregistration.'));
+  // The chart's binding gates only while the operator or the watchdog has a Pod.
+  for (const item of items) delete item?.spec?.paramRef;
   await rm(webhookDir(cluster.dir), { recursive: true, force: true });
   if (gate === 'webhook') {
     const url = await prepareWebhook(cluster);

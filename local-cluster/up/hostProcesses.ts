@@ -62,6 +62,7 @@ export async function startOperator(options: HostOptions): Promise<OperatorEndpo
         ? []
         : ['--agent-mesos-port', String(options.agentMesosPort)]),
       ...webhookArgs(options.dir),
+      '--probe-gate=true',
       ...(options.operatorArgs ?? []),
     ],
     dir: options.dir,

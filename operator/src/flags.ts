@@ -26,6 +26,7 @@ import {
   placeOf,
   shownPlace,
 } from './journal/store/journalPlace.ts';
+import { GATE_FLAGS } from './manager/gateFlags.ts';
 import { PLACEHOLDER_FLAGS } from './manager/placeholderFlags.ts';
 import { RESOURCE_NAMES, RESOURCES_BY_CLASS } from './manager/resourceFlags.ts';
 import { STAGE_FLAGS } from './manager/stageFlags.ts';
@@ -104,17 +105,7 @@ const FLAGS = {
     type: SWITCH,
     help: 'Require authorization for /metrics, because it shows job names from all namespaces.',
   },
-  'webhook-tls-dir': {
-    type: PATH,
-    variable: 'MEZZO_WEBHOOK_TLS_DIR',
-    help: 'Serve the admission webhook that gates new Pods, with tls.crt and tls.key from this folder.',
-  },
-  'webhook-port': {
-    type: PORT,
-    variable: 'MEZZO_WEBHOOK_LISTEN_PORT',
-    default: 10_250,
-    help: 'Port of that webhook.',
-  },
+  ...GATE_FLAGS,
 
   audience: { type: NAME, default: 'mezzo', help: 'Audience that bearer tokens must have.' },
   'basic-secrets-dir': {

@@ -6,7 +6,7 @@ import { ListenError, type ServerOptions, startServer } from '../../common/http/
 import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import type { FrameworkAuthorizer } from '../../common/ports/access.ts';
-import type { Clock } from '../../common/ports/clock.ts';
+import { type CancelTimer, type Clock, repeat } from '../../common/ports/clock.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import type { Logger } from '../../common/ports/logger.ts';
@@ -24,12 +24,14 @@ import { createAuthenticator } from './api/auth/authenticator.ts';
 import { createBasicCheck } from './api/auth/basic.ts';
 import { createTokenReview } from './api/auth/tokenReview.ts';
 import type { Authenticator } from './api/auth/types.ts';
+import { watchExpiry } from './api/certificateExpiry.ts';
 import { createGateWebhook } from './api/gateWebhook.ts';
 import { journalCommand } from './commands/journal/command.ts';
 import { serveJournal } from './commands/journal/serve.ts';
 import type { CommandTools } from './commands/tools.ts';
 import { uninstallCommand } from './commands/uninstall/command.ts';
 import { type Flags, OPERATOR_COMMAND, parseFlags, shownFlags } from './flags.ts';
+import { GATE_PROBE_INTERVAL_MS, GateProbe } from './guests/gateProbe.ts';
 import { JournalBuffer } from './journal/journalBuffer.ts';
 import { startJournalRetention } from './journal/journalRetention.ts';
 import { tlsWarningOf } from './journal/store/postgresTls.ts';
@@ -115,6 +117,7 @@ async function run(flags: Flags, log: Logger): Promise<number> {
   const { journal } = kept ?? {};
   const access = authorizer;
   const servers = await listen(flags, { operator, metrics, kube, access, clock, log, journal });
+  const selfChecks = await startSelfChecks(flags, { operator, metrics, kube, clock, log });
   log.info('operator started', {
     server: kube.server,
     httpPort: servers[0]?.port,
@@ -126,6 +129,7 @@ async function run(flags: Flags, log: Logger): Promise<number> {
   const code = lost === 0 ? 0 : 3;
   if (lost === 0) log.info('stopping on request');
   else log.error('this process must end', { reason: lost });
+  for (const stop of selfChecks) stop();
   await operator.stop();
   await Promise.all([kept?.stop(), ...servers.map((server) => server.close(1_000))]);
   await kube.close();
@@ -307,6 +311,28 @@ async function listen(
     servers.push(await serve('--metrics-port', { app: probeApp, host, port: flags.metricsPort }));
   }
   return servers;
+}
+
+/** Watches the expiry of the certificates and, on the leader, tests the gate. */
+async function startSelfChecks(
+  flags: Flags,
+  { operator, metrics, kube, clock, log }: Omit<ServerDependencies, 'access' | 'journal'>,
+): Promise<readonly CancelTimer[]> {
+  const stops: CancelTimer[] = [];
+  for (const [server, dir] of Object.entries({ api: flags.tlsDir, webhook: flags.webhookTlsDir })) {
+    const onExpiry = (expiryMs: number) => metrics.certificateExpiry(server, expiryMs);
+    if (dir !== undefined) stops.push(await watchExpiry({ dir, clock, log, onExpiry }));
+  }
+  if (!flags.probeGate) return stops;
+  const probe = new GateProbe({
+    kube,
+    log,
+    onResult: (result) => metrics.gateProbe(result),
+    namespace: flags.namespace,
+    image: flags.defaultTaskImage,
+  });
+  const tick = () => void (operator.isLeader() && probe.run());
+  return [...stops, repeat(clock, GATE_PROBE_INTERVAL_MS, tick)];
 }
 
 const authenticatorOf = (

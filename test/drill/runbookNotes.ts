@@ -49,6 +49,8 @@ const HARMLESS: { readonly [name: string]: Notes } = {
     values: HELLO,
     commands: { 'kubectl get sj…': { findsNothing: 'sizing needs a longer history' } },
   },
+  MezzoCertificateExpires: { commands: { [LOGS]: { findsNothing: 'no certificate expires' } } },
+  MezzoGateFails: { commands: { [LOGS]: { findsNothing: 'no namespace is admitted' } } },
   MezzoJournalBehind: { commands: { [LOGS]: { findsNothing: 'the journal works' } } },
   MezzoReconcileErrors: {
     values: { NAME: 'role' },

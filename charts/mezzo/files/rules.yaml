@@ -132,6 +132,26 @@ groups:
             The operator on {{ $labels.instance }} keeps new entries in memory until the journal stores them. They are lost
             when the operator stops, or when too many wait.
           runbook: docs/runbooks/MezzoJournalBehind.md
+      - alert: MezzoGateFails
+        expr: sum without (instance, pod, container, endpoint, result) (increase(mezzo_gate_probes_total{result="failed"}[5m])) >= 3
+        labels:
+          severity: critical
+        annotations:
+          summary: Mezzo's gate fails for new Pods.
+          description: >-
+            The operator's dry runs of a Pod in an admitted namespace come back without the gate, or are refused. New Pods there
+            do not wait for their role's share or limit, or cannot be created.
+          runbook: docs/runbooks/MezzoGateFails.md
+      - alert: MezzoCertificateExpires
+        expr: min without (instance, pod, container, endpoint) (mezzo_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: The certificate of Mezzo's {{ $labels.server }} server expires within 14 days, or has expired.
+          description: >-
+            Clients refuse an expired certificate. Without the webhook, new Pods miss their gate; without the API, frameworks and
+            node agents cannot connect.
+          runbook: docs/runbooks/MezzoCertificateExpires.md
       - alert: MezzoNoLeader
         expr: absent(mezzo_leader == 1)
         for: 5m

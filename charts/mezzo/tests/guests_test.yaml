@@ -47,4 +47,7 @@ tests:
     asserts:
       - equal:
           path: 'spec.template.spec.containers[0].env'
-          value: [{name: MEZZO_UNGATE_AFTER_SECONDS, value: '60'}, {name: MEZZO_UNGATE_NAMESPACES, value: 'web,batch'}]
+          value:
+            - {name: MEZZO_UNGATE_AFTER_SECONDS, value: '60'}
+            - {name: MEZZO_UNGATE_RELEASE_NAMESPACE, value: mezzo-system}
+            - {name: MEZZO_UNGATE_NAMESPACES, value: 'web,batch'}

@@ -9,13 +9,15 @@ import { pathOf, refuseMethod, sendError, sendThrownError } from './errors.ts';
 const MAX_REVIEW_BYTES = 4 * 1024 * 1024;
 
 const Gates = z.array(z.object({ name: z.string() })).default([]);
-const NewPod = z.object({ spec: z.object({ schedulingGates: Gates }) });
+const NewPod = z.object({
+  spec: z.object({ nodeName: z.string().default(''), schedulingGates: Gates }),
+});
 const Review = z.object({ request: z.object({ uid: z.string(), object: NewPod }) });
 
-/** Returns the JSON patch that adds the gate. */
+/** Returns the JSON patch that adds the gate, or removes it from a Pod that has since got a node. */
 function gatePatch({ spec }: z.infer<typeof NewPod>): readonly object[] {
   const others = spec.schedulingGates.filter(({ name }) => name !== ADMISSION_GATE);
-  const value = [...others, { name: ADMISSION_GATE }];
+  const value = spec.nodeName === '' ? [...others, { name: ADMISSION_GATE }] : others;
   return [{ op: 'add', path: '/spec/schedulingGates', value }];
 }
 

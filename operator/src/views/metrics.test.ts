@@ -114,6 +114,8 @@ function countEverything(): void {
   metrics.launch('created');
   metrics.taskAssigned('production', 2_000);
   metrics.gatedPodDeleted('Job');
+  metrics.gateProbe('gated');
+  metrics.certificateExpiry('webhook', 1_000);
   metrics.notice('RunFailed', 'delivered');
   metrics.noticeAttempt('Slack', 'ok');
   metrics.taskRunning('production', 9_000);

@@ -3,6 +3,7 @@ import { NO_RESOURCES, type Resources, times } from '../../../common/model/resou
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';
 import type { Sums } from '../capacity/sums.ts';
+import type { GateProbeResult } from '../guests/gateProbe.ts';
 import { atOnce, mapInSteps } from '../runtime/inSlices.ts';
 import { type Labels, MetricLines } from './metricLines.ts';
 import { processFigures } from './processFigures.ts';
@@ -51,6 +52,8 @@ export interface PromMetrics extends Metrics {
    * have been waiting to be written to the journal.
    */
   followJournal(behindMs: () => number): void;
+  gateProbe(result: GateProbeResult): void;
+  certificateExpiry(server: string, expiryMs: number): void;
 }
 
 /** Returns factories that create the metrics defined in `OPERATOR_METRICS` in this registry. */
@@ -76,6 +79,16 @@ function noticeMetrics(registry: Registry): Pick<Metrics, 'notice' | 'noticeAtte
   return {
     notice: (event, outcome) => notices.inc({ event, outcome }),
     noticeAttempt: (format, outcome) => attempts.inc({ format, outcome }),
+  };
+}
+
+function gateMetrics(registry: Registry): Pick<PromMetrics, 'gateProbe' | 'certificateExpiry'> {
+  const { counter, gauge } = makersIn(registry);
+  const probes = counter('mezzo_gate_probes_total');
+  const expiry = gauge('mezzo_certificate_expiry_timestamp_seconds');
+  return {
+    gateProbe: (result) => probes.inc({ result }),
+    certificateExpiry: (server, expiryMs) => expiry.set({ server }, expiryMs / 1000),
   };
 }
 
@@ -136,6 +149,7 @@ export function createMetrics(figures = processFigures): PromMetrics {
   return {
     contentType: registry.contentType,
     ...guestMetrics(registry),
+    ...gateMetrics(registry),
     ...noticeMetrics(registry),
     allocationCycle(durationMs, count) {
       cycle.observe(durationMs / 1000);

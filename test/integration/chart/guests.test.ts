@@ -12,16 +12,19 @@ import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import { mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
 import { admitNamespace, installGate, webhookArgs } from '../../../local-cluster/up/gate.ts';
 import { renderChart } from '../../../local-cluster/up/renderChart.ts';
 import { createGateWebhook } from '../../../operator/src/api/gateWebhook.ts';
 import { isGated } from '../../../operator/src/commands/ungate/ungatePods.ts';
-import { runWatchdog } from '../../../operator/src/commands/ungate/watchdog.ts';
+import { runWatchdog, ungateIfRemoved } from '../../../operator/src/commands/ungate/watchdog.ts';
 import { uninstallCommand } from '../../../operator/src/commands/uninstall/command.ts';
+import { GateProbe } from '../../../operator/src/guests/gateProbe.ts';
 import { silentLog as log } from '../../support/frameworkHarness.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { clientFor } from '../kube/harness.ts';
 import { EXEMPT, GATED, OURS, type PodParts, podOf, RECORD, THEIRS } from './gateCases.ts';
+import { PINNED, startPinning } from './pinningWebhook.ts';
 
 const SYSTEM = 'mezzo-system';
 /** The system's namespaces are listed, so that RBAC does not hide what the policies decide. */
@@ -45,6 +48,7 @@ interface Hook {
 let cluster: TestCluster;
 let admin: KubeApiClient;
 let hook: Hook | undefined;
+let pinning: RunningServer | undefined;
 
 const eventually = (check: () => Promise<unknown>) =>
   waitFor('the expectation', () => check().then(() => true), { timeoutMs: 30_000, pollMs: 200 });
@@ -63,6 +67,30 @@ async function clientAs(account: string): Promise<KubeApiClient> {
   const token = await cluster.kubectl(['create', 'token', account, '-n', SYSTEM]);
   return clientFor(cluster, { token: token.trim() });
 }
+
+/** Probes the gate once, with the operator's account. */
+async function probe(): Promise<readonly string[]> {
+  const kube = await clientAs('mezzo-operator');
+  const results: string[] = [];
+  const onResult = (result: string) => results.push(result);
+  await new GateProbe({ kube, log, onResult, namespace: SYSTEM, image: 'app' }).run();
+  await kube.close();
+  return results;
+}
+
+/** No controller here empties a deleted namespace, so this deletes its RoleBindings for a while. */
+async function withoutMezzo(check: () => Promise<unknown>): Promise<void> {
+  const bindings = await cluster.kubectl(['get', 'rolebindings', '-n', SYSTEM, '-o', 'json']);
+  await cluster.kubectl(['delete', 'rolebindings', '--all', '-n', SYSTEM]);
+  try {
+    await eventually(check);
+  } finally {
+    await cluster.kubectl(['create', '-f', '-'], bindings);
+  }
+}
+
+const isNewPodGated = (expected: boolean) =>
+  eventually(async () => expect(isGated(await tryCreate({}))).toBe(expected));
 
 const PODS_BY_STATE = {
   gated: { spec: { schedulingGates: [OURS, THEIRS] } },
@@ -102,6 +130,7 @@ beforeAll(async () => {
 }, 20 * 60_000);
 
 afterAll(async () => {
+  await pinning?.close(0);
   await admin?.close();
   await cluster?.stop();
 });
@@ -178,6 +207,18 @@ describe('the admission policies', () => {
     ['annotates', 'running', ALLOWED, annotate('other')],
   ])('a developer %s a Pod (%s): %s', patchesOf('developer'));
 
+  test("the operator may create the gate's probe only as a dry run", async () => {
+    const pod = podOf({ metadata: { name: 'mezzo-gate-probe' } });
+    await admin.create(PODS, pod, dryRunAs(OPERATOR));
+    const stored = admin.create(PODS, pod, { impersonate: { user: OPERATOR } });
+    expect(await verdict(stored)).toContain('only task Pods');
+  });
+
+  test("a developer may remove the gate once Mezzo's namespace is gone", async () => {
+    const pod = await create(PODS_BY_STATE.gated);
+    await withoutMezzo(() => patch(pod, UNGATE, dryRunAs('developer')));
+  });
+
   test('the platform team may remove the gate', () =>
     check('gated', ALLOWED, (pod) => patch(pod, UNGATE, dryRunAs('platform'))));
 });
@@ -202,6 +243,14 @@ describe('without an operator', () => {
     expect(JSON.stringify(after)).not.toMatch(/mezzo\.dev|nominatedNodeName/);
   });
 
+  test("the watchdog's account removes the gates when no other Pod of Mezzo remains", async () => {
+    const pod = await create(PODS_BY_STATE.gated);
+    const api = await clientAs('mezzo-watchdog');
+    await ungateIfRemoved({ api, clock, log }, { releaseNamespace: SYSTEM, namespaces: ['team'] });
+    await api.close();
+    expect(isGated(await read(pod))).toBe(false);
+  });
+
   test('the command ungate lists and removes the gates of the given namespaces', async () => {
     const pod = await create({ ...PODS_BY_STATE.gated, namespace: 'unwatched' });
     const main = join(REPOSITORY, 'operator/src/commands/ungate/main.ts');
@@ -223,6 +272,21 @@ function gateSuite(): void {
     expect((await tryCreate(parts)).spec.schedulingGates).toBeUndefined();
   });
 
+  test('is taken off a Pod to which a later webhook gives a node', () =>
+    eventually(async () => {
+      const { spec } = await tryCreate({ metadata: PINNED });
+      expect([spec.nodeName, spec.schedulingGates]).toEqual(['node-1', undefined]);
+    }));
+
+  test("passes the operator's probe", async () => {
+    expect(await probe()).toEqual(['gated']);
+  });
+
+  test("lapses with Mezzo's namespace, and returns with it", async () => {
+    await withoutMezzo(() => isNewPodGated(false));
+    await isNewPodGated(true);
+  });
+
   test('is removed by the uninstall hook, which then lets 50 gated Pods through and stops none', async () => {
     const gated = await Promise.all(Array.from({ length: 50 }, () => create({})));
     expect(gated.filter(isGated)).toHaveLength(50);
@@ -238,7 +302,7 @@ function gateSuite(): void {
     expect(items.filter((pod) => !pod.metadata.deletionTimestamp)).toHaveLength(
       before.items.length,
     );
-    await eventually(async () => expect(isGated(await tryCreate({}))).toBe(false));
+    await isNewPodGated(false);
   });
 }
 
@@ -256,21 +320,27 @@ describe('the webhook', () => {
       ),
     );
     expect(isGated(await tryCreate({}))).toBe(false);
+    expect(await probe()).toEqual(['failed']);
   });
 
   test('while it is away, releaseAfterSeconds=never refuses all but the exempt Pods', async () => {
     await install('--set=guests.releaseAfterSeconds=never');
     await eventually(() => expect(tryCreate({})).rejects.toThrow('webhook "gate.mezzo.dev"'));
     for (const [, parts] of EXEMPT) await tryCreate(parts);
+    expect(await probe()).toEqual(['failed']);
   });
+
+  test("with releaseAfterSeconds=never, it refuses no Pod once Mezzo's namespace is gone", () =>
+    withoutMezzo(() => tryCreate({})));
 
   describe('while it is served', () => {
     let server: RunningServer;
     beforeAll(async () => {
       await install();
-      const [, tlsDir, , port] = webhookArgs(cluster.dir);
+      const [, tlsDir = '', , port] = webhookArgs(cluster.dir);
       const address = { host: '127.0.0.1', port: Number(port), tlsDir };
       server = await startServer({ app: createGateWebhook(log), ...address, clock, log });
+      pinning = await startPinning(cluster, tlsDir);
       await admitNamespace(cluster, 'team');
     });
     afterAll(() => server?.close(0));
@@ -279,9 +349,37 @@ describe('the webhook', () => {
 });
 
 (hasKubernetes(34) ? describe : describe.skip)('the mutating policy (from Kubernetes 1.34)', () => {
+  const podOfMezzo = (component: string) => {
+    const labels = {
+      'app.kubernetes.io/name': 'mezzo',
+      'app.kubernetes.io/instance': 'mezzo',
+      'app.kubernetes.io/component': component,
+    };
+    return create({ namespace: SYSTEM, metadata: { labels, finalizers: ['example.org/slow'] } });
+  };
+
   beforeAll(async () => {
-    await installGate(cluster, { helmFlags: VALUES });
-    await admitNamespace(cluster, 'team');
+    const kind = `--api-versions=${await mutatingPolicyVersion(cluster.kubectl)}/MutatingAdmissionPolicy`;
+    const only = '--show-only=templates/guests/gate-policy.yaml';
+    await cluster.apply(await renderChart([...VALUES, kind, only]));
   });
-  gateSuite();
+
+  test('gates only while the operator or the watchdog has a Pod that is not being deleted', async () => {
+    await podOfMezzo('agent');
+    for (const component of ['operator', 'watchdog']) {
+      const pod = await podOfMezzo(component);
+      await isNewPodGated(true);
+      await admin.delete(PODS, keyOf(pod));
+      await isNewPodGated(false);
+      await patch(pod, { metadata: { finalizers: null } });
+    }
+  });
+
+  describe('with several such Pods', () => {
+    beforeAll(async () => {
+      await Promise.all(['watchdog', 'watchdog', 'watchdog'].map(podOfMezzo));
+      await isNewPodGated(true);
+    });
+    gateSuite();
+  });
 });

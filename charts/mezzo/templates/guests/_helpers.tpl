@@ -77,13 +77,14 @@ selectors:
 conditions:
   - name: not-in-kube-namespace
     expression: "!request.namespace.startsWith('kube-')"
-  # The API server refuses a gate on a Pod that has a node. Mirror Pods always have one.
-  - name: no-node
-    expression: object.spec.?nodeName.orValue('') == ''
   - name: not-of-daemon-set
     expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
   - name: not-critical
     expression: "!object.spec.?priorityClassName.orValue('').startsWith('system-')"
-  - name: not-gated
-    expression: "!{{ include "mezzo.guests.isGated" "object" }}"
+  # The API server refuses a gate on a Pod that has a node, as mirror Pods do. If a later policy or webhook gives the Pod a node,
+  # the gate is called again, and is taken off.
+  - name: gate-must-change
+    expression: >-
+      (object.spec.?nodeName.orValue('') == '') != {{ include "mezzo.guests.isGated" "object" }} &&
+      {{ include "mezzo.isInstalled" . }}
 {{- end -}}

@@ -3,6 +3,7 @@
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "gate") }}
 {{- $match := include "mezzo.guests.match" . | fromYaml }}
 {{- $name := printf "%s-gate" (include "mezzo.clusterName" .) }}
+{{- $hasWatchdog := include "mezzo.watchdog.serviceAccount" . }}
 apiVersion: {{ $apiVersion }}
 kind: MutatingAdmissionPolicy
 metadata:
@@ -12,15 +13,25 @@ metadata:
 spec:
   failurePolicy: {{ $match.failurePolicy }}
   reinvocationPolicy: IfNeeded
+  {{- if $hasWatchdog }}
+  paramKind: {apiVersion: v1, kind: Pod}
+  {{- end }}
   matchConstraints:
     resourceRules: {{ toJson $match.rules }}
     {{- toYaml $match.selectors | nindent 4 }}
   matchConditions:
     {{- toYaml $match.conditions | nindent 4 }}
+    {{- if $hasWatchdog }}
+    - name: releaser-stays
+      expression: params == null || !has(params.metadata.deletionTimestamp)
+    {{- end }}
   mutations:
     - patchType: JSONPatch
       jsonPatch:
         expression: >-
+          object.spec.?nodeName.orValue('') != '' ?
+          [JSONPatch{op: 'remove', path: '/spec/schedulingGates/' +
+          string(object.spec.schedulingGates.map(g, g.name).indexOf('mezzo.dev/admission'))}] :
           has(object.spec.schedulingGates) ?
           [JSONPatch{op: 'add', path: '/spec/schedulingGates/-', value: {'name': 'mezzo.dev/admission'}}] :
           [JSONPatch{op: 'add', path: '/spec/schedulingGates', value: [{'name': 'mezzo.dev/admission'}]}]
@@ -33,4 +44,15 @@ metadata:
     {{- $labels | nindent 4 }}
 spec:
   policyName: {{ $name }}
+  {{- if $hasWatchdog }}
+  # Like a webhook that is not served, the policy gates nothing while no Pod exists that could remove the gate again.
+  paramRef:
+    namespace: {{ .Release.Namespace }}
+    selector:
+      matchLabels:
+        {{- omit (include "mezzo.selectorLabels" (dict "root" . "component" "operator") | fromYaml) "app.kubernetes.io/component" | toYaml | nindent 8 }}
+      matchExpressions:
+        - {key: app.kubernetes.io/component, operator: In, values: [operator, watchdog]}
+    parameterNotFoundAction: Allow
+  {{- end }}
 {{- end }}

@@ -24,7 +24,8 @@ spec:
       serviceAccountName: {{ $account }}
       automountServiceAccountToken: true
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 5
+      # Time to remove the last gates when Mezzo is deleted.
+      terminationGracePeriodSeconds: 30
       {{- with .Values.operator.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
@@ -70,6 +71,8 @@ spec:
           env:
             - name: MEZZO_UNGATE_AFTER_SECONDS
               value: {{ include "mezzo.guests.releaseAfter" . | quote }}
+            - name: MEZZO_UNGATE_RELEASE_NAMESPACE
+              value: {{ .Release.Namespace | quote }}
             {{- with .Values.operator.watchNamespaces }}
             - name: MEZZO_UNGATE_NAMESPACES
               value: {{ join "," . | quote }}

@@ -230,6 +230,10 @@ spec:
             - name: MEZZO_STAGE_LABELS
               value: "{{ range $key, $value := .namespaceLabels }}{{ $key }}={{ $value }},{{ else }},{{ end }}"
             {{- end }}
+            {{- if ne (include "mezzo.guests.gate" .) "none" }}
+            - name: MEZZO_PROBE_GATE
+              value: "true"
+            {{- end }}
             {{- if $hasWebhook }}
             - name: MEZZO_WEBHOOK_TLS_DIR
               value: /etc/mezzo/webhook

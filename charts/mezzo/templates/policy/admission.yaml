@@ -30,7 +30,8 @@ spec:
       expression: >-
         request.userInfo.username != 'system:serviceaccount:{{ .Release.Namespace }}:{{ include "mezzo.operator.serviceAccount" . }}' &&
         !request.namespace.startsWith('kube-') && ({{ include "mezzo.guests.hasRecord" "object" }} ||
-        {{ include "mezzo.guests.hasRecord" "oldObject" }} || {{ include "mezzo.guests.isGated" "oldObject" }})
+        {{ include "mezzo.guests.hasRecord" "oldObject" }} || {{ include "mezzo.guests.isGated" "oldObject" }}) &&
+        {{ include "mezzo.isInstalled" . }}
   variables:
     - name: isGated
       expression: {{ include "mezzo.guests.isGated" "object" }}

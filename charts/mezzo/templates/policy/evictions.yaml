@@ -21,6 +21,10 @@ spec:
     namespaceSelector:
       matchExpressions:
         - {key: mezzo.dev/admit, operator: NotIn, values: ["true"]}
+        - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
+        {{- with .Values.operator.watchNamespaces }}
+        - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
+        {{- end }}
   matchConditions:
     - name: operator-account
       expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:{{ include "mezzo.operator.serviceAccount" . }}'
@@ -67,6 +71,11 @@ spec:
     - expression: "!request.namespace.startsWith('kube-') && request.namespace != '{{ .Release.Namespace }}'"
       reason: Forbidden
       message: the operator may not evict Pods in its own namespace or in kube-* namespaces
+    {{- with .Values.operator.watchNamespaces }}
+    - expression: request.namespace in {{ toJson . }}
+      reason: Forbidden
+      message: the operator may not evict Pods outside the chart value operator.watchNamespaces
+    {{- end }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

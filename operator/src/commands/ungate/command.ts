@@ -1,6 +1,6 @@
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import { type Command, type FlagValues, parserOf } from '../../../../common/system/commandLine.ts';
-import { integer, list, PATH, SWITCH } from '../../../../common/system/flagTypes.ts';
+import { integer, list, NAME, PATH, SWITCH } from '../../../../common/system/flagTypes.ts';
 import type { CommandTools } from '../tools.ts';
 import { isGated, podName, unboundPods, ungatePods } from './ungatePods.ts';
 
@@ -10,6 +10,11 @@ const FLAGS = {
     type: integer(1, 604_800),
     variable: 'MEZZO_UNGATE_AFTER_SECONDS',
     help: "Keep running, and remove the gates whenever the operator's lease has not been renewed for this long.",
+  },
+  'release-namespace': {
+    type: NAME,
+    variable: 'MEZZO_UNGATE_RELEASE_NAMESPACE',
+    help: 'With --after-seconds: also remove the gates when this program is stopped and no operator or watchdog remains in this namespace.',
   },
   list: { type: SWITCH, help: 'Print the gated Pods, and change nothing.' },
   namespaces: {

@@ -6,12 +6,12 @@ import { createLogger } from '../../../../common/system/logger.ts';
 import { stopRequested } from '../../../../common/system/stopRequested.ts';
 import { createSystemClock } from '../../../../common/system/systemClock.ts';
 import { parseUngateFlags, UNGATE_COMMAND, type UngateFlags, ungateOnce } from './command.ts';
-import { runWatchdog } from './watchdog.ts';
+import { runWatchdog, ungateIfRemoved } from './watchdog.ts';
 
 // This is a program of its own, so that it stays small and starts even if the operator cannot.
 
 async function run(flags: UngateFlags): Promise<number> {
-  const { kubeconfig: path, afterSeconds, namespaces } = flags;
+  const { kubeconfig: path, afterSeconds, namespaces, releaseNamespace } = flags;
   const clock = createSystemClock();
   const log = createLogger('info');
   const api = createKubeApi({
@@ -26,6 +26,8 @@ async function run(flags: UngateFlags): Promise<number> {
     const stop = new AbortController();
     void stopRequested().then(() => stop.abort());
     await runWatchdog(tools, { afterSeconds, namespaces }, stop.signal);
+    if (releaseNamespace !== undefined)
+      await ungateIfRemoved(tools, { releaseNamespace, namespaces });
     return 0;
   } finally {
     await api.close();

@@ -9,7 +9,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { parseUngateFlags } from './command.ts';
 import { isGated, ungatePods } from './ungatePods.ts';
-import { runWatchdog } from './watchdog.ts';
+import { runWatchdog, ungateIfRemoved } from './watchdog.ts';
 
 const LEASE = { namespace: 'mezzo-system', name: 'mezzo-operator' };
 
@@ -73,6 +73,27 @@ test('stops after the current page when a leader is back', async () => {
   watch();
   await clock.advance(90_000);
   expect(gated()).toBe(20);
+});
+
+test.each([
+  { when: 'no Pod of Mezzo remains', left: 0 },
+  { when: 'an operator is being deleted too', component: 'operator', isDeleted: true, left: 0 },
+  { when: 'only a node agent remains', component: 'agent', left: 0 },
+  { when: 'an operator remains', component: 'operator', left: 2 },
+  { when: 'another watchdog replaces it', component: 'watchdog', left: 2 },
+  { when: 'another release has a lease', otherLease: 'mezzo-two', left: 2 },
+])('leaves $left of 2 gates if it is stopped and $when', async (row) => {
+  const { clock, server, tools, gated } = setUp(2);
+  const done = ungateIfRemoved(tools, { releaseNamespace: LEASE.namespace });
+  await clock.advance(1_000);
+  if (row.otherLease) server.create(LEASES, { metadata: { ...LEASE, namespace: row.otherLease } });
+  const labels = { 'app.kubernetes.io/component': row.component ?? 'none' };
+  const metadata = { ...LEASE, labels, finalizers: ['example.org/slow'] };
+  server.create(PODS, { metadata, spec: { containers: [{ name: 'a', image: 'a' }] } } as Pod);
+  if (row.isDeleted) await tools.api.delete(PODS, LEASE);
+  await clock.advance(5_000);
+  await done;
+  expect(gated()).toBe(row.left);
 });
 
 test('retries a Pod that changed after it was listed', async () => {

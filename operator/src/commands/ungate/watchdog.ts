@@ -1,10 +1,12 @@
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
-import { LEASES } from '../../../../common/schema/kubeKinds.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import { LEASES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { Lease } from '../../runtime/lease.ts';
-import type { Namespaces } from '../objects.ts';
+import { listAll, type Namespaces } from '../objects.ts';
 import type { CommandTools } from '../tools.ts';
-import { ungatePods } from './ungatePods.ts';
+import { type UngateReport, ungatePods } from './ungatePods.ts';
 
 export interface WatchdogOptions {
   readonly afterSeconds: number;
@@ -13,6 +15,10 @@ export interface WatchdogOptions {
 
 const POLL_MS = 5_000;
 const LEASES_OF_ALL_RELEASES = { fieldSelector: 'metadata.name=mezzo-operator' };
+/** The Pods that can remove a gate. The binding of the chart's gate policy selects them too. */
+const RELEASERS = 'app.kubernetes.io/component in (operator,watchdog)';
+/** Time for a ReplicaSet to replace this Pod, or for a deletion to reach the operator's Pods. */
+const REPLACEMENT_MS = 3_000;
 
 /** Lets gated Pods through whenever no operator has led for a time. Runs until `signal` aborts. */
 export async function runWatchdog(
@@ -27,10 +33,7 @@ export async function runWatchdog(
   const check = async (): Promise<void> => {
     if (!(await isAway())) return;
     const options = { namespaces, cause, isStillWanted: isAway };
-    const { ungated, failures } = await ungatePods(tools, options);
-    if (ungated > 0) log.warn('no operator leads; gated Pods were let through', { ungated });
-    if (failures.length > 0)
-      log.error('some Pods stay gated', { count: failures.length, first: failures[0] });
+    logReport(log, await ungatePods(tools, options));
   };
   log.info("watching the operator's lease", { afterSeconds });
   while (!signal.aborted) {
@@ -39,6 +42,31 @@ export async function runWatchdog(
     );
     await sleep(clock, Math.min(POLL_MS, afterSeconds * 500), signal).catch(() => undefined);
   }
+}
+
+/**
+ * The watchdog's last act. If Mezzo's namespace or Deployments are being deleted, nothing would
+ * remove the remaining gates later. The operator of another release would, so its lease prevents this.
+ */
+export async function ungateIfRemoved(
+  tools: CommandTools,
+  options: { readonly releaseNamespace: string; readonly namespaces?: Namespaces },
+): Promise<void> {
+  const { api, clock, log } = tools;
+  const { releaseNamespace, namespaces } = options;
+  await sleep(clock, REPLACEMENT_MS);
+  const pods = await listAll<Pod>(api, PODS, RELEASERS, releaseNamespace);
+  if (pods.some(({ metadata }) => metadata.deletionTimestamp === undefined)) return;
+  const { items: leases } = await api.list<Lease>(LEASES, LEASES_OF_ALL_RELEASES);
+  if (leases.some(({ metadata }) => metadata.namespace !== releaseNamespace)) return;
+  const cause = "Mezzo's operator and watchdog were removed";
+  logReport(log, await ungatePods(tools, { namespaces, cause }));
+}
+
+function logReport(log: Logger, { ungated, failures }: UngateReport): void {
+  if (ungated > 0) log.warn('no operator leads; gated Pods were let through', { ungated });
+  if (failures.length > 0)
+    log.error('some Pods stay gated', { count: failures.length, first: failures[0] });
 }
 
 /**
