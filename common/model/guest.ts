@@ -27,6 +27,9 @@ export const ADMITTED_LABEL = 'mezzo.dev/admitted';
 /** The annotation that stores the terms of the release as JSON. Later labels do not change them. */
 export const ADMITTED_AS = 'mezzo.dev/admitted-as';
 
+/** The annotation by which an administrator lets a guest pass its role's limits, with the value `true`. */
+export const ABOVE_LIMIT = 'mezzo.dev/above-limit';
+
 /** The `instance` of a guest that has no number, because Mezzo did not place it. */
 export const NO_INSTANCE = -1;
 
@@ -86,9 +89,12 @@ interface PodOutline {
   readonly spec: { readonly priorityClassName?: string | undefined };
 }
 
-/** True for a Pod that its node or the cluster needs. Mezzo neither gates nor evicts it. */
-export const isSystemPod = ({ metadata, spec }: PodOutline): boolean =>
+/** True for a Pod of a DaemonSet, a static Pod, or a Pod in a `kube-*` namespace. */
+export const isInfrastructure = ({ metadata }: PodOutline): boolean =>
   metadata.namespace?.startsWith('kube-') === true ||
   metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined ||
-  metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet') === true ||
-  spec.priorityClassName?.startsWith('system-') === true;
+  metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet') === true;
+
+/** True for a Pod that its node or the cluster needs. Mezzo neither gates nor preempts it. */
+export const isSystemPod = (pod: PodOutline): boolean =>
+  isInfrastructure(pod) || pod.spec.priorityClassName?.startsWith('system-') === true;

@@ -61,6 +61,11 @@ const settingsOf = (namespace: KubeObject | undefined) => {
   };
 };
 
+export const isInAdmittedNamespace = (
+  { namespaces }: Pick<Sources, 'namespaces'>,
+  { metadata }: Pod,
+): boolean => settingsOf(namespaces.get({ name: metadata.namespace ?? '' })).admits;
+
 /**
  * Returns the Pod with a current `guest`, by which the rest of the operator treats it as a task.
  * Returns the same object if nothing changed.
@@ -75,7 +80,7 @@ export function withGuest(world: Sources, pod: Pod, former?: Pod): Pod {
     roles: () => roleTableOf(world.roles.list(), world.quotas.list()).roleOf,
     parent: parent === undefined ? undefined : rootPod(world, { namespace, name: parent }),
     isNodeDown: node !== undefined && !isNodeReady(node),
-    hasOwnNode: former === undefined ? isCreatedOnNode(pod) : former.guest?.hasOwnNode === true,
+    hasOwnNode: former?.guest?.hasOwnNode ?? isCreatedOnNode(pod),
   });
   if (equalJson(guest, pod.guest)) return pod;
   if (guest === undefined) return { ...pod, guest };

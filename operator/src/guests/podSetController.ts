@@ -25,6 +25,7 @@ import {
 import { type PodSetQueue, PodSetQueues, type QueueOptions } from './podSetQueues.ts';
 import { describeHold, PodSetReports, type ReportOptions } from './podSetReports.ts';
 import { keyOfPodSet } from './podSetWorkloads.ts';
+import { isRefusal } from './refusals.ts';
 import { isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
 
@@ -56,7 +57,7 @@ export class PodSetController implements Controller {
     this.#justReported = new ExpiringCache(clock, MAX_SETS);
     this.watches = [
       watch(world.pods, (event) => this.#see(event)),
-      watch(world.podSets, ({ object }) => [keyOfPodSet(object)]),
+      watch(world.podSets, ({ object }) => (isRefusal(object) ? [] : [keyOfPodSet(object)])),
       watch(workloads.changes, (key) => [key]),
     ];
   }
@@ -95,6 +96,7 @@ export class PodSetController implements Controller {
         this.#options.metrics.gatedPodDeleted(before.guest.owner.kind);
       }
     }
+    if (!isDeleted && before.guest?.isGated) this.#reports.reportGateRemoved(pod);
     return [...new Set([...podSetKeysOf(before), ...podSetKeysOf(pod)])];
   }
 

@@ -1,4 +1,4 @@
-import { GUEST_SETTING } from '../../../common/model/guest.ts';
+import { ADMISSION_GATE, GUEST_SETTING } from '../../../common/model/guest.ts';
 import type { JobFault } from '../../../common/model/job.ts';
 import { roundedPosition } from '../../../common/model/queuePosition.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
@@ -6,12 +6,14 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { turnBudgetOf } from '../runtime/turnBudget.ts';
 import { placesOf } from '../scheduler/gathering/records.ts';
 import type { WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
+import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { type ExplainSources, explainGated, withNearestRoles } from './explainGated.ts';
 import { PodEvents } from './podEvents.ts';
@@ -92,6 +94,13 @@ export class PodSetReports {
     const message = `Mezzo cannot store the Pod's PodSet, without which no gang starts and nothing is preempted; upgrade the CRDs and the operator's ClusterRole: ${answer}`;
     for (const pod of members.gated)
       this.events.report(pod, { reason: 'PodSetRefused', message }, 'store');
+  }
+
+  /** Reports that a Pod which was gated has lost its gate, unless Mezzo has released it. */
+  reportGateRemoved(pod: Pod): void {
+    if (hasAdmissionGate(pod) || admittedAsOf(pod) !== undefined) return;
+    const message = `another client removed the gate ${ADMISSION_GATE}, so the Pod no longer waits for its role's share or limit`;
+    this.#options.recorder.event(pod, 'Warning', 'GateRemoved', message);
   }
 
   /** Reports what is wrong with the Pods that have no gate. */

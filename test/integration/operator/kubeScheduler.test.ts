@@ -21,6 +21,7 @@ import {
   uids,
   untilPasses,
 } from './kubeScheduler/guestStage.ts';
+import { limitTests } from './kubeScheduler/limits.ts';
 import { deviceClaimTests, volumeClaimTests } from './kubeScheduler/waitingClaims.ts';
 import {
   deployment,
@@ -214,6 +215,8 @@ describe('guests', () => {
     expect(uids(await stage.pods('waiter', { Gated: 1 }))).toEqual(uids(waiting));
   });
 });
+
+describe('Pods that avoid the gate or are resized', () => limitTests(() => all));
 
 describe('tasks with claims', () => {
   volumeClaimTests(() => all);

@@ -1,6 +1,8 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { EVENTS, NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
+import { kubeError } from '../../support/fakeApi/errors.ts';
 import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
 import { isMezzo, isTerminal, roleOf } from '../podFacts.ts';
@@ -40,6 +42,21 @@ export const gatePolicy =
     if (pod.spec.nodeName || isMezzo(pod) || isExempt(pod) || isGated(pod)) return pod;
     const schedulingGates = [...(pod.spec.schedulingGates ?? []), { name: GATE }];
     return { ...pod, spec: { ...pod.spec, schedulingGates } };
+  };
+
+/** Refuses Pods that avoid the gate by the operator's PodSets, as the chart's policy `over-limit` does. */
+export const overLimitPolicy =
+  (api: FakeApiServer): Admission =>
+  (object, { ref, old }) => {
+    if (ref.plural !== PODS.plural || old !== undefined || isGated(object as Pod)) return object;
+    const { namespace = '', ownerReferences = [] } = object.metadata;
+    for (const { metadata } of api.list(POD_SETS, { namespace }).items) {
+      const scope = metadata.labels?.['mezzo.dev/refuses'];
+      const isOwner = ownerReferences.some(({ uid }) => uid === metadata.ownerReferences?.[0]?.uid);
+      if (scope === 'namespace' || (scope === 'controller' && isOwner))
+        throw kubeError('forbidden', metadata.annotations?.['mezzo.dev/answer'] ?? '');
+    }
+    return object;
   };
 
 export const isReleased = (pod: Pod): boolean =>

@@ -86,8 +86,12 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
   ],
 ];
 
-/** Judges every write of an operator to a guest. */
-export function watchGuestWrites(api: FakeApiServer, report: (finding: Finding) => void): void {
+/** Judges every write of an operator to a guest. `isOverLimit` names the Pods that lose their protection. */
+export function watchGuestWrites(
+  api: FakeApiServer,
+  report: (finding: Finding) => void,
+  isOverLimit: (pod: Pod) => boolean = () => false,
+): void {
   api.onCommit(({ ref, change, by }) => {
     const [after, before] = [change.object as Pod, change.previous as Pod | undefined];
     if (ref.plural !== PODS.plural || !by.startsWith('operator') || !before || isMezzo(after))
@@ -98,7 +102,7 @@ export function watchGuestWrites(api: FakeApiServer, report: (finding: Finding) 
       after.metadata.deletionTimestamp !== before.metadata.deletionTimestamp;
     const write = { api, before, after, stops, releases: isRelease(change) };
     for (const [oracle, kind, isForbidden] of FORBIDDEN_WRITES)
-      if (isForbidden(write))
+      if (isForbidden(write) && !(oracle === 'protected' && isOverLimit(before)))
         report({ oracle, kind, message: `${kind}: ${podKey(after)} by ${by}` });
   });
 }

@@ -54,6 +54,8 @@ export class GuestWorld {
     clock: this.clock,
     rng: createSeededRng('guests'),
   });
+  /** The names of the owners whose Pods a test takes past a limit. Mezzo may evict any of these. */
+  readonly overLimit = new Set<string>();
   readonly #forbiddenWrites: string[] = [];
   readonly #plan: WorldPlan;
   readonly #processes: { readonly operator: Operator; readonly clock: ProcessClock }[] = [];
@@ -63,7 +65,11 @@ export class GuestWorld {
     this.#plan = plan;
     void new GarbageCollector(this.api, this.clock, () => 200);
     startDisruptionController(this.api);
-    watchGuestWrites(this.api, ({ message }) => this.#forbiddenWrites.push(message));
+    watchGuestWrites(
+      this.api,
+      ({ message }) => this.#forbiddenWrites.push(message),
+      ({ metadata }) => this.overLimit.has(metadata.labels?.['app'] ?? ''),
+    );
     for (const [index, cpus] of plan.nodes.entries())
       this.apply({ kind: 'node', name: `node-${index + 1}`, cpus });
     for (const [path, spec] of Object.entries(plan.roles ?? { web: {}, batch: {} })) {

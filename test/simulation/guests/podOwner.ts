@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { isKubeError, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
@@ -14,6 +14,8 @@ export interface OwnerOptions {
 }
 
 const SYNC_DELAY_MS = 20;
+/** The pause after admission has refused a Pod. */
+const RETRY_MS = 2_000;
 
 /** A pretend controller. It syncs shortly after each change of one of its Pods. */
 export abstract class PodOwner {
@@ -88,7 +90,12 @@ export abstract class PodOwner {
     this.#isDue = true;
     this.api.clock.setTimer(SYNC_DELAY_MS, () => {
       this.#isDue = false;
-      if (!this.isRemoved) this.sync();
+      try {
+        if (!this.isRemoved) this.sync();
+      } catch (error) {
+        if (!isKubeError(error, 'forbidden')) throw error;
+        this.api.clock.setTimer(RETRY_MS, () => this.syncSoon());
+      }
     });
   }
 

@@ -1,0 +1,113 @@
+import { podSetKeyOf } from '../../../common/model/guest.ts';
+import { shortHash } from '../../../common/model/hash.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { cacheKey } from '../runtime/objectIndex.ts';
+import { withCondition } from '../runtime/rules/conditions.ts';
+import { writeStatus } from '../runtime/statusWriter.ts';
+import { tryEach } from '../runtime/tryEach.ts';
+import type { World } from '../runtime/world.ts';
+import { deletePodSet, newPodSet } from './podSetObjects.ts';
+import type { GuestPod } from './rules/members.ts';
+
+// A refusal is a PodSet without Pods. While it exists, the chart's policy `over-limit` refuses new
+// Pods that would avoid the gate: those of one controller, or all in the namespace.
+
+/** The label of a refusal. Its value is the scope. */
+const REFUSES = 'mezzo.dev/refuses';
+/** The annotation that the policy gives as its answer. */
+const ANSWER = 'mezzo.dev/answer';
+
+type Scope = 'controller' | 'namespace';
+
+export const isRefusal = ({ metadata }: PodSetObject): boolean =>
+  metadata.labels?.[REFUSES] !== undefined;
+
+/** Returns the Pod that a refusal for the whole namespace waits for. */
+export const blockedPodOf = ({ metadata }: PodSetObject) =>
+  metadata.labels?.[REFUSES] === 'namespace' ? metadata.ownerReferences?.[0] : undefined;
+
+/**
+ * Returns the refusal for a Pod's controller or namespace; undefined if there is no controller.
+ * That controller, or else the Pod, owns the refusal, so Kubernetes deletes the two together.
+ */
+export function refusalFor(pod: GuestPod, scope: Scope, answer: string): PodSetObject | undefined {
+  const { namespace = '', name, uid = '' } = pod.metadata;
+  const owner =
+    scope === 'controller' ? controllerOf(pod) : { apiVersion: 'v1', kind: 'Pod', name, uid };
+  if (owner === undefined) return undefined;
+  const set = `refused-${scope}-${shortHash(owner.uid, 10)}`;
+  const object = newPodSet(podSetKeyOf(namespace, set), pod);
+  const metadata = {
+    ...object.metadata,
+    labels: { [REFUSES]: scope },
+    annotations: { [ANSWER]: answer },
+    ownerReferences: [
+      { apiVersion: owner.apiVersion, kind: owner.kind, name: owner.name, uid: owner.uid },
+    ],
+  };
+  return { ...object, metadata };
+}
+
+interface Options {
+  readonly world: Pick<World, 'podSets'>;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+interface Held {
+  readonly sinceMs: number;
+  readonly isNeeded: (ageMs: number) => boolean;
+}
+
+/** The refusals that this leader has made. It deletes all others. */
+export class Refusals {
+  readonly #options: Options;
+  readonly #held = new Map<string, Held>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  get size(): number {
+    return this.#held.size;
+  }
+
+  sinceMs({ metadata }: PodSetObject): number | undefined {
+    return this.#held.get(cacheKey(metadata))?.sinceMs;
+  }
+
+  /** Stores a refusal, unless it exists. A failure is only logged: it must not delay an eviction. */
+  async hold(refusal: PodSetObject, isNeeded: Held['isNeeded']): Promise<void> {
+    const { world, kube, clock, log } = this.#options;
+    const key = cacheKey(refusal.metadata);
+    this.#held.set(key, { sinceMs: this.sinceMs(refusal) ?? clock.nowMs(), isNeeded });
+    if (world.podSets.get(refusal.metadata) !== undefined) return;
+    const message = refusal.metadata.annotations?.[ANSWER] ?? '';
+    const ready = { type: 'Ready', status: 'False', reason: 'QuotaExceeded', message } as const;
+    const conditions = withCondition(undefined, ready, 1, isoTime(clock.nowMs()));
+    try {
+      const stored = await kube.create(POD_SETS, refusal);
+      await writeStatus(kube, POD_SETS, stored, { observedGeneration: 1, conditions });
+    } catch (error) {
+      if (!isKubeError(error)) throw error;
+      log.warn('a refusal of Pods above a limit was not stored', { key, error: error.message });
+    }
+  }
+
+  /** Deletes the refusals that are no longer needed. */
+  async lift(): Promise<void> {
+    const { world, kube, clock } = this.#options;
+    for (const [key, { sinceMs, isNeeded }] of this.#held)
+      if (!isNeeded(clock.nowMs() - sinceMs)) this.#held.delete(key);
+    const unheld = world.podSets
+      .list()
+      .filter((object) => isRefusal(object) && this.sinceMs(object) === undefined);
+    await tryEach(unheld, (object) => deletePodSet(kube, object));
+  }
+}

@@ -1,0 +1,213 @@
+import { ABOVE_LIMIT } from '../../../common/model/guest.ts';
+import { keyOf } from '../../../common/model/keys.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import type { RoleConsumption } from '../allocator/types.ts';
+import { liveTaskOf } from '../capacity/ledger.ts';
+import type { CacheEvent } from '../runtime/cache.ts';
+import { type Controller, type Watch, watch } from '../runtime/controller.ts';
+import { missingRight } from '../runtime/missingRight.ts';
+import type { Recorder } from '../runtime/recorder.ts';
+import { tryEach } from '../runtime/tryEach.ts';
+import type { WorkResult } from '../runtime/workQueue.ts';
+import type { World } from '../runtime/world.ts';
+import { hasNode } from '../tasks/agentOfPod.ts';
+import { timeOf } from '../tasks/podTimes.ts';
+import type { TaskView } from '../tasks/taskView.ts';
+import { killTask } from '../tasks/taskWrites.ts';
+import { decideOverruns, fitsLimits } from './decideOverruns.ts';
+import { isInAdmittedNamespace } from './guestBook.ts';
+import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
+import { type GuestPod, isGuestPod } from './rules/members.ts';
+import {
+  avoidsGate,
+  hasGrown,
+  hasStarted,
+  isHeldToLimits,
+  isRelabelled,
+} from './rules/unchecked.ts';
+
+interface Options {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly recorder: Recorder;
+  readonly ownNamespace: string;
+  readonly consumption: () => RoleConsumption;
+}
+
+/** A Pod that has added to its role's use without a check. It is forgotten once it fits or has ended. */
+interface Suspect {
+  readonly pod: Pod;
+  readonly before: TaskView | undefined;
+  /** What the Pod did, as a predicate. */
+  readonly cause: string;
+  /** When to try to stop it; infinity once it is stopping. */
+  dueMs?: number;
+  isReported?: boolean;
+}
+
+/** Limits span namespaces, so one reconcile judges all suspects. */
+const KEY = 'all';
+const CHECK_MS = 5_000;
+const REST_MS = 50;
+const STOPS_AT_ONCE = 16;
+/** A stopping Pod still holds its resources, and its author chooses its grace period. */
+const MAX_GRACE_SECONDS = 30;
+/** A controller is let in again after this time, because its template may have become smaller. */
+const REFUSAL_MS = 600_000;
+/**
+ * If a controller creates Pods this long after its refusal, the chart's policy is missing. Each
+ * such Pod then stays for a while, so that its replacements make no hot loop.
+ */
+const WITHOUT_POLICY = { afterMs: 2_000, pauseMs: 60_000 };
+
+/** Stops the Pods that pass a limit by avoiding the gate, or by growing in place. */
+export class TakeBackController implements Controller {
+  readonly name = 'takeBack';
+  readonly concurrency = 1;
+  readonly watches: readonly Watch[];
+  readonly #options: Options;
+  readonly #refusals: Refusals;
+  /** By Pod uid, in the order of their changes. */
+  readonly #suspects = new Map<string, Suspect>();
+
+  constructor(options: Options) {
+    const { pods, podSets } = options.world;
+    this.#options = options;
+    this.#refusals = new Refusals(options);
+    this.watches = [
+      // Stored Pods that have started may be older than their limit, or their namespace's label.
+      watch(pods, (event) =>
+        event.kind === 'added' && !hasStarted(event.object) ? this.#seeStart(event.object) : [],
+      ),
+      watch({ subscribe: (handler) => pods.subscribeToChanges(handler) }, this.#seeChange),
+      watch(podSets, ({ kind, object }) => (kind === 'added' ? this.#seeRefusal(object) : [])),
+    ];
+  }
+
+  async reconcile(): Promise<WorkResult> {
+    const growths = [...this.#suspects].flatMap(([uid, suspect]) => {
+      const after = this.#taskOf(suspect.pod);
+      if (after === undefined) this.#suspects.delete(uid);
+      return after === undefined ? [] : [{ uid, suspect, before: suspect.before, after }];
+    });
+    const overruns = decideOverruns(this.#options.consumption(), growths);
+    for (const growth of growths) if (!overruns.has(growth)) this.#suspects.delete(growth.uid);
+    await tryEach(
+      [...overruns],
+      ([{ suspect, after }, overrun]) => this.#takeBack(suspect, after, overrun),
+      STOPS_AT_ONCE,
+    );
+    await this.#refusals.lift();
+    return this.#suspects.size + this.#refusals.size === 0
+      ? { kind: 'awaitChange', restMs: REST_MS }
+      : { kind: 'requeueAfter', delayMs: CHECK_MS, restMs: REST_MS };
+  }
+
+  readonly #seeChange = (event: CacheEvent<Pod>): readonly string[] => {
+    if (event.kind !== 'modified')
+      return event.kind === 'added' ? this.#seeStart(event.object) : [];
+    const { previous, object: pod } = event;
+    if (hasNode(pod) && !hasNode(previous) && avoidsGate(pod)) return this.#seeStart(pod);
+    const before = liveTaskOf(previous);
+    if (before === undefined) return [];
+    if (hasGrown(previous, pod)) return this.#suspect({ pod, before, cause: 'was resized' });
+    return isRelabelled(previous, pod)
+      ? this.#suspect({ pod, before, cause: 'was relabelled' })
+      : [];
+  };
+
+  #seeStart(pod: Pod): readonly string[] {
+    if (!avoidsGate(pod)) return [];
+    return this.#suspect({ pod, before: undefined, cause: "did not pass Mezzo's gate" });
+  }
+
+  /** Resumes the evictions that a former leader could not make. */
+  #seeRefusal(object: PodSetObject): readonly string[] {
+    const { name = '', uid } = blockedPodOf(object) ?? {};
+    const pod = this.#options.world.pods.get({ namespace: object.metadata.namespace ?? '', name });
+    if (pod !== undefined && pod.metadata.uid === uid)
+      this.#suspect({ pod, before: undefined, cause: 'was not checked against its limits' });
+    return isRefusal(object) ? [KEY] : [];
+  }
+
+  #suspect(suspect: Suspect): readonly string[] {
+    const { uid = '' } = suspect.pod.metadata;
+    if (this.#taskOf(suspect.pod) === undefined) return [];
+    if (!this.#suspects.has(uid)) this.#suspects.set(uid, suspect);
+    return [KEY];
+  }
+
+  /** Returns the current task of a Pod; undefined if it has ended, or if limits do not stop it. */
+  #taskOf({ metadata }: Pod): TaskView | undefined {
+    const { world, ownNamespace } = this.#options;
+    const pod = world.pods.get(metadata);
+    if (pod === undefined || pod.metadata.uid !== metadata.uid) return undefined;
+    const admits = metadata.namespace !== ownNamespace && isInAdmittedNamespace(world, pod);
+    return isHeldToLimits(pod, admits) ? liveTaskOf(pod) : undefined;
+  }
+
+  async #takeBack(suspect: Suspect, task: TaskView, overrun: string): Promise<void> {
+    const { kube, clock, recorder } = this.#options;
+    const { pod } = task;
+    if (!hasNode(pod)) return;
+    const why = `${suspect.cause} and ${overrun}`;
+    suspect.dueMs ??= isGuestPod(pod) ? await this.#refuseReplacements(pod, task, why) : 0;
+    if (clock.nowMs() < suspect.dueMs) return;
+    const graceSeconds = Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, MAX_GRACE_SECONDS);
+    if (isGuestPod(pod)) return this.#evict(suspect, pod, { why, graceSeconds });
+    if (task.deleting) return;
+    const order = { why: `its Pod ${why}`, nowMs: clock.nowMs(), graceSeconds };
+    await killTask(kube, task, { ...order, intent: 'restart' });
+    suspect.dueMs = Number.POSITIVE_INFINITY;
+    recorder.event(pod, 'Warning', 'OverLimit', `the task is stopped, because ${order.why}`);
+  }
+
+  /** Keeps the Pod's controller from replacing it until it fits. Returns when to evict the Pod. */
+  async #refuseReplacements(pod: GuestPod, task: TaskView, why: string): Promise<number> {
+    const { clock, consumption } = this.#options;
+    const answer = `Mezzo refuses this controller's Pods until they fit, because Pod ${pod.metadata.name} ${why}; stop other Pods of the role, or raise the Quota`;
+    const refusal = avoidsGate(pod) ? refusalFor(pod, 'controller', answer) : undefined;
+    if (refusal === undefined) return 0;
+    const sinceMs = this.#refusals.sinceMs(refusal);
+    if (sinceMs === undefined) {
+      const isNeeded = (ageMs: number) => ageMs < REFUSAL_MS && !fitsLimits(consumption(), task);
+      await this.#refusals.hold(refusal, isNeeded);
+      return 0;
+    }
+    const lateMs = (timeOf(pod.metadata.creationTimestamp) ?? 0) - sinceMs;
+    return lateMs > WITHOUT_POLICY.afterMs ? clock.nowMs() + WITHOUT_POLICY.pauseMs : 0;
+  }
+
+  /** Budgets do not protect a Pod that is still Pending, so this makes no dry run first. */
+  async #evict(
+    suspect: Suspect,
+    pod: GuestPod,
+    { why, graceSeconds }: { readonly why: string; readonly graceSeconds: number },
+  ): Promise<void> {
+    const { kube, clock, recorder } = this.#options;
+    const { uid = '', name } = pod.metadata;
+    try {
+      await kube.evict(keyOf(pod), { uid, gracePeriodSeconds: graceSeconds });
+      suspect.dueMs = Number.POSITIVE_INFINITY;
+      const message = `the Pod is evicted, because it ${why}; raise the Quota, or have an administrator annotate such a Pod with ${ABOVE_LIMIT}=true`;
+      recorder.event(pod, 'Warning', 'OverLimit', message);
+    } catch (error) {
+      if (isKubeError(error, 'notFound', 'conflict')) return;
+      if (!isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided')) throw error;
+      suspect.dueMs = clock.nowMs() + CHECK_MS;
+      if (suspect.isReported) return;
+      suspect.isReported = true;
+      const message = `the Pod ${why}, but cannot be evicted: ${missingRight(error.message)}`;
+      recorder.event(pod, 'Warning', 'OverLimit', message);
+      const answer = `Mezzo refuses Pods that avoid its gate in this namespace, because Pod ${name} ${why}, but cannot be evicted; delete that Pod, or raise the Quota`;
+      const refusal = refusalFor(pod, 'namespace', answer);
+      if (refusal) await this.#refusals.hold(refusal, () => this.#suspects.has(uid));
+    }
+  }
+}
