@@ -1,5 +1,6 @@
 // Catalog of the binaries that local clusters and tests need. Each entry gives a version and the
 // ways to get the binary: official release, package or build.
+import { DEBIAN_UNITS } from './debianUnits.ts';
 import { chooseKubernetes, KUBERNETES_VERSIONS, minorVersion } from './kubernetesVersions.ts';
 import type { GoRecipe, Unit } from './types.ts';
 
@@ -76,7 +77,7 @@ function helm(name: string, { version, packaged }: typeof HELM): Unit {
 }
 
 function go(group: string, packages: GoRecipe['packages'], ldflags = ''): GoRecipe {
-  return { group, packages, ldflags };
+  return { group, packages, ldflags, inlines: group !== TOOLS };
 }
 
 const GITHUB = 'https://github.com';
@@ -280,70 +281,6 @@ const prometheus: Unit = {
   },
 };
 
-const busybox: Unit = {
-  name: 'busybox',
-  version: '1.35.0',
-  files: ['busybox'],
-  debian: { packages: ['busybox-static'], files: { busybox: 'bin/busybox' } },
-};
-
-/** Runs the health check for Argo CD in the tests. Argo CD's interpreter implements Lua 5.1. */
-const lua: Unit = {
-  name: 'lua',
-  version: '5.1',
-  files: ['lua'],
-  debian: {
-    packages: ['lua5.1', 'libreadline8', 'libtinfo6'],
-    files: { lua: 'usr/bin/lua5.1' },
-    bundled: true,
-  },
-};
-
-const nft: Unit = {
-  name: 'nft',
-  version: '1.0.6',
-  files: ['nft'],
-  debian: {
-    packages: [
-      'nftables',
-      'libnftables1',
-      'libnftnl11',
-      'libmnl0',
-      'libxtables12',
-      'libjansson4',
-      'libgmp10',
-      'libedit2',
-      'libbsd0',
-      'libmd0',
-      'libtinfo6',
-    ],
-    files: { nft: 'usr/sbin/nft' },
-    bundled: true,
-  },
-};
-
-/** Libraries that PostgreSQL needs in addition to libc. */
-const POSTGRESQL_LIBRARIES = `
-  libpq5 libxml2 libicu72 libssl3 libpam0g liblz4-1 libzstd1 liblzma5 zlib1g libstdc++6 libgcc-s1
-  libgssapi-krb5-2 libkrb5-3 libk5crypto3 libkrb5support0 libkeyutils1 libcom-err2
-  libldap-2.5-0 libsasl2-2 libgnutls30 libp11-kit0 libnettle8 libhogweed6 libidn2-0 libunistring2 libtasn1-6 libffi8 libgmp10
-  libsystemd0 libgcrypt20 libgpg-error0 libcap2 libaudit1 libcap-ng0`;
-
-/** Used by the journal tests. */
-const postgresql: Unit = {
-  name: 'postgresql',
-  version: '15',
-  files: ['initdb', 'postgres'],
-  debian: {
-    packages: ['postgresql-15', ...POSTGRESQL_LIBRARIES.trim().split(/\s+/)],
-    files: {
-      initdb: 'usr/lib/postgresql/15/bin/initdb',
-      postgres: 'usr/lib/postgresql/15/bin/postgres',
-    },
-    bundled: true,
-  },
-};
-
 const pause: Unit = {
   name: 'pause',
   version: '1',
@@ -387,12 +324,9 @@ const UNITS = [
   helmUnittest,
   actionlint,
   prometheus,
-  busybox,
-  lua,
-  nft,
   pause,
-  postgresql,
   mesosGo,
+  ...DEBIAN_UNITS,
 ] as const satisfies readonly Unit[];
 
 /** Maps each asset to its unit and to its file within the unit (`.` means the whole folder). */
@@ -423,6 +357,8 @@ export const ASSETS = {
   promtool: ['prometheus', 'promtool'],
   busybox: ['busybox', 'busybox'],
   lua: ['lua', 'lua'],
+  zsh: ['zsh', 'zsh'],
+  fish: ['fish', 'fish'],
   nft: ['nft', 'nft'],
   pause: ['pause', 'pause'],
   initdb: ['postgresql', 'initdb'],
@@ -439,7 +375,7 @@ export const ASSET_NAMES = Object.keys(ASSETS) as readonly AssetName[];
 /** Each takes minutes to build, and no test uses it. */
 const FOR_BENCHMARKS_AND_DRILLS: ReadonlySet<AssetName> = new Set(['kueue', 'karpenter']);
 
-/** The assets that `npm test` prepares. */
+/** The assets that the tests use. */
 export const TEST_ASSETS = ASSET_NAMES.filter((name) => !FOR_BENCHMARKS_AND_DRILLS.has(name));
 
 export function isAssetName(name: string): name is AssetName {

@@ -14,6 +14,11 @@ const BUILD_TIMEOUT_MS = 40 * 60_000;
 const GOGC = '400';
 /** The linker strips debug information anyway. Not generating it saves a tenth of the work. */
 const WITHOUT_DEBUG = '-gcflags=all=-dwarf=false';
+/**
+ * Inlining takes a quarter of the time to compile the clients of Kubernetes. The standard library,
+ * in which they spend their time, keeps it.
+ */
+const WITHOUT_INLINING = [`${WITHOUT_DEBUG} -l`, '-gcflags=std=-dwarf=false'];
 
 const PROGRESS_MS = 30_000;
 
@@ -49,7 +54,8 @@ async function build(recipe: GoRecipe, dir: string, stateDir: string): Promise<v
     const tags = recipe.tags === undefined ? [] : ['-tags', recipe.tags];
     const ldflags = `-s -w ${recipe.ldflags ?? ''}`.trim();
     const output = ['-o', join(dir, file)];
-    const flags = ['-trimpath', WITHOUT_DEBUG, ...tags, '-ldflags', ldflags];
+    const compiler = recipe.inlines === false ? WITHOUT_INLINING : [WITHOUT_DEBUG];
+    const flags = ['-trimpath', ...compiler, ...tags, '-ldflags', ldflags];
     await exec('go', ['build', ...flags, ...output, name], {
       cwd: join(MODULES, recipe.group),
       env,

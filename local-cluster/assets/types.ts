@@ -33,6 +33,8 @@ export interface GoRecipe {
   readonly packages: Readonly<Record<string, string>>;
   readonly ldflags?: string;
   readonly tags?: string;
+  /** False makes the build faster and the program a little slower. */
+  readonly inlines?: boolean;
   /**
    * Debian packages that a cgo build needs; they are unpacked, not installed. Set only if the build
    * needs a C compiler.

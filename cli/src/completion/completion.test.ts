@@ -1,5 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { isAssetName } from '../../../local-cluster/assets/catalog.ts';
+import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
+import { findOnPath } from '../../../local-cluster/support/paths.ts';
 import { COMMANDS, GROUPS } from '../commands.ts';
 import { levelsOf } from './levels.ts';
 import { SCRIPTS } from './scripts.ts';
@@ -56,8 +59,12 @@ words=(mezzo "$@"); CURRENT=$#words; _mezzo`,
 };
 
 describe.each(Object.entries(SHELLS))('%s', (shell, complete) => {
-  const isThere = spawnSync(shell, ['--version']).status === 0;
-  const title = `%j${isThere ? '' : ` (skipped: there is no ${shell} here)`}`;
+  let program = findOnPath(shell);
+  const isThere = program !== undefined || findOnPath('apt-get') !== undefined;
+  beforeAll(async () => {
+    if (isAssetName(shell)) program ??= (await ensureAssets([shell]))[shell];
+  });
+  const title = `%j${isThere ? '' : ` (skipped: there is neither ${shell} nor apt-get here)`}`;
   (isThere ? test : test.skip).each([
     [['ro'], ['role']],
     [
@@ -71,7 +78,7 @@ describe.each(Object.entries(SHELLS))('%s', (shell, complete) => {
     [['completion', '--names'], ['--namespace']],
     [['top', 'ro'], ['roles']],
   ])(title, (words, expected) => {
-    const { stdout, stderr } = spawnSync(shell, complete(words), { encoding: 'utf8' });
+    const { stdout, stderr } = spawnSync(program ?? shell, complete(words), { encoding: 'utf8' });
     const found = stdout.trim().split('\n');
     expect({ found: found.map((line) => line.split('\t')[0]), stderr }).toEqual({
       found: expected,

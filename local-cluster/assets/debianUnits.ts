@@ -1,0 +1,87 @@
+import type { Unit } from './types.ts';
+
+const busybox: Unit = {
+  name: 'busybox',
+  version: '1.35.0',
+  files: ['busybox'],
+  debian: { packages: ['busybox-static'], files: { busybox: 'bin/busybox' } },
+};
+
+/** Runs the health check for Argo CD in the tests. Argo CD's interpreter implements Lua 5.1. */
+const lua: Unit = {
+  name: 'lua',
+  version: '5.1',
+  files: ['lua'],
+  debian: {
+    packages: ['lua5.1', 'libreadline8', 'libtinfo6'],
+    files: { lua: 'usr/bin/lua5.1' },
+    bundled: true,
+  },
+};
+
+/** The tests of `mezzo completion` use these shells if the machine has none. */
+const zsh: Unit = {
+  name: 'zsh',
+  version: '5.9',
+  files: ['zsh'],
+  debian: { packages: ['zsh'], files: { zsh: 'bin/zsh' }, bundled: true },
+};
+
+const fish: Unit = {
+  name: 'fish',
+  version: '3.6.0',
+  files: ['fish'],
+  debian: {
+    packages: ['fish', 'fish-common', 'libpcre2-32-0'],
+    files: { fish: 'usr/bin/fish' },
+    bundled: true,
+  },
+};
+
+const nft: Unit = {
+  name: 'nft',
+  version: '1.0.6',
+  files: ['nft'],
+  debian: {
+    packages: [
+      'nftables',
+      'libnftables1',
+      'libnftnl11',
+      'libmnl0',
+      'libxtables12',
+      'libjansson4',
+      'libgmp10',
+      'libedit2',
+      'libbsd0',
+      'libmd0',
+      'libtinfo6',
+    ],
+    files: { nft: 'usr/sbin/nft' },
+    bundled: true,
+  },
+};
+
+/** Libraries that PostgreSQL needs in addition to libc. */
+const POSTGRESQL_LIBRARIES = `
+  libpq5 libxml2 libicu72 libssl3 libpam0g liblz4-1 libzstd1 liblzma5 zlib1g libstdc++6 libgcc-s1
+  libgssapi-krb5-2 libkrb5-3 libk5crypto3 libkrb5support0 libkeyutils1 libcom-err2
+  libldap-2.5-0 libsasl2-2 libgnutls30 libp11-kit0 libnettle8 libhogweed6 libidn2-0 libunistring2 libtasn1-6 libffi8 libgmp10
+  libsystemd0 libgcrypt20 libgpg-error0 libcap2 libaudit1 libcap-ng0`;
+
+/** Used by the journal tests. */
+const postgresql: Unit = {
+  name: 'postgresql',
+  version: '15',
+  files: ['initdb', 'postgres'],
+  debian: {
+    packages: ['postgresql-15', ...POSTGRESQL_LIBRARIES.trim().split(/\s+/)],
+    files: {
+      initdb: 'usr/lib/postgresql/15/bin/initdb',
+      postgres: 'usr/lib/postgresql/15/bin/postgres',
+    },
+    bundled: true,
+  },
+};
+
+/** The units that come only from Debian packages. */
+export const DEBIAN_UNITS: readonly Unit[] = [busybox, lua, zsh, fish, nft, postgresql];
