@@ -5,6 +5,7 @@ import { endWithReader } from '../../common/system/endWithReader.ts';
 import { type CliOptions, parseCliOptions, USAGE } from './cliOptions.ts';
 import { ORACLES } from './oracles.ts';
 import { type RunRequest, runOne } from './runOne.ts';
+import type { ScenarioName } from './scenarios.ts';
 import type { RunResult } from './world.ts';
 
 const PROGRESS_EVERY_MS = 5000;
@@ -13,6 +14,14 @@ const print = (line: string): void => void process.stdout.write(`${line}\n`);
 /** A run creates many short-lived objects, so a larger young generation saves collections. */
 const WORKER_FLAGS = [...process.execArgv, '--max-semi-space-size=64'];
 const MAX_EXAMPLES = 5;
+
+interface Run {
+  readonly scenario: ScenarioName;
+  readonly seed: number;
+}
+
+const runsOf = ({ scenarios, seeds }: CliOptions): Run[] =>
+  scenarios.flatMap((scenario) => seeds.map((seed) => ({ scenario, seed })));
 
 interface Example {
   readonly seed: string;
@@ -31,7 +40,7 @@ interface Tally {
   readonly kinds: Map<string, Example[]>;
 }
 
-function report(result: RunResult, options: CliOptions, tally: Tally): void {
+function report(result: RunResult, { scenario }: Run, options: CliOptions, tally: Tally): void {
   tally.simulatedMs += result.simulatedMs;
   tally.events += result.events;
   if (result.violations.length === 0) {
@@ -39,7 +48,8 @@ function report(result: RunResult, options: CliOptions, tally: Tally): void {
     return;
   }
   tally.failed += 1;
-  if (!options.isReplay && result.violations.every(({ kind }) => kind !== undefined)) {
+  const isSurvey = !options.isReplay && options.scenarios.length === 1;
+  if (isSurvey && result.violations.every(({ kind }) => kind !== undefined)) {
     const { seed, events, violations } = result;
     for (const name of new Set(violations.map(({ oracle, kind }) => `${oracle}: ${kind}`)))
       tally.kinds.set(name, [...(tally.kinds.get(name) ?? []), { seed, events }]);
@@ -51,10 +61,10 @@ function report(result: RunResult, options: CliOptions, tally: Tally): void {
   for (const { oracle, atMs, message } of result.violations.slice(0, 10)) {
     print(`  ${ORACLES[oracle]} (${oracle}), at ${(atMs / 1000).toFixed(3)} s: ${message}`);
   }
-  print(`  replay: ${replayCommand(result.seed, options)}`);
+  print(`  replay: ${replayCommand(scenario, result.seed, options)}`);
 }
 
-function replayCommand(seed: string, { scenario, plant }: CliOptions): string {
+function replayCommand(scenario: ScenarioName, seed: string, { plant }: CliOptions): string {
   const which = scenario === 'faults' ? '' : ` --scenario ${scenario}`;
   return `npm run sim --${which} --seed ${seed}${plant === undefined ? '' : ` --plant ${plant}`} --verbose`;
 }
@@ -68,31 +78,34 @@ function reportKinds({ kinds }: Tally, options: CliOptions): void {
     const seeds = shortest.slice(0, MAX_EXAMPLES).map(({ seed }) => seed);
     print(`${String(examples.length).padStart(6)}  ${kind} (seeds ${seeds.join(', ')})`);
   }
-  if (kinds.size > 0) print(`replay: ${replayCommand('S', options)}`);
+  if (kinds.size === 0) return;
+  for (const scenario of options.scenarios)
+    print(`replay: ${replayCommand(scenario, 'S', options)}`);
 }
 
 /** Runs one seed in this process and prints its history. */
 async function replay(options: CliOptions, tally: Tally): Promise<void> {
-  const { scenario, plant, checkDeterminism, verbose } = options;
-  for (const seed of options.seeds) {
-    const result = await runOne({ scenario, seed, plant, checkDeterminism, keepsHistory: verbose });
+  const { plant, checkDeterminism, verbose } = options;
+  for (const run of runsOf(options)) {
+    const result = await runOne({ ...run, plant, checkDeterminism, keepsHistory: verbose });
     for (const line of result.history) print(line);
-    report(result, options, tally);
+    report(result, run, options, tally);
     const converged =
       result.convergedAfterMs === undefined
         ? ''
         : `, converged ${result.convergedAfterMs / 1000} s after the last fault`;
-    print(`seed ${seed}: history ${result.hash}, ${result.events} events${converged}`);
+    print(`seed ${run.seed}: history ${result.hash}, ${result.events} events${converged}`);
   }
 }
 
 async function runAll(options: CliOptions, tally: Tally): Promise<void> {
   const startedMs = performance.now();
-  const queue = [...options.seeds];
+  const queue = runsOf(options);
+  const total = queue.length;
   const progress = setInterval(() => {
     const done = tally.passed + tally.failed;
     print(
-      `${done} of ${options.seeds.length} seeds, ${tally.failed} failed, ${Math.round((performance.now() - startedMs) / 1000)} s`,
+      `${done} of ${total} seeds, ${tally.failed} failed, ${Math.round((performance.now() - startedMs) / 1000)} s`,
     );
   }, PROGRESS_EVERY_MS);
   try {
@@ -115,32 +128,37 @@ async function runAll(options: CliOptions, tally: Tally): Promise<void> {
 /**
  * Runs the queued seeds in a child process. If the child dies, that is an error and never a pass.
  */
-function drain(queue: number[], options: CliOptions, tally: Tally): Promise<void> {
+function drain(queue: Run[], options: CliOptions, tally: Tally): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = fork(join(import.meta.dirname, 'worker.ts'), { execArgv: WORKER_FLAGS });
-    let current: number | undefined;
+    let current: Run | undefined;
     child.on('error', reject);
     child.on('exit', (code, signal) => {
       if (current === undefined) resolve();
-      else reject(new Error(`the process that ran seed ${current} ended (${signal ?? code})`));
+      else
+        reject(
+          new Error(
+            `the process that ran seed ${current.seed} of ${current.scenario} ended (${signal ?? code})`,
+          ),
+        );
     });
     child.on('message', (result: RunResult) => {
-      report(result, options, tally);
+      if (current !== undefined) report(result, current, options, tally);
       current = send(child, queue, options);
     });
     current = send(child, queue, options);
   });
 }
 
-function send(child: ChildProcess, queue: number[], options: CliOptions): number | undefined {
-  const seed = queue.shift();
-  if (seed === undefined) {
+function send(child: ChildProcess, queue: Run[], options: CliOptions): Run | undefined {
+  const run = queue.shift();
+  if (run === undefined) {
     child.disconnect();
     return undefined;
   }
-  const { scenario, plant, checkDeterminism } = options;
-  child.send({ scenario, seed, plant, checkDeterminism, keepsHistory: false } satisfies RunRequest);
-  return seed;
+  const { plant, checkDeterminism } = options;
+  child.send({ ...run, plant, checkDeterminism, keepsHistory: false } satisfies RunRequest);
+  return run;
 }
 
 /** Parses the options. Returns undefined if help was requested or the arguments are invalid. */

@@ -3,7 +3,8 @@ import { GUEST_PLANTS } from './guests/plants.ts';
 import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
 
 export interface CliOptions {
-  readonly scenario: ScenarioName;
+  /** Each seed runs in each of these. */
+  readonly scenarios: readonly ScenarioName[];
   readonly seeds: readonly number[];
   /** Whether a single seed was requested, in which case its history is printed. */
   readonly isReplay: boolean;
@@ -18,7 +19,8 @@ npm run sim -- --seed S [--verbose]     replay one seed; --verbose prints its wh
   --scenario NAME                       faults (default); untidy: preemption against a reference;
                                         owner: updates, rollbacks and restarts of one service;
                                         sharing: reclaim, room for big tasks, and gangs;
-                                        faults-guests, untidy-guests, sharing-guests: with Pods of other controllers
+                                        faults-guests, untidy-guests, sharing-guests: with Pods of other controllers;
+                                        all: each seed in each of them
   --check-determinism                   run each seed twice and compare the histories
   --workers K                           processes at once (default 2)
   --plant BUG                           put a bug in front of the operator, to see the oracles catch it:
@@ -54,10 +56,10 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
   });
   if (values.help) return 'help';
   const names = Object.keys(SCENARIOS) as ScenarioName[];
-  const scenario = names.find((name) => name === values.scenario);
-  if (scenario === undefined)
-    throw new Error(`--scenario ${values.scenario}: choose one of ${names.join(', ')}`);
-  if (values.plant !== undefined) plantNamed(scenario, values.plant);
+  const scenarios = names.filter((name) => [name, 'all'].includes(values.scenario));
+  if (scenarios.length === 0)
+    throw new Error(`--scenario ${values.scenario}: choose one of ${names.join(', ')}, or all`);
+  if (values.plant !== undefined) for (const name of scenarios) plantNamed(name, values.plant);
   const from = whole('from', values.from, 0);
   const singleSeed = values.seed === undefined ? undefined : whole('seed', values.seed, 0);
   const count = whole('seeds', values.seeds, 1);
@@ -66,11 +68,11 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
       ? Array.from({ length: count }, (_, index) => from + index)
       : [singleSeed];
   return {
-    scenario,
+    scenarios,
     seeds,
     isReplay: singleSeed !== undefined,
     // The history of a story is short enough to be printed always.
-    verbose: values.verbose || !scenario.startsWith('faults'),
+    verbose: values.verbose || !scenarios.some((name) => name.startsWith('faults')),
     checkDeterminism: values['check-determinism'],
     plant: values.plant,
     workers: Math.min(whole('workers', values.workers, 1), seeds.length),

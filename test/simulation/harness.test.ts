@@ -9,7 +9,7 @@ import { runSeed } from './world.ts';
 
 /**
  * Enough seeds for random Pod names to produce a duplicate instance. False alarms are also checked
- * by the 1,000 seeds of `npm run sim`.
+ * by the seeds of `npm run sim`.
  */
 const SEEDS = 80;
 
@@ -88,5 +88,8 @@ describe('the command line', () => {
     const options = parseCliOptions(['--seeds', '3', '--from', '7']);
     expect(options).toMatchObject({ seeds: [7, 8, 9], isReplay: false });
     expect(parseCliOptions(['--seed', '9'])).toMatchObject({ seeds: [9], isReplay: true });
+    expect(parseCliOptions(['--scenario', 'all'])).toMatchObject({
+      scenarios: expect.arrayContaining(['faults', 'owner', 'sharing-guests']),
+    });
   });
 });
