@@ -1,6 +1,8 @@
-import { filesOf, PROPERTIES, SIMULATION_TESTS, TALKS, UNIT_TESTS } from './test/together/files.ts';
+import { projectOf, TEST_FILES } from './test/gates/testFiles.ts';
 
-const shared = {
+const project = (displayName, paths) => ({
+  displayName,
+  testMatch: paths.map((path) => `<rootDir>/${path}`),
   testEnvironment: 'node',
   extensionsToTreatAsEsm: ['.ts'],
   transform: {
@@ -11,19 +13,35 @@ const shared = {
   },
   moduleFileExtensions: ['ts', 'mjs', 'js', 'json', 'node'],
   modulePathIgnorePatterns: ['<rootDir>/dist'],
-};
-
-/**
- * Jest project for `npm test` and `npm run check`. It runs the same tests as the projects `unit`
- * and `simulation`, but in fewer Jest environments.
- */
-const together = (group) => ({
-  ...shared,
-  displayName: `${group}-together`,
-  testMatch: [`test/together/${group}*.test.ts`, ...filesOf(group).single].map(
-    (path) => `<rootDir>/${path}`,
-  ),
 });
+
+const pathsOf = (isWanted) => TEST_FILES.filter(isWanted).map(({ path }) => path);
+
+/** A project in which each file has a Jest environment of its own. */
+const tier = (name, groups = [name]) =>
+  project(
+    name,
+    pathsOf(({ group }) => groups.includes(group)),
+  );
+
+/** The number of Jest environments that the files of a group share: see test/together. */
+const ENVIRONMENTS = { quick: 2, slow: 2, simulation: 2, talks: 3 };
+
+/** The project of one step in test/gates/steps.ts. */
+function step(name, group) {
+  const paths = pathsOf((file) => projectOf(file) === name);
+  if (group === 'e2e') return project(name, paths);
+  if (group === 'integration' || group === 'chart')
+    return { ...project(name, paths), globalSetup: '<rootDir>/test/gates/bundleOperator.mjs' };
+  const count = Math.min(ENVIRONMENTS[group], paths.length);
+  const PARTS = Array.from({ length: count }, (_, part) =>
+    paths.filter((_path, index) => index % count === part),
+  );
+  const parts = PARTS.map((_, part) => `test/together/part${part + 1}.test.ts`);
+  return { ...project(name, parts), globals: { PARTS } };
+}
+
+const STEP_GROUPS = new Map(TEST_FILES.map((file) => [projectOf(file), file.group]));
 
 /**
  * Test tiers, from least to most realistic:
@@ -39,32 +57,14 @@ export default {
   // long.
   testTimeout: 180_000,
   projects: [
-    { ...shared, displayName: 'unit', ...UNIT_TESTS },
-    ...['quick', 'slow', 'simulation']
-      .filter((group) => process.argv.includes(`${group}-together`))
-      .map(together),
-    {
-      ...shared,
-      displayName: 'simulation',
-      testMatch: SIMULATION_TESTS.map((pattern) => `<rootDir>/${pattern}`),
-    },
-    {
-      ...shared,
-      displayName: 'talks',
-      testMatch: [
-        '<rootDir>/test/{conformance,compat/simulation,drill}/**/*.test.ts',
-        `<rootDir>/agent-daemonset/**/*${PROPERTIES}`,
-        ...TALKS.flatMap((path) => [
-          `<rootDir>/operator/src/${path}.test.ts`,
-          `<rootDir>/operator/src/${path}/**/*.test.ts`,
-        ]),
-      ],
-    },
-    {
-      ...shared,
-      displayName: 'integration',
-      testMatch: ['<rootDir>/test/{integration,contract,compat/integration}/**/*.test.ts'],
-    },
-    { ...shared, displayName: 'e2e', testMatch: ['<rootDir>/test/e2e/**/*.test.ts'] },
+    tier('unit', ['quick', 'slow']),
+    tier('simulation'),
+    tier('talks'),
+    tier('integration', ['integration', 'chart']),
+    tier('e2e'),
+    // These repeat the files of the tiers, so they exist only when they are asked for.
+    ...[...STEP_GROUPS]
+      .filter(([name]) => process.argv.includes(name))
+      .map(([name, group]) => step(name, group)),
   ],
 };

@@ -9,11 +9,11 @@ import { sweepOrphans } from '../local-cluster/nodes/orphans.ts';
 import { RELEASES } from './compat/release.ts';
 import { endRunningSteps, type StepOutcome } from './gates/runStep.ts';
 import { runSteps } from './gates/runSteps.ts';
-import { STEPS, type Step, TIERS, type Tier } from './gates/steps.ts';
+import { type Step, stepsOf, TIERS, type Tier } from './gates/steps.ts';
 
 /**
- * `npm test` runs every tier. `npm test -- unit` or `npm run test:unit` runs one tier, and
- * `npm run check` runs the cheap tiers.
+ * Runs the named tiers, or all. `--short` (`npm test`) and `--long` (`npm run test:long`) each run
+ * one suite: see test/gates/suites.ts. With neither or both, the tiers run whole.
  * With `--versions`, the steps that use Kubernetes run on the oldest and the newest supported
  * version.
  * Exits with code 0 only if at least one test ran and none failed.
@@ -24,6 +24,8 @@ async function main(argv: readonly string[]): Promise<number> {
     allowPositionals: true,
     options: {
       'keep-going': { type: 'boolean', default: true },
+      short: { type: 'boolean', default: false },
+      long: { type: 'boolean', default: false },
       versions: { type: 'boolean' },
       help: { type: 'boolean' },
     },
@@ -32,11 +34,12 @@ async function main(argv: readonly string[]): Promise<number> {
   const unknown = wanted.find((tier) => !TIERS.includes(tier as Tier));
   if (values.help === true || unknown !== undefined) {
     process.stdout.write(
-      `${unknown === undefined ? '' : `there is no tier "${unknown}"\n`}usage: npm test -- [--versions] [${TIERS.join('|')}]…\n`,
+      `${unknown === undefined ? '' : `there is no tier "${unknown}"\n`}usage: npm test -- [--long] [--versions] [${TIERS.join('|')}]…\n`,
     );
     return unknown === undefined ? 0 : 2;
   }
-  const steps = STEPS.filter((step) => wanted.includes(step.tier));
+  const suite = values.short === values.long ? undefined : values.long ? 'long' : 'short';
+  const steps = stepsOf(suite).filter((step) => wanted.includes(step.tier));
   if (values.versions === true) return runOnVersions(steps.filter((step) => step.usesKubernetes));
   return report(await runSteps(steps, { starts, ended }));
 }
@@ -47,7 +50,7 @@ async function runOnVersions(steps: readonly Step[]): Promise<number> {
   for (const version of [OLDEST_KUBERNETES, NEWEST_KUBERNETES]) {
     process.stdout.write(`\nKubernetes ${version}\n`);
     process.env['MEZZO_KUBERNETES'] = version;
-    // `npm test` upgrades from the oldest release.
+    // `npm run test:long` upgrades from the oldest release.
     process.env['MEZZO_UPGRADE_FROM'] ??= RELEASES.at(-1);
     const outcomes = await runSteps(steps, { starts, ended });
     code = Math.max(code, report(outcomes));
@@ -112,12 +115,15 @@ function report(outcomes: readonly StepOutcome[]): number {
   const failed = outcomes.filter((outcome) => outcome.failed > 0);
   process.stdout.write(`\n${timesOf(outcomes).join('\n')}\n`);
   process.stdout.write(
-    '\nOne tier alone: npm run check, npm run test:unit, npm run test:integration, npm run test:e2e\n',
+    '\nAll tests: npm test, then npm run test:long. One tier: npm run check, test:unit, test:integration, test:e2e\n',
   );
   for (const { step, failures = [] } of failed) {
     process.stdout.write(`failed: ${nameOf(step)}: ${step.command.join(' ')}\n`);
     for (const failure of failures.slice(0, FAILURES_SHOWN)) process.stdout.write(`  ${failure}\n`);
   }
+  const processorMs = outcomes.reduce((sum, outcome) => sum + outcome.processorMs, 0);
+  const minutes = (process.uptime() / 60).toFixed(1);
+  process.stdout.write(`${minutes} minutes, ${seconds(processorMs)} of processor time\n`);
   process.stdout.write(`${summary(outcomes)}\n`);
   return total(outcomes, 'failed') === 0 && total(outcomes, 'passed') > 0 ? 0 : 1;
 }

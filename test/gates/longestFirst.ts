@@ -1,17 +1,30 @@
-import { basename } from 'node:path';
-
 /**
  * The slowest test files. Jest cannot order them by itself: it knows a file's duration only from an
  * earlier run in the same clone, and otherwise uses the file's size.
  */
-const LONGEST = ['chart', 'localCluster', 'frameworks', 'jobs', 'oldestVersion'];
+const LONGEST = [
+  'e2e/chart',
+  'e2e/localCluster',
+  'e2e/frameworks',
+  'e2e/jobs',
+  'e2e/oldestVersion',
+  'chart/tenant',
+  'conformance/tasks',
+  'conformance/offers',
+  'conformance/connection',
+  'operator/jobs',
+  'operator/kubeScheduler',
+  'operator/crash',
+  'chart/apiServer',
+  'chart/uninstall',
+];
 
 interface TestFile {
   readonly path: string;
 }
 
 const rankOf = ({ path }: TestFile): number => {
-  const rank = LONGEST.indexOf(basename(path, '.test.ts'));
+  const rank = LONGEST.findIndex((name) => path.endsWith(`/${name}.test.ts`));
   return rank === -1 ? LONGEST.length : rank;
 };
 

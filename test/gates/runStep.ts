@@ -7,10 +7,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lane, Step } from './steps.ts';
 
 /**
- * The `nice` value of each lane. Timing-sensitive steps have the highest priority, then builds that
+ * The `nice` value of each lane. Gates and timing-sensitive steps have the highest priority, then builds that
  * other steps wait for, then CPU-bound steps.
  */
-const PRIORITIES: Readonly<Record<Lane, number>> = { timed: 0, browser: 0, build: 5, compute: 15 };
+const PRIORITIES: Readonly<Record<Lane, number>> = {
+  gates: 0,
+  timed: 0,
+  browser: 0,
+  build: 5,
+  compute: 15,
+};
 
 /**
  * Makes the Kubernetes binaries collect garbage when their heap has quadrupled instead of doubled.

@@ -13,6 +13,7 @@ export interface StepListener {
  * punctual timers.
  */
 const PLACES: Readonly<Record<Lane, number>> = {
+  gates: Math.max(2, availableParallelism()),
   browser: 1,
   build: 1,
   compute: Math.max(2, availableParallelism()),

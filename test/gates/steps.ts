@@ -1,5 +1,7 @@
 import { TEST_ASSETS } from '../../local-cluster/assets/catalog.ts';
 import { OLDEST_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
+import { SUITES, type Suite } from './suites.ts';
+import { type Group, projectOf, TEST_FILES } from './testFiles.ts';
 
 /**
  * Tiers, cheapest first. `npm run check` runs `gates` and `unit`. The tier `slow` has the unit
@@ -9,15 +11,17 @@ export const TIERS = ['gates', 'unit', 'slow', 'simulation', 'integration', 'e2e
 export type Tier = (typeof TIERS)[number];
 
 /**
- * Steps in a lane run in order, and lanes run in parallel. The `timed` lane is for steps that
+ * Steps in a lane run in order, and lanes run in parallel. The gates run first. The `timed` lane is for steps that
  * depend on a real clock, and has CPU priority. The `browser` lane also has priority: it uses one
  * processor while a timed step mostly waits. The `compute` lane gets the remaining CPU, which may
  * be almost none for many minutes.
  */
-export type Lane = 'timed' | 'browser' | 'build' | 'compute';
+export type Lane = 'gates' | 'timed' | 'browser' | 'build' | 'compute';
 
 export interface Step {
   readonly tier: Tier;
+  /** Absent if the step only prepares programs that both suites need. */
+  readonly suite?: Suite;
   readonly name: string;
   readonly lane: Lane;
   /** Names of the steps that must end first. Steps that were not selected are ignored. */
@@ -64,10 +68,11 @@ const PATIENT_MINUTES = 45;
 const gate = (name: string, ...command: string[]): Step => ({
   tier: 'gates',
   name,
-  lane: 'compute',
+  suite: 'short',
+  lane: 'gates',
   command,
   counts: 'gate',
-  timeoutMinutes: PATIENT_MINUTES,
+  timeoutMinutes: 20,
 });
 
 /** Flags for incremental type checking with tsc. */
@@ -77,65 +82,7 @@ const incrementalFlags = (name: string): readonly string[] => [
   `node_modules/.cache/tsc/${name}.tsbuildinfo`,
 ];
 
-interface JestStep extends Pick<Step, 'tier' | 'lane' | 'timeoutMinutes' | 'usesKubernetes'> {
-  readonly name?: string;
-  /** Project name in jest.config.mjs. Defaults to the tier's name. */
-  readonly project?: string;
-  readonly after?: readonly string[];
-  readonly isShown?: boolean;
-  readonly flags: readonly string[];
-}
-const jest = ({ flags, project, ...step }: JestStep): Step => ({
-  name: `${step.tier} tests`,
-  ...step,
-  command: ['jest', '--selectProjects', project ?? step.tier, ...flags],
-  counts: 'jest',
-});
-
-/**
- * A step that fetches or builds missing binaries while other tiers run, so that the time does not
- * count toward any test's timeout.
- */
-const binaries = (tier: Tier, name: string, ...assets: string[]): Step => ({
-  tier,
-  name,
-  lane: 'build',
-  command: ['node', 'local-cluster/assets/cli.ts', 'ensure', ...assets],
-  counts: 'gate',
-  timeoutMinutes: 60,
-  usesKubernetes: true,
-  isShown: true,
-});
-
-const CONTROL_PLANE = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'kwok'];
-const KUBERNETES = [
-  'kube-apiserver',
-  'kube-controller-manager',
-  'kube-scheduler',
-  'kube-proxy',
-  'kubelet',
-  'kubectl',
-];
-const CHART_TOOLS = ['helm', 'helm3', 'helm-unittest', 'kubeconform', 'promtool'];
-
-/**
- * Some steps are deferred until the builds end. Builds use all the CPU, but the tests on real
- * kubelets leave some idle, so the deferred steps add no time.
- */
-const AFTER_BUILDS = ['nodes and the rest'];
-
-/** By default Jest leaves one processor idle, which is half of a two-core machine. */
-const ON_ALL_PROCESSORS = '--maxWorkers=100%';
-
-/** All steps of `npm test`. Among steps that run in parallel, the longest comes first. */
-export const STEPS: readonly Step[] = [
-  jest({
-    tier: 'unit',
-    project: 'quick-together',
-    lane: 'timed',
-    timeoutMinutes: 10,
-    flags: [ON_ALL_PROCESSORS],
-  }),
+const GATES: readonly Step[] = [
   gate('types', 'tsc', '--noEmit', ...incrementalFlags('all')),
   gate(
     'types of the web pages',
@@ -171,50 +118,132 @@ export const STEPS: readonly Step[] = [
   ),
   gate('generated files', 'node', 'tools/generate/cli.ts', '--check'),
   gate("chart's copies of the CRDs", 'node', 'charts/sync.ts', '--check'),
-  jest({
-    tier: 'slow',
-    name: 'slow unit tests',
-    project: 'slow-together',
+];
+
+const AFTER_GATES = GATES.map(({ name }) => name);
+
+interface JestSteps extends Omit<Step, 'suite' | 'command' | 'counts'> {
+  readonly group: Group;
+  readonly flags: readonly string[];
+}
+
+/** One step for each suite that has files of the group. */
+const jest = ({ group, flags, name, after = [], ...step }: JestSteps): readonly Step[] =>
+  SUITES.filter((suite) =>
+    TEST_FILES.some((file) => file.group === group && file.suite === suite),
+  ).map((suite) => ({
+    ...step,
+    suite,
+    name: suite === 'long' ? `${name} (long)` : name,
+    after: [...AFTER_GATES, ...after],
+    command: ['jest', '--selectProjects', projectOf({ group, suite }), ...flags],
+    counts: 'jest',
+  }));
+
+/**
+ * A step that fetches or builds missing binaries while other tiers run, so that the time does not
+ * count toward any test's timeout.
+ */
+const binaries = (tier: Tier, name: string, ...assets: string[]): Step => ({
+  tier,
+  name,
+  lane: 'build',
+  command: ['node', 'local-cluster/assets/cli.ts', 'ensure', ...assets],
+  counts: 'gate',
+  timeoutMinutes: 60,
+  usesKubernetes: true,
+  isShown: true,
+});
+
+const long = (step: Step): Step => ({ ...step, suite: 'long' });
+
+const CONTROL_PLANE = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubectl'];
+const KUBELET = ['kubelet', 'kube-proxy'];
+const CONTAINERS = ['containerd', 'runc', 'cni', 'nft', 'pause', 'busybox'];
+const CHART_TOOLS = ['helm3', 'helm-unittest', 'kubeconform', 'promtool'];
+
+/**
+ * Some steps are deferred until the builds end. Builds use all the CPU, but the tests on clusters
+ * leave some idle, so the deferred steps add no time.
+ */
+const AFTER_BUILDS = ['control plane', 'nodes', 'all other programs'];
+
+/** Runs `count` seeds of a scenario of the simulation, or of each one. */
+const seeds = (suite: Suite, scenario: string, from: number, count: number): Step => ({
+  tier: 'simulation',
+  suite,
+  name: `seeds ${from} to ${from + count - 1} of ${scenario === 'all' ? 'every scenario' : scenario}`,
+  lane: 'compute',
+  after: [...AFTER_GATES, ...AFTER_BUILDS],
+  command: [
+    'node',
+    'test/simulation/cli.ts',
+    `--scenario=${scenario}`,
+    `--from=${from}`,
+    `--seeds=${count}`,
+  ],
+  counts: 'lastLine',
+  timeoutMinutes: PATIENT_MINUTES,
+});
+
+/** By default Jest leaves one processor idle, which is half of a two-core machine. */
+const ON_ALL_PROCESSORS = '--maxWorkers=100%';
+const LONGEST_FIRST = ['--testSequencer', './test/gates/longestFirst.ts'];
+
+/** The steps of both suites. Among steps that run in parallel, the longest comes first. */
+export const STEPS: readonly Step[] = [
+  ...GATES,
+  ...jest({
+    tier: 'unit',
+    name: 'unit tests',
+    group: 'quick',
     lane: 'timed',
     timeoutMinutes: 10,
     flags: [ON_ALL_PROCESSORS],
   }),
-  jest({
+  ...jest({
+    tier: 'slow',
+    name: 'slow unit tests',
+    group: 'slow',
+    lane: 'timed',
+    timeoutMinutes: 10,
+    flags: [ON_ALL_PROCESSORS],
+  }),
+  ...jest({
     tier: 'simulation',
     name: 'talks over sockets',
-    project: 'talks',
+    group: 'talks',
     lane: 'timed',
     timeoutMinutes: 20,
     flags: ['--maxWorkers=3'],
   }),
-  jest({
+  ...jest({
     tier: 'simulation',
-    project: 'simulation-together',
+    name: 'simulation tests',
+    group: 'simulation',
     lane: 'compute',
     after: AFTER_BUILDS,
     timeoutMinutes: PATIENT_MINUTES,
     flags: [ON_ALL_PROCESSORS, `--testTimeout=${PATIENT_MINUTES * 60_000}`],
   }),
-  {
-    tier: 'simulation',
-    name: '1,000 seeds',
-    lane: 'compute',
-    after: AFTER_BUILDS,
-    command: ['node', 'test/simulation/cli.ts', '--seeds', '1000'],
-    counts: 'lastLine',
-    timeoutMinutes: PATIENT_MINUTES,
-  },
+  // The files `seeds.test.ts` run up to 200 seeds of each scenario but `faults`, from 0.
+  seeds('short', 'all', 200, 10),
+  seeds('long', 'all', 210, 30),
+  seeds('long', 'faults', 0, 200),
   {
     tier: 'integration',
+    suite: 'long',
     name: "the web console's pages",
     lane: 'browser',
-    after: ['browser', 'slow unit tests'],
+    after: [...AFTER_GATES, 'browser', 'slow unit tests'],
     command: ['node', 'test/console/check.ts'],
     counts: 'lastLine',
     timeoutMinutes: 15,
   },
+  binaries('integration', 'control plane', ...CONTROL_PLANE, 'etcd', 'kwok', 'helm'),
   {
     tier: 'integration',
+    suite: 'long',
     name: 'browser',
     lane: 'build',
     command: ['node', 'test/console/browser.ts'],
@@ -223,39 +252,52 @@ export const STEPS: readonly Step[] = [
     usesKubernetes: true,
     isShown: true,
   },
-  binaries('integration', 'control plane', ...CONTROL_PLANE),
-  binaries('integration', 'chart tools', ...CHART_TOOLS),
-  binaries('e2e', 'the oldest Kubernetes', `--kubernetes=${OLDEST_KUBERNETES}`, ...KUBERNETES),
-  binaries('e2e', 'nodes and the rest', ...TEST_ASSETS),
-  jest({
+  long(binaries('integration', 'tools', 'postgres', 'actionlint', 'lua')),
+  long(binaries('integration', 'chart tools', ...CHART_TOOLS)),
+  binaries('e2e', 'nodes', ...CONTROL_PLANE, ...KUBELET, ...CONTAINERS, 'etcd', 'helm'),
+  long(
+    binaries(
+      'e2e',
+      'the oldest Kubernetes',
+      `--kubernetes=${OLDEST_KUBERNETES}`,
+      ...CONTROL_PLANE,
+      ...KUBELET,
+    ),
+  ),
+  long(binaries('e2e', 'all other programs', ...TEST_ASSETS)),
+  ...jest({
     tier: 'integration',
+    name: 'integration tests',
+    group: 'integration',
     lane: 'timed',
-    after: ['control plane', "the web console's pages"],
+    after: ['control plane', 'tools', "the web console's pages"],
     timeoutMinutes: 30,
     usesKubernetes: true,
     // These tests mostly wait, so they can use more workers.
-    flags: ['--maxWorkers=4', '--testPathIgnorePatterns', 'test/integration/chart'],
+    flags: ['--maxWorkers=4', ...LONGEST_FIRST],
   }),
-  jest({
+  ...jest({
     tier: 'integration',
     name: 'chart tests',
+    group: 'chart',
     lane: 'timed',
-    after: ['integration tests', 'chart tools'],
+    after: ['control plane', 'chart tools', "the web console's pages"],
     timeoutMinutes: 15,
     usesKubernetes: true,
-    flags: ['--maxWorkers=3', '--testPathPatterns', 'test/integration/chart'],
+    flags: ['--maxWorkers=3', ...LONGEST_FIRST],
   }),
-  jest({
+  ...jest({
     tier: 'e2e',
+    name: 'e2e tests',
+    group: 'e2e',
     lane: 'timed',
-    after: ['chart tests', 'chart tools', 'the oldest Kubernetes', 'nodes and the rest', 'browser'],
+    after: [...AFTER_BUILDS, 'the oldest Kubernetes', 'browser', "the web console's pages"],
     timeoutMinutes: 40,
     usesKubernetes: true,
     isShown: true,
     flags: [
       '--maxWorkers=3',
-      '--testSequencer',
-      './test/gates/longestFirst.ts',
+      ...LONGEST_FIRST,
       '--reporters',
       './test/gates/progressReporter.ts',
       '--reporters',
@@ -263,3 +305,7 @@ export const STEPS: readonly Step[] = [
     ],
   }),
 ];
+
+/** The steps of one suite, or of both. */
+export const stepsOf = (suite?: Suite): readonly Step[] =>
+  STEPS.filter((step) => suite === undefined || (step.suite ?? suite) === suite);

@@ -1,14 +1,32 @@
-import { filesOf, type Group } from './files.ts';
+import { afterAll, describe, jest } from '@jest/globals';
 
-/** The number of files in this folder that share each group. */
-const PARTS = { quick: 2, slow: 2, simulation: 4 } as const satisfies Record<Group, number>;
+/** The test files of each part. jest.config.mjs sets this global. */
+declare const PARTS: readonly (readonly string[])[];
+
+const STATE = Object.getOwnPropertySymbols(globalThis).find(
+  ({ description }) => description === 'JEST_STATE_SYMBOL',
+);
+if (STATE === undefined) throw new Error('this Jest keeps its state elsewhere; adapt runPart.ts');
+
+/** Where Jest puts the tests and hooks that are being declared. */
+const runner = Reflect.get(globalThis, STATE) as { currentDescribeBlock: unknown };
 
 /**
- * Imports the tests of one part of a group's files. Jest reloads all modules for each test file,
- * which takes longer than most tests, so running files together saves time. To run a single file:
- * jest --selectProjects unit PATH
+ * Runs several test files in one Jest environment. Jest reloads all modules for each test file,
+ * which takes longer than most tests. To run a single file: jest --selectProjects unit PATH
  */
-export async function runPart(group: Group, part: number): Promise<void> {
-  const files = filesOf(group).joint.filter((_path, index) => index % PARTS[group] === part - 1);
-  for (const file of files) await import(`../../${file}`);
+export async function runPart(part: number): Promise<void> {
+  const root = runner.currentDescribeBlock;
+  for (const path of PARTS[part - 1] ?? []) {
+    // Each file gets a block of its own, so that its hooks apply only to its own tests. The body of
+    // `describe` cannot wait for an import, so the block is entered again.
+    let block: unknown;
+    describe(`${path}:`, () => {
+      block = runner.currentDescribeBlock;
+    });
+    runner.currentDescribeBlock = block;
+    await import(`../../${path}`);
+    afterAll(() => void jest.restoreAllMocks());
+    runner.currentDescribeBlock = root;
+  }
 }

@@ -1,8 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import { ASSET_NAMES, isAssetName } from '../../local-cluster/assets/catalog.ts';
+import { ASSET_NAMES, isAssetName, unitOf } from '../../local-cluster/assets/catalog.ts';
+import { DEFAULT_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
 import type { StepOutcome } from '../gates/runStep.ts';
 import { runSteps } from '../gates/runSteps.ts';
-import { type Lane, STEPS, type Step } from '../gates/steps.ts';
+import { type Lane, STEPS, type Step, stepsOf, TIERS } from '../gates/steps.ts';
+import { SUITES, suiteOf } from '../gates/suites.ts';
+import { projectOf, TEST_FILES } from '../gates/testFiles.ts';
 
 const step = (name: string, lane: Lane, ...after: readonly string[]): Step => ({
   tier: 'gates',
@@ -118,5 +121,50 @@ describe('the steps of npm test', () => {
       [],
     );
     expect(names.size).toBe(STEPS.length);
+  });
+});
+
+describe('npm test and npm run test:long', () => {
+  test('run every test file exactly once between them', () => {
+    expect(TEST_FILES.map(({ path }) => path)).toContain('test/unit/runSteps.test.ts');
+    const steps = SUITES.flatMap((suite) => stepsOf(suite));
+    const runs = (file: (typeof TEST_FILES)[number]): number =>
+      steps.filter(({ command }) => command.includes(projectOf(file))).length;
+    expect(TEST_FILES.filter((file) => runs(file) !== 1)).toEqual([]);
+  });
+
+  test('share only the steps that fetch programs', () => {
+    const shared = stepsOf('short').filter((entry) => stepsOf('long').includes(entry));
+    expect(shared.filter(({ lane }) => lane !== 'build')).toEqual([]);
+  });
+
+  test.each([
+    ['operator/src/jobs/new.test.ts', 'short'],
+    ['test/simulation/new.test.ts', 'short'],
+    ['test/integration/new.test.ts', 'long'],
+    ['test/e2e/new.test.ts', 'long'],
+  ])('a new file %s is in the %s suite', (path, suite) => {
+    expect(suiteOf(path)).toBe(suite);
+  });
+
+  test('npm test has tests of every tier', () => {
+    const tests = stepsOf('short').filter(({ lane }) => lane !== 'build');
+    expect(new Set(tests.map(({ tier }) => tier))).toEqual(new Set(TIERS));
+  });
+
+  test('no test starts before the gates have reported', () => {
+    const gates = STEPS.filter(({ tier }) => tier === 'gates').map(({ name }) => name);
+    const early = STEPS.filter(({ tier, lane }) => tier !== 'gates' && lane !== 'build').filter(
+      ({ after = [] }) => gates.some((name) => !after.includes(name)),
+    );
+    expect(early).toEqual([]);
+  });
+
+  test('npm test compiles only three programs: all others have packages', () => {
+    const units = stepsOf('short').flatMap(({ command }) =>
+      command.filter(isAssetName).map((name) => unitOf(name, DEFAULT_KUBERNETES)),
+    );
+    const built = units.filter(({ conda, debian }) => (conda ?? debian) === undefined);
+    expect(built.map(({ name }) => name)).toEqual(['kwok', 'cni', 'pause']);
   });
 });

@@ -44,7 +44,6 @@ const HELM_TIMEOUT_MS = 6 * 60_000;
  * Deployments and DaemonSets need.
  */
 export async function startChartCluster(options: TestClusterOptions = {}): Promise<ChartCluster> {
-  const binaries = await ensureAssets(['helm', 'helm3']);
   const scratch = await mkdtemp(join(tmpdir(), 'mezzo-chart-e2e-'));
   const building = buildMezzoImage(join(scratch, 'mezzo.tar'));
   const cluster = await startTestCluster({
@@ -60,8 +59,8 @@ export async function startChartCluster(options: TestClusterOptions = {}): Promi
     throw error;
   }
   const env = { ...process.env, KUBECONFIG: cluster.kubeconfigPath, HELM_CACHE_HOME: scratch };
-  const tryHelm: ChartCluster['tryHelm'] = (version, ...args) =>
-    tryExec(binaries[version], args, { env, timeoutMs: HELM_TIMEOUT_MS });
+  const tryHelm: ChartCluster['tryHelm'] = async (version, ...args) =>
+    tryExec((await ensureAssets([version]))[version], args, { env, timeoutMs: HELM_TIMEOUT_MS });
   return {
     ...cluster,
     scratch,

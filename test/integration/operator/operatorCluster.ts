@@ -25,6 +25,8 @@ import { clientFor } from '../kube/harness.ts';
 export const NAMESPACE = 'team';
 const SYSTEM = 'mezzo-system';
 const REPOSITORY = join(import.meta.dirname, '../../..');
+/** The bundle of test/gates/bundleOperator.mjs; without it, the sources. */
+const OPERATOR = process.env['MEZZO_TEST_OPERATOR'] ?? join(REPOSITORY, 'operator/src/main.ts');
 /** Generous timeout, because a process starts slowly on two busy cores. */
 const TIMEOUT_MS = 60_000;
 
@@ -38,7 +40,7 @@ export interface OperatorProcess {
 
 export interface NodeOptions {
   readonly flags?: readonly string[];
-  /** The operator program to run. Defaults to the operator's sources. */
+  /** The operator program to run. Defaults to this checkout's operator. */
   readonly program?: string;
   /** Whether callers need a token and see only the objects that it permits. Defaults to false. */
   readonly checksCallers?: boolean;
@@ -99,7 +101,7 @@ export class OperatorCluster {
       args: [
         '--no-warnings',
         ...(node.flags ?? []),
-        node.program ?? join(REPOSITORY, 'operator/src/main.ts'),
+        node.program ?? OPERATOR,
         '--kubeconfig',
         this.#operatorKubeconfig,
         '--http-port',

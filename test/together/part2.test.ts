@@ -1,3 +1,3 @@
 import { runPart } from './runPart.ts';
 
-await runPart('quick', 2);
+await runPart(2);

@@ -1,3 +1,3 @@
 import { runPart } from './runPart.ts';
 
-await runPart('simulation', 3);
+await runPart(1);

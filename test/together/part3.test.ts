@@ -1,3 +1,3 @@
 import { runPart } from './runPart.ts';
 
-await runPart('simulation', 2);
+await runPart(3);
