@@ -12,6 +12,7 @@ import { clientFor } from '../kube/harness.ts';
 
 const OPERATOR = 'system:serviceaccount:mezzo-system:mezzo-operator';
 const ALLOWED = 'the request is allowed';
+const MARKED = 'only Mezzo marks a namespace';
 const ANN = { base: 'shared', owner: 'ann', role: 'sandbox' };
 
 type Request = (api: KubeApi, options: ReturnType<typeof as>) => Promise<unknown>;
@@ -19,7 +20,7 @@ type Request = (api: KubeApi, options: ReturnType<typeof as>) => Promise<unknown
 const as = (user: string) => ({
   dryRun: true,
   fieldManager: 'test',
-  impersonate: { user, groups: user === OPERATOR ? [] : ['developers'] },
+  impersonate: { user, groups: [OPERATOR, 'otto'].includes(user) ? [] : ['developers'] },
 });
 const stage = (name: string, spec: object) => ({
   apiVersion: API_VERSION,
@@ -59,14 +60,25 @@ const bind = (namespace: string, name: string, role = 'edit'): Request =>
       subjects: [{ kind: 'User', name }],
     },
   );
-const createNamespace =
-  (name: string, labels = DEFAULT_STAGE_CONFIG.namespaceLabels): Request =>
-  (api, options) => {
-    const ownerReferences = [{ apiVersion: API_VERSION, kind: 'Stage', name, uid: '1' }];
-    return api.create(NAMESPACES, { metadata: { name, labels, ownerReferences } }, options);
-  };
+const ownedBy = (name: string) => ({
+  ownerReferences: [{ apiVersion: API_VERSION, kind: 'Stage', name, uid: '1' }],
+});
+const forUser = (user: string) => ({ annotations: { 'mezzo.dev/stage-owner': user } });
+const namespaceWith =
+  (name: string, metadata: object): Request =>
+  (api, options) =>
+    api.create(NAMESPACES, { metadata: { name, ...metadata } }, options);
+const createNamespace = (name: string, labels = DEFAULT_STAGE_CONFIG.namespaceLabels): Request =>
+  namespaceWith(name, { labels, ...ownedBy(name) });
+const markNamespace =
+  (metadata: object, part: { readonly subresource?: 'status' } = {}): Request =>
+  (api, options) =>
+    api.patch(NAMESPACES, { name: 'stage-ann' }, 'merge', { metadata }, { ...options, ...part });
 
-/** Ann owns `stage-ann` and may edit the namespace `team`. */
+/**
+ * Ann owns `stage-ann` and may edit the namespace `team`. Nina may also create and change
+ * namespaces. Only Otto is no developer: he may write Stages, and bind `edit`.
+ */
 const CASES: { readonly [user: string]: readonly [string, Request, string][] } = {
   ann: [
     ['creates a stage', create('stage-a', ANN), ALLOWED],
@@ -78,6 +90,28 @@ const CASES: { readonly [user: string]: readonly [string, Request, string][] } =
     ['changes the owner', edit('stage-ann', { owner: null }), 'may not be changed'],
     ['changes the role later', edit('stage-ann', { role: 'other' }), 'may not be changed after'],
     ['deletes a base', remove(STAGES, 'stage-ann'), 'is the base of stage-eve'],
+    ['creates a namespace', namespaceWith('stage-a', {}), 'cannot create resource'],
+  ],
+  nina: [
+    ['creates a namespace', namespaceWith('stage-a', {}), ALLOWED],
+    ['creates a namespace that a Stage owns', namespaceWith('stage-a', ownedBy('stage-a')), MARKED],
+    ['creates a namespace with an owner', namespaceWith('stage-a', forUser('nina')), MARKED],
+    ['gives a namespace to a Stage', markNamespace(ownedBy('stage-ann')), MARKED],
+    ['changes the owner of a namespace', markNamespace(forUser('nina')), MARKED],
+    [
+      'changes the owner through the status',
+      markNamespace(forUser('nina'), { subresource: 'status' }),
+      MARKED,
+    ],
+    ['labels the namespace of a stage', markNamespace({ labels: { a: 'b' } }), ALLOWED],
+    ['removes the owner of a namespace', markNamespace({ annotations: null }), ALLOWED],
+  ],
+  otto: [
+    [
+      'asks for a namespace',
+      create('stage-a', { owner: 'otto', role: 'sandbox' }),
+      'create on stages/namespace',
+    ],
   ],
   bob: [
     ['names another owner', create('stage-a', ANN), 'spec.owner must be bob'],
@@ -120,13 +154,17 @@ export function describeStagePolicies(cluster: () => TestCluster): void {
       api = clientFor(cluster());
       await kubectl(['create', '-f', join(REPOSITORY, 'examples/stage/platform.yaml')]);
       const name = 'stage-ann';
-      const marks = {
-        labels: { 'mezzo.dev/stage': name },
-        annotations: { 'mezzo.dev/stage-owner': 'ann' },
-      };
+      const marks = { labels: { 'mezzo.dev/stage': name }, ...forUser('ann') };
       for (const metadata of [{ name: 'team' }, { name, ...marks }])
         await api.create(NAMESPACES, { metadata });
-      await kubectl('-n team create rolebinding ann --clusterrole=edit --user=ann'.split(' '));
+      for (const command of [
+        'create clusterrole nina --verb=create,patch --resource=namespaces,namespaces/status',
+        'create clusterrole otto --verb=* --resource=stages.mezzo.dev,clusterroles',
+        'create clusterrolebinding nina --clusterrole=nina --user=nina',
+        'create clusterrolebinding otto --clusterrole=otto --user=otto',
+        '-n team create rolebinding ann --clusterrole=edit --user=ann',
+      ])
+        await kubectl(command.split(' '));
       await api.create(STAGES, stage(name, ANN));
       const status = { provisioned: true, dependants: ['stage-eve'] };
       await api.patch(STAGES, { name }, 'merge', { status }, { subresource: 'status' });

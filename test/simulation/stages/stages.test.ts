@@ -8,7 +8,7 @@ import {
   SECRETS,
   SERVICES,
 } from '../../../common/schema/kubeKinds.ts';
-import { ROLES, SERVICE_JOBS, STAGES } from '../../../common/schema/mezzoKinds.ts';
+import { API_VERSION, ROLES, SERVICE_JOBS, STAGES } from '../../../common/schema/mezzoKinds.ts';
 import { StageCluster, serviceSpec } from './stageCluster.ts';
 
 const ANN = { base: 'shared', owner: 'ann', role: 'dev' };
@@ -216,6 +216,32 @@ describe('bad input', () => {
       expect([reason(), cluster.find(NAMESPACES, 'stage-ann')]).toEqual([fault, undefined]);
       await cluster.edit(STAGES, 'stage-ann', edit);
     }
+    expect(reason()).toBe('Ready');
+  });
+
+  test.each([
+    ['BaseNotFound', { base: 'shard' }, 'Stage'],
+    ['RoleNotFound', { role: 'none' }, 'Stage'],
+    ['NamespaceNotAllowed', { role: 'closed' }, 'Stage'],
+    ['NameReserved', {}, 'Stage'],
+    ['NamespaceTaken', { role: 'ann' }, 'Other'],
+  ])('%s keeps the owner out of a namespace that names the Stage', async (fault, spec, kind) => {
+    const name = 'stage-ann';
+    cluster.add(ROLES, 'closed', { path: 'closed', namespaces: ['shared'] });
+    cluster.add(ROLES, 'ann', { path: 'ann', namespaces: [name] });
+    await cluster.settle();
+    cluster.add(STAGES, name, { ...ANN, ...spec });
+    const uid = cluster.find(STAGES, name)?.metadata.uid;
+    const ownerReferences = [{ apiVersion: API_VERSION, kind, name, uid }];
+    cluster.add(NAMESPACES, name, undefined, { metadata: { name, ownerReferences } });
+    await cluster.settle();
+    expect([reason(), [...cluster.api.all(ROLE_BINDINGS)]]).toEqual([fault, []]);
+  });
+
+  test('a stage stays ready when another Role later lists its namespace', async () => {
+    await cluster.create();
+    cluster.add(ROLES, 'ann', { path: 'ann', namespaces: ['stage-ann'] });
+    await cluster.settle();
     expect(reason()).toBe('Ready');
   });
 

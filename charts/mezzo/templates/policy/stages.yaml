@@ -45,13 +45,21 @@ spec:
       message: >-
         this installation creates no namespaces for stages; use a namespace that exists: mezzo stage create NAMESPACE --existing
     {{- end }}
+    # The API server does not serve stages/namespace, so this permission creates no namespace by itself.
     - expression: >-
-        !variables.createsNamespace || (authorizer.group('').resource('namespaces').check('create').allowed() &&
-        {{ $rbac }}.resource('clusterroles').namespace(variables.name).name('{{ $stages.ownerRole }}').check('bind').allowed())
+        !variables.createsNamespace || authorizer.group('mezzo.dev').resource('stages').subresource('namespace').check('create').allowed() ||
+        authorizer.group('').resource('namespaces').check('create').allowed()
       reason: Forbidden
       message: >-
-        spec.owner takes the permissions to create namespaces and to bind the ClusterRole {{ $stages.ownerRole }};
-        the ClusterRole {{ $cluster }}-stage-creator has both
+        spec.owner takes the permission create on stages/namespace of mezzo.dev, or on namespaces;
+        the ClusterRole {{ $cluster }}-stage-creator grants it
+    - expression: >-
+        !variables.createsNamespace ||
+        {{ $rbac }}.resource('clusterroles').namespace(variables.name).name('{{ $stages.ownerRole }}').check('bind').allowed()
+      reason: Forbidden
+      message: >-
+        spec.owner takes the permission to bind the ClusterRole {{ $stages.ownerRole }};
+        the ClusterRole {{ $cluster }}-stage-creator grants it
     - expression: >-
         !variables.createsNamespace || object.spec.owner == variables.user ||
         {{ $rbac }}.resource('rolebindings').check('create').allowed()
@@ -147,7 +155,47 @@ spec:
         dyn(object).subjects.all(s, s.kind == 'User' && s.name == namespaceObject.metadata.annotations['mezzo.dev/stage-owner']))
       reason: Forbidden
       message: the operator may bind only the owner of a stage, to the ClusterRole {{ $stages.ownerRole }}, in the namespace that it created for the stage
-{{- range list "stages" "stage-namespaces" }}
+---
+# The operator recognizes the namespace that it created for a stage by two marks, and binds the owner there.
+# Other users may set them only if they could create that binding themselves, as for a restore from a backup.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $cluster }}-stage-marks
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [namespaces, namespaces/status, namespaces/finalize]
+  matchConditions:
+    - name: not-the-operator
+      expression: request.userInfo.username != '{{ $operator }}'
+    - name: name-of-a-stage
+      expression: object.metadata.name.startsWith('stage-')
+  variables:
+    - name: owner
+      expression: object.metadata.?annotations[?'mezzo.dev/stage-owner']
+    - name: setsOwner
+      expression: >-
+        variables.owner.hasValue() && (oldObject == null || variables.owner != oldObject.metadata.?annotations[?'mezzo.dev/stage-owner'])
+    - name: addsStage
+      expression: >-
+        object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'Stage' && o.apiVersion.startsWith('mezzo.dev/') &&
+        (oldObject == null || !(o in oldObject.metadata.?ownerReferences.orValue([]))))
+  validations:
+    - expression: >-
+        !(variables.setsOwner || variables.addsStage) || ({{ $rbac }}.resource('rolebindings').check('create').allowed() &&
+        {{ $rbac }}.resource('clusterroles').name('{{ $stages.ownerRole }}').check('bind').allowed())
+      reason: Forbidden
+      message: >-
+        only Mezzo marks a namespace with the annotation mezzo.dev/stage-owner or a Stage in ownerReferences;
+        leave them out, or let Mezzo create the namespace: mezzo stage create NAME --from BASE
+{{- range list "stages" "stage-namespaces" "stage-marks" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -14,8 +14,9 @@ rules:
     resources: [stages]
     verbs: [get, list, watch, create, update, patch, delete]
 {{- if $stages.createsNamespaces }}
-  - apiGroups: [""]
-    resources: [namespaces]
+  # Only the admission policy asks for this permission. The operator creates the namespace.
+  - apiGroups: [mezzo.dev]
+    resources: [stages/namespace]
     verbs: [create]
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles]

@@ -2,6 +2,7 @@ import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
 import type { Service } from '../../../../../common/schema/kubeObjects.ts';
 import {
   type AdhocJobObject,
+  API_VERSION,
   type CronJobObject,
   type RoleObject,
   type ServiceJobObject,
@@ -27,8 +28,12 @@ export interface StageFacts extends Lineage {
 
 export const nameOf = ({ metadata }: KubeObject): string => metadata.name;
 
+/** The chart's policy `stage-marks` keeps users from putting such a reference on a namespace. */
 export const isOwnedBy = ({ metadata }: KubeObject, stage: StageObject): boolean =>
-  metadata.ownerReferences?.some(({ uid }) => uid === stage.metadata.uid) === true;
+  metadata.ownerReferences?.some(
+    ({ apiVersion, kind, uid }) =>
+      apiVersion === API_VERSION && kind === STAGES.kind && uid === stage.metadata.uid,
+  ) === true;
 
 /** True if the operator created the object for the stage of its namespace, or for a predecessor. */
 export const isKeptByStage = ({ metadata }: KubeObject): boolean =>

@@ -25,9 +25,13 @@ export const baseFault = firstOf(brokenChain, baseNotProvisioned, tooManyService
 
 const roleFault = firstOf(roleNotUsable, nameReserved);
 
-/** Why Mezzo writes nothing for the stage. A namespace is created only for a valid stage. */
+/** True while the namespace, or the owner's first access to it, is still to come. */
+const isBeingSetUp = ({ stage, namespace }: StageFacts): boolean =>
+  namespace === undefined || (stage.spec.owner !== undefined && stage.status?.provisioned !== true);
+
+/** Why Mezzo writes nothing for the stage. Only a valid stage gets a namespace and a binding. */
 export const blockingFault = firstOf(namespaceNotUsable, (facts) =>
-  facts.namespace === undefined ? firstOf(baseFault, baseExpired, roleFault)(facts) : undefined,
+  isBeingSetUp(facts) ? firstOf(baseFault, baseExpired, roleFault)(facts) : undefined,
 );
 
 /** Why a stage is not ready, in the order in which the reasons are reported. */
