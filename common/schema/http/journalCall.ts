@@ -41,6 +41,7 @@ const SentQuery = z.object({
 export const SentCall = z.discriminatedUnion('method', [
   z.object({ method: z.literal('append'), entries: z.array(z.unknown()).readonly() }),
   z.object({ method: z.literal('read'), query: SentQuery }),
-  z.object({ method: z.literal('prune'), beforeMs: z.number(), limit: z.int().min(1) }),
+  // A store that ignored a newer operator's filter would delete too much.
+  z.strictObject({ method: z.literal('prune'), beforeMs: z.number(), limit: z.int().min(1) }),
 ]);
 export type SentCall = z.infer<typeof SentCall>;

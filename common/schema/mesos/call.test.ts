@@ -42,10 +42,10 @@ describe("parseCall accepts the same JSON as Mesos's stout parser", () => {
       expected: [{ value: 'o1' }],
     },
     {
-      name: 'unknown fields are ignored',
-      json: { type: 'TEARDOWN', framework_id: ID, teardown: { now: true }, extra: 1 },
+      name: 'unknown fields are ignored in a call that removes nothing',
+      json: { type: 'REVIVE', framework_id: ID, revive: { now: true }, extra: 1 },
       path: ['body'],
-      expected: {},
+      expected: { roles: [] },
     },
     {
       name: 'an unknown optional enum name is dropped',

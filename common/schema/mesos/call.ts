@@ -5,6 +5,7 @@ import { Base64, Double, faultOf, IdValue, listOf } from './lenient.ts';
 import { OfferConstraints } from './offerConstraints.ts';
 import { OfferOperation } from './operation.ts';
 import type { WireObject } from './proto/types.ts';
+import { isRemovingSchedulerCall } from './removingCalls.ts';
 import { MesosResource } from './resource.ts';
 import { CALL_CODEC } from './schedulerCodec.ts';
 import { KillPolicy } from './task.ts';
@@ -135,13 +136,19 @@ export type CallOf<Type extends CallType> = Extract<Call, { readonly kind: Type 
  * Errors: returns a message that names the field, for use in a 400 response.
  */
 export function parseCall(json: unknown): Result<Call, string> {
-  const wire = CALL_CODEC.fromJson(json);
+  const wire = CALL_CODEC.fromJson(withoutEmptyTeardown(json), isRemovingSchedulerCall);
   return wire.ok ? callOf(wire.value) : wire;
+}
+
+/** Mesos defines no body for TEARDOWN, but a client that gives every call one sends it empty. */
+function withoutEmptyTeardown(json: unknown): unknown {
+  const { teardown } = (json ?? {}) as WireObject;
+  return JSON.stringify(teardown) === '{}' ? { ...(json as WireObject), teardown: null } : json;
 }
 
 /** Parses one call from protobuf, with the same validation and errors as `parseCall`. */
 export function parseProtoCall(bytes: Uint8Array): Result<Call, string> {
-  const wire = CALL_CODEC.fromProto(bytes);
+  const wire = CALL_CODEC.fromProto(bytes, isRemovingSchedulerCall);
   return wire.ok ? callOf(wire.value) : wire;
 }
 

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { ok, type Result, refuse } from '../../model/result.ts';
 import { faultOf, IdValue } from './lenient.ts';
-import { misspeltField } from './misspeltFields.ts';
 import { OPERATOR_CALL_CODEC } from './operatorCodec.ts';
 import type { MASTER_TABLES } from './proto/tables/master.ts';
 import type { WireObject } from './proto/types.ts';
+import { isRemovingOperatorCall } from './removingCalls.ts';
 import { MesosResource } from './resource.ts';
 
 /**
@@ -173,15 +173,13 @@ export type OperatorCallOf<Type extends OperatorCallType> = Extract<
  * Errors: returns a message that names the field, for use in a 400 response.
  */
 export function parseOperatorCall(json: unknown): Result<OperatorCall, string> {
-  const wire = OPERATOR_CALL_CODEC.fromJson(json);
-  const call = wire.ok ? callOf(wire.value) : wire;
-  const typo = call.ok ? misspeltField(json, BODIES[call.value.kind]?.field) : undefined;
-  return typo === undefined ? call : refuse(typo);
+  const wire = OPERATOR_CALL_CODEC.fromJson(json, isRemovingOperatorCall);
+  return wire.ok ? callOf(wire.value) : wire;
 }
 
 /** Parses one call from protobuf, with the same errors as `parseOperatorCall`. */
 export function parseOperatorProtoCall(bytes: Uint8Array): Result<OperatorCall, string> {
-  const wire = OPERATOR_CALL_CODEC.fromProto(bytes);
+  const wire = OPERATOR_CALL_CODEC.fromProto(bytes, isRemovingOperatorCall);
   return wire.ok ? callOf(wire.value) : wire;
 }
 

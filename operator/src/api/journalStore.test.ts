@@ -105,12 +105,14 @@ describe("the journal store's HTTP API", () => {
     expect((await post(everything, token)).status).toBe(status);
   });
 
-  test.each([{}, { method: 'close' }, { method: 'read', query: { limit: 0 } }])(
-    'returns 400 for the call %j',
-    async (call) => {
-      expect((await post(call)).status).toBe(400);
-    },
-  );
+  test.each([
+    {},
+    { method: 'close' },
+    { method: 'read', query: { limit: 0 } },
+    { method: 'prune', beforeMs: 1, limit: 1, role: 'web' },
+  ])('returns 400 for the call %j', async (call) => {
+    expect((await post(call)).status).toBe(400);
+  });
 
   test('stores the valid entries of a batch and reports the invalid entry', async () => {
     const bad = { ...entry('b', 2), timestampMs: 'today' };

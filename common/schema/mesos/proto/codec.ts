@@ -3,15 +3,17 @@ import { decodeProto } from './decodeProto.ts';
 import { encodeProto, encodeProtoInSteps } from './encodeProto.ts';
 import { readJson } from './readJson.ts';
 import { linkSchema } from './schema.ts';
-import type { WireObject, WireTables } from './types.ts';
+import type { MessageType, UnknownFields, WireObject, WireTables } from './types.ts';
+
+type StrictnessRule = (message: WireObject) => boolean;
 
 /**
  * Reads and writes one message type as JSON and as protobuf. Both readers return the message in its
- * JSON form.
+ * JSON form. They skip unknown fields, unless `isStrict` is true for the message: then they refuse it.
  */
 export interface MessageCodec {
-  fromJson(json: unknown): Result<WireObject, string>;
-  fromProto(bytes: Uint8Array): Result<WireObject, string>;
+  fromJson(json: unknown, isStrict?: StrictnessRule): Result<WireObject, string>;
+  fromProto(bytes: Uint8Array, isStrict?: StrictnessRule): Result<WireObject, string>;
   toProto(value: WireObject): Buffer;
   toProtoInSteps(value: WireObject): Generator<void, Buffer>;
 }
@@ -25,10 +27,21 @@ export function createCodecs(...parts: readonly WireTables[]): (message: string)
   return (name) => {
     const type = lookUp(name);
     return {
-      fromJson: (json) => readJson(type, json),
-      fromProto: (bytes) => decodeProto(type, bytes),
+      fromJson: readerOf(type, readJson),
+      fromProto: readerOf(type, decodeProto),
       toProto: (value) => encodeProto(type, value),
       toProtoInSteps: (value) => encodeProtoInSteps(type, value),
     };
   };
 }
+
+/** The rule needs the whole message, so a strict message is read twice. */
+const readerOf =
+  <Input>(
+    type: MessageType,
+    read: (type: MessageType, input: Input, unknown: UnknownFields) => Result<WireObject, string>,
+  ) =>
+  (input: Input, isStrict?: StrictnessRule): Result<WireObject, string> => {
+    const message = read(type, input, 'skip');
+    return message.ok && isStrict?.(message.value) ? read(type, input, 'refuse') : message;
+  };

@@ -1,5 +1,11 @@
 import { ok, type Result, refuse } from '../../../model/result.ts';
-import { type Field, MAX_MESSAGE_DEPTH, type MessageType, type ScalarType } from './types.ts';
+import {
+  type Field,
+  MAX_MESSAGE_DEPTH,
+  type MessageType,
+  type ScalarType,
+  type UnknownFields,
+} from './types.ts';
 import { ProtoFault, WIRE, WireReader } from './wireReader.ts';
 
 type Draft = { [field: string]: unknown };
@@ -8,17 +14,21 @@ type Draft = { [field: string]: unknown };
  * Decodes one protobuf message into its JSON form: enums as names, `bytes` as base64, and 64-bit
  * integers as numbers if they are exact or as decimal strings otherwise.
  *
- * Guarantees: unknown fields and unknown enum numbers are skipped. If a non-repeated field occurs
- * again, the later value wins (messages are merged). Both packed and unpacked lists are accepted.
+ * Guarantees: unknown enum numbers are skipped. If a non-repeated field occurs again, the later
+ * value wins (messages are merged). Both packed and unpacked lists are accepted.
  * Runs in linear time.
  * Errors: returns a message that names the field, as for JSON.
  * Source: protobuf encoding specification. Mesos rejects messages that lack a required field.
  */
-export function decodeProto(type: MessageType, bytes: Uint8Array): Result<Draft, string> {
+export function decodeProto(
+  type: MessageType,
+  bytes: Uint8Array,
+  unknown: UnknownFields,
+): Result<Draft, string> {
   const reader = new WireReader(bytes);
   const draft: Draft = {};
   try {
-    readInto(draft, type, reader, { end: bytes.length, path: '', depth: 0 });
+    readInto(draft, type, reader, { end: bytes.length, path: '', depth: 0, unknown });
     const missing = missingIn(draft, type, '');
     return missing === undefined ? ok(draft) : refuse(missing);
   } catch (error) {
@@ -33,13 +43,14 @@ interface ReadContext {
   readonly wire: number;
   readonly path: string;
   readonly depth: number;
+  readonly unknown: UnknownFields;
 }
 
 function readInto(
   draft: Draft,
   type: MessageType,
   reader: WireReader,
-  { end, path, depth }: Omit<ReadContext, 'wire'>,
+  { end, path, depth, unknown }: Omit<ReadContext, 'wire'>,
 ): void {
   if (depth > MAX_MESSAGE_DEPTH)
     throw new ProtoFault(`${path}: nested deeper than ${MAX_MESSAGE_DEPTH} levels`);
@@ -47,12 +58,24 @@ function readInto(
     const tag = reader.tag(end);
     const field = type.byNumber.get(tag.no);
     if (field === undefined || !isExpected(field, tag.wire)) {
+      if (unknown === 'refuse') throw unknownTag(path, tag);
       reader.skip(tag, end, depth);
       continue;
     }
-    readField(draft, field, reader, { end, wire: tag.wire, path: join(path, field.name), depth });
+    readField(draft, field, reader, {
+      end,
+      wire: tag.wire,
+      path: join(path, field.name),
+      depth,
+      unknown,
+    });
   }
 }
+
+const unknownTag = (path: string, tag: { readonly no: number; readonly wire: number }) =>
+  new ProtoFault(
+    `${path || 'call'}: unknown field number ${tag.no} of wire type ${tag.wire}; encode the call with the definitions of Mesos 1.11`,
+  );
 
 function readField(draft: Draft, field: Field, reader: WireReader, at: ReadContext): void {
   if (field.label === 'map') {
@@ -82,6 +105,7 @@ function readEntry(draft: Draft, field: Field, reader: WireReader, at: ReadConte
     if (tag.no === 1 && tag.wire === WIRE.bytes) key = reader.text(end, `${at.path} (key)`);
     else if (tag.no === 2 && isExpected(field, tag.wire))
       value = readValue(field, reader, { ...at, end, path: `${at.path}.${key}` }, value);
+    else if (at.unknown === 'refuse') throw unknownTag(at.path, tag);
     else reader.skip(tag, end, at.depth);
   }
   const map = (draft[field.name] ?? {}) as Draft;
@@ -104,7 +128,12 @@ function readValue(field: Field, reader: WireReader, at: ReadContext, former: un
     case 'message': {
       const end = reader.length(at.end, at.path);
       const draft = (former ?? {}) as Draft;
-      readInto(draft, field.type.of, reader, { end, path: at.path, depth: at.depth + 1 });
+      readInto(draft, field.type.of, reader, {
+        end,
+        path: at.path,
+        depth: at.depth + 1,
+        unknown: at.unknown,
+      });
       return draft;
     }
   }

@@ -1,24 +1,28 @@
 import { ok, type Result, refuse } from '../../../model/result.ts';
 import { join, missing } from './decodeProto.ts';
-import type { Field, FieldType, MessageType, ScalarType } from './types.ts';
+import type { Field, FieldType, MessageType, ScalarType, UnknownFields } from './types.ts';
 
 type Draft = { [field: string]: unknown };
 
 class JsonFault extends Error {}
 
 /**
- * Reads a message from parsed JSON as leniently as Mesos does. Unknown fields are ignored, null and
- * unknown enum names mean unset, numeric strings are accepted as numbers, and a single value is
- * accepted as a one-element list.
+ * Reads a message from parsed JSON as leniently as Mesos does. Null and unknown enum names mean
+ * unset, numeric strings are accepted as numbers, and a single value is accepted as a one-element
+ * list. An unknown field that is null is never refused.
  *
  * Input: JSON of bounded depth.
  * Output: only the fields in the table, each with its declared type. Repeated fields are arrays.
  * Errors: returns a message that names the field.
  * Source: Mesos `3rdparty/stout/include/stout/protobuf.hpp`.
  */
-export function readJson(type: MessageType, json: unknown): Result<Draft, string> {
+export function readJson(
+  type: MessageType,
+  json: unknown,
+  unknown: UnknownFields,
+): Result<Draft, string> {
   try {
-    return ok(readMessage(type, json, []));
+    return ok(readMessage(type, json, { steps: [], unknown }));
   } catch (error) {
     if (error instanceof JsonFault) return refuse(error.message);
     throw error;
@@ -31,6 +35,11 @@ export function readJson(type: MessageType, json: unknown): Result<Draft, string
  */
 type PathSteps = (string | number)[];
 
+interface ReadContext {
+  readonly steps: PathSteps;
+  readonly unknown: UnknownFields;
+}
+
 function pathOf(steps: PathSteps): string {
   let path = '';
   for (const step of steps) path = typeof step === 'number' ? `${path}[${step}]` : join(path, step);
@@ -40,72 +49,84 @@ function pathOf(steps: PathSteps): string {
 const faultAt = (steps: PathSteps, what: string): JsonFault =>
   new JsonFault(`${pathOf(steps)}: ${what}`);
 
-function readMessage(type: MessageType, json: unknown, steps: PathSteps): Draft {
+const MAX_SHOWN_NAME = 100;
+
+function unknownField({ fields }: MessageType, name: string, steps: PathSteps): JsonFault {
+  const known = fields.map((field) => field.name).join(', ') || 'none';
+  const path = [...steps, name.slice(0, MAX_SHOWN_NAME)];
+  return faultAt(path, `unknown field; the valid fields here are: ${known}`);
+}
+
+function readMessage(type: MessageType, json: unknown, at: ReadContext): Draft {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
-    throw steps.length === 0
+    throw at.steps.length === 0
       ? new JsonFault('call: expected an object')
-      : faultAt(steps, 'expected an object');
+      : faultAt(at.steps, 'expected an object');
   const draft: Draft = {};
   for (const name of Object.keys(json)) {
     const field = type.byName.get(name);
     const value = (json as Draft)[name];
-    if (field === undefined || value === null || value === undefined) continue;
-    steps.push(name);
-    const read = readField(field, value, steps);
-    steps.pop();
+    if (value === null || value === undefined) continue;
+    if (field === undefined) {
+      if (at.unknown === 'refuse') throw unknownField(type, name, at.steps);
+      continue;
+    }
+    at.steps.push(name);
+    const read = readField(field, value, at);
+    at.steps.pop();
     if (read !== undefined) draft[name] = read;
   }
   for (const field of type.required)
-    if (draft[field.name] === undefined) throw new JsonFault(missing(pathOf(steps), field.name));
+    if (draft[field.name] === undefined) throw new JsonFault(missing(pathOf(at.steps), field.name));
   return draft;
 }
 
-function readField(field: Field, value: unknown, steps: PathSteps): unknown {
+function readField(field: Field, value: unknown, at: ReadContext): unknown {
   switch (field.label) {
     case 'repeated':
-      return readList(field, Array.isArray(value) ? value : [value], steps);
+      return readList(field, Array.isArray(value) ? value : [value], at);
     case 'map':
-      return readMap(field, value, steps);
+      return readMap(field, value, at);
     case 'optional':
     case 'required':
-      return readValue(field.type, value, steps);
+      return readValue(field.type, value, at);
   }
 }
 
-function readList(field: Field, list: readonly unknown[], steps: PathSteps): unknown[] {
+function readList(field: Field, list: readonly unknown[], at: ReadContext): unknown[] {
   const values: unknown[] = [];
   for (const [index, item] of list.entries()) {
     if (item === null) continue;
-    steps.push(index);
-    const read = readValue(field.type, item, steps);
-    steps.pop();
+    at.steps.push(index);
+    const read = readValue(field.type, item, at);
+    at.steps.pop();
     if (read !== undefined) values.push(read);
   }
   return values;
 }
 
-function readMap(field: Field, value: unknown, steps: PathSteps): Draft {
+function readMap(field: Field, value: unknown, at: ReadContext): Draft {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw faultAt(steps, 'expected an object');
+    throw faultAt(at.steps, 'expected an object');
   const map: Draft = {};
   for (const [key, entryValue] of Object.entries(value)) {
     // An own `__proto__` key would change the prototype of any copy of the map.
     if (entryValue === null || key === '__proto__') continue;
-    steps.push(key);
-    map[key] = readValue(field.type, entryValue, steps);
-    steps.pop();
+    at.steps.push(key);
+    map[key] = readValue(field.type, entryValue, at);
+    at.steps.pop();
   }
   return map;
 }
 
-function readValue(type: FieldType, value: unknown, steps: PathSteps): unknown {
+function readValue(type: FieldType, value: unknown, at: ReadContext): unknown {
   switch (type.kind) {
     case 'message':
-      return readMessage(type.of, value, steps);
+      return readMessage(type.of, value, at);
     case 'enum':
       return typeof value === 'string' && type.of.numbers.has(value) ? value : undefined;
     case 'scalar':
-      return readScalar(type.of, value, steps);
+      return readScalar(type.of, value, at.steps);
   }
 }
 

@@ -38,6 +38,9 @@ export interface WireTables {
  */
 export type WireObject = { readonly [field: string]: unknown };
 
+/** What a reader does with a field that the message's table lacks. */
+export type UnknownFields = 'skip' | 'refuse';
+
 export interface EnumType {
   readonly numbers: ReadonlyMap<string, number>;
   readonly names: ReadonlyMap<number, string>;

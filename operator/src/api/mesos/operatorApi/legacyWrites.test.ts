@@ -55,6 +55,28 @@ const CPUS = {
 };
 
 describe('legacy write endpoints', () => {
+  const unreserve = form({ slaveId: 'big', resources: JSON.stringify([CPUS]) });
+  test.each([
+    ['POST', '/maintenance/schedule', '{"schedule":{"windows":[]}}', 'schedule: unknown field'],
+    ['POST', '/maintenance/schedule?dryRun=All', '{}', 'dryRun: unknown parameter'],
+    ['POST', '/machine/up', '[{"hostname":"big","port":1}]', 'port: unknown field'],
+    ['POST', '/unreserve', `${unreserve}&role=web`, 'role: unknown parameter'],
+    ['POST', '/destroy-volumes', 'slaveId=big&volumes=[]&keep=1', 'keep: unknown parameter'],
+    ['POST', '/teardown', 'frameworkId=a&taskId=b', 'taskId: unknown parameter'],
+    ['DELETE', '/quota/web?resource=mem', undefined, 'resource: unknown parameter'],
+    ['DELETE', '/quota/web', '{"resource":"mem"}', 'unknown parameter'],
+  ])('%s %s refuses what it does not know in %s', async (method, path, body, message) => {
+    expect(await send(method, path, body)).toMatchObject({
+      status: 400,
+      text: expect.stringContaining(message),
+    });
+  });
+
+  test('unknown parameters of a reservation, and an empty JSON body, are ignored', async () => {
+    expect((await send('POST', '/reserve?a=b', `${unreserve}&c=d`)).status).toBe(202);
+    expect((await send('DELETE', '/quota/web', '{}')).text).not.toContain('unknown parameter');
+  });
+
   test.each(['', '/master'])(
     '%s/reserve creates a Reservation and /unreserve deletes it',
     async (prefix) => {

@@ -8,6 +8,7 @@ import {
   type OperatorCallType,
   parseOperatorCall,
 } from '../../../../../common/schema/mesos/operatorCall.ts';
+import { isRemovingOperatorCall } from '../../../../../common/schema/mesos/removingCalls.ts';
 import type { WriteCall } from '../../../mesos/calls/planCall.ts';
 import type { RouteContext } from '../../context.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';
@@ -33,6 +34,8 @@ interface Endpoint {
   readonly method: 'POST' | 'PUT' | 'DELETE';
   readonly path: string;
   readonly kind: OperatorCallType;
+  /** The names of the form's fields. Undefined if the body is JSON. */
+  readonly form?: readonly string[];
   /** Translates the request into the JSON body of the equivalent operator API call. */
   readonly read: (asked: LegacyRequest) => Result<object, string>;
 }
@@ -46,9 +49,9 @@ function field(body: Buffer, name: string): Result<string, string> {
 }
 
 /** Reads `slaveId` and a JSON list of resources. Four endpoints take these parameters. */
-const onAgent =
-  (list: 'resources' | 'volumes') =>
-  ({ body }: LegacyRequest): Result<object, string> => {
+const onAgent = (list: 'resources' | 'volumes'): Pick<Endpoint, 'form' | 'read'> => ({
+  form: ['slaveId', list],
+  read: ({ body }) => {
     const agent = field(body, 'slaveId');
     if (!agent.ok) return agent;
     const text = field(body, list);
@@ -57,7 +60,8 @@ const onAgent =
     if (!parsed.ok || !Array.isArray(parsed.value))
       return refuse(`Error in parsing '${list}' query parameter: it must be a list in JSON`);
     return ok({ agent_id: { value: agent.value }, [list]: parsed.value as unknown[] });
-  };
+  },
+});
 
 const jsonAs =
   (wrap: (json: unknown) => object) =>
@@ -67,10 +71,10 @@ const jsonAs =
   };
 
 const ENDPOINTS: readonly Endpoint[] = [
-  { method: 'POST', path: '/reserve', kind: 'RESERVE_RESOURCES', read: onAgent('resources') },
-  { method: 'POST', path: '/unreserve', kind: 'UNRESERVE_RESOURCES', read: onAgent('resources') },
-  { method: 'POST', path: '/create-volumes', kind: 'CREATE_VOLUMES', read: onAgent('volumes') },
-  { method: 'POST', path: '/destroy-volumes', kind: 'DESTROY_VOLUMES', read: onAgent('volumes') },
+  { method: 'POST', path: '/reserve', kind: 'RESERVE_RESOURCES', ...onAgent('resources') },
+  { method: 'POST', path: '/unreserve', kind: 'UNRESERVE_RESOURCES', ...onAgent('resources') },
+  { method: 'POST', path: '/create-volumes', kind: 'CREATE_VOLUMES', ...onAgent('volumes') },
+  { method: 'POST', path: '/destroy-volumes', kind: 'DESTROY_VOLUMES', ...onAgent('volumes') },
   {
     method: 'PUT',
     path: '/weights',
@@ -87,6 +91,7 @@ const ENDPOINTS: readonly Endpoint[] = [
     method: 'DELETE',
     path: '/quota/*role',
     kind: 'REMOVE_QUOTA',
+    form: [],
     read: ({ rest }) => ok({ role: rest }),
   },
   {
@@ -111,6 +116,7 @@ const ENDPOINTS: readonly Endpoint[] = [
     method: 'POST',
     path: '/teardown',
     kind: 'TEARDOWN',
+    form: ['frameworkId'],
     read: ({ body }) => {
       const id = field(body, 'frameworkId');
       return id.ok ? ok({ framework_id: { value: id.value } }) : id;
@@ -168,8 +174,21 @@ function otherMethods(allowed: readonly string[]): RequestHandler {
   };
 }
 
+/** The bodies that HTTP libraries send in place of none. */
+const EMPTY_BODY = /^(\{\}|null|"")$/;
+
+/** An endpoint that removes something refuses what it would ignore in the form or the query. */
+function parameterFault({ kind, form }: Endpoint, request: Request, body: Buffer) {
+  if (!isRemovingOperatorCall({ type: kind })) return undefined;
+  const text = form === undefined ? '' : body.toString('utf8').trim().replace(EMPTY_BODY, '');
+  const names = [...Object.keys(request.query), ...new URLSearchParams(text).keys()];
+  const unknown = names.find((name) => !form?.includes(name));
+  if (unknown === undefined) return undefined;
+  return `${unknown.slice(0, 100)}: unknown parameter; the valid parameters here are: ${form?.join(', ') || 'none'}`;
+}
+
 async function readCall(
-  { kind, read }: Endpoint,
+  endpoint: Endpoint,
   bodyBytes: number,
   request: Request,
   response: Response,
@@ -182,13 +201,14 @@ async function readCall(
   }
   const { role } = request.params as { readonly role?: string | readonly string[] };
   const rest = typeof role === 'string' ? role : (role ?? []).join('/');
+  const { kind, read } = endpoint;
   const asked = read({ body: body.value, rest });
   const call = asked.ok
     ? parseOperatorCall({ type: kind, [kind.toLowerCase()]: asked.value })
     : asked;
-  if (call.ok) return call.value as WriteCall;
-  sendError(response, 400, call.refusal);
-  return undefined;
+  const fault = call.ok ? parameterFault(endpoint, request, body.value) : call.refusal;
+  if (fault !== undefined) sendError(response, 400, fault);
+  return call.ok && fault === undefined ? (call.value as WriteCall) : undefined;
 }
 
 async function perform(
