@@ -1,39 +1,39 @@
 import { readFileSync } from 'node:fs';
 import { type ClientConfig, Pool, type PoolClient, type PoolConfig } from 'pg';
-import { parseIntoClientConfig } from 'pg-connection-string';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
-import { type JournalPlace, urlPerHost } from './journalPlace.ts';
-import { type Protection, protectionsOf } from './postgresTls.ts';
+import type { JournalPlace } from './journalPlace.ts';
+import { clientClassFor } from './postgresClient.ts';
+import type { Environment } from './postgresParameters.ts';
+import { routesOf } from './postgresRoutes.ts';
 
 export type PostgresPlace = Extract<JournalPlace, { kind: 'postgres' }>;
 
 const CONNECT_MS = 5_000;
 /** After a failover, an old connection may lead to a server that is no longer the primary. */
 const MAX_LIFETIME_SECONDS = 300;
-/** Parameters that `protectionsOf` interprets, and that node-postgres would read differently. */
-const OWN_PARAMETERS = /(?<=[?&])(sslmode=[^&#]*|sslrootcert=system(?![^&#]))/g;
-
-const TLS_OPTIONS = {
-  encrypted: { rejectUnauthorized: false },
-  issuer: { checkServerIdentity: () => undefined },
-  full: {},
-} as const;
 
 /** Connects as libpq does: to each host of the URL in turn, with or without TLS as `sslmode` says. */
 export class PostgresPool {
   /** For each host, one pool per protection. */
-  readonly #hosts: readonly (readonly Pool[])[];
+  readonly #hosts: readonly (readonly Pool[])[] = [];
+  /** Set if the URL is refused. Every call then fails, as in an outage, and the operator goes on. */
+  readonly #refusal: string | undefined;
 
-  constructor(place: PostgresPlace, options: PoolConfig) {
-    this.#hosts = urlPerHost(place.url).map((url) =>
-      protectionsOf(url, process.env).map((protection) =>
-        createPool({ ...connectionTo({ ...place, url }, protection), ...options }),
-      ),
+  constructor(place: PostgresPlace, options: PoolConfig, env: Environment = process.env) {
+    const routes = routesOf(place.url, env);
+    if (!routes.ok) {
+      this.#refusal = `no connection to PostgreSQL is made: ${routes.refusal}`;
+      return;
+    }
+    const Client = clientClassFor(routes.value.settings);
+    this.#hosts = routes.value.hosts.map((configs) =>
+      configs.map((config) => createPool({ ...connectionTo(config, place), ...options, Client })),
     );
   }
 
   /** Returns a connection. Among several hosts, only a host that accepts writes is chosen. */
   async connect(): Promise<PoolClient> {
+    if (this.#refusal !== undefined) throw new Error(this.#refusal);
     const idle = this.#hosts.flat().find(({ idleCount }) => idleCount > 0);
     if (idle !== undefined) return await idle.connect();
     const errors: unknown[] = [];
@@ -56,15 +56,15 @@ export class PostgresPool {
 }
 
 /** If neither the file nor the URL provides a password, `PGPASSWORD` is used. */
-function connectionTo({ url, passwordFile }: PostgresPlace, protection: Protection): ClientConfig {
-  const { password, ssl, ...config } = parseIntoClientConfig(url.replace(OWN_PARAMETERS, ''));
+function connectionTo(
+  { password, ...config }: ClientConfig,
+  { passwordFile }: PostgresPlace,
+): ClientConfig {
   const secret = passwordFile === undefined ? password : () => readPassword(passwordFile);
-  const certificates = typeof ssl === 'object' ? ssl : {};
   return {
     ...config,
     // Omit an empty password, which would otherwise be treated as provided.
     ...(secret ? { password: secret } : {}),
-    ssl: protection !== 'plain' && { ...certificates, ...TLS_OPTIONS[protection] },
     application_name: 'mezzo-journal',
     connectionTimeoutMillis: CONNECT_MS,
   };

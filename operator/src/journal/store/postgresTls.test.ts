@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { readParameters } from './postgresParameters.ts';
 import { protectionsOf, tlsWarningOf } from './postgresTls.ts';
 
 const URL = 'postgres://mezzo@db/mezzo';
@@ -18,11 +19,23 @@ test.each([
   { query: 'sslmode=require&sslrootcert=system', tries: ['full'] },
   { query: 'sslrootcert=ca', tries: ['full'] },
   { query: 'ssl=true', tries: ['full'] },
+  { query: 'ssl=false', tries: ['encrypted', 'plain'] },
+  { query: 'ssl=require', tries: ['encrypted'] },
+  { query: 'ssl=require', PGSSLMODE: 'verify-full', tries: ['full'] },
+  { query: 'ssl=verify-full', tries: ['full'] },
+  { query: 'sslmode=prefer&ssl=true', tries: ['encrypted'], warns: true },
+  { query: 'requiressl=1', PGSSLMODE: 'verify-full', tries: ['full'] },
+  { query: 'channel_binding=require', tries: ['encrypted'] },
+  { query: 'ssl_min_protocol_version=TLSv1.3', tries: ['encrypted'] },
 ])(
   'the parameters "$query" try $tries, with a warning if 0.1.0 verified more',
   ({ query, PGSSLMODE, tries, warns = false }) => {
     const url = `${URL}?${query}`;
-    expect(protectionsOf(url, { PGSSLMODE })).toEqual(tries);
+    const parameters = readParameters(url, { PGSSLMODE });
+    expect(parameters.ok && protectionsOf(parameters.value, false)).toEqual({
+      ok: true,
+      value: tries,
+    });
     expect(tlsWarningOf({ kind: 'postgres', url }, { PGSSLMODE }) !== undefined).toBe(warns);
   },
 );
