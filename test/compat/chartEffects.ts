@@ -3,13 +3,14 @@ import { loadAll } from 'js-yaml';
 /** Manifests as lines, `Deployment spec.replicas = 2`, without order: what a list gains elsewhere moves nothing. */
 export type Lines = ReadonlySet<string>;
 
-export function linesOf(manifests: string): Lines {
-  const documents = loadAll(manifests) as ({ readonly kind: string } | null)[];
-  return new Set(documents.flatMap((one) => (one === null ? [] : flat(one, one.kind, ''))));
-}
+/** Parses manifests, and the dashboards in them. */
+export const documentsOf = (manifests: string): readonly { readonly kind: string }[] =>
+  JSON.parse(JSON.stringify(loadAll(manifests).filter(Boolean)), (_name, value) => insideOf(value));
 
-function flat(given: unknown, kind: string, path: string): string[] {
-  const value = insideOf(given);
+export const linesOf = (manifests: string): Lines =>
+  new Set(documentsOf(manifests).flatMap((document) => flat(document, document.kind, '')));
+
+function flat(value: unknown, kind: string, path: string): string[] {
   if (typeof value !== 'object' || value === null)
     return [`${kind} ${path} = ${JSON.stringify(value)}`];
   const entries = Object.entries(value);

@@ -6,7 +6,8 @@ import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { type Lines, linesOf, lostEffects, valuePaths } from '../chartEffects.ts';
-import { RELEASES, type Release, releasedChart, releasedChartFiles } from '../release.ts';
+import { queriesOf, queryLosses } from '../chartQueries.ts';
+import { isSince, RELEASES, type Release, releasedChart, releasedChartFiles } from '../release.ts';
 
 // Instead of one rendering per value: few, in which values do not hide each other. Together the files set every value.
 const RENDERINGS: Readonly<Record<Release, readonly (readonly string[])[]>> = {
@@ -33,9 +34,9 @@ beforeAll(async () => {
   ({ helm } = await ensureAssets(['helm']));
 }, 20 * 60_000);
 
-async function render(chart: string, ...flags: readonly string[]): Promise<Lines> {
+function render(chart: string, ...flags: readonly string[]): Promise<string> {
   const where = ['--namespace', 'mezzo-system', '--kube-version=1.36.0'];
-  return linesOf(await exec(helm, ['template', 'mezzo', chart, ...where, ...flags]));
+  return exec(helm, ['template', 'mezzo', chart, ...where, ...flags]);
 }
 
 const lostRule = (expression: string): string =>
@@ -65,21 +66,36 @@ const MOVED: { readonly [effect: string]: string } = {
 /** Sentences for people, which may become clearer. */
 const ALERT_TEXT = /^missing: PrometheusRule .*\.annotations\.(summary|description) = /;
 
+/** `queryLosses` compares queries, by their owner. */
+const QUERY = /^missing: (ConfigMap|PrometheusRule) \S+\.expr = /;
+
 /**
- * Queries whose results were wrong: they counted unmeasured tasks as idle, or dead nodes as
- * capacity, or called a role starved whose memory limit is 0. `charts/mezzo/tests-prometheus` holds
- * the rules to their right results.
+ * Queries whose results were wrong until 8c42a8d9, which holds their corrected text.
+ * `charts/mezzo/tests-prometheus` holds the rules to their right results.
  */
-const CORRECTED_QUERY =
-  /^missing: (ConfigMap|PrometheusRule) \S+\.expr = .*(mezzo_(job_|agent_)?used_(cpu_cores|memory_bytes)\b.*allocated|allocated.*mezzo_(job_)?used_|mezzo_guaranteed_cpu_cores >|mezzo_role_tasks .* == 0)/;
+const CORRECTED_IN_8C42A8D9 = [
+  // They counted unmeasured tasks as idle.
+  'dashboard mezzo: Jobs with most CPU allocated and unused, A',
+  'dashboard mezzo: Used share of the allocation, A',
+  'dashboard mezzo: Used share of the allocation, B',
+  'record role:mezzo_cpu_used_per_allocated:ratio',
+  'record role:mezzo_memory_used_per_allocated:ratio',
+  'alert AllocatedCpuUnused',
+  'alert AllocatedMemoryUnused',
+  // It counted dead nodes as capacity.
+  'alert GuaranteesAboveCapacity',
+  // It called a role starved whose memory limit is 0.
+  'alert RoleStarved',
+];
 
 describe.each(RELEASES)('values of %s', (release) => {
   const chart = releasedChart(release);
+  const corrected = isSince(release, '8c42a8d9') ? [] : CORRECTED_IN_8C42A8D9;
   let plain: Lines;
   let defaults: unknown;
 
   beforeAll(async () => {
-    plain = await render(chart);
+    plain = linesOf(await render(chart));
     defaults = load((await releasedChartFiles(release)).get('values.yaml') ?? '');
   });
 
@@ -87,12 +103,15 @@ describe.each(RELEASES)('values of %s', (release) => {
     'do to the chart what they did: $files',
     async ({ files }) => {
       const values = files.map((file) => `--values=${pathOf(file)}`);
-      const released = { plain, set: await render(chart, ...values) };
+      const released = await render(chart, ...values);
       const today = await render(TODAY, ...values);
-      const lost = lostEffects(released, today).filter(
-        (effect) => !ALERT_TEXT.test(effect) && !CORRECTED_QUERY.test(effect),
+      const lost = lostEffects({ plain, set: linesOf(released) }, linesOf(today)).filter(
+        (effect) => !ALERT_TEXT.test(effect) && !QUERY.test(effect),
       );
-      expect(lost.filter((effect) => !(effect in MOVED))).toEqual([]);
+      expect([
+        ...queryLosses(queriesOf(released), queriesOf(today), corrected),
+        ...lost.filter((effect) => !(effect in MOVED)),
+      ]).toEqual([]);
     },
   );
 
@@ -119,7 +138,7 @@ describe.each(RELEASES)('values of %s', (release) => {
     };
     const newer = new Set(today.flatMap(missingPart));
     const without = await render(TODAY, ...[...newer].map((path) => `--set=${path}=null`));
-    expect(without).toEqual(await render(TODAY));
+    expect(linesOf(without)).toEqual(linesOf(await render(TODAY)));
   });
 });
 

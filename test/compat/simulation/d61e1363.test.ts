@@ -1,7 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { histogramOf } from '../../../common/model/histogram.ts';
-import { LABEL } from '../../../common/model/labels.ts';
-import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import {
   CONFIG_MAPS,
   CONTROLLER_REVISIONS,
@@ -19,63 +17,25 @@ import {
 import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
-import { send } from '../asking.ts';
 import { nodeAgentInMemory } from '../nodeAgentInMemory.ts';
 import { storedObjects } from '../release.ts';
 import { NODE, resubscription } from '../requests.ts';
-import { type ServedCluster, serveStoredCluster } from '../servedCluster.ts';
-import { LONGER_THAN_ANY_TIMEOUT_MS, storedChanges } from '../storedChanges.ts';
+import { LONGER_THAN_ANY_TIMEOUT_MS } from '../storedChanges.ts';
+import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 
 // The promises to users of d61e1363, numbered as in README.md. Promise 7 is in journal.test.ts.
 
-const objects = await storedObjects('d61e1363');
-const stored = ({ kind }: ResourceRef) => objects.filter((object) => object.kind === kind);
-
-let cluster: ServedCluster;
-let streams: Response[];
-/** Names of the Pods that today's operator has created, in order. */
-let created: string[];
+let cluster: UpgradedCluster;
 
 async function start(): Promise<void> {
-  cluster = await serveStoredCluster('d61e1363');
-  streams = [];
-  const known = new Set(stored(PODS).map(({ metadata }) => metadata.uid));
-  created = pods()
-    .filter(({ metadata }) => !known.has(metadata.uid))
-    .map(({ metadata }) => metadata.name);
-  cluster.api.onCommit(({ ref, change }) => {
-    if (ref.kind === 'Pod' && change.type === 'added') created.push(change.object.metadata.name);
-  });
+  cluster = await upgradeFrom('d61e1363');
   // The connected framework follows the new leader; otherwise its failover timeout ends its task.
-  await subscribe('mezzo-1-0000', { name: 'tick-tock', failover_timeout: 60 }, ['*']);
+  const info = { name: 'tick-tock', failover_timeout: 60 };
+  await cluster.subscribe(resubscription('mezzo-1-0000', info, ['*']));
 }
 
-async function stop(): Promise<void> {
-  for (const { body } of streams) if (body?.locked === false) await body.cancel();
-  await cluster.stop();
-}
-
-async function subscribe(...args: Parameters<typeof resubscription>): Promise<Response> {
-  const stream = await cluster.whileTimePasses(send(cluster.url, 'local', resubscription(...args)));
-  streams.push(stream);
-  expect(stream.status).toBe(200);
-  return stream;
-}
-
-const pods = () => [...cluster.api.all(PODS)] as Pod[];
-const podsOf = (job: string) =>
-  pods().filter(({ metadata }) => metadata.labels?.[LABEL.job] === job);
-const createdFor = (job: string) => created.filter((name) => name.startsWith(`${job}-`));
 const inShop = (name: string) => ({ namespace: 'shop', name });
 const inDefault = (name: string) => ({ namespace: 'default', name });
-const nameOf = ({ metadata }: KubeObject) => metadata.name;
-
-/** The value of VERSION in each running Pod of the canary. */
-const canaryVersions = () =>
-  podsOf('canary')
-    .filter(({ status }) => status?.phase === 'Running')
-    .map(({ spec }) => spec.containers[0]?.env?.find(({ name }) => name === 'VERSION')?.value ?? '')
-    .toSorted();
 
 /** Changes that follow from time, from the silent node agent, or from fields of later versions. */
 const EXPECTED_CHANGES: readonly RegExp[] = [
@@ -98,33 +58,29 @@ describe('six minutes after the upgrade', () => {
     await start();
     await cluster.clock.advance(LONGER_THAN_ANY_TIMEOUT_MS);
   });
-  afterAll(stop);
+  afterAll(() => cluster.stop());
 
   test('1, 6: every stored object is unchanged, including Pods, Services and volumes', () => {
-    const changes = storedChanges(objects, cluster.api);
-    expect(
-      changes.filter((change) => !EXPECTED_CHANGES.some((known) => known.test(change))),
-    ).toEqual([]);
+    expect(cluster.changesExcept(EXPECTED_CHANGES)).toEqual([]);
     expect(cluster.illegal).toEqual([]);
   });
 
   test('1, 3, 6: only runs of cron jobs get Pods, and there is no new revision or Service', () => {
-    expect(created.filter((name) => !/^(tick|report)-\d+-/.test(name))).toEqual([]);
-    for (const ref of [CONTROLLER_REVISIONS, SERVICES])
-      expect([...cluster.api.all(ref)].map(nameOf).toSorted()).toEqual(
-        stored(ref).map(nameOf).toSorted(),
-      );
+    expect(cluster.created.filter((name) => !/^(tick|report)-\d+-/.test(name))).toEqual([]);
+    for (const ref of [CONTROLLER_REVISIONS, SERVICES]) expect(cluster.added(ref)).toEqual([]);
   });
 
   test('2: the canary stays paused with 2 of 4 instances updated', () => {
     expect(cluster.api.get(SERVICE_JOBS, inShop('canary'))).toMatchObject({
       status: { update: { state: 'ROLL_FORWARD_PAUSED', revision: 2, updatedInstances: 2 } },
     });
-    expect(canaryVersions()).toEqual(['one', 'one', 'two', 'two']);
+    expect(cluster.versionsOf('canary')).toEqual(['one', 'one', 'two', 'two']);
   });
 
   test('4: report starts its next run and repeats none', () => {
-    expect(createdFor('report')).toEqual([expect.stringMatching(/^report-29971255-\w+-0-0$/)]);
+    expect(cluster.createdFor('report')).toEqual([
+      expect.stringMatching(/^report-29971255-\w+-0-0$/),
+    ]);
   });
 
   test('5: failed, waiting, preempting and revocable jobs keep their state', () => {
@@ -147,7 +103,7 @@ describe('six minutes after the upgrade', () => {
 
 describe('after the upgrade', () => {
   beforeEach(start);
-  afterEach(stop);
+  afterEach(() => cluster.stop());
 
   const endPod = (name: string, status: object) =>
     cluster.api.patch(PODS, inShop(name), 'merge', { status }, { subresource: 'status' });
@@ -158,8 +114,8 @@ describe('after the upgrade', () => {
   ])('2: $update brings the canary to VERSION=$version', async ({ update, version, state }) => {
     cluster.api.patch(SERVICE_JOBS, inShop('canary'), 'merge', { spec: { update } });
     await cluster.clock.advance(60_000);
-    expect(canaryVersions()).toEqual([version, version, version, version]);
-    expect(createdFor('canary')).toHaveLength(2);
+    expect(cluster.versionsOf('canary')).toEqual([version, version, version, version]);
+    expect(cluster.createdFor('canary')).toHaveLength(2);
     expect(cluster.api.get(SERVICE_JOBS, inShop('canary'))).toMatchObject({
       status: { update: { state } },
     });
@@ -168,7 +124,7 @@ describe('after the upgrade', () => {
   test('3: web is replaced when its config map changes', async () => {
     cluster.api.patch(CONFIG_MAPS, inShop('web'), 'merge', { data: { COLOUR: 'green' } });
     await cluster.clock.advance(60_000);
-    expect(createdFor('web')).toHaveLength(1);
+    expect(cluster.createdFor('web')).toHaveLength(1);
     expect(cluster.api.get(SERVICE_JOBS, inShop('web'))).toMatchObject({
       status: { update: { state: 'ROLLED_FORWARD', revision: 4 } },
     });
@@ -177,7 +133,7 @@ describe('after the upgrade', () => {
   test('4: the next Pod of notes has the same claim', async () => {
     endPod('notes-sxu2m-0-0', { phase: 'Failed', reason: 'Evicted' });
     await cluster.clock.advance(15_000);
-    expect(createdFor('notes')).toEqual(['notes-sxu2m-0-1']);
+    expect(cluster.createdFor('notes')).toEqual(['notes-sxu2m-0-1']);
     const { spec } = cluster.api.get(PODS, inShop('notes-sxu2m-0-1')) as Pod;
     expect(spec.volumes).toContainEqual({
       name: 'notes',
@@ -187,12 +143,12 @@ describe('after the upgrade', () => {
 
   test('4: export starts instance 2 when 1 has finished, and never 0', async () => {
     await cluster.clock.advance(15_000);
-    expect(createdFor('export')).toEqual([]);
+    expect(cluster.createdFor('export')).toEqual([]);
     const state = { terminated: { exitCode: 0, reason: 'Completed' } };
     const containerStatuses = [{ name: 'export', ready: false, restartCount: 0, state }];
     endPod('export-oa8r5-1-0', { phase: 'Succeeded', containerStatuses });
     await cluster.clock.advance(15_000);
-    expect(createdFor('export')).toEqual(['export-oa8r5-2-0']);
+    expect(cluster.createdFor('export')).toEqual(['export-oa8r5-2-0']);
     expect(cluster.api.get(ADHOC_JOBS, inShop('export'))).toMatchObject({
       status: { result: 'Succeeded', finished: '0-2' },
     });
@@ -201,24 +157,20 @@ describe('after the upgrade', () => {
   test('6: mezzo-1-0001 subscribes with its id and is offered its reservation and volume', async () => {
     const capabilities = [{ type: 'MULTI_ROLE' }, { type: 'RESERVATION_REFINEMENT' }];
     const info = { name: 'persistent-counter', roles: ['eng/batch'], capabilities };
-    const { body } = await subscribe('mezzo-1-0001', info);
+    const stream = await cluster.subscribe(resubscription('mezzo-1-0001', info));
     await cluster.clock.advance(15_000);
     expect(cluster.api.get(FRAMEWORKS, inDefault('mezzo-1-0001'))).toMatchObject({
       status: { connected: true },
     });
-    let events = '';
-    // The stream has two heartbeats by now, so the loop ends whether or not there is an offer.
-    for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
-      events += text;
-      if (events.split('HEARTBEAT').length > 2) break;
-    }
+    const events = await eventsIn(stream);
     expect(events).toContain('"framework_id":{"value":"mezzo-1-0001"}');
     expect(events).toMatch(/"persistence":\{"id":"counter"/);
   });
 });
 
 test('8: a node agent that starts continues from status.cpuRises', async () => {
-  const [before] = stored(AGENTS) as [AgentObject];
+  const objects = await storedObjects('d61e1363');
+  const before = objects.find(({ kind }) => kind === AGENTS.kind) as AgentObject;
   const clock = new FakeClock({ startMs: Date.parse(before.status?.agentHeartbeat ?? '') });
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   api.restore(AGENTS, before);

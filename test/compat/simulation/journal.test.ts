@@ -9,11 +9,17 @@ import { journalCommand } from '../../../operator/src/commands/journal/command.t
 import type { SqlPlace } from '../../../operator/src/journal/store/journalPlace.ts';
 import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
-import { releasedFile, writeStoredJournal } from '../release.ts';
+import { type Release, releasedFile, writeStoredJournal } from '../release.ts';
 import { runCommand } from '../runCommand.ts';
 import { type ServedCluster, serveStoredCluster } from '../servedCluster.ts';
 
-// Promise 7 to users of d61e1363; see README.md.
+// Promise 7 to users of d61e1363, and promise 11 to users of 8c42a8d9; see README.md.
+
+/** `histories` counts the commands in `journal.txt`, and `job` is a ServiceJob that runs. */
+const JOURNALS = [
+  { release: 'd61e1363', count: 336, histories: 4, job: 'hello' },
+  { release: '8c42a8d9', count: 446, histories: 5, job: 'urgent' },
+] as const;
 
 const ALL = { limit: 1_000 };
 let folder: string;
@@ -23,15 +29,15 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-async function copyOfJournal(name: string): Promise<string> {
+async function copyOfJournal(name: string, release: Release = 'd61e1363'): Promise<string> {
   const path = join(folder, name);
-  await writeStoredJournal('d61e1363', path);
+  await writeStoredJournal(release, path);
   return path;
 }
 
 /** The entries as the release stored them, read without any of today's code. */
-async function storedEntries(): Promise<readonly object[]> {
-  const database = new DatabaseSync(await copyOfJournal('untouched.db'));
+async function storedEntries(release: Release): Promise<readonly object[]> {
+  const database = new DatabaseSync(await copyOfJournal(`${release}.db`, release));
   const rows = database.prepare('SELECT * FROM journal').all();
   database.close();
   return rows.map(({ timestamp_ms: timestampMs, details, ...columns }) => ({
@@ -41,40 +47,42 @@ async function storedEntries(): Promise<readonly object[]> {
   }));
 }
 
-describe('the operator over the journal of d61e1363', () => {
-  let cluster: ServedCluster;
-  beforeAll(async () => {
-    cluster = await serveStoredCluster('d61e1363');
-  });
-  afterAll(() => cluster.stop());
+describe.each(JOURNALS)(
+  'the operator over the journal of $release',
+  ({ release, count, histories, job }) => {
+    let cluster: ServedCluster;
+    beforeAll(async () => {
+      cluster = await serveStoredCluster(release);
+    });
+    afterAll(() => cluster.stop());
 
-  test('mezzo task history prints what it printed', async () => {
-    const text = await readFile(releasedFile('d61e1363', 'journal.txt'), 'utf8');
-    const sessions = [...text.matchAll(/^\$ mezzo (task history .*)\n((?:.+\n)+)/gm)];
-    expect(sessions).toHaveLength(4);
-    for (const [, line = '', printed] of sessions)
-      expect(written(await runCommand(cluster, line.split(' ')), undefined)).toBe(printed);
-  });
+    test('mezzo task history prints what it printed', async () => {
+      const text = await readFile(releasedFile(release, 'journal.txt'), 'utf8');
+      const sessions = [...text.matchAll(/^\$ mezzo (task history .*)\n((?:.+\n)+)/gm)];
+      expect(sessions).toHaveLength(histories);
+      for (const [, line = '', printed] of sessions)
+        expect(written(await runCommand(cluster, line.split(' ')), undefined)).toBe(printed);
+    });
 
-  test('keeps all 336 entries and adds new ones', async () => {
-    const hello = { namespace: 'default', name: 'hello' };
-    cluster.api.delete(SERVICE_JOBS, hello);
-    await cluster.clock.advance(10_000);
-    const { entries } = await cluster.journal.read(ALL);
-    const stored = await storedEntries();
-    expect(stored).toHaveLength(336);
-    const byId = new Map(entries.map((entry) => [entry.id, entry]));
-    expect(stored.map((entry) => byId.get((entry as { readonly id: string }).id))).toMatchObject([
-      ...stored,
-    ]);
-    expect(entries).toContainEqual(
-      expect.objectContaining({
-        scheduler: WHOLE_CONFIG.identity,
-        job: 'ServiceJob/default/hello',
-      }),
-    );
-  });
-});
+    test(`keeps all ${count} entries and adds new ones`, async () => {
+      cluster.api.delete(SERVICE_JOBS, { namespace: 'default', name: job });
+      await cluster.clock.advance(10_000);
+      const { entries } = await cluster.journal.read(ALL);
+      const stored = await storedEntries(release);
+      expect(stored).toHaveLength(count);
+      const byId = new Map(entries.map((entry) => [entry.id, entry]));
+      expect(stored.map((entry) => byId.get((entry as { readonly id: string }).id))).toMatchObject([
+        ...stored,
+      ]);
+      expect(entries).toContainEqual(
+        expect.objectContaining({
+          scheduler: WHOLE_CONFIG.identity,
+          job: `ServiceJob/default/${job}`,
+        }),
+      );
+    });
+  },
+);
 
 describe('journal copy and backup', () => {
   async function run(args: readonly string[], environment = {}, open = createSqlJournal) {

@@ -25,6 +25,8 @@ test.each<[string, { readonly [field: string]: unknown }]>([
   ['--only mezzo', { only: 'mezzo' }],
   ['--assets-from download', { assetsFrom: ['download'] }],
   ['--assets-from build', { assetsFrom: ['build'] }],
+  ['--assets-from package,build', { assetsFrom: ['package', 'build'] }],
+  ['--kubernetes 1.31.4', { kubernetes: '1.31.4' }],
   ['--cgroup-driver systemd', { cgroupDriver: 'systemd' }],
   ['--cgroup-driver cgroupfs', { cgroupDriver: 'cgroupfs' }],
   ['--name second', { name: 'second' }],

@@ -4,6 +4,7 @@ import { parseConfig } from '../../../agent-daemonset/src/config.ts';
 import type { Result } from '../../../common/model/result.ts';
 import { parseFlags as parseConsoleFlags } from '../../../console/server/flags.ts';
 import { parseServeFlags } from '../../../operator/src/commands/journal/serve.ts';
+import { parseUngateFlags } from '../../../operator/src/commands/ungate/command.ts';
 import { parseUninstallFlags } from '../../../operator/src/commands/uninstall/command.ts';
 import { parseFlags } from '../../../operator/src/flags.ts';
 
@@ -54,6 +55,22 @@ describe('operator', () => {
       updateWebhooks: [],
       journal: undefined,
       journalDays: 30,
+      protectMetrics: false,
+      webhookTlsDir: undefined,
+      webhookPort: 10_250,
+      clusterPicksUser: false,
+      runnerVolume: 'copy',
+      deviceResources: {},
+      fairnessExclude: [],
+      reclaim: 'Never',
+      reclaimAfterSeconds: 30,
+      reclaimMinRunSeconds: 300,
+      noticeWebhooks: [],
+      clusterDomain: 'cluster.local',
+      stageOwnerRole: 'edit',
+      stageLabels: 'pod-security.kubernetes.io/enforce=baseline',
+      placeholderClass: undefined,
+      maxPlaceholders: 1_000,
     });
   });
 
@@ -122,6 +139,23 @@ describe('operator', () => {
     ['--journal-ca-file', ['/ca', ...SERVED], { journal: { caFile: '/ca' } }],
     ['--journal-tls-name', ['name', ...SERVED], { journal: { tlsName: 'name' } }],
     ['--journal-days', ['1'], { journalDays: 1 }],
+    ['--protect-metrics', [], { protectMetrics: true }],
+    ['--webhook-tls-dir', ['/tls'], { webhookTlsDir: '/tls' }],
+    ['--webhook-port', ['1'], { webhookPort: 1 }],
+    ['--cluster-picks-user', [], { clusterPicksUser: true }],
+    ['--runner-volume', ['image'], { runnerVolume: 'image' }],
+    ['--device-resources', ['a.test=gpus'], { deviceResources: { 'a.test': 'gpus' } }],
+    ['--fairness-exclude', ['gpus,a.test/b'], { fairnessExclude: ['gpus', 'a.test/b'] }],
+    ['--reclaim', ['Guarantee'], { reclaim: 'Guarantee' }],
+    ['--reclaim', ['FairShare'], { reclaim: 'FairShare' }],
+    ['--reclaim-after-seconds', ['0'], { reclaimAfterSeconds: 0 }],
+    ['--reclaim-min-run-seconds', ['0'], { reclaimMinRunSeconds: 0 }],
+    ['--notice-webhooks', ['http://a.test/'], { noticeWebhooks: ['http://a.test/'] }],
+    ['--cluster-domain', ['a.test'], { clusterDomain: 'a.test' }],
+    ['--stage-owner-role', ['admin'], { stageOwnerRole: 'admin' }],
+    ['--stage-labels', ['a=b,c='], { stageLabels: 'a=b,c=' }],
+    ['--placeholder-class', ['c'], { placeholderClass: 'c' }],
+    ['--max-placeholders', ['10000'], { maxPlaceholders: 10_000 }],
   ])('%s %j', (flag, values, meaning) => {
     expect(meaningOf(parseFlags([flag, ...values], {}))).toMatchObject(meaning);
   });
@@ -134,6 +168,11 @@ describe('operator', () => {
     ['MEZZO_LEASE_SECONDS', '3600', { leaseSeconds: 3_600 }],
     ['MEZZO_PRIORITY_CLASSES', 'revocable=c', { priorityClasses: { revocable: 'c' } }],
     ['MEZZO_JOURNAL', '/j.db', { journal: { kind: 'file', path: '/j.db' } }],
+    ['MEZZO_WEBHOOK_TLS_DIR', '/tls', { webhookTlsDir: '/tls' }],
+    ['MEZZO_WEBHOOK_LISTEN_PORT', '1', { webhookPort: 1 }],
+    ['MEZZO_CLUSTER_DOMAIN', 'a.test', { clusterDomain: 'a.test' }],
+    ['MEZZO_STAGE_OWNER_ROLE', 'admin', { stageOwnerRole: 'admin' }],
+    ['MEZZO_STAGE_LABELS', 'a=b', { stageLabels: 'a=b' }],
   ])('%s=%s', (name, value, meaning) => {
     expect(meaningOf(parseFlags([], { [name]: value }))).toMatchObject(meaning);
   });
@@ -154,13 +193,19 @@ describe('operator', () => {
 
   test('uninstall in a Job', () => {
     const who = ['--namespace', 'ns', '--deployment', 'd', '--task-namespaces', 'a,b'];
-    const flags = ['--operator-pods', 'a=b', '--job', 'j', '--job-seconds', '1'];
+    const flags = ['--operator-pods', 'a=b', '--job', 'j', '--job-seconds', '1', '--gate', 'g'];
     const variables = {
       MEZZO_OPERATOR_PODS: 'a=b',
+      MEZZO_UNINSTALL_GATE: 'g',
       MEZZO_UNINSTALL_JOB: 'j',
       MEZZO_UNINSTALL_JOB_SECONDS: '1',
     };
-    const meaning = { namespaces: ['a', 'b'], podLabels: 'a=b', job: { name: 'j', seconds: 1 } };
+    const meaning = {
+      namespaces: ['a', 'b'],
+      podLabels: 'a=b',
+      gate: 'g',
+      job: { name: 'j', seconds: 1 },
+    };
     expect(meaningOf(parseUninstallFlags([...who, ...flags]))).toMatchObject(meaning);
     expect(meaningOf(parseUninstallFlags(who, variables))).toMatchObject(meaning);
   });
@@ -190,6 +235,19 @@ describe('operator', () => {
       tlsDir: '/tls',
       maxBytes: expect.any(Number),
     });
+  });
+});
+
+describe('ungate', () => {
+  const WATCHDOG = { MEZZO_UNGATE_AFTER_SECONDS: '30', MEZZO_UNGATE_NAMESPACES: 'a,b' };
+
+  test.each<[readonly string[], Environment, Settings]>([
+    [['--now', '--kubeconfig', '/k'], {}, { now: true, kubeconfig: '/k', namespaces: undefined }],
+    [['--after-seconds', '1', '--namespaces', 'a'], {}, { afterSeconds: 1, namespaces: ['a'] }],
+    [[], WATCHDOG, { afterSeconds: 30, namespaces: ['a', 'b'] }],
+    [['--list'], WATCHDOG, { list: true, afterSeconds: undefined }],
+  ])('%j with %j', (args, variables, meaning) => {
+    expect(meaningOf(parseUngateFlags(args, variables))).toMatchObject(meaning);
   });
 });
 
@@ -302,6 +360,7 @@ describe('actuator', () => {
 });
 
 describe('console', () => {
+  const PROMETHEUS = ['--prometheus-url', 'https://p.test'];
   const flagsOf = (args: readonly string[], env: Environment = {}) =>
     meaningOf(parseConsoleFlags(['--operator-url', 'http://operator.test', ...args], env));
 
@@ -319,6 +378,8 @@ describe('console', () => {
     ['--operator-token-file', ['/t'], { operatorTokenFile: '/t' }],
     ['--operator-ca-file', ['/ca'], { operatorCaFile: '/ca' }],
     ['--prometheus-url', ['http://p.test:9090/p'], { prometheusUrl: 'http://p.test:9090/p' }],
+    ['--prometheus-token-file', ['/t', ...PROMETHEUS], { prometheusTokenFile: '/t' }],
+    ['--prometheus-ca-file', ['/ca', ...PROMETHEUS], { prometheusCaFile: '/ca' }],
     ['--kubeconfig', ['/k'], { kubeconfig: '/k' }],
     ['--http-port', ['1'], { httpPort: 1 }],
     ['--http-host', ['10.0.0.1'], { httpHost: '10.0.0.1' }],
