@@ -7,6 +7,7 @@ import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { type Lines, linesOf, lostEffects, valuePaths } from '../chartEffects.ts';
 import { queriesOf, queryLosses } from '../chartQueries.ts';
+import { MOVED } from '../movedEffects.ts';
 import { isSince, RELEASES, type Release, releasedChart, releasedChartFiles } from '../release.ts';
 
 // Instead of one rendering per value: few, in which values do not hide each other. Together the files set every value.
@@ -38,30 +39,6 @@ function render(chart: string, ...flags: readonly string[]): Promise<string> {
   const where = ['--namespace', 'mezzo-system', '--kube-version=1.36.0'];
   return exec(helm, ['template', 'mezzo', chart, ...where, ...flags]);
 }
-
-const lostRule = (expression: string): string =>
-  `missing: ValidatingAdmissionPolicy spec.validations[].expression = ${JSON.stringify(expression)}`;
-
-/** What is had in another way now, each with that way. */
-const MOVED: { readonly [effect: string]: string } = {
-  'missing: DaemonSet spec.template.spec.containers[].args[] = "$(MEZZO_NAME_OVERRIDE_EXECUTORS_SERVICE_HOST):15061"':
-    'the agent appends --executor-port, and puts an IPv6 address in brackets',
-  'missing: Job spec.activeDeadlineSeconds = 301':
-    'the program of the uninstall hook sets it once it has started: MEZZO_UNINSTALL_JOB_SECONDS',
-  [lostRule(
-    "!oldObject.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')",
-  )]: 'the same for deletions; changes of Nodes have a rule of their own',
-  [lostRule(
-    "variables.deleting || object.spec.?volumes.orValue([]).all(v, !has(v.hostPath) || (variables.folderPod && v.hostPath.path == '/operator/volumeRoot'))",
-  )]: 'the same path, in a rule that rbac.taskPrivileges opens for jobs',
-  [lostRule(
-    "variables.deleting || !variables.folderPod || variables.containers.all(c, c.image == 'operator.volumeImage')",
-  )]: 'the same image; a Pod is judged when it is made',
-  'still there: Role rules[].resourceNames[] = "mezzo-operator"':
-    "another role: callers may read the operator's lease, whose name no value changes",
-  'still there: ClusterRole rules[].verbs[] = "deletecollection"':
-    'another role: the operator deletes the Pods of a deleted job together, whatever rbac.aggregate says',
-};
 
 /** Sentences for people, which may become clearer. */
 const ALERT_TEXT = /^missing: PrometheusRule .*\.annotations\.(summary|description) = /;

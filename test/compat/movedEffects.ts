@@ -1,0 +1,98 @@
+type Reasons = { readonly [effect: string]: string };
+
+const lost = (path: string, value: string): string => `missing: ${path} = ${JSON.stringify(value)}`;
+const lostRule = (expression: string): string =>
+  lost('ValidatingAdmissionPolicy spec.validations[].expression', expression);
+const lostMessage = (message: string): string =>
+  lost('ValidatingAdmissionPolicy spec.validations[].message', message);
+const lostCondition = (expression: string): string =>
+  lost('ValidatingAdmissionPolicy spec.matchConditions[].expression', expression);
+const because = (reason: string, effects: readonly string[]): Reasons =>
+  Object.fromEntries(effects.map((effect) => [effect, reason]));
+
+const MOVED_UNTIL_8C42A8D9: Reasons = {
+  'missing: DaemonSet spec.template.spec.containers[].args[] = "$(MEZZO_NAME_OVERRIDE_EXECUTORS_SERVICE_HOST):15061"':
+    'the agent appends --executor-port, and puts an IPv6 address in brackets',
+  'missing: Job spec.activeDeadlineSeconds = 301':
+    'the program of the uninstall hook sets it once it has started: MEZZO_UNINSTALL_JOB_SECONDS',
+  [lostRule(
+    "!oldObject.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')",
+  )]: 'the same for deletions; changes of Nodes have a rule of their own',
+  [lostRule(
+    "variables.deleting || object.spec.?volumes.orValue([]).all(v, !has(v.hostPath) || (variables.folderPod && v.hostPath.path == '/operator/volumeRoot'))",
+  )]: 'the same path, in a rule that rbac.taskPrivileges opens for jobs',
+  [lostRule(
+    "variables.deleting || !variables.folderPod || variables.containers.all(c, c.image == 'operator.volumeImage')",
+  )]: 'the same image; a Pod is judged when it is made',
+  'still there: Role rules[].resourceNames[] = "mezzo-operator"':
+    "another role: callers may read the operator's lease, whose name no value changes",
+  'still there: ClusterRole rules[].verbs[] = "deletecollection"':
+    'another role: the operator deletes the Pods of a deleted job together, whatever rbac.aggregate says',
+};
+
+// Parts of the CEL expressions of 8c42a8d9.
+const isGated = (pod: string): string =>
+  `${pod}.spec.?schedulingGates.orValue([]).exists(g, g.name == 'mezzo.dev/admission')`;
+const hasLabel = (pod: string, name: string): string =>
+  `'mezzo.dev/${name}' in ${pod}.metadata.?labels.orValue({})`;
+const hasRecord = (pod: string): string =>
+  `(${hasLabel(pod, 'admitted')} || 'mezzo.dev/admitted-as' in ${pod}.metadata.?annotations.orValue({}))`;
+const account = (name: string): string => `'system:serviceaccount:mezzo-system:${name}'`;
+const isUser = (name: string): string => `request.userInfo.username == ${account(name)}`;
+const updatesGuest = (operator: string, otherwise: string): string =>
+  `${isUser(operator)} ? (request.operation == 'UPDATE' && !(${hasLabel('oldObject', 'framework')}) && ` +
+  `(${hasLabel('oldObject', 'admitted')} || ${isGated('oldObject')})) : ${otherwise}`;
+
+const WEBHOOK = 'MutatingWebhookConfiguration webhooks[]';
+
+const MOVED_SINCE_8C42A8D9: Reasons = {
+  ...because(
+    'the condition gate-must-change has both, and also takes the gate off a Pod that got a node',
+    [WEBHOOK, 'ValidatingAdmissionPolicy spec'].flatMap((owner) => [
+      lost(`${owner}.matchConditions[].name`, 'no-node'),
+      lost(`${owner}.matchConditions[].expression`, "object.spec.?nodeName.orValue('') == ''"),
+      lost(`${owner}.matchConditions[].name`, 'not-gated'),
+      lost(`${owner}.matchConditions[].expression`, `!${isGated('object')}`),
+    ]),
+  ),
+  [lostCondition(
+    `request.userInfo.username != ${account('operator-service-account-name')} && !request.namespace.startsWith('kube-') && ` +
+      `(${hasRecord('object')} || ${hasRecord('oldObject')} || ${isGated('oldObject')})`,
+  )]: 'the same while Mezzo is installed',
+  ...because(
+    'the label mezzo.dev/framework alone no longer exempts a Pod from the rules for guests',
+    [
+      lost(`${WEBHOOK}.objectSelector.matchExpressions[].key`, 'mezzo.dev/framework'),
+      lost(`${WEBHOOK}.objectSelector.matchExpressions[].operator`, 'DoesNotExist'),
+      lostMessage(
+        'only Mezzo and users with the permission admit on podsets.mezzo.dev (cluster administrators, ClusterRole ' +
+          'mezzo-system-mezzo-name-override-platform-editor) may change the label mezzo.dev/framework of a gated or admitted Pod',
+      ),
+      lostCondition(
+        updatesGuest('operator-service-account-name', isUser('mezzo-name-override-watchdog')),
+      ),
+      lostCondition(updatesGuest('mezzo-operator', isUser('guests-watchdog-service-account-name'))),
+      lostCondition(updatesGuest('mezzo-operator', 'false')),
+    ],
+  ),
+  ...because(
+    'two rules ask for the two permissions, and create on stages/namespace suffices for the first',
+    [
+      lostRule(
+        "!variables.createsNamespace || (authorizer.group('').resource('namespaces').check('create').allowed() && " +
+          "authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').namespace(variables.name).name('stages-owner-role').check('bind').allowed())",
+      ),
+      ...[
+        'edit; the ClusterRole mezzo-system-mezzo-name-override',
+        'stages-owner-role; the ClusterRole mezzo-system-mezzo',
+      ].map((roles) =>
+        lostMessage(
+          `spec.owner takes the permissions to create namespaces and to bind the ClusterRole ${roles}-stage-creator has both`,
+        ),
+      ),
+    ],
+  ),
+};
+
+/** Effects of released values that today's chart has in another way, each with that way. */
+export const MOVED: Reasons = { ...MOVED_UNTIL_8C42A8D9, ...MOVED_SINCE_8C42A8D9 };
