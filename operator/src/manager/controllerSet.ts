@@ -12,6 +12,7 @@ import { withGuest } from '../guests/guestBook.ts';
 import { PodSetController } from '../guests/podSetController.ts';
 import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
+import { TakeBackController } from '../guests/takeBackController.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
@@ -356,6 +357,11 @@ const guestControllers = (
     coming: () => launcher.assumed(),
   }),
   createSchedulerVictimRecorder({ ...options, workloads }),
+  new TakeBackController({
+    ...options,
+    ownNamespace: options.config.namespace,
+    consumption: () => consumptionWithoutOffers(allocation.snapshot().snapshot),
+  }),
 ];
 
 function platformControllers(
