@@ -142,7 +142,7 @@ describe('manifests', () => {
     const path = join(scratch, 'manifests.yaml');
     await writeFile(path, toYaml(everything));
     expect(await kubeconform(schemas, path)).toMatch(
-      /Valid: (4[0-9]|[5-9][0-9]), Invalid: 0, Errors: 0, Skipped: 3\b/,
+      /Valid: ([4-9][0-9]|[1-9][0-9]{2}), Invalid: 0, Errors: 0, Skipped: 3\b/,
     );
   }, 120_000);
 

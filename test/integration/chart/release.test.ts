@@ -64,6 +64,25 @@ test.each(['helm', 'helm3'] as const)(
   120_000,
 );
 
+test('values may name a missing namespace: helm warns, and the next upgrade grants the permissions', async () => {
+  const values = [
+    '--set=operator.watchNamespaces={default,late},rbac.taskPrivileges.late={host-path}',
+    '--set=rbac.followConfig.late.secrets={db},rbac.noticeSecrets.late={chat}',
+    '--set=crds.enabled=false',
+  ];
+  const bindingsIn = async (namespace: string) =>
+    (await cluster.kubectl(['get', 'rolebindings', '-n', namespace, '-o', 'name'])).match(/.+/g);
+  const installed = await install('helm', 'early', ...values);
+  expect(installed).toMatchObject({ code: 0 });
+  expect(installed.stdout).toContain('namespaces that do not exist: late.');
+  expect(await bindingsIn('default')).toHaveLength(2);
+  await cluster.kubectl(['create', 'namespace', 'late']);
+  const upgraded = await helm('helm', 'upgrade', 'early', CHART, ...values);
+  expect(upgraded.stdout).not.toContain('do not exist');
+  expect(await bindingsIn('late')).toHaveLength(5);
+  await helm('helm', 'uninstall', 'early', '--no-hooks');
+}, 120_000);
+
 test('the kubectl commands in the notes that helm install prints all work', async () => {
   const { stdout } = await install('helm', 'noted', '--take-ownership');
   const commands = [...stdout.matchAll(/^ +kubectl (get .+?)(?: +#.*)?$/gm)];
