@@ -534,6 +534,42 @@ spec:
                             type: string
                             maxLength: 64
                       x-kubernetes-list-type: atomic
+                allowance:
+                  description: What it may still run in the role *, after its namespace was given roles of its own.
+                  type: object
+                  required:
+                    - since
+                    - tasks
+                    - resources
+                    - tier
+                  properties:
+                    since:
+                      description: When Mezzo first saw that the namespace may not use the role.
+                      type: string
+                      maxLength: 64
+                    tasks:
+                      description: Maximum number of tasks. It is 0 for work that did not run before.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    perAgent:
+                      description: True if it may run one task on each agent instead.
+                      type: boolean
+                    resources:
+                      description: Maximum resources of one task.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: 'Quantity: 500m, 2, 1Gi.'
+                        type: string
+                        maxLength: 32
+                    tier:
+                      description: The highest tier.
+                      type: string
+                      enum:
+                        - production
+                        - preemptible
+                        - revocable
                 failedOperations:
                   description: Failed offer operations that the framework has not acknowledged yet.
                   type: array

@@ -1,4 +1,5 @@
 import type { Guest } from '../model/guest.ts';
+import type { RolePath } from '../model/ids.ts';
 import type { LabelSelector, NodeSelectorTerm } from '../model/podPlacement.ts';
 import type { PodRules } from '../model/podRules.ts';
 import type { Resources } from '../model/resources.ts';
@@ -166,6 +167,8 @@ export interface ContainerStatus {
 export interface Pod extends KubeObject {
   /** Not a field of Kubernetes: the operator's cache derives it. */
   readonly guest?: Guest | undefined;
+  /** Derived too: the role that pays for a task whose recorded role excludes its namespace. */
+  readonly payer?: RolePath | undefined;
   readonly spec: Omit<PodRules, 'containers' | 'initContainers'> & {
     readonly nodeName?: string;
     readonly containers: readonly Container[];

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { FRAMEWORK_TIERS } from '../../model/job.ts';
+import { Allowance } from './allowance.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
 import { count, objectName, RolePathField, seconds, text, time } from './fields.ts';
@@ -129,6 +130,7 @@ export const FrameworkStatus = StatusBase.extend({
     'Resources allocated to the tasks of the framework.',
   ),
   reclaim: FrameworkReclaim.optional(),
+  allowance: Allowance.optional(),
   failedOperations: z
     .array(
       z.object({

@@ -105,7 +105,8 @@ export const RoleSpec = z
       .meta(
         kube({
           description:
-            'Namespaces whose jobs may use the role; all of them when left out. The entry stage-* stands for all that start with stage-.',
+            'Namespaces whose jobs may use the role; all of them when left out. The entry stage-* stands for all that start with stage-. ' +
+            'A namespace that any Role lists may use the role * only if a Role with that path lists it too.',
           list: 'set',
         }),
       ),

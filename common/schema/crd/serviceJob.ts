@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { Allowance } from './allowance.ts';
 import {
   bornUnobserved,
   Constraints,
@@ -217,6 +218,7 @@ export const ServiceJobStatus = StatusBase.extend({
   receivers: Receivers,
   notices: Outbox.optional(),
   sizing: Sizing.optional(),
+  allowance: Allowance.optional(),
 });
 
 export const ServiceJob = z

@@ -24,8 +24,8 @@ export interface RoleTable {
 }
 
 /**
- * The default role, which any job or framework may use. It needs no Role object, and has weight 1
- * and no quota.
+ * The default role, for namespaces that were given no roles. It needs no Role object, and has
+ * weight 1 and no quota.
  */
 export const DEFAULT_ROLE: RolePath = rolePath('*');
 

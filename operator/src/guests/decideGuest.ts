@@ -1,9 +1,10 @@
 import { type Guest, isSystemPod, NO_INSTANCE } from '../../../common/model/guest.ts';
 import { shortHash, stableJson } from '../../../common/model/hash.ts';
-import { rolePath } from '../../../common/model/ids.ts';
+import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import { controllerOf, guestOwnerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { closesDefaultRole, givenRoles } from '../capacity/namespaceRoles.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { hasNode } from '../tasks/agentOfPod.ts';
@@ -11,6 +12,7 @@ import { requestsAsked } from '../tasks/podRequests.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
 import { ordinalOf } from './rules/owners.ts';
+import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
 import { readSettings, type Settings } from './rules/settings.ts';
 
 /** The other objects on which the terms of a guest depend. */
@@ -40,7 +42,11 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   if (!isManaged && !facts.admits && facts.namespaceRole === undefined) return undefined;
   const settings = readSettings(pod);
   const { role, tier, priority, fault } = admitted
-    ? { ...admitted, role: rolePath(admitted.role), fault: undefined }
+    ? {
+        ...admitted,
+        role: decidePayer(rolePath(admitted.role), payerFacts(pod, facts)),
+        fault: undefined,
+      }
     : decideTerms(pod, settings, { ...facts, isManaged, isGated });
   const isReplaceable =
     controllerOf(pod) === undefined
@@ -64,23 +70,30 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   };
 }
 
-/** The first valid role applies: that of the Pod, of its parent, of its namespace, or `*`. */
+const payerFacts = ({ metadata }: Pod, { roles, namespaceRole }: GuestFacts): PayerFacts => ({
+  roles: roles(),
+  namespace: metadata.namespace ?? '',
+  namespaceRole,
+});
+
+/** The first valid role applies: the Pod's, its parent's, one given to its namespace, or `*`. */
 function decideTerms(
   pod: Pod,
   settings: Settings,
   facts: GuestFacts & Pick<Guest, 'isGated'> & { readonly isManaged: boolean },
 ): Terms & Pick<Guest, 'fault'> {
-  const roles = facts.roles();
+  const payers = payerFacts(pod, facts);
+  const { roles } = payers;
   const inherited = facts.parent && chargedTaskOf(facts.parent)?.role;
   const named = [
     { name: settings.role, by: 'Pod' },
-    { name: inherited && roles.has(inherited) ? inherited : undefined, by: 'Pod' },
+    { name: inherited && isInherited(inherited, payers) ? inherited : undefined, by: 'Pod' },
     { name: facts.namespaceRole, by: 'namespace' },
   ] as const;
   const verdicts = named.flatMap(({ name, by }) =>
-    name === undefined ? [] : decideRole(roles, { name, by }, pod.metadata.namespace ?? ''),
+    name === undefined ? [] : decideRole(roles, { name, by }, payers),
   );
-  const role = verdicts.find((verdict) => verdict.ok)?.value ?? DEFAULT_ROLE;
+  const role = verdicts.find((verdict) => verdict.ok)?.value ?? defaultPayer(payers);
   const roleFault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
   if (!facts.isManaged) return { role, tier: 'production', priority: 0, fault: roleFault };
   const tier = settings.tier ?? (controllerOf(pod) === undefined ? 'production' : 'preemptible');
@@ -89,6 +102,11 @@ function decideTerms(
     return { role, tier: 'production', priority: 0, fault };
   return { role, tier, priority: settings.priority ?? 0, fault };
 }
+
+/** A parent may still run in `*` after that role has closed. Its new Pods then take a given role. */
+const isInherited = (role: RolePath, { roles, namespace, namespaceRole }: PayerFacts): boolean =>
+  roles.has(role) &&
+  !(role === DEFAULT_ROLE && closesDefaultRole(givenRoles(roles, namespace, namespaceRole)));
 
 /** Returns the name of the Pod's gang. A Pod joins the gang of a parent that expects children. */
 function gangOf(

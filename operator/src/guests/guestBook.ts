@@ -3,7 +3,6 @@ import {
   GUEST_SETTING,
   type Guest,
   NAMESPACE_ADMIT,
-  NAMESPACE_ROLE,
   podSetKeyOf,
 } from '../../../common/model/guest.ts';
 import { equalJson } from '../../../common/model/hash.ts';
@@ -12,16 +11,17 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isNodeReady } from '../capacity/agents.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
+import { gatherRoles, namedRoleOf } from '../capacity/namespaceRoles.ts';
 import type { Cache } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import { cacheKey } from '../runtime/objectIndex.ts';
 import type { World } from '../runtime/world.ts';
 import { roleLabel } from '../tasks/buildTaskPod.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
-import { isCreatedByMezzo } from '../tasks/taskView.ts';
+import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
 import { decideGuest } from './decideGuest.ts';
 import { ordinalOf, parentNameOf } from './rules/owners.ts';
+import { decidePayer } from './rules/payer.ts';
 import { settingOf } from './rules/settings.ts';
 import { ownerKeyOfPod } from './shownJob.ts';
 
@@ -42,8 +42,8 @@ export const GUEST_INDEXERS = {
   },
   /** The objects whose changes may change the terms of a Pod. */
   dependsOn: (pod: Pod) => {
-    if (isCreatedByMezzo(pod)) return [];
     const { namespace } = pod.metadata;
+    if (isCreatedByMezzo(pod)) return [`Namespace/${namespace}`];
     const [role, parent] = [settingOf(pod, GUEST_SETTING.role), parentNameOf(pod)];
     return [
       `Namespace/${namespace}`,
@@ -53,13 +53,10 @@ export const GUEST_INDEXERS = {
   },
 };
 
-const settingsOf = (namespace: KubeObject | undefined) => {
-  const { labels, annotations } = namespace?.metadata ?? {};
-  return {
-    namespaceRole: (annotations?.[NAMESPACE_ROLE] ?? labels?.[NAMESPACE_ROLE])?.trim() || undefined,
-    admits: labels?.[NAMESPACE_ADMIT] === 'true',
-  };
-};
+const settingsOf = (namespace: KubeObject | undefined) => ({
+  namespaceRole: namedRoleOf(namespace),
+  admits: namespace?.metadata.labels?.[NAMESPACE_ADMIT] === 'true',
+});
 
 export const isInAdmittedNamespace = (
   { namespaces }: Pick<Sources, 'namespaces'>,
@@ -71,13 +68,13 @@ export const isInAdmittedNamespace = (
  * Returns the same object if nothing changed.
  */
 export function withGuest(world: Sources, pod: Pod, former?: Pod): Pod {
-  if (isCreatedByMezzo(pod)) return pod;
+  if (isCreatedByMezzo(pod)) return withPayer(world, pod);
   const { namespace = '' } = pod.metadata;
   const parent = parentNameOf(pod);
   const node = world.nodes.get({ name: pod.spec.nodeName ?? '' });
   const guest = decideGuest(pod, {
     ...settingsOf(world.namespaces.get({ name: namespace })),
-    roles: () => roleTableOf(world.roles.list(), world.quotas.list()).roleOf,
+    roles: () => gatherRoles(world),
     parent: parent === undefined ? undefined : rootPod(world, { namespace, name: parent }),
     isNodeDown: node !== undefined && !isNodeReady(node),
     hasOwnNode: former?.guest?.hasOwnNode ?? isCreatedOnNode(pod),
@@ -85,6 +82,16 @@ export function withGuest(world: Sources, pod: Pod, former?: Pod): Pod {
   if (equalJson(guest, pod.guest)) return pod;
   if (guest === undefined) return { ...pod, guest };
   return { ...pod, guest, metadata: { ...pod.metadata, annotations: annotationsOf(pod, guest) } };
+}
+
+/** Returns one of Mezzo's own Pods with a current `payer`. */
+function withPayer(world: Sources, pod: Pod): Pod {
+  const { namespace = '' } = pod.metadata;
+  const recorded = recordedRoleOf(pod);
+  const namespaceRole = namedRoleOf(world.namespaces.get({ name: namespace }));
+  const role = decidePayer(recorded, { roles: gatherRoles(world), namespace, namespaceRole });
+  const payer = role === recorded ? undefined : role;
+  return payer === pod.payer ? pod : { ...pod, payer };
 }
 
 /** A binding sets the node together with the condition PodScheduled. */
@@ -135,8 +142,12 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
     const { path } = event.object.spec;
     const names: readonly unknown[] = [path, roleLabel(path)];
     revise('dependsOn', `Role/${roleLabel(path)}`);
+    const versions = event.kind === 'modified' ? [event.object, event.previous] : [event.object];
+    const lists = versions.map(({ spec }) => spec.namespaces ?? []);
+    // A list concerns the namespaces that it excludes too.
+    const isListChange = !equalJson(lists[0], lists[1] ?? []);
     for (const namespace of world.namespaces.list())
-      if (names.includes(settingsOf(namespace).namespaceRole))
+      if (isListChange || names.includes(settingsOf(namespace).namespaceRole))
         revise('dependsOn', `Namespace/${namespace.metadata.name}`);
   });
   world.nodes.subscribe((event) => {

@@ -32,6 +32,7 @@ export function jobOfPod(pod: Pod): JobOfPod | undefined {
     return isPlaced ? { key, uid: key, instance, generation: 0 } : undefined;
   }
   const owner = ownerOf(pod);
+  if (owner === undefined && !isMarkedAsTask(pod)) return undefined;
   const kind = owner?.kind ?? labels[LABEL.jobKind];
   const name = owner?.name ?? labels[LABEL.job];
   if (kind === undefined || name === undefined) return undefined;
@@ -56,6 +57,11 @@ export const ownerOf = ({ metadata }: Pod): OwnerReference | undefined =>
       metadata.name.startsWith(`${name}-`) &&
       SLOT.test(metadata.name),
   );
+
+/** The label alone does not make a task, because users copy the labels of tasks to other Pods. */
+export const isMarkedAsTask = ({ metadata }: Pick<Pod, 'metadata'>): boolean =>
+  metadata.labels?.[LABEL.framework] !== undefined &&
+  metadata.annotations?.[ANNOTATION.rolePath] !== undefined;
 
 /** True for a Pod of an external framework, regardless of its labels. */
 export const isOfFramework = ({ metadata }: Pod): boolean =>

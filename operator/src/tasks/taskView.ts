@@ -20,7 +20,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { agentOfPod } from './agentOfPod.ts';
 import { hasPodEndedFirst } from './endedFirst.ts';
-import { isOfFramework, jobOfPod, ownerOf } from './jobOfPod.ts';
+import { isMarkedAsTask, isOfFramework, jobOfPod, ownerOf } from './jobOfPod.ts';
 import { podRequests } from './podRequests.ts';
 import { readySince, startOf, timeOf } from './podTimes.ts';
 import { exitOf } from './program.ts';
@@ -79,16 +79,16 @@ export const chargedTaskOf = (pod: Pod): TaskView | undefined =>
   (pod.guest === undefined ? isCreatedByMezzo(pod) : jobOfPod(pod)) ? taskViewOf(pod) : undefined;
 
 /**
- * True if the Pod has Mezzo's framework label, or a job or framework owns it. Mezzo manages the
- * lifecycle of such a Pod: it launches, drains and releases the Pod, and records how it ended.
+ * True if the Pod is marked as a task, or a job or framework owns it. Mezzo manages the lifecycle of
+ * such a Pod: it launches, drains and releases the Pod, and records how it ended. The chart's policy
+ * task-metadata keeps users from creating one.
  */
-export function isCreatedByMezzo(pod: Pod): boolean {
-  return (
-    pod.metadata.labels?.[LABEL.framework] !== undefined ||
-    ownerOf(pod) !== undefined ||
-    isOfFramework(pod)
-  );
-}
+export const isCreatedByMezzo = (pod: Pod): boolean =>
+  isMarkedAsTask(pod) || ownerOf(pod) !== undefined || isOfFramework(pod);
+
+/** Returns the role that is written on one of Mezzo's Pods. */
+export const recordedRoleOf = ({ metadata: { labels, annotations } }: Pod): RolePath =>
+  rolePath(annotations?.[ANNOTATION.rolePath] ?? labels?.[LABEL.role] ?? '*');
 
 /** The task of one of Mezzo's Pods, or of a guest. Objects are immutable, so each is read once. */
 export function taskViewOf(pod: Pod): TaskView {
@@ -129,12 +129,13 @@ function readTask(pod: Pod): TaskView {
       annotations[ANNOTATION.frameworkId] ??
         (ownerOf(pod) === undefined ? (labels[LABEL.framework] ?? '') : JOBS_FRAMEWORK),
     ),
-    role: rolePath(annotations[ANNOTATION.rolePath] ?? labels[LABEL.role] ?? '*'),
+    role: pod.payer ?? recordedRoleOf(pod),
     tier: tierOf(labels[LABEL.tier]),
     priority: Number(annotations[ANNOTATION.priority] ?? 0) || 0,
     resources: amounts.resources,
     revocable: amounts.revocable,
-    reserved: parseAnnotation(annotations[ANNOTATION.reserved]),
+    // The reservations belong to the recorded role.
+    reserved: pod.payer ? NO_RESOURCES : parseAnnotation(annotations[ANNOTATION.reserved]),
     volumes: volumesOf(pod),
     flaps: Number(annotations[ANNOTATION.flaps] ?? 0) || 0,
     failures: Number(annotations[ANNOTATION.failures] ?? 0) || 0,

@@ -38,6 +38,7 @@ export const GATED: readonly [string, PodParts, readonly object[]][] = [
     { spec: { containers: [{ name: 'a', image: 'a', env: [{ name: 'A' }, { name: 'A' }] }] } },
     [OURS],
   ],
+  ["a Pod with a task's label", { metadata: { labels: { 'mezzo.dev/framework': 'a' } } }, [OURS]],
   ['a copy of an admitted Pod', { metadata: RECORD }, [OURS]],
 ];
 
@@ -50,7 +51,15 @@ export const EXEMPT: readonly [string, PodParts][] = [
     { metadata: { annotations: { 'kubernetes.io/config.mirror': 'x' } }, spec: { nodeName: 'n' } },
   ],
   ['a system-critical Pod', { spec: { priorityClassName: 'system-cluster-critical' } }],
-  ['a task of Mezzo', { metadata: { labels: { 'mezzo.dev/framework': 'mezzo' } } }],
+  [
+    'a task of Mezzo',
+    {
+      metadata: {
+        labels: { 'mezzo.dev/framework': 'mezzo' },
+        annotations: { 'mezzo.dev/role-path': 'eng' },
+      },
+    },
+  ],
   ['a Pod in a namespace without the label', { namespace: 'plain' }],
   ['a Pod in a labelled kube-* namespace', { namespace: 'kube-extra' }],
   ["a Pod in Mezzo's labelled namespace", { namespace: 'mezzo-system' }],

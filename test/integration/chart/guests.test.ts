@@ -56,6 +56,8 @@ const create = (parts: PodParts) => admin.create(PODS, podOf(parts));
 const read = (pod: Pod) => admin.get<Pod>(PODS, keyOf(pod));
 const dryRunAs = (user: string) => ({ dryRun: true, impersonate: { user } });
 const tryCreate = (parts: PodParts) => admin.create(PODS, podOf(parts), dryRunAs('developer'));
+/** A developer may not claim that a Pod belongs to a DaemonSet or a kubelet. */
+const tryExempt = (parts: PodParts) => admin.create(PODS, podOf(parts), dryRunAs('platform'));
 const verdict = (call: Promise<unknown>) => call.then(() => ALLOWED, errorMessage);
 const patch = (pod: Pod, body: object, options: object = {}) =>
   admin.patch<Pod>(PODS, keyOf(pod), 'merge', body, {
@@ -196,7 +198,7 @@ describe('the admission policies', () => {
 
   test.each<Row>([
     ['ungates', 'gated', 'platform-editor) may remove the gate', UNGATE],
-    ['makes a task of', 'gated', 'may change the label', label('mezzo.dev/framework', 'x')],
+    ['makes a task of', 'gated', 'or make a task of a Pod', annotate('mezzo.dev/role-path')],
     ['forges the record of', 'counted', 'replace the Pod', annotate('mezzo.dev/admitted-as')],
     ['unlabels', 'running', 'replace the Pod', label('mezzo.dev/admitted', null)],
     ...Object.keys(RECORD.annotations).map(
@@ -269,7 +271,7 @@ function gateSuite(): void {
   });
 
   test.each(EXEMPT)('does not gate %s', async (_name, parts) => {
-    expect((await tryCreate(parts)).spec.schedulingGates).toBeUndefined();
+    expect((await tryExempt(parts)).spec.schedulingGates).toBeUndefined();
   });
 
   test('is taken off a Pod to which a later webhook gives a node', () =>
@@ -326,7 +328,7 @@ describe('the webhook', () => {
   test('while it is away, releaseAfterSeconds=never refuses all but the exempt Pods', async () => {
     await install('--set=guests.releaseAfterSeconds=never');
     await eventually(() => expect(tryCreate({})).rejects.toThrow('webhook "gate.mezzo.dev"'));
-    for (const [, parts] of EXEMPT) await tryCreate(parts);
+    for (const [, parts] of EXEMPT) await tryExempt(parts);
     expect(await probe()).toEqual(['failed']);
   });
 

@@ -47,13 +47,18 @@ defaults are repeated here.
 {{ . }}.spec.?schedulingGates.orValue([]).exists(g, g.name == 'mezzo.dev/admission')
 {{- end -}}
 
+{{/* The label alone does not make a task: any user may copy it, but the policy task-metadata guards the annotation. */}}
+{{- define "mezzo.isTask" -}}
+('mezzo.dev/framework' in {{ . }}.metadata.?labels.orValue({}) && 'mezzo.dev/role-path' in {{ . }}.metadata.?annotations.orValue({}))
+{{- end -}}
+
 {{- define "mezzo.guests.hasRecord" -}}
 ('mezzo.dev/admitted' in {{ . }}.metadata.?labels.orValue({}) || 'mezzo.dev/admitted-as' in {{ . }}.metadata.?annotations.orValue({}))
 {{- end -}}
 
 {{/* CEL: the request changes a guest that waits for Mezzo, or that Mezzo has released. */}}
 {{- define "mezzo.guests.isUpdate" -}}
-(request.operation == 'UPDATE' && !('mezzo.dev/framework' in oldObject.metadata.?labels.orValue({})) && ('mezzo.dev/admitted' in oldObject.metadata.?labels.orValue({}) || {{ include "mezzo.guests.isGated" "oldObject" }}))
+(request.operation == 'UPDATE' && !{{ include "mezzo.isTask" "oldObject" }} && ('mezzo.dev/admitted' in oldObject.metadata.?labels.orValue({}) || {{ include "mezzo.guests.isGated" "oldObject" }}))
 {{- end -}}
 
 {{/*
@@ -71,9 +76,6 @@ selectors:
       {{- with .Values.operator.watchNamespaces }}
       - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
       {{- end }}
-  objectSelector:
-    matchExpressions:
-      - {key: mezzo.dev/framework, operator: DoesNotExist}
 conditions:
   - name: not-in-kube-namespace
     expression: "!request.namespace.startsWith('kube-')"
@@ -85,6 +87,7 @@ conditions:
   # the gate is called again, and is taken off.
   - name: gate-must-change
     expression: >-
+      !{{ include "mezzo.isTask" "object" }} &&
       (object.spec.?nodeName.orValue('') == '') != {{ include "mezzo.guests.isGated" "object" }} &&
       {{ include "mezzo.isInstalled" . }}
 {{- end -}}

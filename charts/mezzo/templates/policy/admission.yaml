@@ -22,9 +22,6 @@ spec:
     namespaceSelector:
       matchExpressions:
         - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
-    objectSelector:
-      matchExpressions:
-        - {key: mezzo.dev/framework, operator: DoesNotExist}
   matchConditions:
     - name: gate-or-record
       expression: >-
@@ -51,11 +48,6 @@ spec:
         variables.mayAdmit
       reason: Forbidden
       message: {{ $who }} may change {{ $record }}; for another role, tier or priority, replace the Pod
-    # With that label the Pod would leave this policy.
-    - expression: >-
-        object.metadata.?labels[?'mezzo.dev/framework'] == oldObject.metadata.?labels[?'mezzo.dev/framework'] || variables.mayAdmit
-      reason: Forbidden
-      message: {{ $who }} may change the label mezzo.dev/framework of a gated or admitted Pod
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -42,12 +42,10 @@ spec:
     namespaceSelector:
       matchExpressions:
         - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
-    objectSelector:
-      matchExpressions:
-        - {key: mezzo.dev/framework, operator: DoesNotExist}
   matchConditions:
     - name: gains-an-exemption
       expression: >-
+        !{{ include "mezzo.isTask" "object" }} &&
         ({{ include "mezzo.limits.gains" "mezzo.limits.isAllowedAbove" }} ||
         {{ include "mezzo.limits.gains" "mezzo.limits.isOfDaemonSet" }} ||
         {{ include "mezzo.limits.gains" "mezzo.limits.isMirror" }}) &&
@@ -100,12 +98,10 @@ spec:
     namespaceSelector:
       matchExpressions:
         - {key: mezzo.dev/admit, operator: In, values: ["true"]}
-    objectSelector:
-      matchExpressions:
-        - {key: mezzo.dev/framework, operator: DoesNotExist}
   matchConditions:
     - name: avoids-the-gate
       expression: >-
+        !{{ include "mezzo.isTask" "object" }} &&
         (object.spec.?nodeName.orValue('') != '' || object.spec.?priorityClassName.orValue('').startsWith('system-')) &&
         !({{ include "mezzo.guests.isGated" "object" }} || {{ include "mezzo.limits.isAllowedAbove" "object" }} ||
         {{ include "mezzo.limits.isOfDaemonSet" "object" }} || {{ include "mezzo.limits.isMirror" "object" }}) &&
@@ -146,7 +142,7 @@ spec:
     - name: annotations
       expression: oldObject.metadata.?annotations.orValue({})
     - name: isTask
-      expression: "'mezzo.dev/framework' in variables.labels"
+      expression: {{ include "mezzo.isTask" "oldObject" | quote }}
     # The terms of the Pod's release as JSON; empty if Mezzo has not released this Pod.
     - name: record
       expression: >-

@@ -24,6 +24,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import { findMezzos } from '../../runtime/otherMezzo.ts';
+import { isMarkedAsTask } from '../../tasks/jobOfPod.ts';
 import { ignoreMissing, inParallel, listAll, listIn, type Namespaces } from '../objects.ts';
 import type { CommandTools } from '../tools.ts';
 import { releaseGuests, stopGating } from './guests.ts';
@@ -152,7 +153,7 @@ async function waitForTasks(
 ): Promise<void> {
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   for (;;) {
-    const tasks = await listIn(api, PODS, namespaces, TASK_SELECTOR);
+    const tasks = await listTasks(api, namespaces);
     if (tasks.length === 0) return;
     if (clock.monotonicMs() >= deadlineMs) {
       log.warn('tasks did not stop in time', { tasks: tasks.length, timeoutMs });
@@ -162,8 +163,12 @@ async function waitForTasks(
   }
 }
 
+/** Leaves out the Pods of other controllers that have only copied the label. */
+const listTasks = async (api: KubeApi, namespaces: Namespaces): Promise<readonly KubeObject[]> =>
+  (await listIn(api, PODS, namespaces, TASK_SELECTOR)).filter(isMarkedAsTask);
+
 async function deleteTasks({ api, log }: CommandTools, namespaces: Namespaces): Promise<number> {
-  const tasks = await listIn(api, PODS, namespaces, TASK_SELECTOR);
+  const tasks = await listTasks(api, namespaces);
   const alive = tasks.filter((task) => task.metadata.deletionTimestamp === undefined);
   await inParallel(alive, (task) =>
     ignoreMissing(

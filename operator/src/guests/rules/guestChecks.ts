@@ -5,11 +5,13 @@ import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import { describeClosed } from '../../capacity/allowance.ts';
+import { closesDefaultRole, findRole, givenRoles } from '../../capacity/namespaceRoles.ts';
 import { namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { isBestEffort } from '../../scheduler/decideQuotaRoom.ts';
-import { roleLabel } from '../../tasks/buildTaskPod.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
+import type { PayerFacts } from './payer.ts';
 import type { Settings } from './settings.ts';
 
 type Fault = NonNullable<Guest['fault']>;
@@ -19,27 +21,24 @@ type Roles = RoleTable['roleOf'];
 export function decideRole(
   roles: Roles,
   named: { readonly name: string; readonly by: 'Pod' | 'namespace' },
-  namespace: string,
+  { namespace, namespaceRole }: Omit<PayerFacts, 'roles'>,
 ): Result<RolePath, Fault> {
   const name = rolePath(named.name);
   // A Pod cannot name the default role, or it could leave the limit of its namespace's role.
   if (named.by === 'namespace' && name === DEFAULT_ROLE) return ok(name);
-  const path = roles.has(name) ? name : pathsByLabel(roles).get(name);
+  const path = findRole(roles, name);
   if (path === undefined) {
     const quoted = name.slice(0, 253);
     const message = `role \`${quoted}\` in ${NAMESPACE_ROLE} of the ${named.by} does not exist; correct the name, or create the Role`;
     return refuse({ reason: 'RoleNotFound', message, unknownRole: quoted });
   }
+  const given = givenRoles(roles, namespace, namespaceRole);
+  if (path === DEFAULT_ROLE && closesDefaultRole(given)) {
+    const message = `${describeClosed({ namespace, given })}; name one of them in ${GUEST_SETTING.role}`;
+    return refuse({ reason: 'NamespaceNotAllowed', message });
+  }
   const fault = namespaceFault(roles.get(path), namespace);
   return fault === undefined ? ok(path) : refuse(fault);
-}
-
-const labelled = new WeakMap<Roles, ReadonlyMap<string, RolePath>>();
-
-function pathsByLabel(roles: Roles): ReadonlyMap<string, RolePath> {
-  const paths = labelled.get(roles) ?? new Map([...roles.keys()].map((it) => [roleLabel(it), it]));
-  labelled.set(roles, paths);
-  return paths;
 }
 
 interface CheckInput {

@@ -1,6 +1,6 @@
 import { ABOVE_LIMIT, isInfrastructure, isSystemPod } from '../../../../common/model/guest.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
-import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../tasks/podRequests.ts';
@@ -22,7 +22,7 @@ export function isHeldToLimits(pod: Pod, isAdmittedNamespace: boolean): boolean 
 export const avoidsGate = (pod: Pod): boolean =>
   pod.guest !== undefined &&
   pod.guest.releasedAtMs === undefined &&
-  (pod.guest.hasOwnNode || isSystemPod(pod) || LABEL.framework in (pod.metadata.labels ?? {}));
+  (pod.guest.hasOwnNode || isSystemPod(pod));
 
 export const hasStarted = ({ status }: Pod): boolean =>
   (status?.phase ?? 'Pending') !== 'Pending' ||

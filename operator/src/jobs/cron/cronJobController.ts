@@ -27,12 +27,15 @@ import { planFollower } from '../dependencies/planFollower.ts';
 import { decideGate } from '../dependencies/rules/gate.ts';
 import { isStillNeeded } from '../dependencies/rules/retention.ts';
 import { watchGangRoom } from '../gang/watchGangRoom.ts';
+import { withAllowance } from '../shared/decideClosure.ts';
 import { mayDropFields, withDropped } from '../shared/decideDropped.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
+import { gatherCronClosure } from '../shared/gatherClosure.ts';
 import { gatherJobPolicy } from '../shared/gatherJobPolicy.ts';
 import { groupOf } from '../shared/groupOf.ts';
 import { watchJobKeys, watchRoles } from '../shared/jobWatches.ts';
 import type { PodTrials } from '../shared/podTrials.ts';
+import { recordClosure } from '../shared/recordClosure.ts';
 import { recordDropped } from '../shared/recordDropped.ts';
 import { templateHashOf } from '../shared/revision.ts';
 import { trialOf } from '../shared/tryTemplate.ts';
@@ -114,9 +117,10 @@ export function createCronJobController(options: CronJobOptions): Controller {
       const schedule = scheduleOf(cron.spec);
       if (schedule.ok) {
         const runs = gatherCronRuns(world, cron, nowMs);
-        const fault = templateFault(world, cron, nowMs);
+        const closure = gatherCronClosure(world, cron, nowMs);
+        const fault = templateFault(world, { cron, closure, nowMs });
         const follower = planFollower(cron, runs, gatherNeighbours(world, { namespace, nowMs }));
-        const facts = { ...runs, cron, memory, fault, follower, nowMs };
+        const facts = { ...runs, cron, memory, closure, fault, follower, nowMs };
         return await runCron(options, facts, schedule.value).catch((error: unknown) =>
           reportForbidden(options, facts, error),
         );
@@ -161,9 +165,12 @@ async function reportForbidden(
 }
 
 /** Returns the reason why no run of this template can start, such as an unknown role. */
-function templateFault(world: World, cron: CronJobObject, nowMs: number): JobFault | undefined {
+function templateFault(
+  world: World,
+  { cron, closure, nowMs }: Pick<CronFacts, 'cron' | 'closure' | 'nowMs'>,
+): JobFault | undefined {
   const run = runObject(cron, nowMs);
-  const roles = gatherJobPolicy(world);
+  const roles = { ...gatherJobPolicy(world), closure };
   const { namespace = '' } = cron.metadata;
   const parents = (cron.spec.after ?? []).map(
     ({ job }) => world.cronJobs.get({ namespace, name: job })?.spec,
@@ -258,7 +265,7 @@ function nextDecisionMs(
 /** Writes the status, with the fields that the cluster would drop from the Pods of a run. */
 async function writeCheckedStatus(
   { kube, recorder, trials }: CronJobOptions,
-  { cron, nowMs }: CronFacts,
+  { cron, closure, nowMs }: CronFacts,
   status: NonNullable<CronJobObject['status']>,
 ): Promise<void> {
   const { spec } = cron.spec.jobTemplate;
@@ -268,8 +275,9 @@ async function writeCheckedStatus(
     : undefined;
   const facts = { spec, generation: cron.metadata.generation ?? 0, nowMs };
   const checked = withDropped(status, facts, trial, 'spec.jobTemplate.spec.podTemplate');
-  await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, checked);
+  await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, withAllowance(checked, closure));
   recordDropped(recorder, cron, checked);
+  recordClosure(recorder, cron, closure);
 }
 
 function cronInput(

@@ -3,11 +3,13 @@ import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { Closure } from '../../capacity/allowance.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type FollowerPlan } from '../dependencies/planFollower.ts';
 import { SKIP_CAUSE, WAITING } from '../dependencies/rules/gate.ts';
+import { closureRemark } from '../shared/decideClosure.ts';
 import type { ScheduleMemory } from './decideScheduleMemory.ts';
 import type { CronRuns, RunView } from './gatherCronRuns.ts';
 import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';
@@ -21,6 +23,8 @@ export const STOPPED = 'Stopped';
 export interface CronFacts extends CronRuns {
   readonly cron: CronJobObject;
   readonly memory: ScheduleMemory;
+  /** Set if the template has the role `*`, and the namespace has roles of its own. */
+  readonly closure?: Closure | undefined;
   /** Why no run of the template can start. */
   readonly fault: JobFault | undefined;
   /** Set if the CronJob has `spec.after`. */
@@ -41,23 +45,29 @@ export function decideCronStatus(facts: CronFacts, decision: CronDecision): Stat
     .toSorted((left, right) => left.localeCompare(right))
     .at(-1);
   const active = [...runs, ...vanished].filter((run) => run.state !== 'ended').map((run) => run.id);
-  return statusOf(facts, readyOf(facts, decision), {
-    ...(lastMs === undefined ? {} : { lastScheduleTime: isoTime(lastMs) }),
-    ...lastRun(facts),
-    ...(lastSuccess === undefined ? {} : { lastSuccessfulTime: lastSuccess }),
-    ...(decision.nextMs === undefined ? {} : { nextScheduleTime: isoTime(decision.nextMs) }),
-    ...(waiting === undefined ? {} : { waitingScheduleTime: waiting }),
-    ...(queued.length === 0 ? {} : { queuedScheduleTimes: queued }),
-    ...(decision.madeUpUntilMs === undefined
-      ? {}
-      : { madeUpUntil: isoTime(decision.madeUpUntilMs) }),
-    missed: (cron.status?.missed ?? 0) + decision.missed,
-    skipped:
-      (cron.status?.skipped ?? 0) +
-      (cron.spec.suspend === true ? 0 : decision.missed + decision.cancelled),
-    active,
-    ...followerFields(facts),
-  });
+  const ready = readyOf(facts, decision);
+  const message = [ready.message, closureRemark(facts.closure, ready) ?? []].flat().join('; ');
+  return statusOf(
+    facts,
+    { ...ready, message },
+    {
+      ...(lastMs === undefined ? {} : { lastScheduleTime: isoTime(lastMs) }),
+      ...lastRun(facts),
+      ...(lastSuccess === undefined ? {} : { lastSuccessfulTime: lastSuccess }),
+      ...(decision.nextMs === undefined ? {} : { nextScheduleTime: isoTime(decision.nextMs) }),
+      ...(waiting === undefined ? {} : { waitingScheduleTime: waiting }),
+      ...(queued.length === 0 ? {} : { queuedScheduleTimes: queued }),
+      ...(decision.madeUpUntilMs === undefined
+        ? {}
+        : { madeUpUntil: isoTime(decision.madeUpUntilMs) }),
+      missed: (cron.status?.missed ?? 0) + decision.missed,
+      skipped:
+        (cron.status?.skipped ?? 0) +
+        (cron.spec.suspend === true ? 0 : decision.missed + decision.cancelled),
+      active,
+      ...followerFields(facts),
+    },
+  );
 }
 
 function followerFields({ cron: { spec, status }, follower }: CronFacts): Status {

@@ -1,4 +1,5 @@
 import type { JobFault, JobKind } from '../../../../common/model/job.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../../runtime/world.ts';
@@ -6,6 +7,7 @@ import type { ClaimsVerdict } from '../claims/decideClaims.ts';
 import { gatherClaims } from '../claims/gatherClaims.ts';
 import { withoutClaimedVolumes } from '../claims/withoutClaimedVolumes.ts';
 import { decideJobFault } from './decideJobFault.ts';
+import { gatherClosure } from './gatherClosure.ts';
 import { type Prepared, tasksOf, withTemplate } from './gatherJob.ts';
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
@@ -20,6 +22,7 @@ interface CheckOptions {
   readonly kind: JobKind;
   readonly world: World;
   readonly kube: KubeApi;
+  readonly clock: Clock;
   readonly trials: PodTrials;
 }
 
@@ -106,7 +109,8 @@ async function checkUpdate(
 ): Promise<Checks | JobFault> {
   const { kind, world } = options;
   const updated = withTemplate(job, template.spec);
-  const roles = gatherJobPolicy(world);
+  const closure = gatherClosure(world, { kind, job }, options.clock.nowMs());
+  const roles = { ...gatherJobPolicy(world), closure };
   const checks = await check(options, job, template);
   const group = groupOf(kind, updated, { hash: template.hash, trial: checks.trial });
   const fault = decideJobFault(updated, group, roles);

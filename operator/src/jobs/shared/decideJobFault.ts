@@ -11,6 +11,7 @@ import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermiss
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { runnerResources } from '../../tasks/runnerPod.ts';
 import { decideGangFault, type GangPolicy } from '../gang/decideGangFault.ts';
+import { closureFault, type JobClosure } from './decideClosure.ts';
 import { isMadeUpBy, usableBy } from './rules/limitExcess.ts';
 import { templateFault } from './templateFault.ts';
 
@@ -20,13 +21,19 @@ export interface JobPolicy extends RoleTable, Pick<GangPolicy, 'gangRoom'> {
   readonly reserved: () => ReadonlyMap<string, readonly AgentReservation[]>;
 }
 
-type JobCheck = (job: JobObject, group: TaskGroup, policy: JobPolicy) => JobFault | undefined;
+interface PolicyForJob extends JobPolicy {
+  /** Set if the job has the role `*`, and its namespace has roles of its own. */
+  readonly closure?: JobClosure | undefined;
+}
+
+type JobCheck = (job: JobObject, group: TaskGroup, policy: PolicyForJob) => JobFault | undefined;
 
 /** The reasons why a job starts nothing, in the order in which they are reported. */
 const JOB_CHECKS: readonly JobCheck[] = [
   restoredWithoutResult,
   roleNotFound,
   namespaceNotAllowed,
+  (job, group, { closure }) => closure && closureFault(job, group, closure),
   tierNotAllowed,
   perAgentConflict,
   (job) => templateFault(job.spec),
@@ -38,7 +45,7 @@ const JOB_CHECKS: readonly JobCheck[] = [
 export function decideJobFault(
   job: JobObject,
   group: TaskGroup,
-  policy: JobPolicy,
+  policy: PolicyForJob,
 ): JobFault | undefined {
   for (const check of JOB_CHECKS) {
     const fault = check(job, group, policy);

@@ -23,7 +23,9 @@ import {
 } from '../claims/decideClaims.ts';
 import { decideGang } from '../gang/decideGang.ts';
 import { gatherDomain, withDomain } from '../gang/gangDomain.ts';
+import { decideStartsAllowed } from './decideClosure.ts';
 import { decideJobFault } from './decideJobFault.ts';
+import { gatherClosure } from './gatherClosure.ts';
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
@@ -99,7 +101,6 @@ export function gatherJob<T extends JobObject>(
   const templateHash = templates?.target.hash ?? templateHashOf(object);
   const anywhere = withClaims(groupOf(kind, object, { hash: templateHash, trial }), claims);
   const own = prepared.waiting?.claims;
-  const claimHolds = whyClaimsHold(claims, own);
   const stopping = object.metadata.deletionTimestamp !== undefined;
   const tasks = tasksOf(options.world, anywhere.jobUid)
     // A deletion with `--cascade=orphan` has taken the owner from the other Pods.
@@ -110,13 +111,16 @@ export function gatherJob<T extends JobObject>(
   const placed = withComing(tasks, late.coming);
   const domain = gatherDomain(options.world, object.spec, placed);
   const group = withDomain(anywhere, domain);
+  const closure = gatherClosure(world, { kind, job: stored }, nowMs);
+  const allowed = decideStartsAllowed(stored, closure, placed);
+  const hold = whyClaimsHold(claims, own) ?? allowed.why;
   const former = formerAnywhere && {
-    ...formerAnywhere,
+    ...atMost(formerAnywhere, allowed.starts),
     group: withDomain(formerAnywhere.group, domain),
   };
   const { generation = 0 } = object.metadata;
   const gang = decideGang({ spec: object.spec, status, generation, tasks: placed, nowMs });
-  const roles = gatherJobPolicy(options.world);
+  const roles = { ...gatherJobPolicy(world), closure };
   const ownFault = decideJobFault(object, anywhere, roles) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
@@ -131,7 +135,8 @@ export function gatherJob<T extends JobObject>(
     preemption: options.preemption,
     isRoutine: isRunning(object) && !isUpdating(object),
   };
-  const isReplacing = isUpdating(object) || (claimHolds === undefined && hadAllPlaced(object));
+  const report = () => withNotes(recentReport(cluster, waiting), prepared.waiting?.notes);
+  const isReplacing = isUpdating(object) || (hold === undefined && hadAllPlaced(object));
   const isBrief = isReplacing && nowMs - pendingSinceMs < FIRST_PENDING_REPORT_MS;
   const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed);
   return {
@@ -147,18 +152,15 @@ export function gatherJob<T extends JobObject>(
     status,
     group,
     templateHash,
-    ...startsOf(claims),
+    ...atMost(startsOf(claims), allowed.starts),
     ...boundLater(object.spec, trial),
     ...(former === undefined ? {} : { former }),
     tasks,
     gang,
+    closure,
     fault,
     rejection: options.rejectionOf(group.jobKey),
-    pendingReport: !mayWait
-      ? undefined
-      : claimHolds !== undefined
-        ? { fits: false, summary: claimHolds, heldBack: [] }
-        : withNotes(recentReport(cluster, waiting), prepared.waiting?.notes),
+    pendingReport: mayWait ? (reportOfHold(hold) ?? report()) : undefined,
     pendingSinceMs,
     nowMs: options.nowMs,
     retentionMs: options.retentionMs,
@@ -173,8 +175,16 @@ function withComing(tasks: readonly TaskView[], coming: readonly TaskView[]): re
   return [...tasks, ...coming.filter(({ key }) => !cached.has(key))];
 }
 
+const atMost = <T extends ClaimStarts>(claims: T, allowed: number | undefined): T =>
+  allowed === undefined
+    ? claims
+    : { ...claims, starts: Math.min(claims.starts ?? allowed, allowed) };
+
 const whyClaimsHold = (shared?: ClaimsVerdict, own?: ClaimsVerdict): string | undefined =>
   shared?.fault ?? own?.fault ?? shared?.busy ?? own?.busy;
+
+const reportOfHold = (summary: string | undefined): PendingReport | undefined =>
+  summary === undefined ? undefined : { fits: false, summary, heldBack: [] };
 
 const withNotes = (report: PendingReport, notes: readonly string[] = []): PendingReport =>
   notes.length === 0 ? report : { ...report, summary: [report.summary, ...notes].join('; ') };

@@ -3,9 +3,10 @@ import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { CronJobObject, JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { CronJobObject, JobObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
+import { isNamedRoleChange } from '../../capacity/namespaceRoles.ts';
+import { DEFAULT_ROLE, roleTableOf } from '../../capacity/roleTable.ts';
 import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import { isSpecChange, ownKey, type Source, type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
@@ -36,10 +37,11 @@ export const watchJobs = (world: World, kind: JobKind, jobs: CacheReader<JobObje
 /**
  * When a role or a quota changes, enqueues the jobs of the same top-level role, and all jobs that may
  * be waiting for something. When a reservation changes, enqueues the jobs that have a limit and the
- * same top-level role: a refinement also takes from its parent.
+ * same top-level role: a refinement also takes from its parent. When a namespace gains or loses a
+ * role, enqueues the jobs in `*`.
  */
 export function watchRoles<Job extends JobObject | CronJobObject>(
-  { roles, quotas, reservations }: World,
+  { roles, quotas, reservations, namespaces }: World,
   jobs: CacheReader<Job>,
   roleOf: (job: Job) => string,
 ): Watch[] {
@@ -61,10 +63,14 @@ export function watchRoles<Job extends JobObject | CronJobObject>(
       .filter((job) => isWithin(roleOf(job), top) || !isSettled(job))
       .map((job) => cacheKey(job.metadata));
   };
+  const inDefaultRole = (): readonly string[] =>
+    jobs.list().flatMap((job) => (roleOf(job) === DEFAULT_ROLE ? cacheKey(job.metadata) : []));
   return [
     watch(changesOf(roles), (event) =>
       isSpecChange(event) ? jobsNear(event.object.spec.path) : [],
     ),
+    watch(changesOf(roles), (event) => (mayGiveRoles(event) ? inDefaultRole() : [])),
+    watch(changesOf(namespaces), (event) => (isNamedRoleChange(event) ? inDefaultRole() : [])),
     watch(changesOf(quotas), (event) =>
       isQuotaChange(event) ? jobsNear(event.object.spec.role) : [],
     ),
@@ -73,6 +79,11 @@ export function watchRoles<Job extends JobObject | CronJobObject>(
     ),
   ];
 }
+
+/** A Namespace may name a Role before that exists, so every new or deleted Role counts. */
+const mayGiveRoles = (event: CacheEvent<RoleObject>): boolean =>
+  event.kind !== 'modified' ||
+  !equalJson(event.object.spec.namespaces, event.previous.spec.namespaces);
 
 /** Leaves out the objects that exist at the start, when every job is enqueued anyway. */
 const changesOf = <T>(cache: CacheReader<T>): Source<CacheEvent<T>> => ({

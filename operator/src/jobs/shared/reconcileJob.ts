@@ -30,6 +30,7 @@ import {
 import { bindingPlanOf } from '../claims/bindingPlan.ts';
 import { withGangStatus } from '../gang/decideGang.ts';
 import { checkTemplates } from './checkTemplates.ts';
+import { closureRemark, withAllowance } from './decideClosure.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { withRemarks } from './decideKept.ts';
 import { executeKill } from './executeKill.ts';
@@ -37,6 +38,7 @@ import { type GatherOptions, gatherJob, type Prepared, tasksOf } from './gatherJ
 import type { FactsOf, JobContext, JobControllerOptions } from './jobContext.ts';
 import { demandOf, isCalled, setPending } from './jobDemand.ts';
 import { CONCURRENT_STOPS } from './orphanedTasks.ts';
+import { recordClosure } from './recordClosure.ts';
 import type { JobFacts, JobPlan, KillOrder } from './types.ts';
 import { updateJobStatus } from './updateJobStatus.ts';
 import { withPosition } from './withPosition.ts';
@@ -86,8 +88,11 @@ export async function reconcileJob<T extends JobObject>(
   const fromMs = options.clock.monotonicMs();
   const facts = gatherJob<T>(options.kind, object, gather, prepared);
   const decided = options.decide(facts, object, prepared);
-  const status = withDropped(withGangStatus(decided.status, facts.gang), facts, prepared?.trial);
-  const remarks = [kept, facts.gang?.warning, droppedCondition(status)?.message];
+  const checked = withDropped(withGangStatus(decided.status, facts.gang), facts, prepared?.trial);
+  // An AdhocJob cannot grow, so its status needs no record of its size.
+  const status = options.kind === 'ServiceJob' ? withAllowance(checked, facts.closure) : checked;
+  const closed = closureRemark(facts.closure, decided.condition);
+  const remarks = [kept, facts.gang?.warning, droppedCondition(status)?.message, closed];
   const plan = withRemarks({ ...decided, status }, remarks);
   // Must come before the first await, because the plan does not include launches that begin during
   // the wait.
@@ -99,6 +104,8 @@ export async function reconcileJob<T extends JobObject>(
   const decidedInMs = options.clock.monotonicMs() - fromMs;
   const reported = withPosition(plan, () => options.scheduler.positionOf(facts.key));
   const statusMs = await updateJobStatus(options, object, facts.key, reported);
+  if (statusMs === undefined && options.kind === 'ServiceJob')
+    recordClosure(options.recorder, object, facts.closure);
   const awaitsTurn = plan.kills.some(beginsRestart) && !options.turns.take(jobKey);
   const kills = awaitsTurn ? plan.kills.filter((kill) => !beginsRestart(kill)) : plan.kills;
   const bindingMs = await writeTasks(

@@ -1,4 +1,5 @@
 import type { JobFault, JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import type { Closure } from '../../capacity/allowance.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { Intent } from '../../tasks/rules/podState.ts';
@@ -35,6 +36,8 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   /** Every Pod of this job, dead ones included. */
   readonly tasks: readonly TaskView[];
   readonly gang?: GangPlan;
+  /** Set if the job has the role `*`, and its namespace has roles of its own. */
+  readonly closure?: Closure | undefined;
   /** An error in the job's spec, or the `fault` of its gang. No new tasks start while it is set. */
   readonly fault: JobFault | undefined;
   /** Why the API server refused the last Pod. */

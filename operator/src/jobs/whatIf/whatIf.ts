@@ -28,7 +28,9 @@ import { withoutClaimedVolumes } from '../claims/withoutClaimedVolumes.ts';
 import { decideGangBlocked } from '../gang/decideGangBlocked.ts';
 import { gatherDomain, withDomain } from '../gang/gangDomain.ts';
 import { countPerAgent } from '../perAgent/gatherPerAgent.ts';
+import { decideStartsAllowed } from '../shared/decideClosure.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
+import { gatherClosure } from '../shared/gatherClosure.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
 import { gatherJobPolicy } from '../shared/gatherJobPolicy.ts';
 import { groupOf } from '../shared/groupOf.ts';
@@ -57,6 +59,16 @@ export interface WhatIfOptions {
 const MAX_EVALUATED_INSTANCES = 100;
 /** The maximum for a gang, whose answer depends on its last member. */
 const MAX_EVALUATED_MEMBERS = 500;
+
+/** The allowance of an existing job follows from the stored job, and not from the imagined one. */
+function gatherImaginedClosure(world: World, { kind, job }: ImaginedJob, nowMs: number) {
+  const stored = (kind === 'ServiceJob' ? world.serviceJobs : world.adhocJobs).get(job.metadata);
+  return gatherClosure(
+    world,
+    { kind, job: stored?.spec.role === job.spec.role ? stored : job },
+    nowMs,
+  );
+}
 
 /**
  * Predicts what the cluster would do with a job now, using the same functions as for existing jobs.
@@ -96,12 +108,16 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
           unjudged: `which agents can mount the job's volume claims, because you may not get persistentvolumeclaims in namespace ${namespace}`,
         }),
   };
-  const roles = gatherJobPolicy(world);
+  const closure = gatherImaginedClosure(world, imagined, clock.nowMs());
+  const roles = { ...gatherJobPolicy(world), closure };
   // A refusal of new Pods, or claims in use, matter only if the job asks for more instances.
   const blocked =
     asked === 0
       ? undefined
-      : (refusalText(trial, imagined) ?? claims?.busy ?? whyNotTogether(claims, together));
+      : (refusalText(trial, imagined) ??
+        claims?.busy ??
+        whyNotTogether(claims, together) ??
+        decideStartsAllowed(job, closure, tasks).why);
   const fault = faultText(decideJobFault(job, group, roles), imagined) ?? claims?.fault ?? blocked;
   if (fault !== undefined) return { ...counts, starts: [], why: fault };
   if (asked === 0) return { ...counts, starts: [] };

@@ -194,14 +194,17 @@ function callsOf(options: FrameworkHubOptions, parts: HubParts): Calls {
 /** Subscribes to changes of the cluster; returns a function that unsubscribes. */
 function follow({ world }: FrameworkHubOptions, parts: HubParts): () => void {
   const { recorded, registration, registry, work } = parts;
-  const { lifecycle, saves } = registration;
+  const { lifecycle, saves, openRoles } = registration;
   // Frameworks first: a Pod of an unknown framework would be treated as an orphan.
   const stops = [world.frameworks.subscribe((event) => lifecycle.observe(event))];
   recorded.start();
   stops.push(
     world.pods.subscribe((event) => {
       const framework = work.tasks.observe(event);
-      if (framework !== undefined) saves.observe(event, framework);
+      if (framework === undefined) return;
+      saves.observe(event, framework);
+      const registered = registry.live(framework);
+      if (registered?.closure !== undefined) openRoles.apply(registered);
     }),
     world.nodes.subscribe((event) => {
       const agent_id = { value: event.object.metadata.name };

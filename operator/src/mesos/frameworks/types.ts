@@ -140,7 +140,10 @@ export interface FrameworkHubOptions {
   readonly scheduling: Scheduling;
   readonly kube: KubeApi;
   /** These caches must be synced, because missing objects are treated as deleted. */
-  readonly world: Pick<World, 'frameworks' | 'nodes' | 'pods' | 'reservations' | 'roles'>;
+  readonly world: Pick<
+    World,
+    'frameworks' | 'namespaces' | 'nodes' | 'pods' | 'quotas' | 'reservations' | 'roles'
+  >;
   readonly authorizer: FrameworkAuthorizer;
   readonly clock: Clock;
   readonly ids: IdSource;

@@ -32,8 +32,11 @@ export function wireRegistration(
   const saves = new FrameworkSaves({ clock, scheduling, registry, tasks, operations, objects });
   const completed = new CompletedFrameworks({ frameworks: world.frameworks, objects, log });
   const openRoles = new OpenRoles({
-    roles: world.roles,
+    world,
+    clock,
     scheduling,
+    tasks,
+    saves,
     connected: () => registry.connected(),
   });
   const lifecycle = new Lifecycle({

@@ -13,6 +13,8 @@ import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import type { Closure } from '../../../capacity/allowance.ts';
+import { DEFAULT_ROLE } from '../../../capacity/roleTable.ts';
 import type {
   LaunchRequest,
   Offer,
@@ -31,6 +33,7 @@ import type { FetcherConfig } from '../pod/podConfig.ts';
 import type { PodContext } from '../pod/podContext.ts';
 import type { Privileges } from '../pod/privileges.ts';
 import { taskToPod } from '../pod/taskToPod.ts';
+import { launchFault } from '../registration/decideAllowance.ts';
 import {
   droppedForOffers,
   failedLaunch,
@@ -57,6 +60,8 @@ export interface LaunchingFramework {
   readonly tier?: FrameworkObject['spec']['tier'];
   /** Privileges that the principal has beyond those allowed in a restricted Pod. Default: none. */
   readonly privileges?: Privileges;
+  /** Limits the launches in role `*`, if that is closed for the framework's namespace. */
+  readonly closure?: Closure | undefined;
 }
 
 export interface LaunchesOptions {
@@ -70,6 +75,7 @@ export interface LaunchesOptions {
   readonly starting: StartingTasks;
   /** Whether the framework has a task with this id on any agent. */
   readonly isTaken: (framework: FrameworkId, task: TaskId) => boolean;
+  readonly countLive: (framework: FrameworkId) => number;
   readonly onRefused: (
     framework: FrameworkId,
     agent: AgentId | undefined,
@@ -142,7 +148,9 @@ export class Launches {
     for (const [index, step] of steps.entries()) {
       // The name is unique because an offer can only be accepted once.
       const name = `${ids[0] ?? ''}#${index}`;
-      const prepared = accepted && this.#performed(framework, step, accepted, name);
+      const made = accepted && this.#performed(framework, step, accepted, name);
+      const isLimited = made?.ok === true && offer?.role === DEFAULT_ROLE;
+      const prepared = isLimited ? this.#withinAllowance(framework, made.value, performed) : made;
       if (prepared?.ok === true) performed.push(prepared.value);
       else reports.push(() => this.#report(id, offer, prepared?.refusal ?? refusalsIn(step)));
     }
@@ -158,6 +166,22 @@ export class Launches {
       const entry = performed[index];
       if (entry !== undefined) this.#onVerdict(id, outcome.agent, entry, verdict);
     }
+  }
+
+  /** Refuses a launch in `*` that would make the framework larger than its allowance. */
+  #withinAllowance(
+    { place, closure, tier = 'production' }: LaunchingFramework,
+    prepared: PreparedOperation,
+    earlier: readonly PreparedOperation[],
+  ): Result<PreparedOperation, Refusals> {
+    const { operation, tasks } = prepared;
+    if (closure === undefined || operation.kind !== 'launch') return ok(prepared);
+    const launched = [...earlier, prepared].flatMap((entry) => entry.tasks).length;
+    const count = this.#options.countLive(place.id) + launched;
+    const fault = launchFault(closure, { ...operation.launch, tier }, count);
+    return fault === undefined
+      ? ok(prepared)
+      : refusedTasks(tasks.map((task) => droppedForOffers(task, fault)));
   }
 
   /** Refuses every operation of the call. */

@@ -79,10 +79,13 @@ export class OfferCalls {
     const { frameworkOf, launches, onCounted } = this.#options;
     const registration = frameworkOf(id);
     if (registration === undefined) return;
-    const { place, profile, podTemplate, tier } = registration;
+    const { place, profile, podTemplate, tier, closure } = registration;
     const { principal, roles } = profile;
     const seesShared = profile.capabilities.has('SHARED_RESOURCES');
-    launches.accept({ place, principal, roles, seesShared, podTemplate, tier, privileges }, body);
+    launches.accept(
+      { place, principal, roles, seesShared, podTemplate, tier, privileges, closure },
+      body,
+    );
     onCounted(id);
   }
 

@@ -4,6 +4,7 @@ import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { CancelTimer } from '../../../../../common/ports/clock.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
+import type { Closure } from '../../../capacity/allowance.ts';
 import type { OperationStatuses } from '../accept/operationStatuses.ts';
 import type { EventSink, FrameworkPlace, FrameworkProfile } from '../types.ts';
 import { failoverSeconds, type StatusFields } from './frameworkObjects.ts';
@@ -42,6 +43,8 @@ export interface Registration {
   failoverTimeoutMs: number;
   podTemplate: FrameworkObject['spec']['podTemplate'];
   tier: FrameworkTier | undefined;
+  /** Set if the framework has the role `*`, and its namespace has roles of its own. */
+  closure: Closure | undefined;
   presence: Presence;
   subscribedAtMs: number | undefined;
   readonly offers: OfferCounts;
@@ -54,6 +57,7 @@ export function newRegistration(
   presence: Presence,
 ): Registration {
   const { sent = 0, accepted = 0, declined = 0, rescinded = 0 } = object.status?.offers ?? {};
+  const allowance = object.status?.allowance;
   const subscribedAtMs = Date.parse(object.status?.subscribedAt ?? '');
   return {
     place,
@@ -61,6 +65,8 @@ export function newRegistration(
     failoverTimeoutMs: (object.spec.failoverTimeoutSeconds ?? 0) * 1000,
     podTemplate: object.spec.podTemplate,
     tier: object.spec.tier,
+    // `OpenRoles` adds the given roles.
+    closure: allowance && { namespace: place.namespace, given: [], allowance },
     presence,
     subscribedAtMs: Number.isNaN(subscribedAtMs) ? undefined : subscribedAtMs,
     offers: { sent, accepted, declined, rescinded },
@@ -113,7 +119,7 @@ export function statusOf(
   registration: Registration,
   { tasks, outstanding, allocated, failures }: FrameworkFigures,
 ): StatusFields {
-  const { presence, place, offers, subscribedAtMs, profile } = registration;
+  const { presence, place, offers, subscribedAtMs, profile, closure } = registration;
   return {
     id: place.id,
     connected: presence.kind === 'connected',
@@ -124,6 +130,7 @@ export function statusOf(
     offers: { ...offers, outstanding },
     tasks: { ...tasks },
     allocated: formatResources(allocated),
+    ...(closure && { allowance: closure.allowance }),
     ...(failures.length === 0 ? {} : { failedOperations: failedIn(failures) }),
   };
 }

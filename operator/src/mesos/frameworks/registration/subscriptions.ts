@@ -58,7 +58,7 @@ export interface SubscriptionsOptions
     'authorizer' | 'clock' | 'config' | 'ids' | 'log' | 'scheduling'
   > {
   readonly registry: Pick<Registry, 'find' | 'live'>;
-  readonly openRoles: Pick<OpenRoles, 'rules' | 'apply'>;
+  readonly openRoles: Pick<OpenRoles, 'rules' | 'givenRoles' | 'apply'>;
   readonly places: Pick<Places, 'placeFor'>;
   readonly saves: Pick<FrameworkSaves, 'now'>;
   /** Sends all unacknowledged updates. */
@@ -94,6 +94,8 @@ export class Subscriptions {
       namespace,
       namespaceForbidden: this.#isForbidden(namespace),
       roles: this.#options.openRoles.rules(),
+      givenRoles: this.#options.openRoles.givenRoles(namespace),
+      formerRoles: known?.profile.roles,
       known: known && {
         principal: known.profile.principal,
         completed: this.#options.registry.live(known.place.id) === undefined,
@@ -136,6 +138,7 @@ export class Subscriptions {
         namespace,
         namespaceForbidden: this.#isForbidden(namespace),
         roles: this.#options.openRoles.rules(),
+        givenRoles: this.#options.openRoles.givenRoles(namespace),
       },
       registration.profile,
     );
