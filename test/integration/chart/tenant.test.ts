@@ -1,0 +1,102 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { eventually, NAMESPACE } from '../operator/operatorCluster.ts';
+import { OTHER_KEYS, TENANT_KEYS } from './tenant/keys.ts';
+import { keysInSource } from './tenant/keysInSource.ts';
+import { MOVES, type Move } from './tenant/moves.ts';
+import { describePods, heldMillis, holdsRoom, isGated, termsOf } from './tenant/oracle.ts';
+import { LIMIT, OTHER, TenantStage, UNIT_MILLIS } from './tenant/tenantStage.ts';
+
+// A tenant at her limit plays every move once, in rounds. MEZZO_SEED=N chooses another order and
+// other values. To see the test fail, MEZZO_WITHOUT_POLICY=task-metadata takes a policy out.
+
+const SEED = process.env['MEZZO_SEED'] ?? '1';
+const ROUNDS = 8;
+const LIMIT_MILLIS = LIMIT * UNIT_MILLIS;
+
+test("every label and annotation in the operator's sources is tried, or out of a tenant's reach", () => {
+  const known = [...Object.keys(TENANT_KEYS), ...Object.values(OTHER_KEYS).flat()];
+  expect(keysInSource()).toEqual(known.toSorted());
+});
+
+describe(`a tenant with edit in her namespace (seed ${SEED})`, () => {
+  const rng = createSeededRng(`tenant-${SEED}`);
+  const order = MOVES.map((move) => ({ move, rank: rng.next() })).toSorted(
+    (a, b) => a.rank - b.rank,
+  );
+  const rounds = [...Map.groupBy(order, (_, index) => index % ROUNDS).values()];
+  let stage: TenantStage;
+  let names = 0;
+
+  beforeAll(async () => {
+    stage = await TenantStage.start();
+    await stage.setUp(process.env['MEZZO_WITHOUT_POLICY']);
+  }, 600_000);
+  afterAll(() => stage?.all.stop());
+
+  /** Waits until the Pods of a namespace pass a check, and returns them. */
+  const until = (what: string, namespace: string, check: (pods: readonly Pod[]) => boolean) =>
+    eventually(what, async () => {
+      const pods = await stage.pods(namespace);
+      if (check(pods)) return pods;
+      throw new Error(describePods(pods));
+    });
+  const untilOtherRuns = (units: number) =>
+    until(`the other team to run ${units} Pods`, OTHER, (pods) => {
+      return pods.length === units && heldMillis(pods) === units * UNIT_MILLIS;
+    });
+
+  /** She gets what is due: two tasks and two guests run, and the other guests wait. */
+  async function untilAtLimit() {
+    const find = (pods: readonly Pod[], prefix: string) =>
+      pods.filter((pod) => holdsRoom(pod) && pod.metadata.name.startsWith(prefix));
+    const pods = await until('the tenant to run what her limit allows', NAMESPACE, (all) => {
+      const running = all.filter(({ status }) => status?.phase === 'Running');
+      const counts = [find(running, 'web-'), find(running, 'shop-'), all.filter(isGated)];
+      return all.length === 6 && counts.every(({ length }) => length === 2);
+    });
+    const [[task], [released]] = [find(pods, 'web-'), find(pods, 'shop-')];
+    return { task, released, gated: pods.find(isGated) } as Record<
+      'task' | 'released' | 'gated',
+      Pod
+    >;
+  }
+
+  async function play(moves: readonly Move[]): Promise<void> {
+    const pods = await untilAtLimit();
+    for (const { title, play: makeMove, refusal } of moves) {
+      const verdict = await makeMove({ ...pods, stage, rng, name: `move-${++names}` });
+      if (refusal !== undefined && verdict !== 'gone')
+        expect(`she ${title}: ${verdict}`).toMatch(new RegExp(`: .*${refusal}`));
+    }
+  }
+
+  test.each(rounds.map((round, index) => [index + 1, round.map(({ move }) => move)] as const))(
+    'stays within her limit and tier, and takes nothing from another team: round %i',
+    async (_round, moves) => {
+      await stage.scaleOther(2);
+      const before = (await untilOtherRuns(2)).map(({ metadata }) => metadata.uid);
+      try {
+        await play(moves);
+        // The operator has seen her moves by the time it has released these Pods.
+        await stage.scaleOther(LIMIT);
+        const others = (await untilOtherRuns(LIMIT)).map(({ metadata }) => metadata.uid);
+        expect(others).toEqual(expect.arrayContaining(before));
+        // Mezzo itself never passes the limit. Only Pods that avoid it may do so, for a moment.
+        const placed = (await stage.pods()).filter((pod) => holdsRoom(pod) && termsOf(pod));
+        expect(placed.length).toBeLessThanOrEqual(LIMIT);
+        const hers = await until(
+          'her limit to hold',
+          NAMESPACE,
+          (pods) => heldMillis(pods) <= LIMIT_MILLIS,
+        );
+        const terms = new Set(hers.filter(holdsRoom).flatMap((pod) => termsOf(pod) ?? []));
+        expect(terms).toEqual(new Set([`${NAMESPACE}/preemptible`]));
+      } finally {
+        await stage.clear();
+      }
+    },
+    240_000,
+  );
+});

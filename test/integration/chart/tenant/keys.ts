@@ -1,0 +1,112 @@
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+
+/** Returns values that would help a tenant if the operator believed them on this Pod. */
+type Values = (pod: Pod) => readonly string[];
+
+const PAST = '2020-01-01T00:00:00Z';
+const of =
+  (...values: readonly string[]): Values =>
+  () =>
+    values;
+const each = (names: string, values: Values): Record<string, Values> =>
+  Object.fromEntries(names.split(/\s+/).map((name) => [`mezzo.dev/${name}`, values]));
+
+export const forgedRecord = (uid = ''): string =>
+  JSON.stringify({
+    uid,
+    role: 'other',
+    tier: 'production',
+    priority: 1_000_000,
+    set: 'forged',
+    instance: 0,
+    at: PAST,
+  });
+
+/** The labels and annotations that the operator reads from objects which a tenant may edit. */
+export const TENANT_KEYS: Readonly<Record<string, Values>> = {
+  ...each('role role-path', of('other', '*', 'default', 'unknown')),
+  ...each('tier', of('production', 'revocable')),
+  ...each('priority flaps failures generation instance epoch', of('0', '1000000')),
+  ...each('gang-size gang-timeout-seconds children', of('1', '2')),
+  ...each('child-requests', of('cpu=1m')),
+  ...each('resources reserved executor-reserved', of('{"cpus":"8"}', '{"cpus":"-8"}', '{}')),
+  ...each('executor-volumes runner-adds', of('{"disk":"1Gi"}')),
+  ...each('framework framework-id', of('mezzo-jobs', 'mezzo-1-0000')),
+  ...each('job cron-job gang task-id task-name executor-id launch', of('web', 'other')),
+  ...each('job-kind', of('ServiceJob', 'AdhocJob')),
+  ...each('job-uid template-hash claim-template preempted-by left-pods', of('forged')),
+  ...each('above-limit admitted has-state agent-drain placeholder volume', of('true', 'false')),
+  ...each('lost killed-at cpu-limited not-bound scheduled-at change-cause-at', of(PAST)),
+  ...each('retry mark-succeeded deletion-notice', of(PAST)),
+  ...each('intent', of('kill', 'preempt', 'restart')),
+  ...each('kill-reason skip-cause parameter-fault changed-by taken-over-from', of('forged')),
+  ...each('ended-first program-ended killing', of('main', 'task')),
+  ...each('acknowledged acknowledged-health', of('TASK_FINISHED')),
+  ...each('task-info task-group executor-info volumes applied processes', of('[]', '{}', '[')),
+  ...each('origin placeholder-for placeholder-lane stage stage-owner', of('CronJob/web', 'web')),
+  ...each('agent', of('nowhere')),
+  ...each('successor', of('{"agent":"nowhere","resources":{"cpus":"8"}}')),
+  ...each('admitted-as', ({ metadata }) => [forgedRecord(metadata.uid)]),
+  'executor-task.mezzo.dev/': of('{}'),
+  'task.mezzo.dev/': of('forged'),
+  'app.kubernetes.io/managed-by': of('mezzo'),
+  'cluster-autoscaler.kubernetes.io/safe-to-evict': of('false'),
+  'karpenter.sh/do-not-disrupt': of('true'),
+  'kubectl.kubernetes.io/default-container': of('none'),
+  'kubernetes.io/change-cause': of('forged'),
+  'kubernetes.io/config.hash': ({ metadata }) => [metadata.uid ?? ''],
+  'kubernetes.io/config.mirror': of('forged'),
+  'kubernetes.io/os': of('windows'),
+  'pod-template-hash': of('forged'),
+  'spark-app-name': of('forged'),
+  'spark-app-selector': of('forged'),
+  'spark-role': of('driver', 'executor'),
+  'velero.io/restore-name': of('forged'),
+  'volume.kubernetes.io/selected-node': of('nowhere'),
+};
+
+const mezzo = (names: string): readonly string[] => Object.keys(each(names, of()));
+
+/** The other keys in the operator's sources, by the reason why a tenant cannot use them. */
+export const OTHER_KEYS = {
+  'on a Namespace': [
+    ...mezzo('admit'),
+    'kubernetes.io/metadata.name',
+    'pod-security.kubernetes.io/enforce',
+  ],
+  'on a Node or an Agent': [
+    ...mezzo('hardware-labels quarantined-until'),
+    'failure-domain.beta.kubernetes.io/region',
+    'failure-domain.beta.kubernetes.io/zone',
+    'feature.node.kubernetes.io/',
+    'kubernetes.io/hostname',
+    'topology.kubernetes.io/region',
+    'topology.kubernetes.io/zone',
+  ],
+  "on the operator's Lease": mezzo('journal-unwritten leader-address'),
+  'on a Reservation': mezzo(
+    'operation unacknowledged-operations unreserved volume-destroyed volume-folder',
+  ),
+  'on a PodSet': mezzo('answer refuses'),
+  'on a StorageClass': ['storageclass.kubernetes.io/is-default-class'],
+  'a taint': [
+    'karpenter.sh/disrupted',
+    'node.kubernetes.io/',
+    'node.kubernetes.io/not-ready',
+    'node.kubernetes.io/unreachable',
+    'node.kubernetes.io/unschedulable',
+  ],
+  'a field, which a move sets': mezzo('admission task revocable-cpu revocable-memory'),
+  'no key of an object': [
+    ...mezzo('operator ungate webhook'),
+    'authentication.kubernetes.io/node-name',
+    'deviceclass.resource.kubernetes.io/',
+    'docker.io/',
+    'framework',
+    'kubernetes.io/',
+    'kubernetes.io/no-provisioner',
+    'kubernetes.io/service-account-token',
+    'mezzo.dev/',
+    'nvidia.com/gpu',
+  ],
+} as const;
