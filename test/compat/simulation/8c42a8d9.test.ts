@@ -25,7 +25,7 @@ import { isGated, isRunning } from '../../simulation/guests/guestFacts.ts';
 import { storedObjects } from '../release.ts';
 import { resubscription } from '../requests.ts';
 import { runCommand } from '../runCommand.ts';
-import { LONGER_THAN_ANY_TIMEOUT_MS } from '../storedChanges.ts';
+import { GIANT_NEEDS_A_ROLE, LONGER_THAN_ANY_TIMEOUT_MS } from '../storedChanges.ts';
 import { openStoredCluster } from '../storedCluster.ts';
 import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 
@@ -65,6 +65,7 @@ const searchPods = () => ({
 /** Changes that follow from time, from the stand-ins of this cluster, or from fields of later versions. */
 const EXPECTED_CHANGES: readonly RegExp[] = [
   /: status\.\S+: nothing became /,
+  ...GIANT_NEEDS_A_ROLE,
   // The Pod of an ended task is deleted after a while.
   /^Pod ((extract|orders|report)-\S+|pages-pysl4-0-0) is gone$/,
   // No node agent reports.
