@@ -63,6 +63,43 @@ describe('an update in steps', () => {
     ]);
   });
 
+  test.each([
+    ['by this release', {}],
+    ['by a release that did not record the approval', { approval: null }],
+    ['after agents were lost and accepted', { lostAgents: ['node-9'], acceptedAgents: 1 }],
+  ])('repeats no event under a new leader when it was paused %s', async (_how, update) => {
+    const steps = [{ instances: 1 }, { instances: 2, approval: true }];
+    const shop = new Shop({ update: { steps } });
+    await shop.untilRolledOut('good:1');
+    shop.change({ image: 'good:2' });
+    await stops(shop);
+    const events = shop.job.status?.update?.events;
+    shop.refusal = (_what, identity) => (identity === 'one' ? 'it has ended' : undefined);
+    shop.replaceOperator('next');
+    shop.all.api.patch(
+      SERVICE_JOBS,
+      KEY,
+      'merge',
+      { status: { update } },
+      { subresource: 'status' },
+    );
+    await shop.clock.advance(120_000);
+    expect(shop.job.status?.update).toMatchObject({ approval: '2/2', events });
+  });
+
+  test('reports the end of a step once, also if the update is paused and resumed later', async () => {
+    const shop = new Shop({ ...six, update: { steps: [{ instances: 1 }] } });
+    await shop.untilRolledOut('good:1');
+    shop.change({ image: 'good:2' });
+    await shop.until('step 1 is done', () => shop.job.status?.update?.step === 1);
+    shop.change({ update: { paused: true } });
+    await stops(shop);
+    shop.change({ update: { paused: false } });
+    await shop.untilRolledOut('good:2');
+    const messages = shop.job.status?.update?.events?.map((event) => event.message);
+    expect(messages?.filter((text) => text === 'step 1 is done')).toHaveLength(1);
+  });
+
   test('rolls out a fix to the first instance of a crashing job without waiting for the other instances', async () => {
     const shop = new Shop({ update: { steps: [{ instances: 1, approval: true }] } });
     await shop.untilRolledOut('good:1');

@@ -21,7 +21,7 @@ export function withEvents(
   const by = update.revision === undefined ? 'another template' : `revision ${update.revision}`;
   const hasChanged = isOther || former?.state !== update.state || former.step !== update.step;
   const events = [
-    ...(hasChanged ? [eventOf(update, at)] : []),
+    ...(hasChanged ? [eventOf(update, at, isOther ? undefined : former?.step)] : []),
     ...(isCutShort
       ? [eventOf({ ...former, state: 'ABORTED', message: `superseded by ${by}` }, at)]
       : []),
@@ -30,8 +30,11 @@ export function withEvents(
   return events.length === 0 ? update : { ...update, events: events.slice(0, MAX_EVENTS) };
 }
 
-function eventOf({ revision, state, message, cause, step }: UpdateStatus, at: string): UpdateEvent {
-  const text = message ?? (step === undefined ? cause : `step ${step} is done`);
+/** `reportedStep` is the last step whose end an earlier event has reported. */
+function eventOf(update: UpdateStatus, at: string, reportedStep?: number): UpdateEvent {
+  const { revision, state, message, cause, step } = update;
+  const ofStep = step === reportedStep ? undefined : `step ${step} is done`;
+  const text = message ?? (step === undefined ? cause : ofStep);
   return {
     at,
     ...(revision === undefined ? {} : { revision }),

@@ -4,19 +4,12 @@ import type { PendingSlot } from '../../../../common/model/job.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareWithState, WAITS_FOR_OTHERS } from '../state/replaceableWithState.ts';
-import {
-  hasWorked,
-  isReturning,
-  isRollback,
-  isStopped,
-  ownUpdate,
-  watchMsOf,
-} from './currentUpdate.ts';
+import { hasWorked, isReturning, isRollback, ownUpdate, watchMsOf } from './currentUpdate.ts';
 import { toleratedFailures } from './judgeUpdate.ts';
 import { type Absences, decideJobUpdate, type UpdateDecision } from './rules/jobUpdate.ts';
 import type { JobNumbers, ServiceJobFacts } from './types.ts';
 import { isWorking } from './updateAttempts.ts';
-import { stepLimit } from './updateSteps.ts';
+import { isAtStepEnd, stepLimit } from './updateSteps.ts';
 
 export interface JobInstances extends JobNumbers {
   readonly live: readonly TaskView[];
@@ -109,12 +102,6 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     agents,
     held: held ?? (isBound ? whyBound(facts, working.length, job.surge) : undefined),
   };
-}
-
-/** The instances of a step that has ended have passed their watch, whichever leader saw that. */
-function isAtStepEnd(facts: ServiceJobFacts): boolean {
-  const { approval, asks, lostAgents } = ownUpdate(facts) ?? {};
-  return (approval ?? asks) !== undefined && lostAgents === undefined && !isStopped(facts);
 }
 
 /** An extra instance that finds no room does not count against the limit of a step. */

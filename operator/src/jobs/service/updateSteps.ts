@@ -1,5 +1,5 @@
 import { plainHashOf, type Revision } from '../shared/revision.ts';
-import { askedHashOf, hasWorked, isRollback, ownUpdate } from './currentUpdate.ts';
+import { askedHashOf, hasWorked, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
 import { awaitingApproval, type PausedUpdate, pausedUpdate, updatedText } from './heldUpdate.ts';
 import type { UpdateDecision } from './rules/jobUpdate.ts';
 import type { ServiceJobFacts, Stall } from './types.ts';
@@ -74,6 +74,17 @@ export function stepEnd(
     status: { ...pausedUpdate(`${done}; ${message}`), asks: step.webhook },
     stall: { maxWaitSeconds: step.maxWaitSeconds, lack: `no decision of ${step.webhook}`, detail },
   };
+}
+
+/**
+ * True if the status records that the update waits at the end of a step. The step's instances have
+ * then passed their watch, whichever leader saw that. Only the message of `stepEnd` tells this
+ * pause from others in the statuses of all releases.
+ */
+export function isAtStepEnd(facts: ServiceJobFacts): boolean {
+  const { state, message = '' } = ownUpdate(facts) ?? {};
+  const isRecorded = state === 'ROLL_FORWARD_PAUSED' && /^step \d+ of \d+ is done/.test(message);
+  return isRecorded && !isStopped(facts);
 }
 
 function isApproved(approved: string | undefined, revision: number, step: number): boolean {
