@@ -21,7 +21,7 @@ export interface SchemaFault {
 
 /**
  * Validates `spec` and `status` against this version's schema, and returns the first error or
- * undefined. Unknown fields are allowed, because a newer version may have added them.
+ * undefined. Unknown fields are no error; `laterSettings.ts` finds them.
  * Does not: check the CEL rules, which only the API server evaluates.
  */
 export function schemaFaultOf(entry: KindEntry, object: KubeObject): SchemaFault | undefined {

@@ -28,6 +28,7 @@ import { LeaderElection } from '../runtime/leaderElection.ts';
 import { createOlderMezzoCheck } from '../runtime/otherMezzo.ts';
 import { Quarantine, quarantinedApi } from '../runtime/quarantine.ts';
 import { readBackApi } from '../runtime/readBack.ts';
+import { sparingUnreadable } from '../runtime/sparingUnreadable.ts';
 import { turnBudgetOf } from '../runtime/turnBudget.ts';
 import { repeatPasses } from '../scheduler/preemption/repeatPasses.ts';
 import { monitorTransitions } from '../tasks/monitorTransitions.ts';
@@ -203,7 +204,8 @@ class OperatorProcess implements Operator {
       roles: () => this.views.roles(),
       slicedRoles: async () => await (this.views.sliced ?? this.views).roles(),
     });
-    const journaled = this.#journal?.through(guarded) ?? guarded;
+    const sparing = sparingUnreadable(guarded, (ref, key) => this.#watches.isUnreadable(ref, key));
+    const journaled = this.#journal?.through(sparing) ?? sparing;
     this.#kube = quarantinedApi(journaled, () => this.#quarantine.isOn());
     this.kube = readBackApi(this.#kube, (ref, key) =>
       this.#watches.whenGone(ref, key, SEEN_WITHIN_MS),
@@ -402,7 +404,7 @@ class OperatorProcess implements Operator {
   }
 
   #reportUnreadable({ raw, message }: Unreadable): void {
-    const note = `this version of Mezzo cannot read the object, and changes neither it nor its tasks: ${message}; correct that field, or install matching versions of the CRDs and the operator`;
+    const note = `this version of Mezzo cannot read the object, so it changes nothing in it, and neither starts nor replaces its tasks: ${message}; upgrade Mezzo again, or correct or remove that field`;
     this.#recorder.record(objectEvent(raw, 'Warning', 'Unreadable', note));
   }
 

@@ -32,7 +32,7 @@ import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
 import { cachedService } from '../platform/stage/gatherStage.ts';
 import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
-import { readObject, substituteFor } from '../runtime/readObject.ts';
+import { knownPartFor, readObject, substituteFor } from '../runtime/readObject.ts';
 import { Reflector } from '../runtime/reflector.ts';
 import { createPartSharing } from '../runtime/shareParts.ts';
 import { whereAllowed } from '../runtime/whereAllowed.ts';
@@ -168,6 +168,12 @@ export class Watches {
     stop();
   }
 
+  isUnreadable(ref: ResourceRef, key: ObjectKey): boolean {
+    return (
+      ref.group === kinds.GROUP && this.#caches.get(keyOf(ref))?.cache.isUnreadable(key) === true
+    );
+  }
+
   /** All objects that cannot be read. */
   unreadable(): readonly Unreadable[] {
     // Items of a list do not name their kind.
@@ -216,6 +222,7 @@ export class Watches {
     const cache = new Cache<T>({
       log,
       decode: readObject(ref) as (raw: KubeObject) => T,
+      knownPart: knownPartFor(ref) as (raw: KubeObject, error: unknown) => T | undefined,
       substitute: substituteFor(ref) as (raw: KubeObject, error: unknown) => T | undefined,
       onUnreadable: (unreadable) => {
         this.#options.metrics.poisonObject(ref.kind);

@@ -64,9 +64,9 @@ async function reconcile(context: Context, key: string): Promise<WorkResult> {
   const { world, kube, clock, courier } = context;
   const { kind, namespace, name } = parseJobKey(key);
   const { cache, ref } = KINDS[kind as keyof typeof KINDS];
-  const object: Owner | Subject | undefined = world[cache].get(
-    ref.namespaced ? { namespace, name } : { name },
-  );
+  const where = ref.namespaced ? { namespace, name } : { name };
+  if (world[cache].isUnreadable(where)) return { kind: 'awaitChange' };
+  const object: Owner | Subject | undefined = world[cache].get(where);
   const subject = object !== undefined && isSubject(object) ? object : undefined;
   const stored = subject?.status?.notices?.unsent ?? [];
   courier.forgetOutcomes(key, (to, id) => stored.some((it) => it.id === id && it.to.includes(to)));

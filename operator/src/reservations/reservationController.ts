@@ -65,7 +65,8 @@ export function createReservationController(options: ReservationOptions): Contro
     watches: [watch(world.reservations, ownKey)],
     async reconcile(name) {
       const reservation = world.reservations.get({ name });
-      if (reservation === undefined) return { kind: 'awaitChange' };
+      if (reservation === undefined || world.reservations.isUnreadable({ name }))
+        return { kind: 'awaitChange' };
       let view = figures();
       // A new or changed binding is decided from current data. The cached view is only used to
       // refresh the usage in the status.

@@ -33,6 +33,11 @@ export interface CacheOptions<T extends KubeObject> {
    * stored. If it returns undefined, the object is left out.
    */
   readonly substitute?: (raw: KubeObject, error: unknown) => T | undefined;
+  /**
+   * Returns the usable part of an object that cannot be decoded. Unlike a substitute, it also
+   * replaces a good version. The object still counts as unreadable.
+   */
+  readonly knownPart?: (raw: KubeObject, error: unknown) => T | undefined;
   /** Reduces the memory of an object in place, before it is decoded. */
   readonly compact?: (raw: KubeObject) => void;
   /** Called once for each version of an object that cannot be decoded. */
@@ -89,9 +94,10 @@ export interface CacheReader<T> {
   byIndex(name: string, value: string): readonly T[];
   /**
    * True while the newest version of an object cannot be decoded. During that time `get` returns an
-   * older version, a substitute, or undefined even though the object may exist.
+   * older version, the known part, a substitute, or undefined even though the object may exist.
    */
   isUnreadable(key: ObjectKey): boolean;
+  unreadable(): readonly Unreadable[];
   /**
    * Calls `handler` for each stored object and each later change; returns a function that
    * unsubscribes.
@@ -333,7 +339,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
   }
 
   #decode(key: string, raw: KubeObject, held: T | undefined): T | undefined {
-    const { decode, substitute, onUnreadable, log } = this.#options;
+    const { decode, knownPart, substitute, onUnreadable, log } = this.#options;
     try {
       const object = decode === undefined ? (raw as T) : decode(raw, held);
       this.#poisoned.delete(key);
@@ -352,7 +358,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
         });
         onUnreadable?.({ raw, message });
       }
-      return held === undefined ? substitute?.(raw, error) : undefined;
+      return knownPart?.(raw, error) ?? (held === undefined ? substitute?.(raw, error) : undefined);
     }
   }
 

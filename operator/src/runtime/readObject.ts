@@ -1,4 +1,6 @@
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { laterSettingsOf } from '../../../common/schema/laterSettings.ts';
+import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
 import {
   kindEntryOf,
   type SchemaFault,
@@ -11,27 +13,63 @@ import {
  */
 export class UnreadableObject extends Error {
   readonly fault: SchemaFault;
+  /** The object without the settings of a later release, if nothing else is wrong with it. */
+  readonly knownPart: KubeObject | undefined;
 
-  constructor(fault: SchemaFault) {
+  constructor(fault: SchemaFault, knownPart?: KubeObject) {
     super(fault.message);
     this.name = 'UnreadableObject';
     this.fault = fault;
+    this.knownPart = knownPart;
   }
 }
 
 /**
  * Returns a function that validates objects of Mezzo's kinds before they enter the cache. The
  * function returns valid objects unchanged, without copying them.
- * Errors: throws `UnreadableObject`.
+ * Errors: throws `UnreadableObject`, also for a spec with settings of a later release. Acting on
+ * the rest of such a spec could replace tasks with ones that lack those settings.
  */
 export function readObject(ref: ResourceRef): (raw: KubeObject) => KubeObject {
   const entry = kindEntryOf(ref);
   return (raw) => {
-    const fault = entry === undefined ? undefined : schemaFaultOf(entry, raw);
+    if (entry === undefined) return raw;
+    // The operator derives the spec of a PodSet from its Pods, so it holds no user's settings.
+    const later = ref.plural === POD_SETS.plural ? undefined : laterSettingsOf(entry, raw);
+    if (later !== undefined) {
+      const message = `${later.settings.slice(0, MAX_NAMED).join(', ')}: unknown, perhaps from a later release`;
+      const isSound = schemaFaultOf(entry, later.knownPart) === undefined;
+      throw new UnreadableObject({ part: 'spec', message }, isSound ? later.knownPart : undefined);
+    }
+    const fault = schemaFaultOf(entry, raw);
     if (fault !== undefined) throw new UnreadableObject(fault);
     return raw;
   };
 }
+
+/** Maximum number of unknown settings that a message names. */
+const MAX_NAMED = 5;
+
+/**
+ * Kinds that the tasks of other objects depend on. Their known settings stay in force, so that one
+ * later setting does not take a team's role, quota or reserved room away.
+ */
+const PARTLY_APPLIED: ReadonlySet<string> = new Set([
+  'roles',
+  'quotas',
+  'reservations',
+  'agents',
+  'maintenancewindows',
+  'stages',
+]);
+
+/** Returns a function that gives the cache the known part of an object with later settings. */
+export const knownPartFor =
+  (ref: ResourceRef) =>
+  (_raw: KubeObject, error: unknown): KubeObject | undefined =>
+    PARTLY_APPLIED.has(ref.plural) && error instanceof UnreadableObject
+      ? error.knownPart
+      : undefined;
 
 type Substitute = (raw: KubeObject, error: unknown) => KubeObject | undefined;
 

@@ -109,6 +109,7 @@ export function createCronJobController(options: CronJobOptions): Controller {
     async reconcile(key) {
       const { namespace, name } = parseKey(key);
       const cron = world.cronJobs.get({ namespace, name });
+      if (world.cronJobs.isUnreadable({ namespace, name })) return { kind: 'awaitChange' };
       if (cron === undefined) options.sizing.forget('CronJob', key);
       if (cron === undefined || cron.metadata.deletionTimestamp !== undefined)
         return { kind: 'awaitChange' };

@@ -18,6 +18,7 @@ import type { World } from '../../runtime/world.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type KillTaskOrder, killTask } from '../../tasks/taskWrites.ts';
+import { hasUnreadableOwner } from '../../tasks/unreadableOwner.ts';
 import { otherPodsOn } from '../agent/otherPods.ts';
 import { type DrainStep, decideDrain } from './decideDrain.ts';
 import { gatherDrain, tasksOn } from './gatherDrain.ts';
@@ -69,7 +70,8 @@ export function createMaintenanceController(options: MaintenanceOptions): Contro
     watches: [watch(options.world.maintenanceWindows, ownKey)],
     async reconcile(name) {
       const window = options.world.maintenanceWindows.get({ name });
-      if (window === undefined) return { kind: 'awaitChange' };
+      if (window === undefined || options.world.maintenanceWindows.isUnreadable({ name }))
+        return { kind: 'awaitChange' };
       const nowMs = options.clock.nowMs();
       const phase = phaseOf(window, nowMs);
       if (phase === 'Done' && isClosed(window)) return { kind: 'awaitChange' };
@@ -171,6 +173,12 @@ async function drainStep(
     for (const key of move) {
       const task = tasks.get(key);
       if (task === undefined) continue;
+      if (input.honoursJobs && hasUnreadableOwner(world, task)) {
+        blocked.push(
+          `${key} (this version of Mezzo cannot read its job or framework, so nothing would replace it)`,
+        );
+        continue;
+      }
       const why = await moveAway(options, task, {
         why: `maintenance window ${window.metadata.name} drains ${name}`,
         overridesSla: !input.honoursJobs,

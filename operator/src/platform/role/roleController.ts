@@ -36,7 +36,7 @@ export function createRoleController(options: RoleControllerOptions): Controller
     ...editsFirst(world.roles),
     async reconcile(name) {
       const role = world.roles.get({ name });
-      if (role === undefined) return { kind: 'awaitChange' };
+      if (role === undefined || world.roles.isUnreadable({ name })) return { kind: 'awaitChange' };
       const views = await viewsFor(role.spec.path);
       const book = options.shares();
       await writeRole(options, role, { views, book });

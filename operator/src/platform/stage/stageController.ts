@@ -49,6 +49,7 @@ async function reconcileStage(options: Options, name: string): Promise<WorkResul
   const stage = world.stages.get({ name });
   if (stage === undefined || stage.metadata.deletionTimestamp !== undefined)
     return { kind: 'awaitChange' };
+  if (world.stages.isUnreadable({ name })) return { kind: 'awaitChange' };
   const facts = gatherStage(world, stage, clock.nowMs());
   if (expiryMs(stage) <= facts.nowMs && facts.dependants.length === 0) {
     // The version makes an extension at the last moment win.

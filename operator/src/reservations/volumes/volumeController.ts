@@ -73,6 +73,7 @@ export function createVolumeController(options: VolumeControllerOptions): Contro
     async reconcile(name) {
       const object = world.reservations.get({ name });
       if (object === undefined || !isVolume(object)) return AWAIT;
+      if (world.reservations.isUnreadable({ name })) return AWAIT;
       if (isDestroyed(object)) {
         made.delete(name);
         return await remove(options, object);

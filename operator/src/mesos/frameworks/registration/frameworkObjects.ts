@@ -4,7 +4,12 @@ import { type FrameworkId, frameworkId, rolePath } from '../../../../../common/m
 import { parseKey } from '../../../../../common/model/keys.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
+import {
+  isKubeError,
+  type KubeApi,
+  type KubeObject,
+  type ObjectKey,
+} from '../../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { Rng } from '../../../../../common/ports/rng.ts';
 import type { FrameworkStatus } from '../../../../../common/schema/crd/framework.ts';
@@ -80,6 +85,26 @@ export class FrameworkObjects {
 
   stop(): void {
     void this.#queue.stop();
+  }
+
+  /**
+   * Errors: `invalidObject` if the framework's object cannot be read. The framework would otherwise
+   * get a second object, or launch tasks without the settings of the first.
+   */
+  assertReadable(id: FrameworkId | undefined, profile: FrameworkProfile, namespace: string): void {
+    for (const { raw, message } of this.#options.frameworks.unreadable()) {
+      const { metadata, spec, status } = raw as Partial<FrameworkObject> & KubeObject;
+      const ownId = status?.id ?? spec?.frameworkId;
+      const isPremade =
+        (ownId === undefined || status?.completed === true) &&
+        metadata.namespace === namespace &&
+        (spec?.frameworkName ?? metadata.name) === profile.name;
+      if (isPremade || (id !== undefined && ownId === id))
+        throw new OperatorError(
+          'invalidObject',
+          `This version of Mezzo cannot read the Framework object ${metadata.name}: ${message}`,
+        );
+    }
   }
 
   /**

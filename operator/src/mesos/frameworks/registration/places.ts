@@ -9,7 +9,7 @@ export interface PlacesOptions {
   /** Number of lease transitions so far. It is part of every new framework id. */
   readonly epoch: number;
   readonly registry: Pick<Registry, 'find' | 'live'>;
-  readonly objects: Pick<FrameworkObjects, 'findPremade' | 'claim' | 'create'>;
+  readonly objects: Pick<FrameworkObjects, 'assertReadable' | 'findPremade' | 'claim' | 'create'>;
   readonly lifecycle: Pick<Lifecycle, 'recover'>;
 }
 
@@ -33,6 +33,7 @@ export class Places {
     namespace: string,
   ): Promise<FrameworkPlace | undefined> {
     const { objects, registry } = this.#options;
+    objects.assertReadable(id, profile, namespace);
     const known = id === undefined ? undefined : registry.live(id);
     if (known !== undefined) return known.place;
     const premade = objects.findPremade(profile, namespace);

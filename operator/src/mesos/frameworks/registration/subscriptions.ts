@@ -12,6 +12,7 @@ import type { CallOf } from '../../../../../common/schema/mesos/call.ts';
 import { ipToMesosInt, type WireMasterInfo } from '../../../../../common/schema/mesos/event.ts';
 import { rolesOf } from '../../../../../common/schema/mesos/framework.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
+import { OperatorError } from '../../../../../common/system/errors.ts';
 import type { FrameworkCallbacks, FrameworkRegistration } from '../../../offers/types.ts';
 import type { EventSink, FrameworkHubOptions, FrameworkProfile } from '../types.ts';
 import { decideSubscription, decideUpdate } from './decideSubscription.ts';
@@ -252,6 +253,9 @@ export class Subscriptions {
   #failure(error: unknown, streamId: string): SubscribeOutcome {
     const message = errorMessage(error);
     this.#options.log.warn('framework could not be recorded', { error });
+    // A refusal would end most schedulers, and with them their tasks.
+    if (error instanceof OperatorError && error.code === 'invalidObject')
+      return { kind: 'unavailable', message };
     return isKubeError(error, 'invalid', 'badRequest', 'forbidden', 'quotaExceeded', 'notFound')
       ? { kind: 'refused', streamId, message: `Framework could not be recorded: ${message}` }
       : { kind: 'unavailable', message: 'The framework could not be recorded; try again' };
