@@ -8,11 +8,12 @@ export const COMPILED = 'lib';
 export const PROGRAMS = 'local-cluster/programs';
 
 /**
- * Files that users install and data files of the local cluster's programs, copied to the same paths
+ * Files that users install and data files of the programs, copied to the same paths
  * in the package.
  */
 export const CLUSTER_FILES = [
   'charts/mezzo',
+  'cli/releases',
   'crds',
   'gitops',
   'local-cluster/assets/go',

@@ -8,6 +8,7 @@ import { JOB_COMMANDS } from './job/jobCommands.ts';
 import { JOURNAL_COMMANDS } from './journal/journalCommands.ts';
 import { LOCAL_CLUSTER_COMMANDS } from './localCluster.ts';
 import { ROLE_COMMANDS } from './roleCommands.ts';
+import { CHECK_ROLLBACK_COMMAND } from './rollback/checkRollbackCommand.ts';
 import { STAGE_COMMANDS } from './stage/stageCommands.ts';
 import { TASK_COMMANDS } from './task/taskCommands.ts';
 import { TOP_COMMAND } from './top/topCommand.ts';
@@ -43,6 +44,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   ...FRAMEWORK_COMMANDS,
   ...JOURNAL_COMMANDS,
   ...IMPORT_COMMANDS,
+  CHECK_ROLLBACK_COMMAND,
   ...LOCAL_CLUSTER_COMMANDS,
   completionCommand(() => COMMANDS, GROUPS),
 ];

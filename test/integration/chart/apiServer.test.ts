@@ -21,6 +21,7 @@ import {
 } from '../../../operator/src/reservations/volumes/claims.ts';
 import { folderPod } from '../../../operator/src/reservations/volumes/folderPod.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
+import { createCrds } from '../crds/createCrds.ts';
 import { loadExamples } from '../crds/examples.ts';
 import { type OpenApi, SCHEMA_LOCATION, writeJsonSchemas } from './jsonSchemas.ts';
 import { testMeshPolicy } from './meshPolicy.ts';
@@ -97,9 +98,8 @@ beforeAll(async () => {
   const open = [...PRIVILEGES, 'config'].map((suffix) => `open-${suffix}`);
   for (const name of [NAMESPACE, 'web', 'kube-extra', ...open])
     await cluster.kubectl(['create', 'ns', name]);
-  const crds = manifests.filter(({ kind }) => kind === 'CustomResourceDefinition');
-  await cluster.apply(toYaml(crds));
-  await cluster.kubectl(['wait', '--for=condition=Established', 'crd', '--all', '--timeout=60s']);
+  // kubeconform needs those of crds/: the chart's keep unknown fields (see `laterRelease.ts`).
+  await createCrds(cluster);
   // Apply everything except workloads, because there is no kubelet here.
   const idle = ['CustomResourceDefinition', 'Pod', 'Job', 'Deployment', 'DaemonSet'];
   await cluster.apply(toYaml(manifests.filter(({ kind }) => !idle.includes(kind))));

@@ -54,7 +54,7 @@ const byName = (left: Rendered, right: Rendered): number =>
   `${left.kind}/${left.metadata.name}` < `${right.kind}/${right.metadata.name}` ? -1 : 1;
 
 describe('chart', () => {
-  test('contains unchanged copies of the CRDs in crds/', async () => {
+  test('contains current copies of the CRDs in crds/', async () => {
     expect(await staleCrds()).toEqual([]);
   });
 
@@ -97,7 +97,7 @@ describe('chart', () => {
     const job = (await render('helm', [])).find(
       ({ metadata }) => metadata.name === 'adhocjobs.mezzo.dev',
     );
-    const source = await readFile(join(REPOSITORY, 'crds', 'mezzo.dev_adhocjobs.yaml'), 'utf8');
+    const source = await readFile(join(CHART, 'files', 'crds', 'mezzo.dev_adhocjobs.yaml'), 'utf8');
     expect(job).toHaveProperty('spec', (load(source) as { spec: unknown }).spec);
   });
 

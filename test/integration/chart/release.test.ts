@@ -4,6 +4,7 @@ import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { type ExecResult, tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import { describeLaterRelease } from './laterRelease.ts';
 
 /**
  * Tests Helm releases on a cluster without nodes. No Pod ever starts, just as when an image cannot
@@ -82,6 +83,8 @@ test('values may name a missing namespace: helm warns, and the next upgrade gran
   expect(await bindingsIn('late')).toHaveLength(5);
   await helm('helm', 'uninstall', 'early', '--no-hooks');
 }, 120_000);
+
+describeLaterRelease(() => cluster, helm);
 
 test('the kubectl commands in the notes that helm install prints all work', async () => {
   const { stdout } = await install('helm', 'noted', '--take-ownership');

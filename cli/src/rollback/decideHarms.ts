@@ -1,0 +1,125 @@
+import { ADMISSION_GATE, NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
+import type { KubeObject } from '../objects.ts';
+import { compareFields, type Mismatch } from './compareFields.ts';
+import type { ReleasedFields } from './releasedFields.ts';
+
+export interface InstalledCrd extends KubeObject {
+  readonly spec: {
+    readonly group: string;
+    readonly names: { readonly kind: string };
+  };
+}
+
+export interface ClusterObject extends KubeObject {
+  readonly spec?: { readonly schedulingGates?: readonly { readonly name: string }[] };
+  readonly status?: { readonly result?: string };
+}
+
+export interface RollbackFacts {
+  readonly release: ReleasedFields;
+  readonly crds: readonly InstalledCrd[];
+  /** Mezzo's objects, namespaces and Pods. */
+  readonly objects: readonly ClusterObject[];
+}
+
+/** The ways in which a rollback harms an object, the worst first. */
+export const REASONS = {
+  ObjectDeleted: {
+    effect:
+      'the release lacks this kind, and Helm deletes its CRD, the object and all that it owns',
+    remedy: 'upgrade with crds.keep=true first',
+  },
+  TemplateLost: {
+    effect:
+      "the release's CRDs delete these fields for good, and tasks are started or replaced without them",
+    remedy:
+      'save the job with kubectl get -o yaml; then rewrite it without these fields and wait until its update has finished, or delete it',
+  },
+  FieldLost: {
+    effect: 'the release ignores these fields, and its CRDs delete them for good',
+    remedy:
+      'save the object with kubectl get -o yaml; then remove these fields, or delete the object',
+  },
+  ValueRefused: {
+    effect:
+      'the release needs these fields or does not accept their values, so it may stop managing the object',
+    remedy: 'give these fields values that the release accepts, or delete the object',
+  },
+  LeftAlone: {
+    effect:
+      'the release keeps the object and its tasks, but changes nothing in it and replaces no task',
+    remedy: 'remove these settings, or upgrade again soon',
+  },
+  KindUnknown: {
+    effect: 'the release lacks this kind: the object stays, but nothing acts on it any more',
+    remedy: 'delete the object, or upgrade again soon',
+  },
+  NotAdmitted: {
+    effect: "the release has no gate, so this namespace's Pods start without regard to quotas",
+    remedy: `kubectl label namespace NAME ${NAMESPACE_ADMIT}-`,
+  },
+  StaysGated: {
+    effect: 'the release removes no gates, so the Pod never starts',
+    remedy: `remove the label ${NAMESPACE_ADMIT} from its namespace; then npm run ungate -- --now`,
+  },
+} as const;
+
+export type Reason = keyof typeof REASONS;
+
+export interface Harm {
+  readonly kind: string;
+  readonly namespace?: string;
+  readonly name: string;
+  readonly reason: Reason;
+  readonly fields: readonly string[];
+  readonly effect: string;
+  readonly remedy: string;
+}
+
+type Finding = readonly [reason: Reason, field?: string];
+
+/** Lists what a rollback would harm: one entry for each object and reason, in the order of `REASONS`. */
+export function decideHarms(facts: RollbackFacts): readonly Harm[] {
+  const findings = facts.objects.map((object) => ({ object, found: findingsOf(object, facts) }));
+  return (Object.keys(REASONS) as Reason[]).flatMap((reason) =>
+    findings.flatMap(({ object: { kind, metadata }, found }) => {
+      const own = found.filter(([its]) => its === reason);
+      if (own.length === 0) return [];
+      const { namespace, name } = metadata;
+      const fields = [...new Set(own.flatMap(([, field]) => field ?? []))];
+      return { kind, ...(namespace && { namespace }), name, reason, fields, ...REASONS[reason] };
+    }),
+  );
+}
+
+function findingsOf(object: ClusterObject, { release, crds }: RollbackFacts): readonly Finding[] {
+  const crd = crds.find(({ spec }) => spec.names.kind === object.kind);
+  // The gate came with PodSets, which the operator derives from Pods.
+  if (crd === undefined) return release.kinds['PodSet'] === undefined ? gateFindings(object) : [];
+  const isFinished = object.kind === 'AdhocJob' && object.status?.result !== undefined;
+  if (object.kind === 'PodSet' || isFinished) return [];
+  const released = release.kinds[object.kind];
+  if (released === undefined) return [[isDeletedByHelm(crd) ? 'ObjectDeleted' : 'KindUnknown']];
+  return compareFields(object, released).map((mismatch) => [
+    release.keepsLaterSettings ? 'LeftAlone' : reasonOf(mismatch),
+    mismatch.path,
+  ]);
+}
+
+function reasonOf({ kind, path }: Mismatch): Reason {
+  if (kind === 'refused') return 'ValueRefused';
+  return /\.(template|podTemplate|volumeClaimTemplates)\b/.test(path)
+    ? 'TemplateLost'
+    : 'FieldLost';
+}
+
+function gateFindings({ kind, metadata, spec }: ClusterObject): readonly Finding[] {
+  if (kind === 'Namespace')
+    return metadata.labels?.[NAMESPACE_ADMIT] === 'true' ? [['NotAdmitted']] : [];
+  const isGated = spec?.schedulingGates?.some(({ name }) => name === ADMISSION_GATE) === true;
+  return isGated ? [['StaysGated']] : [];
+}
+
+const isDeletedByHelm = ({ metadata: { annotations = {} } }: InstalledCrd): boolean =>
+  annotations['meta.helm.sh/release-name'] !== undefined &&
+  annotations['helm.sh/resource-policy'] !== 'keep';

@@ -1,0 +1,132 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { readRelease } from '../../cli/src/rollback/checkRollbackCommand.ts';
+import {
+  type ClusterObject,
+  decideHarms,
+  type InstalledCrd,
+} from '../../cli/src/rollback/decideHarms.ts';
+import type { ReleasedFields } from '../../cli/src/rollback/releasedFields.ts';
+import { KIND_TABLE } from '../../common/schema/kindTable.ts';
+import { REPOSITORY } from '../../local-cluster/support/paths.ts';
+import { applyDefaults } from '../../tools/generate/applyDefaults.ts';
+import {
+  customResourceDefinitionOf,
+  rootSchemaOf,
+} from '../../tools/generate/customResourceDefinition.ts';
+import { fieldsOfCrds } from '../../tools/generate/releasedFields.ts';
+import type { StructuralSchema } from '../../tools/generate/structuralSchema.ts';
+import { RELEASES, storedObjects } from '../compat/release.ts';
+
+const CRDS = KIND_TABLE.map(customResourceDefinitionOf) as unknown as InstalledCrd[];
+const SCHEMAS = new Map<string, StructuralSchema>(
+  KIND_TABLE.map((entry) => [entry.ref.kind, rootSchemaOf(entry)]),
+);
+const TEMPLATE = { image: 'app:1', resources: { cpus: '1' } };
+const POD_TEMPLATE = { spec: { containers: [{ name: 'app', image: 'app:1', tty: true }] } };
+
+/** Returns the harms to objects as today's API server would return them. */
+function harmsOf(release: ReleasedFields, stored: readonly object[], crds = CRDS): string[] {
+  const objects = (stored as ClusterObject[]).map(
+    (it) => applyDefaults(SCHEMAS.get(it.kind) ?? {}, it) as ClusterObject,
+  );
+  return decideHarms({ release, crds, objects }).map(({ reason, fields }) =>
+    [reason, ...fields].join(' '),
+  );
+}
+
+const object = (kind: string, spec: object, more: object = {}) => ({
+  kind,
+  metadata: { name: 'a' },
+  spec,
+  ...more,
+});
+const job = (spec: object, more?: object) =>
+  object('ServiceJob', { role: 'web', template: TEMPLATE, ...spec }, more);
+const PROCESSES = { template: { ...TEMPLATE, processes: [{ name: 'a', shell: 'true' }] } };
+const GATED = object('Pod', { schedulingGates: [{ name: 'mezzo.dev/admission' }] });
+const ADMITTED = { kind: 'Namespace', metadata: { labels: { 'mezzo.dev/admit': 'true' } } };
+
+test.each(RELEASES)('nothing that %s stored is harmed by a rollback to it', async (release) => {
+  expect(harmsOf(await readRelease(release), await storedObjects(release))).toEqual([]);
+});
+
+test.each<[string, string, object, readonly string[]]>([
+  ['processes', 'd61e1363', job(PROCESSES), ['TemplateLost spec.template.processes']],
+  ['a later field', 'd61e1363', job({ perAgent: true }), ['FieldLost spec.perAgent']],
+  ['a podTemplate', 'd61e1363', object('ServiceJob', { role: 'a', podTemplate: POD_TEMPLATE }), []],
+  [
+    'a podTemplate',
+    '2b77a2c',
+    object('ServiceJob', { role: 'a', podTemplate: POD_TEMPLATE }),
+    ['TemplateLost spec.podTemplate', 'ValueRefused spec.template'],
+  ],
+  [
+    'a wider pattern',
+    'd61e1363',
+    object('Role', { path: 'a', namespaces: ['team-*'] }),
+    ['ValueRefused spec.namespaces[]'],
+  ],
+  [
+    'a longer list in the status',
+    'd61e1363',
+    job({}, { status: { later: 1, preemptions: Array.from({ length: 11 }, () => null) } }),
+    ['ValueRefused status.preemptions'],
+  ],
+  ['a later choice', 'd61e1363', job({ tier: 'gold' }), ['ValueRefused spec.tier']],
+  [
+    'a finished job',
+    'd61e1363',
+    object('AdhocJob', PROCESSES, { status: { result: 'Failed' } }),
+    [],
+  ],
+  ['a Stage', 'd61e1363', object('Stage', {}), ['KindUnknown']],
+  ['a PodSet', 'd61e1363', object('PodSet', {}), []],
+  ['a gated Pod', 'd61e1363', GATED, ['StaysGated']],
+  ['a Pod with another gate', 'd61e1363', object('Pod', { schedulingGates: [{ name: 'a' }] }), []],
+  ['an admitted namespace', 'd61e1363', ADMITTED, ['NotAdmitted']],
+])('judges %s for a rollback to %s', async (_what, release, stored, harms) => {
+  expect(harmsOf(await readRelease(release), [stored])).toEqual(harms);
+});
+
+test('warns that Helm deletes the objects of a later kind whose CRD is not kept', async () => {
+  const annotations = { 'meta.helm.sh/release-name': 'mezzo' };
+  const crds = CRDS.map((crd) => ({ ...crd, metadata: { ...crd.metadata, annotations } }));
+  const release = await readRelease('d61e1363');
+  expect(harmsOf(release, [object('Stage', {})], crds)).toEqual(['ObjectDeleted']);
+});
+
+test("a release with today's chart leaves objects with later settings alone", () => {
+  const folder = join(REPOSITORY, 'charts/mezzo/files/crds');
+  const today = fieldsOfCrds(
+    readdirSync(folder).map((it) => readFileSync(join(folder, it), 'utf8')),
+  );
+  const objects = [job({ later: 1 }), job({ podTemplate: POD_TEMPLATE }), GATED, ADMITTED];
+  expect(harmsOf(today, objects)).toEqual(['LeftAlone spec.later']);
+});
+
+test('names the known releases for an unknown one', async () => {
+  await expect(readRelease('0.1.0')).rejects.toThrow(/use one of 2b77a2c, .*d61e1363/);
+});
+
+test.each(RELEASES)(
+  'no field of a spec that %s lacks has a default, which would give every object a later setting',
+  async (release) => {
+    const { kinds } = await readRelease(release);
+    const filledIn = (kind: string, path: string, schema: StructuralSchema): readonly string[] => {
+      const released = kinds[kind]?.[path];
+      if (released === undefined) return schema.default === undefined ? [] : [`${kind} ${path}`];
+      return [
+        ...Object.entries(schema.properties ?? {}).flatMap(([name, child]) =>
+          filledIn(kind, `${path}.${name}`, child),
+        ),
+        ...(schema.items ? filledIn(kind, `${path}[]`, schema.items) : []),
+      ];
+    };
+    const found = [...SCHEMAS].flatMap(([kind, { properties }]) =>
+      filledIn(kind, 'spec', properties?.['spec'] ?? {}),
+    );
+    expect(found).toEqual([]);
+  },
+);
