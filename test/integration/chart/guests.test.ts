@@ -190,6 +190,13 @@ describe('the admission policies', () => {
     check(state, expected, (pod) => admin.evict(keyOf(pod), dryRunAs(OPERATOR))),
   );
 
+  test('the operator may evict nothing outside watchNamespaces, even where RBAC allows it', async () => {
+    const pod = await create({ namespace: 'unwatched', metadata: RECORD });
+    const impersonate = { user: OPERATOR, groups: ['system:masters'] };
+    const eviction = admin.evict(keyOf(pod), { dryRun: true, impersonate });
+    expect(await verdict(eviction)).toContain('outside the chart value');
+  });
+
   test.each<Row>([
     ['admits', 'gated', 'the watchdog may only', RELEASE],
     ['nominates', 'gated', 'the watchdog may only', NOMINATE],

@@ -25,7 +25,7 @@ spec:
       automountServiceAccountToken: true
       enableServiceLinks: false
       # Time to remove the last gates when Mezzo is deleted.
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 20
       {{- with .Values.operator.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}

@@ -2,7 +2,8 @@
 {{- $cluster := include "mezzo.clusterName" . -}}
 # Allows the operator's account to evict only tasks and admitted Pods. An eviction request has only the name of its Pod, so the
 # parameters are all other Pods in the namespace: none of them may have that name. A namespace with the label mezzo.dev/admit is open
-# as a whole; otherwise the API server would evaluate the policy once per gated Pod for each eviction.
+# as a whole; otherwise the API server would evaluate the policy once per gated Pod for each eviction. It does that whoever evicts, so
+# the selector also leaves out the namespaces that the next policy closes as a whole.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -27,6 +27,11 @@ spec:
     # The policy of guests checks exactly these requests.
     - name: not-a-guest
       expression: "!{{ include "mezzo.guests.isUpdate" . }}"
+    # The dry run by which the operator tests the gate. It stores nothing, so it may have whatever a mesh injects.
+    - name: not-the-gate-probe
+      expression: >-
+        !(request.operation == 'CREATE' && request.?dryRun.orValue(false) && request.?name.orValue('') == 'mezzo-gate-probe'
+        {{- with .Values.operator.watchNamespaces }} && request.namespace in {{ toJson . }}{{ end }})
   variables:
     - name: pod
       expression: "request.operation == 'DELETE' ? oldObject : object"
@@ -43,9 +48,6 @@ spec:
         request.namespace == '{{ .Release.Namespace }}' &&
         variables.pod.spec.?schedulerName.orValue('') == 'mezzo-placeholder' && variables.pod.spec.?nodeName.orValue('') == ''
     {{- end }}
-    # The dry run by which the operator tests the gate. It stores nothing.
-    - name: gateProbe
-      expression: request.operation == 'CREATE' && request.?dryRun.orValue(false) && request.?name.orValue('') == 'mezzo-gate-probe'
     - name: ofJob
       expression: >-
         object.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false) &&
@@ -68,7 +70,7 @@ spec:
         request.operation == 'CREATE' || (request.operation == 'UPDATE' && variables.containers.map(c, c.image) !=
         (oldObject.spec.containers + oldObject.spec.?initContainers.orValue([])).map(c, c.image))
   validations:
-    - expression: "'mezzo.dev/framework' in variables.pod.metadata.?labels.orValue({}) || variables.gateProbe || variables.folderPod{{ $orPlaceholder }}"
+    - expression: "'mezzo.dev/framework' in variables.pod.metadata.?labels.orValue({}) || variables.folderPod{{ $orPlaceholder }}"
       reason: Forbidden
       message: the operator may create, change and delete only task Pods, which carry the label mezzo.dev/framework
     - expression: "request.operation != 'UPDATE' || 'mezzo.dev/framework' in oldObject.metadata.?labels.orValue({}){{ $orPlaceholder }}"
