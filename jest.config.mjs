@@ -25,15 +25,16 @@ const tier = (name, groups = [name]) =>
   );
 
 /** The number of Jest environments that the files of a group share: see test/together. */
-const ENVIRONMENTS = { quick: 2, slow: 2, simulation: 2, talks: 3 };
+const ENVIRONMENTS = 2;
 
 /** The project of one step in test/gates/steps.ts. */
 function step(name, group) {
   const paths = pathsOf((file) => projectOf(file) === name);
-  if (group === 'e2e') return project(name, paths);
+  // These depend on timing, so each file starts with an empty heap and without open sockets.
+  if (group === 'talks' || group === 'e2e') return project(name, paths);
   if (group === 'integration' || group === 'chart')
     return { ...project(name, paths), globalSetup: '<rootDir>/test/gates/bundleOperator.mjs' };
-  const count = Math.min(ENVIRONMENTS[group], paths.length);
+  const count = Math.min(ENVIRONMENTS, paths.length);
   const PARTS = Array.from({ length: count }, (_, part) =>
     paths.filter((_path, index) => index % count === part),
   );

@@ -1,3 +1,0 @@
-import { runPart } from './runPart.ts';
-
-await runPart(3);
