@@ -52,8 +52,6 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   // The reason for waiting now names the reservation that has the missing CPU.
   /^ServiceJob filler: status\.(conditions\.Ready\.message|pending\.summary): .*(is reserved for role|"cause":"ReservedForRole)/,
   /^MaintenanceWindow \S+: status\.agents\.0\.(tasksLeft|answers): /,
-  // A new leader watches the updated instances for `watchSeconds` again, and records that.
-  /^ServiceJob canary: status\.update\.events: /,
 ];
 
 describe('six minutes after the upgrade', () => {
