@@ -130,3 +130,29 @@ test.each(RELEASES)(
     expect(found).toEqual([]);
   },
 );
+
+const STARTED = '2026-01-01T00:00:00Z';
+const ROLLING = {
+  state: 'ROLLING_FORWARD',
+  targetHash: 'a',
+  updatedInstances: 0,
+  startedAt: STARTED,
+};
+
+test.each<[string, object, readonly string[]]>([
+  ['is not seen yet', { observedGeneration: 1 }, ['spec.template.processes']],
+  ['runs', { observedGeneration: 2, update: ROLLING }, ['spec.template.processes']],
+  ['has finished', { observedGeneration: 2, update: { ...ROLLING, finishedAt: STARTED } }, []],
+])('a job is rewritten without a lost field, and its update %s', async (_name, status, fields) => {
+  const rewritten = job({}, { metadata: { name: 'a', uid: 'u', generation: 2 }, status });
+  const metadata = { name: 'a-1', labels: { 'mezzo.dev/job-uid': 'u' } };
+  const harms = decideHarms({
+    release: await readRelease('d61e1363'),
+    crds: CRDS,
+    objects: [rewritten],
+    revisions: [{ kind: 'ControllerRevision', metadata, data: PROCESSES }],
+  });
+  expect(harms.map((harm) => [harm.reason, ...harm.fields])).toEqual(
+    fields.map((field) => ['UpdateUnfinished', field]),
+  );
+});

@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { load } from 'js-yaml';
+import { LABEL } from '../../../common/model/labels.ts';
 import { GROUP } from '../../../common/schema/apiGroup.ts';
 import { type Answer, type Call, type CommandEntry, UsageError } from '../command.ts';
 import { packageFile } from '../packageFile.ts';
@@ -11,6 +12,7 @@ import {
   type Harm,
   type InstalledCrd,
   REASONS,
+  type Revision,
 } from './decideHarms.ts';
 import type { ReleasedFields } from './releasedFields.ts';
 
@@ -38,11 +40,12 @@ async function checkRollback({ cluster, args: [name = ''], style }: Call): Promi
   if (crds.length === 0)
     throw new Error('Mezzo is not installed on this cluster; use --context to select another one');
   const kinds = crds.map(({ metadata }) => metadata.name).join(',');
-  const lists = await Promise.all([
+  const [revisions, ...lists] = await Promise.all([
+    cluster.list<Revision>('controllerrevisions', '--all-namespaces', `--selector=${LABEL.jobUid}`),
     cluster.list<ClusterObject>(`${kinds},namespaces`, '--all-namespaces'),
     cluster.list<ClusterObject>('pods', '--all-namespaces', '--field-selector=spec.nodeName='),
   ]);
-  const harms = decideHarms({ release, crds, objects: lists.flat() });
+  const harms = decideHarms({ release, crds, revisions, objects: lists.flat() });
   const data = { release: name, harms };
   if (harms.length === 0)
     return { text: `${name} knows every kind and setting that this cluster uses`, data };

@@ -1,4 +1,5 @@
 import { ADMISSION_GATE, NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
+import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../objects.ts';
 import { compareFields, type Mismatch } from './compareFields.ts';
 import type { ReleasedFields } from './releasedFields.ts';
@@ -12,7 +13,16 @@ export interface InstalledCrd extends KubeObject {
 
 export interface ClusterObject extends KubeObject {
   readonly spec?: { readonly schedulingGates?: readonly { readonly name: string }[] };
-  readonly status?: { readonly result?: string };
+  readonly status?: {
+    readonly result?: string;
+    readonly observedGeneration?: number;
+    readonly update?: { readonly finishedAt?: string };
+  };
+}
+
+/** A ControllerRevision of a ServiceJob. */
+export interface Revision extends KubeObject {
+  readonly data?: object;
 }
 
 export interface RollbackFacts {
@@ -20,6 +30,7 @@ export interface RollbackFacts {
   readonly crds: readonly InstalledCrd[];
   /** Mezzo's objects, namespaces and Pods. */
   readonly objects: readonly ClusterObject[];
+  readonly revisions?: readonly Revision[];
 }
 
 /** The ways in which a rollback harms an object, the worst first. */
@@ -34,6 +45,10 @@ export const REASONS = {
       "the release's CRDs delete these fields for good, and tasks are started or replaced without them",
     remedy:
       'save the job with kubectl get -o yaml; then rewrite it without these fields and wait until its update has finished, or delete it',
+  },
+  UpdateUnfinished: {
+    effect: 'tasks may still run an earlier template with these fields, which the release lacks',
+    remedy: 'wait until the update has finished; mezzo job why says what holds it back',
   },
   FieldLost: {
     effect: 'the release ignores these fields, and its CRDs delete them for good',
@@ -92,7 +107,8 @@ export function decideHarms(facts: RollbackFacts): readonly Harm[] {
   );
 }
 
-function findingsOf(object: ClusterObject, { release, crds }: RollbackFacts): readonly Finding[] {
+function findingsOf(object: ClusterObject, facts: RollbackFacts): readonly Finding[] {
+  const { release, crds, revisions = [] } = facts;
   const crd = crds.find(({ spec }) => spec.names.kind === object.kind);
   // The gate came with PodSets, which the operator derives from Pods.
   if (crd === undefined) return release.kinds['PodSet'] === undefined ? gateFindings(object) : [];
@@ -100,11 +116,23 @@ function findingsOf(object: ClusterObject, { release, crds }: RollbackFacts): re
   if (object.kind === 'PodSet' || isFinished) return [];
   const released = release.kinds[object.kind];
   if (released === undefined) return [[isDeletedByHelm(crd) ? 'ObjectDeleted' : 'KindUnknown']];
-  return compareFields(object, released).map((mismatch) => [
-    release.keepsLaterSettings ? 'LeftAlone' : reasonOf(mismatch),
-    mismatch.path,
-  ]);
+  const findings = compareFields(object, released).map(
+    (mismatch): Finding => [
+      release.keepsLaterSettings ? 'LeftAlone' : reasonOf(mismatch),
+      mismatch.path,
+    ],
+  );
+  if (findings.length > 0 || release.keepsLaterSettings || !mayBeUpdating(object)) return findings;
+  return revisions
+    .filter(({ metadata }) => metadata.labels?.[LABEL.jobUid] === object.metadata.uid)
+    .flatMap(({ data }) => compareFields({ spec: { ...object.spec, ...data } }, released))
+    .map(({ path }) => ['UpdateUnfinished', path]);
 }
+
+const mayBeUpdating = ({ kind, metadata, status = {} }: ClusterObject): boolean =>
+  kind === 'ServiceJob' &&
+  (status.observedGeneration !== metadata.generation ||
+    (status.update !== undefined && status.update.finishedAt === undefined));
 
 function reasonOf({ kind, path }: Mismatch): Reason {
   if (kind === 'refused') return 'ValueRefused';
