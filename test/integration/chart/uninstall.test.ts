@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { dump, loadAll } from 'js-yaml';
 import { createKubeApi, type KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
-import { LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
+import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
@@ -111,6 +111,7 @@ const task = (name: string) => ({
     name,
     namespace: 'default',
     labels: { [LABEL.framework]: 'mezzo' },
+    annotations: { [ANNOTATION.rolePath]: '*' },
     finalizers: [TASK_FINALIZER, 'example.org/theirs'],
   },
   // This scheduler does not exist, so the Pod is never placed and can be deleted without a kubelet.
@@ -178,7 +179,12 @@ async function field(kind: string, name: string, path: string, namespace = 'defa
 describe('uninstall', () => {
   test('with `stop`, deletes jobs and tasks, and leaves no Mezzo finalizers', async () => {
     await installSomething();
+    const copy = task('copied-label');
+    const metadata = { ...copy.metadata, annotations: {}, finalizers: [] };
+    await cluster.apply(JSON.stringify({ ...copy, metadata }));
     const report = await uninstall({ api, clock, log: silent }, { ...OPTIONS, tasks: 'stop' });
+    // This fails if the Pod, which is no task, was deleted.
+    await cluster.kubectl(['delete', 'pod', 'copied-label', '-n', 'default']);
     expect(report).toMatchObject({ jobsDeleted: 1, tasksLeftAfterStop: 2, nodesCleaned: 1 });
     await eventually(async () => expect(await names('pods', NAMESPACE)).toEqual([]));
     expect(await names('leases', NAMESPACE)).toEqual([]);
