@@ -3333,8 +3333,6 @@ spec:
                   required:
                     - since
                     - tasks
-                    - resources
-                    - tier
                   properties:
                     since:
                       description: When Mezzo first saw that the namespace may not use the role.

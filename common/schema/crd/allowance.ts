@@ -8,8 +8,8 @@ export const Allowance = z
     since: time('When Mezzo first saw that the namespace may not use the role.'),
     tasks: count('Maximum number of tasks. It is 0 for work that did not run before.'),
     perAgent: z.boolean().optional().describe('True if it may run one task on each agent instead.'),
-    resources: ResourceAmounts.describe('Maximum resources of one task.'),
-    tier: Tier.describe('The highest tier.'),
+    resources: ResourceAmounts.optional().describe('Maximum resources of one task.'),
+    tier: Tier.optional().describe('The highest tier.'),
   })
   .describe('What it may still run in the role *, after its namespace was given roles of its own.');
 

@@ -24,22 +24,19 @@ export interface TaskSize {
 export const totalOf = ({ resources, revocable }: Omit<TaskSize, 'tier'>): Resources =>
   add(resources, revocable);
 
-export const noAllowance = (since: string): Allowance => ({
-  since,
-  tasks: 0,
-  resources: {},
-  tier: 'revocable',
-});
+export const noAllowance = (since: string): Allowance => ({ since, tasks: 0 });
 
-export const allowsTask = (allowance: Allowance, size: TaskSize): boolean =>
-  TIERS.indexOf(size.tier) >= TIERS.indexOf(allowance.tier) &&
-  fits(totalOf(size), parseResources(allowance.resources));
+export const allowsTask = ({ tier, resources }: Allowance, size: TaskSize): boolean =>
+  tier !== undefined &&
+  TIERS.indexOf(size.tier) >= TIERS.indexOf(tier) &&
+  fits(totalOf(size), parseResources(resources));
 
 export const describeClosed = ({ namespace, given }: Omit<Closure, 'allowance'>): string =>
   `role \`*\` may not be used from namespace ${namespace}, which has its own roles: ${shortList(given)}`;
 
 /** Returns a phrase such as `2 production tasks of cpus 500m, mem 1Gi`. */
-export function describeAllowance({ tasks, perAgent, tier, resources }: Allowance): string {
+export function describeAllowance({ tasks, perAgent, tier, resources = {} }: Allowance): string {
+  if (tier === undefined) return '0 tasks';
   const count = perAgent
     ? `one ${tier} task on each agent`
     : `${tasks} ${tier} task${tasks === 1 ? '' : 's'}`;

@@ -70,8 +70,12 @@ export type RoleSources = Pick<World, 'namespaces' | 'roles' | 'quotas'>;
 export const gatherRoles = ({ roles, quotas }: Pick<World, 'roles' | 'quotas'>): Roles =>
   roleTableOf(roles.list(), quotas.list()).roleOf;
 
-export const gatherGivenRoles = (world: RoleSources, namespace: string): readonly RolePath[] =>
-  givenRoles(gatherRoles(world), namespace, namedRoleOf(world.namespaces.get({ name: namespace })));
+/** A role that the Namespace names counts even if it is misspelt or deleted, so `*` stays closed. */
+export function gatherGivenRoles(world: RoleSources, namespace: string): readonly RolePath[] {
+  const named = namedRoleOf(world.namespaces.get({ name: namespace }));
+  const given = givenRoles(gatherRoles(world), namespace, named);
+  return given.length > 0 || named === undefined ? given : [rolePath(named.slice(0, 253))];
+}
 
 export const isNamedRoleChange = (event: CacheEvent<KubeObject>): boolean =>
   namedRoleOf(event.object) !== namedRoleOf(event.kind === 'modified' ? event.previous : undefined);

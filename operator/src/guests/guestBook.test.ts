@@ -40,7 +40,7 @@ test.each<[object, string]>([
   [{ children: '1', 'child-requests': 'memory=1GB' }, 'must be requests such as'],
   [{ gangSize: '2' }, 'is no setting, but mezzo.dev/gang-size is'],
   [{ 'revocable-cpu': '300' }, 'belongs in the limits of a container'],
-  [{ role: '*' }, 'does not exist'],
+  [{ role: '*' }, 'which has its own roles: eng; name one of them'],
 ])('refuses %j', (settings, message) => {
   const guest = admittedNamespace().add('web', GATED, prefixed(settings));
   expect(guest?.fault?.message).toContain(message);

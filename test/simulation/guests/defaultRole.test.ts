@@ -59,6 +59,10 @@ describe('a new job in `*`', () => {
   test.each<[string, (world: GuestWorld) => void]>([
     ['a Role lists the namespace', (world) => world.role('team', { namespaces: [namespace] })],
     ['the namespace names a role', (world) => world.namespace(namespace, 'team', 'counted')],
+    [
+      'it names a role that does not exist',
+      (world) => world.namespace(namespace, 'teams', 'counted'),
+    ],
   ])('starts nothing if %s', async (_name, give) => {
     const { world, make, text, tasks } = await start();
     give(world);
@@ -196,6 +200,7 @@ describe('batch work that ran before `*` closed', () => {
       name: 'tick',
       uid: cron.metadata.uid,
     };
+    make(ADHOC_JOBS, 'copy-0', specOf(3), { ownerReferences: [owner] });
     for (const name of ['copy-1', 'copy-2'])
       make(ADHOC_JOBS, name, specOf(2), { ownerReferences: [owner] });
     const name = tasks()[0]?.metadata.labels?.['mezzo.dev/job'] ?? '';

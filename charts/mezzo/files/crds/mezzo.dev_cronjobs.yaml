@@ -2447,8 +2447,6 @@ spec:
                   required:
                     - since
                     - tasks
-                    - resources
-                    - tier
                   properties:
                     since:
                       description: When Mezzo first saw that the namespace may not use the role.

@@ -3399,8 +3399,6 @@ spec:
                   required:
                     - since
                     - tasks
-                    - resources
-                    - tier
                   properties:
                     since:
                       description: When Mezzo first saw that the namespace may not use the role.

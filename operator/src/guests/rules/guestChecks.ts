@@ -27,15 +27,15 @@ export function decideRole(
   // A Pod cannot name the default role, or it could leave the limit of its namespace's role.
   if (named.by === 'namespace' && name === DEFAULT_ROLE) return ok(name);
   const path = findRole(roles, name);
+  const given = givenRoles(roles, namespace, namespaceRole);
+  if ((path ?? name) === DEFAULT_ROLE && closesDefaultRole(given)) {
+    const message = `${describeClosed({ namespace, given })}; name one of them in ${GUEST_SETTING.role}`;
+    return refuse({ reason: 'NamespaceNotAllowed', message });
+  }
   if (path === undefined) {
     const quoted = name.slice(0, 253);
     const message = `role \`${quoted}\` in ${NAMESPACE_ROLE} of the ${named.by} does not exist; correct the name, or create the Role`;
     return refuse({ reason: 'RoleNotFound', message, unknownRole: quoted });
-  }
-  const given = givenRoles(roles, namespace, namespaceRole);
-  if (path === DEFAULT_ROLE && closesDefaultRole(given)) {
-    const message = `${describeClosed({ namespace, given })}; name one of them in ${GUEST_SETTING.role}`;
-    return refuse({ reason: 'NamespaceNotAllowed', message });
   }
   const fault = namespaceFault(roles.get(path), namespace);
   return fault === undefined ? ok(path) : refuse(fault);

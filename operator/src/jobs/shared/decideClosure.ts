@@ -1,6 +1,7 @@
 import { desiredInstances, isPerAgent } from '../../../../common/model/desiredInstances.ts';
 import type { JobFault, JobKind, TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import type { Allowance } from '../../../../common/schema/crd/allowance.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import {
   allowsTask,
@@ -19,6 +20,11 @@ export interface JobClosure extends Closure {
 
 const reason = 'NamespaceNotAllowed';
 
+/** A ServiceJob may ask for more instances, so that it still replaces those that it has. */
+export const isWithinAllowance = (kind: JobKind, job: JobObject, allowance: Allowance): boolean =>
+  (kind === 'ServiceJob' || desiredInstances(job) <= allowance.tasks) &&
+  allowsTask(allowance, groupOf(kind, job));
+
 /** Returns why a job in the closed role `*` starts nothing. */
 export function closureFault(
   job: JobObject,
@@ -33,9 +39,7 @@ export function closureFault(
       ? 'use one of these roles'
       : 'create the job again with one of these roles';
   if (allowance.tasks === 0) return { reason, message: `${describeClosed(closure)}; ${remedy}` };
-  // A ServiceJob that asks for more still replaces its instances: see `decideStartsAllowed`.
-  const hasTooMany = kind === 'AdhocJob' && desiredInstances(job) > allowance.tasks;
-  if (hasTooMany || !allowsTask(allowance, groupOf(kind as JobKind, job))) {
+  if (!isWithinAllowance(kind as JobKind, job, allowance)) {
     const message = `${describeClosed(closure)}; the job may go on with at most ${describeAllowance(allowance)}, so ask for no more, or ${remedy}`;
     return { reason, message };
   }

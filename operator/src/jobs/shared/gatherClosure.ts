@@ -16,7 +16,7 @@ import { closesDefaultRole, gatherGivenRoles } from '../../capacity/namespaceRol
 import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import type { JobClosure } from './decideClosure.ts';
+import { isWithinAllowance, type JobClosure } from './decideClosure.ts';
 import { groupOf } from './groupOf.ts';
 import { uidHashOf } from './uidHashOf.ts';
 
@@ -43,7 +43,8 @@ export function gatherClosure(
     return { ...closed, allowance: stored ?? noAllowance(since) };
   const waits =
     job.metadata.creationTimestamp !== undefined &&
-    (hasEarlierRun(world, job, cron) || areAllRunning(world, closed.namespace, allowance));
+    (hasEarlierRun(world, job, { cron, allowance }) ||
+      areAllRunning(world, closed.namespace, allowance));
   return { ...closed, allowance, waitsUntilMs: waits ? nowMs + RUN_CHECK_MS : undefined };
 }
 
@@ -113,10 +114,17 @@ function cronJobOf(world: World, run: JobObject): CronJobObject | undefined {
     .find((cron) => isRunOf(run, cron));
 }
 
-function hasEarlierRun(world: World, run: JobObject, cron: CronJobObject): boolean {
+/** A run that is larger than the allowance never starts, so it holds back no other run. */
+function hasEarlierRun(
+  world: World,
+  run: JobObject,
+  { cron, allowance }: { readonly cron: CronJobObject; readonly allowance: Allowance },
+): boolean {
   const ageOf = ({ metadata }: JobObject) => `${metadata.creationTimestamp} ${metadata.name}`;
-  const mayRun = ({ spec, status }: AdhocJobObject): boolean =>
-    spec.role === DEFAULT_ROLE && status?.result === undefined;
+  const mayRun = (other: AdhocJobObject): boolean =>
+    other.spec.role === DEFAULT_ROLE &&
+    other.status?.result === undefined &&
+    isWithinAllowance('AdhocJob', other, allowance);
   return world.adhocJobs
     .list()
     .some((other) => isRunOf(other, cron) && mayRun(other) && ageOf(other) < ageOf(run));
