@@ -30,6 +30,9 @@ const ROOMS = [
   'operator/src/commands',
 ];
 
+/** The folders of the scheduler. Each imports the room's top level and the folders above it here. */
+const SCHEDULER_FOLDERS = ['records', 'holds', 'queue', 'passes', 'answers', 'placeholders'];
+
 /** Programs import `common/`, never each other. */
 const PROGRAMS =
   'operator|agent-daemonset|console|cli|client|local-cluster|images/fetcher|images/runner';
@@ -69,6 +72,19 @@ const roomRules = ROOMS.map((room, index) =>
     'A room imports only rooms above it in ROOMS.',
     { path: inRooms([room]) },
     { path: `^(common|${PROGRAMS})/`, pathNot: inRooms(ROOMS.slice(0, index + 1)) },
+  ),
+);
+
+const SCHEDULER = '^operator/src/scheduler/';
+const schedulerRules = ['', ...SCHEDULER_FOLDERS].map((folder, index) =>
+  rule(
+    `scheduler-${folder || 'top'}`,
+    'A folder of the scheduler imports only folders above it in SCHEDULER_FOLDERS.',
+    { path: folder === '' ? `${SCHEDULER}[^/]+$` : `${SCHEDULER}${folder}/` },
+    {
+      path: `${SCHEDULER}[^/]+/`,
+      pathNot: `${SCHEDULER}(${SCHEDULER_FOLDERS.slice(0, index).join('|')})/`,
+    },
   ),
 );
 
@@ -200,7 +216,7 @@ const sizeRules = [
 
 // biome-ignore lint/style/noDefaultExport: dependency-cruiser loads its configuration from the default export
 export default {
-  forbidden: [...roomRules, ...structureRules, ...purityRules, ...sizeRules],
+  forbidden: [...roomRules, ...schedulerRules, ...structureRules, ...purityRules, ...sizeRules],
   options: {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,

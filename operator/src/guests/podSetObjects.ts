@@ -4,7 +4,7 @@ import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { API_VERSION, POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { withCondition } from '../runtime/rules/conditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
-import { isOpen } from '../scheduler/preemption/records.ts';
+import { isOpen } from '../scheduler/records/preemptionRecords.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { GuestPod } from './rules/members.ts';
 

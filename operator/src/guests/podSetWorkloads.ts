@@ -8,7 +8,7 @@ import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { Channel } from '../runtime/controller.ts';
 import { filterOnce } from '../runtime/filterOnce.ts';
 import type { World } from '../runtime/world.ts';
-import { isOpen } from '../scheduler/preemption/records.ts';
+import { isOpen } from '../scheduler/records/preemptionRecords.ts';
 import type { Workload, Workloads } from '../scheduler/workload.ts';
 import type { GuestDemand } from './decideDemand.ts';
 import { savePodSet } from './podSetObjects.ts';

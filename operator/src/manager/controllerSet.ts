@@ -41,19 +41,19 @@ import { Channel, type Controller, watch } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import type { World } from '../runtime/world.ts';
-import type { FrameworkParts } from '../scheduler/frameworks/frameworkPasses.ts';
-import { FrameworkWants } from '../scheduler/frameworks/frameworkWants.ts';
-import { FrameworkWorkloads } from '../scheduler/frameworks/frameworkWorkloads.ts';
-import { Notices } from '../scheduler/frameworks/notices.ts';
-import { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
+import type { FrameworkParts } from '../scheduler/passes/frameworks/frameworkPasses.ts';
+import { FrameworkWants } from '../scheduler/passes/frameworks/frameworkWants.ts';
+import { FrameworkWorkloads } from '../scheduler/passes/frameworks/frameworkWorkloads.ts';
+import { Notices } from '../scheduler/passes/frameworks/notices.ts';
 import {
   createPreemptionController,
   type PreemptionController,
-} from '../scheduler/preemption/preemptionController.ts';
-import { Revoker } from '../scheduler/preemption/revoker.ts';
-import { wireScheduler } from '../scheduler/wireScheduler.ts';
+} from '../scheduler/passes/preemptionController.ts';
+import { Revoker } from '../scheduler/passes/revoker.ts';
+import { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
+import { wireScheduler } from '../scheduler/queue/wireScheduler.ts';
+import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import type { Workloads } from '../scheduler/workload.ts';
-import type { WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { Feed } from '../views/feed/feed.ts';

@@ -2,11 +2,11 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import { HomeRooms } from '../jobs/state/homeRooms.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
 import type { World } from '../runtime/world.ts';
-import { type Claim, holdsOf, withoutSuperseded } from '../scheduler/claims.ts';
-import { GatheredRooms } from '../scheduler/gathering/gatheredRooms.ts';
-import { KeptPlaces } from '../scheduler/keptPlaces.ts';
-import { claimsOf } from '../scheduler/preemption/records.ts';
-import { TransientHolds } from '../scheduler/preemption/transientHolds.ts';
+import { type Claim, holdsOf, withoutSuperseded } from '../scheduler/holds/claims.ts';
+import { GatheredRooms } from '../scheduler/holds/gatheredRooms.ts';
+import { KeptPlaces } from '../scheduler/holds/keptPlaces.ts';
+import { claimsOf } from '../scheduler/holds/preemptionHolds.ts';
+import { TransientHolds } from '../scheduler/holds/transientHolds.ts';
 import type { Workloads } from '../scheduler/workload.ts';
 
 /** Joins the sources of held room. Each source gets the room that the earlier ones leave. */

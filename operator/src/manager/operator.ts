@@ -30,7 +30,7 @@ import { Quarantine, quarantinedApi } from '../runtime/quarantine.ts';
 import { readBackApi } from '../runtime/readBack.ts';
 import { sparingUnreadable } from '../runtime/sparingUnreadable.ts';
 import { turnBudgetOf } from '../runtime/turnBudget.ts';
-import { repeatPasses } from '../scheduler/preemption/repeatPasses.ts';
+import { repeatPasses } from '../scheduler/passes/repeatPasses.ts';
 import { monitorTransitions } from '../tasks/monitorTransitions.ts';
 import type { Views } from '../views/types.ts';
 import { ControllerQueues } from './controllerQueues.ts';

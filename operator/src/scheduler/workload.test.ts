@@ -20,15 +20,16 @@ import {
 import { AllocationLoop } from '../offers/allocationLoop.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createLauncher } from '../tasks/launcher.ts';
-import { holdsOf } from './claims.ts';
-import { explainWaiting, type WaitingGroup } from './explainWaiting.ts';
-import { GatheredRooms } from './gathering/gatheredRooms.ts';
-import { createPreemptionController } from './preemption/preemptionController.ts';
-import { claimsOf, isOpen } from './preemption/records.ts';
-import { TransientHolds } from './preemption/transientHolds.ts';
-import { StartTimes } from './startTimes.ts';
+import { explainWaiting, type WaitingGroup } from './answers/explainWaiting.ts';
+import { holdsOf } from './holds/claims.ts';
+import { GatheredRooms } from './holds/gatheredRooms.ts';
+import { claimsOf } from './holds/preemptionHolds.ts';
+import { TransientHolds } from './holds/transientHolds.ts';
+import { createPreemptionController } from './passes/preemptionController.ts';
+import { StartTimes } from './queue/startTimes.ts';
+import { createWorkloadScheduler } from './queue/workloadScheduler.ts';
+import { isOpen } from './records/preemptionRecords.ts';
 import type { Demand, PreemptionRecords, Workload, Workloads } from './workload.ts';
-import { createWorkloadScheduler } from './workloadScheduler.ts';
 
 let clock: FakeClock;
 let all: OperatorWorld;

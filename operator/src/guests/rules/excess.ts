@@ -3,7 +3,7 @@ import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
 import { gangExcess } from '../../jobs/gang/decideGangFault.ts';
 import { type JobPolicy, limitBelowOneTask } from '../../jobs/shared/decideJobFault.ts';
-import { inOneGroup } from '../../scheduler/preemption/gangs.ts';
+import { inOneGroup } from '../../scheduler/passes/gangs.ts';
 import type { GuestPod } from './members.ts';
 
 /** Returns the limit that a single Pod exceeds. */

@@ -9,7 +9,7 @@ import { describeClosed } from '../../capacity/allowance.ts';
 import { closesDefaultRole, findRole, givenRoles } from '../../capacity/namespaceRoles.ts';
 import { namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
-import { isBestEffort } from '../../scheduler/decideQuotaRoom.ts';
+import { isBestEffort } from '../../scheduler/queue/decideQuotaRoom.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 import type { PayerFacts } from './payer.ts';
 import type { Settings } from './settings.ts';

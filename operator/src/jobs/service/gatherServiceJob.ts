@@ -1,9 +1,9 @@
 import { lazy } from '../../../../common/model/memo.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { type ClusterSources, explainWaiting } from '../../scheduler/explainWaiting.ts';
-import type { PlannedSuccessors } from '../../scheduler/plannedSuccessors.ts';
-import { roomForUpdate } from '../../scheduler/roomForUpdate.ts';
+import { type ClusterSources, explainWaiting } from '../../scheduler/answers/explainWaiting.ts';
+import { roomForUpdate } from '../../scheduler/answers/roomForUpdate.ts';
+import type { PlannedSuccessors } from '../../scheduler/holds/plannedSuccessors.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { withFreedClaims } from '../claims/decideClaims.ts';
 import { gatherDomain, withDomain } from '../gang/gangDomain.ts';

@@ -5,7 +5,7 @@ import {
 import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { Channel, type Controller, watch } from '../../runtime/controller.ts';
-import { PlannedSuccessors } from '../../scheduler/plannedSuccessors.ts';
+import { PlannedSuccessors } from '../../scheduler/holds/plannedSuccessors.ts';
 import { isCordonChange, watchBudgets } from '../budget/budgetWatches.ts';
 import { deleteBudget } from '../budget/deleteBudget.ts';
 import { decideGatedPlan } from '../dependencies/decideGatedPlan.ts';

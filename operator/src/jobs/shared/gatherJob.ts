@@ -9,8 +9,8 @@ import {
   type PendingReport,
 } from '../../placement/decidePendingReport.ts';
 import type { World } from '../../runtime/world.ts';
-import type { WaitingGroup } from '../../scheduler/explainWaiting.ts';
-import { recentReport } from '../../scheduler/recentReports.ts';
+import type { WaitingGroup } from '../../scheduler/answers/explainWaiting.ts';
+import { recentReport } from '../../scheduler/answers/recentReports.ts';
 import { ownerOf } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type ProbeReport, withProbeResult } from '../../tasks/probeResults.ts';

@@ -11,7 +11,7 @@ import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import { isSpecChange, ownKey, type Source, type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
-import { isOpen } from '../../scheduler/preemption/records.ts';
+import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { jobOfPod } from '../../tasks/jobOfPod.ts';
 import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 import { watchGangRoom } from '../gang/watchGangRoom.ts';

@@ -15,7 +15,7 @@ import type { CacheReader } from '../../runtime/cache.ts';
 import { filterOnce } from '../../runtime/filterOnce.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
-import { isOpen } from '../../scheduler/preemption/records.ts';
+import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../../scheduler/workload.ts';
 import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';

@@ -13,8 +13,8 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { Candidates } from '../../placement/preemption/candidates.ts';
-import { holdsOf } from '../../scheduler/claims.ts';
-import { claimsOf } from '../../scheduler/preemption/records.ts';
+import { holdsOf } from '../../scheduler/holds/claims.ts';
+import { claimsOf } from '../../scheduler/holds/preemptionHolds.ts';
 import { JobWorkloads } from './jobWorkloads.ts';
 
 const VIP = 'ServiceJob/apps/vip';

@@ -1,5 +1,5 @@
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { isOpen } from '../../scheduler/preemption/records.ts';
+import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 
 /** How long a waiting job stays in the lane `starting`, so that jobs that never fit do not fill it. */

@@ -19,7 +19,7 @@ import type { Simulation } from '../../placement/simulation.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
 import { preemptsFromMs } from '../../scheduler/mayPreempt.ts';
-import type { PreemptionController } from '../../scheduler/preemption/preemptionController.ts';
+import type { PreemptionController } from '../../scheduler/passes/preemptionController.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { RunnerSource } from '../../tasks/runnerPod.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../claims/decideClaims.ts';

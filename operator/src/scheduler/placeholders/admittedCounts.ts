@@ -1,7 +1,7 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
-import { AdmissionCheck, type AdmissionOptions } from '../admittedCount.ts';
-import type { QuotaCharge } from '../decideQuotaRoom.ts';
+import { AdmissionCheck, type AdmissionOptions } from '../queue/admittedCount.ts';
+import type { QuotaCharge } from '../queue/decideQuotaRoom.ts';
 
 const RECHECK_MS = 10_000;
 /** Maximum number of dry runs in one pass. */

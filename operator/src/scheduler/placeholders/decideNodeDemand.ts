@@ -7,7 +7,7 @@ import {
   times,
 } from '../../../../common/model/resources.ts';
 import { type QuotaUse, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
-import type { QuotaCharge } from '../decideQuotaRoom.ts';
+import type { QuotaCharge } from '../queue/decideQuotaRoom.ts';
 import { newNodeTerms } from './rules/nodeTerms.ts';
 
 /** A number of tasks with the same requirements, for which nodes are wanted. */

@@ -5,7 +5,7 @@ import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { FROM_KUBE } from '../../../../common/schema/quantity.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
-import { standInOf } from '../frameworks/frameworkWorkloads.ts';
+import { standInOf } from '../passes/frameworks/frameworkWorkloads.ts';
 import type { NodeDemand } from './decideNodeDemand.ts';
 
 /** One task that a framework has announced with REQUEST. */

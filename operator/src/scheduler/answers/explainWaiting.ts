@@ -1,0 +1,130 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { fits } from '../../../../common/model/resources.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { AllocatorSnapshot } from '../../allocator/types.ts';
+import { beyondPromised } from '../../capacity/keptRoom.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
+import { clusterFigures, keptAt } from '../../placement/clusterFigures.ts';
+import {
+  decidePendingReport,
+  exceedsAllowedAgents,
+  MAX_SUMMARY,
+  type PendingReport,
+} from '../../placement/decidePendingReport.ts';
+import {
+  gatherSimulation,
+  type SimulationSources,
+} from '../../placement/gather/gatherSimulation.ts';
+import { CachedCluster } from '../../placement/gather/seenCluster.ts';
+import { NO_HELP } from '../../placement/preemption/searchAgents.ts';
+import { quotaVeto } from '../../placement/quotaChecks.ts';
+import type { Simulation } from '../../placement/simulation.ts';
+import type { World } from '../../runtime/world.ts';
+import { describeShare } from '../../sharing/describeShare.ts';
+import { classOf } from '../../sharing/taskClasses.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import { whyNotPreempting } from '../mayPreempt.ts';
+import type { PreemptionAnswers } from '../passes/preemptionController.ts';
+import { describeGathering } from '../records/gatheringRecords.ts';
+import { roomBeingMade } from '../records/roomBeingMade.ts';
+import type { Gathering, Preemption } from '../workload.ts';
+
+export interface ClusterSources {
+  readonly world: World;
+  readonly snapshot: () => GatheredSnapshot;
+  /** Pods that are being created, which the cache does not show yet. */
+  readonly coming: () => readonly Pod[];
+  readonly nowMs: number;
+  /** True while the operator is behind with its work. */
+  readonly isOverloaded?: boolean | undefined;
+}
+
+/** Pending tasks of one workload that have the same requirements. */
+export interface WaitingGroup {
+  readonly group: TaskGroup;
+  readonly sinceMs: number;
+  /** The workload's preemption records. */
+  readonly preemptions: readonly Preemption[];
+  readonly gathering?: Gathering | undefined;
+  readonly preemption?: PreemptionAnswers | undefined;
+  /** True if other tasks of the workload run, and no decision depends on the report. */
+  readonly isRoutine?: boolean;
+}
+
+/**
+ * Explains why a workload's tasks wait: which checks the agents fail, and whether preemption is
+ * making room. This evaluates every agent, so a workload calls it only when it is about to write a
+ * report.
+ */
+export function explainWaiting(
+  sources: ClusterSources,
+  { group, sinceMs, preemptions, gathering, preemption }: WaitingGroup,
+): PendingReport {
+  const { world, nowMs } = sources;
+  const beingMade = roomBeingMade(preemptions);
+  const gatheredFor = gathering && group.jobKey;
+  const simulation = simulate(sources, group, sources.snapshot().snapshot, { gatheredFor });
+  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+  const why = whyNotPreempting(role, { sinceMs, nowMs });
+  const report = decidePendingReport(simulation, group, {
+    roomBeingMade: beingMade,
+    whyNotPreempting: () => {
+      if (why === undefined) return preemption?.whyNot(group.jobKey);
+      return preemption?.propose(group, []).plans[0]?.victims.length ? why : undefined;
+    },
+  });
+  const held = gathering && describeGathering(gathering);
+  // Room for one member is not enough for a gang, so it does not only wait for an offer.
+  const ofGang = group.gang && (preemption?.whyNot(group.jobKey) ?? beingMade);
+  if (report.fits && held === undefined && ofGang === undefined) return report;
+  const isServed = beingMade !== undefined || gathering?.phase === 'Starting';
+  // The borrowers are named only if their room could help.
+  const isHindered =
+    why !== undefined ||
+    preemption?.whyNot(group.jobKey)?.startsWith(NO_HELP) === true ||
+    quotaVeto(simulation.quota, group)?.limitOf === group.role ||
+    exceedsAllowedAgents(simulation, group);
+  const shares = isServed || isHindered ? undefined : preemption?.shares();
+  const owed = shares && describeShare(shares, classOf(group, group));
+  const first = report.fits ? undefined : report.summary;
+  const sentences = [first, ofGang && first?.includes(ofGang) ? undefined : ofGang, held, owed];
+  const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
+  return { ...report, fits: false, summary: summary.slice(0, MAX_SUMMARY) };
+}
+
+const SAMPLED_AGENTS = 8;
+
+/** True if a few agents suffice to show that the tasks only wait for an offer. */
+export function hasEvidentRoom(sources: ClusterSources, waiting: WaitingGroup): boolean {
+  const { group, gathering, preemptions } = waiting;
+  if ((group.gang ?? gathering ?? roomBeingMade(preemptions)) !== undefined) return false;
+  const { snapshot } = sources.snapshot();
+  const { roomOn } = clusterFigures(snapshot);
+  const sample = [];
+  for (const agent of snapshot.agents) {
+    if (fits(group.resources, roomOn(agent).resources)) sample.push(agent);
+    if (sample.length === SAMPLED_AGENTS) break;
+  }
+  return decidePendingReport(simulate(sources, group, snapshot, { agents: sample }), group).fits;
+}
+
+/** Simulates a snapshot for the tasks of a group. */
+export function simulate(
+  { world, snapshot: current, coming, nowMs }: ClusterSources,
+  { role, jobUid }: TaskGroup,
+  snapshot: AllocatorSnapshot,
+  only: Pick<SimulationSources, 'agents' | 'places' | 'gatheredFor'> = {},
+): Simulation {
+  const gathered = current();
+  return gatherSimulation({
+    world,
+    snapshot,
+    ...only,
+    kept: beyondPromised(keptAt(gathered, world), gathered),
+    role,
+    tasks: world.pods.byIndex('jobUid', jobUid).map(taskViewOf),
+    nowMs,
+    cluster: new CachedCluster(world, coming),
+  });
+}

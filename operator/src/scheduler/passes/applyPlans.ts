@@ -1,0 +1,246 @@
+import type { OfferId } from '../../../../common/model/ids.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
+import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
+import { refusalCause } from '../../placement/preemption/budgets.ts';
+import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
+import type { Forecast } from '../../placement/preemption/forecast.ts';
+import { MAX_VICTIMS } from '../../placement/preemption/searchVictims.ts';
+import { type PreemptionState } from '../../placement/preemption/state.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { evictionRefusal } from '../../tasks/taskWrites.ts';
+import type { TransientHolds } from '../holds/transientHolds.ts';
+import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
+import { attemptOf, podNameOf } from '../records/decidePause.ts';
+import { subjectOf } from '../records/decideStep.ts';
+import { encodePlaces } from '../records/gatheringRecords.ts';
+import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/preemptionRecords.ts';
+import type { Gathering, Preemption, Workload } from '../workload.ts';
+import { noticeMsOf } from './frameworks/notices.ts';
+import { PROGRESS_MS } from './gathering/decideReview.ts';
+import type { PreemptionSources } from './gatherPreemption.ts';
+import type { ReclaimPace } from './reclaimPace.ts';
+import type { RefusedEvictions } from './refusedEvictions.ts';
+import { taskShareOf } from './taskShare.ts';
+
+export interface PlanTools extends PreemptionSources, RecordTools {
+  readonly kube: KubeApi;
+  readonly log: Logger;
+  readonly rescind: (offers: readonly OfferId[]) => void;
+  readonly scheduler: Pick<
+    WorkloadScheduler,
+    'waiting' | 'nudge' | 'admittedCount' | 'rejectionOf'
+  >;
+  readonly transientHolds: TransientHolds;
+  readonly refusedEvictions: RefusedEvictions;
+  readonly pace: ReclaimPace;
+  /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
+  readonly delayMs: number;
+  /** After this long, a pass lets other work run before its next search. Default: never. */
+  readonly sliceMs?: number | undefined;
+}
+
+export interface PlannedTask {
+  readonly task: PendingTask;
+  readonly plan: PreemptionPlan;
+}
+
+/**
+ * Carries out the plans for one workload, as far as the API server agrees. The preemptions are
+ * recorded in one write before any Pod is changed; the workload's reconcile continues from there.
+ * Output: the cause, if the API server has refused an eviction.
+ */
+export async function applyPlans(
+  tools: PlanTools,
+  planned: readonly PlannedTask[],
+  { forecast }: PreemptionState,
+): Promise<string | undefined> {
+  const key = planned[0]?.task.group.jobKey ?? '';
+  const evicts = planned.some(({ plan }) => plan.victims.length > 0);
+  const { agreed, refusal } = evicts ? await askServer(tools, key, planned) : { agreed: planned };
+  const workload = tools.workloads.get(key);
+  if (workload === undefined || agreed.length === 0) return refusal;
+  const { transientHolds } = tools;
+  const evicting = agreed.filter(({ plan }) => plan.victims.length > 0);
+  // Other tasks may take quota during the requests, so the next pass checks it again.
+  const isUnchecked = evicts && forecast.quota !== undefined;
+  const premature = agreed.filter(({ plan }) => isUnchecked || plan.awaitsQuota).map(holdFor);
+  transientHolds.premature = new Set([...transientHolds.premature, ...premature.map(holdKey)]);
+  if (evicting.length > 0) await record(tools, workload, { planned: evicting }, forecast);
+  for (const entry of agreed)
+    if (entry.plan.victims.length === 0) transientHolds.add(holdFor(entry));
+  tools.rescind(agreed.flatMap(({ plan }) => plan.rescind));
+  tools.scheduler.nudge(workload.role);
+  return refusal;
+}
+
+/**
+ * Like `applyPlans` for the missing members of a gang: all plans are recorded in one write, or none
+ * is. The places are stored too, so that a new leader starts the rest of a half-started gang.
+ */
+export async function applyWhole(
+  tools: PlanTools,
+  planned: readonly PlannedTask[],
+  { forecast }: PreemptionState,
+): Promise<string | undefined> {
+  const { jobKey, resources } = (planned[0] as PlannedTask).task.group;
+  const { agreed, refusal } = await askServer(tools, jobKey, planned);
+  const workload = tools.workloads.get(jobKey);
+  if (workload === undefined || agreed.length < planned.length) return refusal;
+  const free = MAX_OPEN - workload.records.preemptions.filter(isOpen).length;
+  const evicting = inFewRecords(
+    planned.filter(({ plan }) => plan.victims.length > 0),
+    free,
+  );
+  if (evicting.length > free)
+    return `by its size: the gang needs more than ${free} records of ${MAX_VICTIMS} victims`;
+  const { transientHolds, clock } = tools;
+  const unchecked = evicting.map(holdFor).map(holdKey);
+  transientHolds.premature = new Set([...transientHolds.premature, ...unchecked]);
+  const gathering: Gathering = {
+    phase: 'Starting',
+    places: encodePlaces(planned.map(holdFor)),
+    resources: formatResources(resources),
+    since: isoTime(clock.nowMs()),
+    until: isoTime(clock.nowMs() + PROGRESS_MS),
+  };
+  await record(tools, workload, { planned: evicting, gathering }, forecast);
+  tools.rescind(planned.flatMap(({ plan }) => plan.rescind));
+  return undefined;
+}
+
+/** Lets one record evict for several members if there are more than `most`. Places hold the rest. */
+function inFewRecords(planned: readonly PlannedTask[], most: number): readonly PlannedTask[] {
+  if (planned.length <= most) return planned;
+  const merged: PlannedTask[] = [];
+  for (const next of planned) {
+    const last = merged.at(-1);
+    const victims = [...(last?.plan.victims ?? []), ...next.plan.victims];
+    if (last === undefined || victims.length > MAX_VICTIMS) merged.push(next);
+    else merged.splice(-1, 1, { ...last, plan: { ...last.plan, victims } });
+  }
+  return merged;
+}
+
+/**
+ * Agrees to the plans before the first whose Pod would not be admitted, or whose victims cannot all
+ * be evicted. Later plans may count on the room of that one.
+ */
+async function askServer(
+  tools: PlanTools,
+  key: string,
+  planned: readonly PlannedTask[],
+): Promise<{ readonly agreed: readonly PlannedTask[]; readonly refusal?: string | undefined }> {
+  const workload = tools.workloads.get(key);
+  if (workload === undefined) return { agreed: [] };
+  const holds = tools.allocation.unspent(
+    tools.claims().flatMap(({ hold, isPartial }) => (isPartial ? [] : hold)),
+  );
+  const promised = holds.filter(({ jobKey }) => jobKey === key).length;
+  const tasks = planned.map(({ task }) => task);
+  const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, promised));
+  let count = admitted.length;
+  let refusal: string | undefined;
+  for (const [at, { plan }] of admitted.entries())
+    for (const victim of plan.victims) {
+      const answer = await evictionRefusal(tools.kube, victim);
+      if (answer === undefined) continue;
+      tools.refusedEvictions.add(victim, answer);
+      refusal ??= refusalCause(victim.pod, answer);
+      count = Math.min(count, at);
+    }
+  return { agreed: admitted.slice(0, count), refusal };
+}
+
+function holdFor({ task: { group, instance }, plan }: PlannedTask): CapacityHold {
+  const { role, tier, priority, jobKey, resources } = group;
+  const guard = plan.quotaRole === undefined ? undefined : { role: plan.quotaRole, priority };
+  return { agent: plan.agent.id, role, tier, jobKey, instance, resources, guard };
+}
+
+/** Returns when a task will have ended at the latest, if it is evicted now. */
+const endOf = ({ pod }: TaskView, nowMs: number): number =>
+  timeOf(pod.metadata.deletionTimestamp) ??
+  nowMs + (pod.spec.terminationGracePeriodSeconds ?? 30) * 1000;
+
+/** Stores the plans on the workload in one write. */
+export async function record(
+  tools: PlanTools,
+  workload: Workload,
+  {
+    planned,
+    gathering,
+  }: { readonly planned: readonly PlannedTask[]; readonly gathering?: Gathering },
+  forecast: Forecast,
+) {
+  const held = tools.index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
+  const shareBefore = taskShareOf(workload.role, held, [...forecast.agents.values()]);
+  const nowMs = tools.clock.nowMs();
+  const records = planned.map((entry) => ({
+    ...newRecord(workload, entry, forecast, nowMs),
+    shareBefore,
+  }));
+  await tools.rooms.save(workload, {
+    ...(records.length > 0 && { preemptions: withRecords(workload.records.preemptions, records) }),
+    ...(gathering && { gathering }),
+  });
+  for (const { id, preemptor, agent, victims, rule } of records) {
+    if (rule === 'ReclaimFairShare') tools.pace.note(victims.length);
+    tools.metrics.preemption('Intended');
+    const pods = victims.map(({ pod }) => pod);
+    tools.log.info('preemption intended', { id, preemptor, agent, victims: pods });
+  }
+}
+
+/** True if the room was made in vain for a gated Pod that its controller has replaced by this one. */
+const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
+  task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
+
+function newRecord(
+  workload: Workload,
+  { task, plan }: PlannedTask,
+  forecast: Forecast,
+  nowMs: number,
+): Preemption {
+  const { agent, victims, rule = victims.length > 0 ? 'TierAboveVictims' : 'NoVictims' } = plan;
+  // An id may be no longer than the longest name of a Pod.
+  const podName = task.podName.slice(0, 245);
+  // Attempt numbers come from the ids, because older attempts may have left the list.
+  const attempts = workload.records.preemptions
+    .filter((former) => podNameOf(former) === podName || isForPredecessor(former, task))
+    .map(attemptOf);
+  const awaited = plan.awaitsQuota
+    ? forecast.leaving()
+    : [...victims, ...forecast.leavingFrom(agent.id)];
+  const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to make room on';
+  return {
+    id: `${podName}.${Math.max(0, ...attempts) + 1}`,
+    phase: 'Intended',
+    preemptor: task.group.jobKey,
+    instance: task.instance,
+    rule,
+    agent: agent.id,
+    victims: victims
+      .toSorted((left, right) => (left.key < right.key ? -1 : 1))
+      .map(({ key, pod, jobKey, framework, role }) => ({
+        pod: key,
+        uid: pod.metadata.uid ?? '',
+        job: jobKey ?? `Framework//${framework}`,
+        role,
+      })),
+    resources: formatResources(task.group.resources),
+    ...(plan.quotaRole && { quotaRole: plan.quotaRole }),
+    graceDeadline: isoTime(
+      awaited.reduce(
+        (latest, other) => Math.max(latest, endOf(other, nowMs + noticeMsOf(rule, other))),
+        nowMs,
+      ),
+    ),
+    startedAt: isoTime(nowMs),
+    message: `evicts ${victims.length} task(s) ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
+  };
+}

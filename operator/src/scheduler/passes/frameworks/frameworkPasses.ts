@@ -1,0 +1,205 @@
+import { equalJson } from '../../../../../common/model/hash.ts';
+import { isEmpty } from '../../../../../common/model/resources.ts';
+import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
+import { holdKey } from '../../../capacity/capacityHold.ts';
+import { roleTableOf } from '../../../capacity/roleTable.ts';
+import type { OfferAnswers } from '../../../offers/offerAnswers.ts';
+import type { Terms } from '../../../placement/preemption/rights.ts';
+import { tryEach } from '../../../runtime/tryEach.ts';
+import { timeOf } from '../../../tasks/podTimes.ts';
+import { evictionRefusal } from '../../../tasks/taskWrites.ts';
+import { preemptsFromMs } from '../../mayPreempt.ts';
+import { finished } from '../../records/decideStep.ts';
+import { saveChanges } from '../../records/preemptionRecords.ts';
+import { type PlannedTask, type PlanTools, record } from '../applyPlans.ts';
+import type { GatheredState } from '../gatherPreemption.ts';
+import { Pass } from '../pass.ts';
+import type { FrameworkWants, Want } from './frameworkWants.ts';
+import {
+  type FrameworkWorkloads,
+  frameworkKey,
+  openRecordOf,
+  reclaimingAmong,
+} from './frameworkWorkloads.ts';
+import { gatherRequests } from './gatherRequests.ts';
+import type { Notices } from './notices.ts';
+import { planOffer, sharingsOf, sizesOwed } from './planOffer.ts';
+
+/** The parts that reclaim for and from external frameworks needs. */
+export interface FrameworkParts {
+  readonly workloads: FrameworkWorkloads;
+  readonly wants: FrameworkWants;
+  readonly notices: Notices;
+  readonly answers: Pick<OfferAnswers, 'expectHold'>;
+  /** Whether Pods are still being created on the agent. */
+  readonly isLaunchingOn: (agent: string) => boolean;
+  /** Requests an allocation cycle. */
+  readonly trigger: () => void;
+}
+
+const PASS_MS = 1_000;
+const REQUESTS_MS = 10_000;
+/** The pause after a search for room, and after an offer, so that the framework can suppress. */
+const RETRY_MS = 5_000;
+/** Maximum number of searches in a pass. The frameworks whose last search is oldest go first. */
+const MAX_SEARCHES = 4;
+
+interface Owed {
+  readonly want: Want;
+  readonly sinceMs: number;
+  triedAtMs: number;
+}
+
+/** Makes room for the frameworks whose roles are owed some, one offer at a time for each. */
+export class FrameworkPasses {
+  readonly #tools: PlanTools;
+  readonly #parts: FrameworkParts;
+  #owed: ReadonlyMap<string, Owed> = new Map();
+  #askedAtMs = Number.NEGATIVE_INFINITY;
+  #asked: readonly InverseRequest[] = [];
+  #ranAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(tools: PlanTools, parts: FrameworkParts) {
+    this.#tools = tools;
+    this.#parts = parts;
+  }
+
+  async run(): Promise<void> {
+    const { world, clock } = this.#tools;
+    this.#ask();
+    if (clock.monotonicMs() - this.#ranAtMs < PASS_MS) return;
+    this.#ranAtMs = clock.monotonicMs();
+    try {
+      await tryEach(reclaimingAmong(world.frameworks.list()), (it) => this.#finishAnswered(it));
+    } finally {
+      this.#readOwed();
+      await this.#search();
+    }
+  }
+
+  /** Requests a cycle when inverse offers are due to be sent or rescinded. */
+  #ask(): void {
+    const { notices, trigger } = this.#parts;
+    const nowMs = this.#tools.clock.monotonicMs();
+    if (nowMs - this.#askedAtMs >= REQUESTS_MS) {
+      this.#askedAtMs = nowMs;
+      notices.requests = gatherRequests(this.#tools);
+    }
+    const asked = notices.list();
+    if (!equalJson(asked, this.#asked)) trigger();
+    this.#asked = asked;
+  }
+
+  async #finishAnswered(object: FrameworkObject): Promise<void> {
+    const [open, used] = [openRecordOf(object), this.#parts.workloads.usedOfHold(object)];
+    if (open === undefined || used === undefined || this.#parts.isLaunchingOn(open.agent)) return;
+    const nowMs = this.#tools.clock.nowMs();
+    const unused = `was not launched on the offer for ${open.agent}; the capacity is offered to all roles again`;
+    await saveChanges(this.#tools, frameworkKey(object), [
+      isEmpty(used)
+        ? finished(open, 'Abandoned', unused, nowMs)
+        : finished(open, 'Completed', `was placed on ${open.agent}`, nowMs),
+    ]);
+  }
+
+  #readOwed(): void {
+    const { rooms, shares, clock } = this.#tools;
+    const owed = new Map<string, Owed>();
+    for (const want of this.#parts.wants.refresh(!rooms.isEmpty)) {
+      if (sizesOwed(want, shares.now()).length === 0) continue;
+      const key = `${want.id} ${want.role}`;
+      owed.set(key, { sinceMs: clock.nowMs(), triedAtMs: 0, ...this.#owed.get(key), want });
+    }
+    this.#owed = owed;
+  }
+
+  #isDue({ want: { object, role }, sinceMs, triedAtMs }: Owed): boolean {
+    const { shares, clock } = this.#tools;
+    const endedAtMs = timeOf(object.status?.reclaim?.preemptions.at(-1)?.finishedAt) ?? 0;
+    const afterMs = Math.min(...sharingsOf(shares.now(), role).map((it) => it.afterMs));
+    const dueMs = Math.max(sinceMs + afterMs, triedAtMs + RETRY_MS, endedAtMs + RETRY_MS);
+    return openRecordOf(object) === undefined && clock.nowMs() >= dueMs;
+  }
+
+  /** Stops at the first plan, because it outdates the state and the wants. */
+  async #search(): Promise<void> {
+    const tools = this.#tools;
+    const due = [...this.#owed.values()]
+      .filter((owed) => this.#isDue(owed))
+      .sort((left, right) => left.triedAtMs - right.triedAtMs);
+    if (due.length === 0) return;
+    const pass = new Pass(tools, () => []);
+    for (const owed of due.slice(0, MAX_SEARCHES)) {
+      owed.triedAtMs = tools.clock.nowMs();
+      if (await this.#trySizes(pass, owed)) return;
+    }
+  }
+
+  /** Makes room for the first size that can get it. Returns false if none can. */
+  async #trySizes(pass: Pass, owed: Owed): Promise<boolean> {
+    const tools = this.#tools;
+    const plan = (want: Want, at: number) => {
+      const size = this.#sizesOf(want, pass.state())[at];
+      return size && planOffer(tools, pass.state(), want, { size, terms: this.#termsOf(owed) });
+    };
+    for (const at of this.#sizesOf(owed.want, pass.state()).keys()) {
+      if (pass.isSliceOver) await pass.yield();
+      let want: Want | undefined = owed.want;
+      let planned = plan(want, at);
+      if (typeof planned === 'object' && pass.hasYielded) {
+        await pass.yield();
+        pass.refresh();
+        want = this.#parts.wants
+          .refresh(!tools.rooms.isEmpty)
+          .find(({ id, role }) => id === owed.want.id && role === owed.want.role);
+        planned = want && plan(want, at);
+      }
+      if (want === undefined) return true;
+      if (typeof planned === 'object') await this.#apply(want, planned, pass.state());
+      if (planned !== undefined) return true;
+    }
+    return false;
+  }
+
+  #sizesOf(want: Want, { forecast }: GatheredState) {
+    return sizesOwed(want, forecast.shares ?? this.#tools.shares.now(), forecast.quota);
+  }
+
+  #termsOf({ want, sinceMs }: Owed): Terms {
+    const { world, clock, pace, index, delayMs } = this.#tools;
+    const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+    const fromMs = preemptsFromMs(roleOf.get(want.role), sinceMs, delayMs);
+    const nowMs = clock.nowMs();
+    return {
+      stopsNothing: fromMs === undefined || nowMs < fromMs,
+      times: { sinceMs, nowMs },
+      fairShareVictims: pace.left(index.size),
+    };
+  }
+
+  /** Stores the plan, even if it has no victims, so that an unused offer leads to a back-off. */
+  async #apply({ id, object, role }: Want, planned: PlannedTask, { forecast }: GatheredState) {
+    const tools = this.#tools;
+    const { workloads, answers, trigger } = this.#parts;
+    const { task, plan } = planned;
+    for (const victim of plan.victims) {
+      const refusal = await evictionRefusal(tools.kube, victim);
+      if (refusal !== undefined) return tools.refusedEvictions.add(victim, refusal);
+    }
+    // The counters in the status may have changed during the dry runs.
+    const current = tools.world.frameworks.get(object.metadata);
+    const { uid, generation } = object.metadata;
+    if (!current || current.metadata.uid !== uid || current.metadata.generation !== generation)
+      return;
+    answers.expectHold(id, role);
+    const { transientHolds } = tools;
+    if (plan.awaitsQuota)
+      transientHolds.premature = new Set(transientHolds.premature).add(
+        holdKey({ ...task.group, instance: 0 }),
+      );
+    await record(tools, workloads.inRole(current, role), { planned: [planned] }, forecast);
+    tools.rescind(plan.rescind);
+    trigger();
+  }
+}

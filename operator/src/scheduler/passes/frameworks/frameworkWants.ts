@@ -1,0 +1,125 @@
+import { type FrameworkId, frameworkId, type RolePath } from '../../../../../common/model/ids.ts';
+import { fits, isEmpty, type Resources, resources } from '../../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
+import type { Toleration } from '../../../../../common/model/taints.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
+import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import { hasReclaim } from '../../../allocator/sharingAt.ts';
+import { tolerationsIn } from '../../../allocator/tolerationsIn.ts';
+import type { AllocatorFramework } from '../../../allocator/types.ts';
+import { guaranteedRoles } from '../../../allocator/unmetGuarantees.ts';
+import { roleTableOf } from '../../../capacity/roleTable.ts';
+import type { AllocationState } from '../../../offers/allocationState.ts';
+import type { World } from '../../../runtime/world.ts';
+import { classOf, mapBound } from '../../../sharing/taskClasses.ts';
+import type { ClassDemand } from '../shares.ts';
+import { backOffEndMs } from './decideBackOff.ts';
+import { decideReach, type Reach, type ReachRules } from './decideReach.ts';
+import { openRecordOf, tierOf } from './frameworkWorkloads.ts';
+
+/** A framework that seems to want more room in one role. */
+export interface Want {
+  readonly id: FrameworkId;
+  readonly object: FrameworkObject;
+  readonly role: RolePath;
+  readonly reach: Reach;
+  readonly tolerations: readonly Toleration[];
+  /** The offers that it holds, or has recently left unused. */
+  readonly unused: readonly Resources[];
+  readonly minimums: readonly Resources[];
+}
+
+interface Options {
+  readonly world: World;
+  readonly clock: Clock;
+  readonly allocation: Pick<
+    AllocationState,
+    'answers' | 'member' | 'offersOf' | 'roles' | 'snapshot'
+  >;
+}
+
+/** The agents of a framework are examined again at this interval. */
+const REACH_MS = 10_000;
+/** Demand is counted in whole tasks, so that of a framework is this many small ones per agent. */
+const SLICES = 100;
+
+/** Infers the demand of external frameworks from what they do with their offers. */
+export class FrameworkWants {
+  readonly #options: Options;
+  #reaches = { atMs: 0, byRules: new Map<string, Reach>() };
+  #wants: readonly Want[] = [];
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Reads the wants again. Without reclaim, they matter only while room is gathered. */
+  refresh(isGathering: boolean): readonly Want[] {
+    const { world, allocation } = this.#options;
+    const objects = isGathering || hasReclaim(allocation.roles()) ? world.frameworks.list() : [];
+    this.#wants = objects.flatMap((object) => {
+      const member = allocation.member(frameworkId(object.spec.frameworkId ?? ''));
+      if (member?.active !== true || object.status?.connected !== true) return [];
+      const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+      return member.roles
+        .filter((role) => roleOf.get(role)?.spec.tiers?.includes(tierOf(object)) ?? true)
+        .flatMap((role) => this.#wantOf(object, member, role) ?? []);
+    });
+    return this.#wants;
+  }
+
+  /** Each framework of the last `refresh` demands all that it may be offered. */
+  demand(): readonly ClassDemand[] {
+    return this.#wants.map(({ object, role, reach, tolerations }) => {
+      const slices = reach.agents.size * SLICES;
+      const size = resources(mapBound(reach.total, (amount) => Math.ceil(amount / slices)));
+      const rank = { role, tier: tierOf(object), priority: 0 };
+      return {
+        ...classOf(rank, { resources: size, jobUid: undefined }),
+        count: slices,
+        tolerations,
+      };
+    });
+  }
+
+  #wantOf(object: FrameworkObject, member: AllocatorFramework, role: RolePath): Want | undefined {
+    const { allocation, clock } = this.#options;
+    const { id } = member;
+    if (member.suppressedRoles.includes(role)) return undefined;
+    const { unused, revivedAtMs } = allocation.answers.of(id, role);
+    const backOff = object.status?.reclaim?.backOffs.find((it) => it.role === role);
+    if (clock.nowMs() < backOffEndMs(backOff, revivedAtMs)) return undefined;
+    const rules = this.#rulesOf(member, role);
+    if (rules.guaranteed.length === 0 && !hasReclaim(allocation.roles())) return undefined;
+    const reach = this.#reachOf(rules);
+    // The offer of its held room does not show that the framework has enough.
+    for (const offer of openRecordOf(object) ? [] : allocation.offersOf(id))
+      if (offer.role === role) unused.push(offer.resources);
+    if (isEmpty(reach.unit) || unused.some((offer) => fits(reach.unit, offer))) return undefined;
+    const minimums = member.minAllocatableByRole?.[role] ?? [];
+    return { id, object, role, reach, tolerations: rules.tolerations, unused, minimums };
+  }
+
+  #rulesOf(member: AllocatorFramework, role: RolePath): ReachRules {
+    const { specs } = guaranteedRoles(this.#options.allocation.roles());
+    return {
+      seesGpus: member.capabilities.gpu,
+      tolerations: tolerationsIn(member, role),
+      constraints: member.constraints?.[role],
+      guaranteed: pathAndAncestors(role).flatMap((it) =>
+        Object.keys(specs.get(it)?.guarantees ?? {}),
+      ),
+    };
+  }
+
+  #reachOf(rules: ReachRules): Reach {
+    const { allocation, clock } = this.#options;
+    const atMs = clock.monotonicMs();
+    if (atMs - this.#reaches.atMs >= REACH_MS) this.#reaches = { atMs, byRules: new Map() };
+    const { byRules } = this.#reaches;
+    const key = JSON.stringify(rules);
+    const reach = byRules.get(key) ?? decideReach(allocation.snapshot().snapshot.agents, rules);
+    byRules.set(key, reach);
+    return reach;
+  }
+}

@@ -1,0 +1,30 @@
+import type { PendingTask } from '../../../../../common/model/job.ts';
+import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
+import { lendsGuarantees } from '../../../allocator/keptGuarantees.ts';
+import type { PlanTools } from '../applyPlans.ts';
+import { gatherPreemption } from '../gatherPreemption.ts';
+import { decideRequests, guarantorsOf } from './decideRequests.ts';
+
+/** Maximum number of roles for which frameworks are asked at a time. */
+const MAX_ROLES = 8;
+
+/** Returns the requests for the oldest waiting task of each role that lacks its guarantee. */
+export function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
+  const { world, scheduler, shares, clock, claims, allocation } = tools;
+  if (world.frameworks.list().length === 0) return [];
+  const waiting = scheduler.waiting();
+  if (waiting.length === 0 || !lendsGuarantees(allocation.snapshot().snapshot.roles)) return [];
+  const served = new Set(claims().map(({ hold }) => hold.jobKey));
+  const owed = [...Map.groupBy(waiting, ({ group }) => group)]
+    .filter(([group]) => !served.has(group.jobKey) && !group.gang && group.tier !== 'revocable')
+    .filter(
+      ([group]) => guarantorsOf(shares.now(), group).length > 0 && shares.runnable(group, 1) > 0,
+    )
+    .map(([, tasks]) => tasks[0] as PendingTask)
+    .sort((left, right) => left.sinceMs - right.sinceMs);
+  if (owed.length === 0) return [];
+  const { forecast } = gatherPreemption(tools, tools.refusedEvictions.current());
+  return [...Map.groupBy(owed, ({ group }) => group.role).values()]
+    .slice(0, MAX_ROLES)
+    .flatMap(([oldest]) => decideRequests(forecast, oldest as PendingTask, clock.nowMs()));
+}

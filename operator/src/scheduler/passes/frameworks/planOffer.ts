@@ -1,0 +1,67 @@
+import type { Resources } from '../../../../../common/model/resources.ts';
+import { isWithin, pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
+import type { Sharing } from '../../../../../common/model/sharing.ts';
+import { sharingAt } from '../../../allocator/sharingAt.ts';
+import { decidePreemption } from '../../../placement/preemption/decidePreemption.ts';
+import { hasVictims, type Terms } from '../../../placement/preemption/rights.ts';
+import type { QuotaUse } from '../../../placement/quotaChecks.ts';
+import { type Cover, ownPath } from '../../../sharing/decideEntitlements.ts';
+import type { ShareBook } from '../../../sharing/shareBook.ts';
+import { boundAfter } from '../../../sharing/taskClasses.ts';
+import type { PlannedTask, PlanTools } from '../applyPlans.ts';
+import { splitGatherers } from '../gathering/splitGatherers.ts';
+import type { GatheredState } from '../gatherPreemption.ts';
+import { decideSizes } from './decideSizes.ts';
+import type { Want } from './frameworkWants.ts';
+import { standInOf, tierOf } from './frameworkWorkloads.ts';
+
+/** Returns the settings of each level at which a role shares with others. */
+export const sharingsOf = ({ roles }: ShareBook, role: string): readonly Sharing[] =>
+  [...pathAndAncestors(role), undefined].map((path) => sharingAt(roles, path));
+
+/** Returns the sizes of the offers that a framework is owed. Limits apply only with `quota`. */
+export function sizesOwed(want: Want, book: ShareBook, quota?: QuotaUse): readonly Resources[] {
+  const { role, object, reach, unused, minimums } = want;
+  const tier = tierOf(object);
+  const left = (cover: Cover) =>
+    boundAfter(
+      book.entitlements.ofTasks[cover].get(ownPath(role)) ?? {},
+      book.heldBy(ownPath(role)),
+    );
+  const isFair = sharingsOf(book, role).some(({ reclaim }) => reclaim === 'FairShare');
+  const limits = quota?.roles
+    .filter(({ path }) => isWithin(role, path))
+    .flatMap((spec) => [
+      boundAfter(spec.limits, quota.consumed.get(spec.path) ?? {}),
+      boundAfter(spec.tierLimits?.[tier] ?? {}, quota.tierUse?.get(spec.path)?.[tier] ?? {}),
+    ]);
+  return decideSizes({
+    unit: reach.unit,
+    guarantee: left('guaranteed'),
+    entitlement: isFair ? left('entitled') : {},
+    limits: limits ?? [],
+    unused,
+    minimums,
+  });
+}
+
+/**
+ * Plans room for an offer of this size, and promises it in the forecast. Returns `free` if
+ * that room needs no hold, because the allocator will offer it anyway.
+ */
+export function planOffer(
+  tools: PlanTools,
+  state: GatheredState,
+  want: Want,
+  { size, terms }: { readonly size: Resources; readonly terms: Terms },
+): PlannedTask | 'free' | undefined {
+  const { gathered } = state;
+  const task = standInOf(want.object, want.role, size);
+  const { usable, kept } = splitGatherers(tools, state, task.group);
+  if (usable.length === 0 && !hasVictims(state, task.group, terms).now) return undefined;
+  const wanted = { ...terms, tasks: 1, agents: want.reach.agents };
+  const [plan] = gathered.beside(kept, () => decidePreemption(state, task.group, wanted)).plans;
+  if (plan === undefined) return undefined;
+  const inTheWay = plan.victims.length + plan.rescind.length + usable.length;
+  return inTheWay > 0 || plan.awaitsTasks ? { task, plan } : 'free';
+}

@@ -1,0 +1,129 @@
+import type { AgentId } from '../../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../../common/model/job.ts';
+import {
+  compareTimes,
+  decidePlaces,
+  type Places,
+  type PlacesInput,
+  shortlistPlaces,
+} from '../../../placement/gathering/decidePlaces.ts';
+import { precedes } from '../../../placement/gathering/rules.ts';
+import { domainsOf } from '../../../placement/preemption/draftGang.ts';
+import type { GatheredState } from '../gatherPreemption.ts';
+import type { JudgedGatherer } from './gatheredPlaces.ts';
+import { placesInput } from './runTimes.ts';
+
+/** Maximum number of agents that gather for single tasks: a tenth, at least one and at most this. */
+const MAX_AGENTS = 100;
+
+interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
+  /** The number of instances, if they need not start together. */
+  readonly tasks: number;
+  /** True if the group's role may not preempt now. */
+  readonly stopsNothing: boolean;
+  /** Agents on which the workload has gathered in vain. */
+  readonly avoided: ReadonlySet<AgentId>;
+  /** The result of `shortlistAgents`. */
+  readonly shortlist?: ReadonlySet<AgentId> | undefined;
+}
+
+/** Whether the group is a gang of which no member runs. */
+const isForming = ({ forecast }: GatheredState, { gang, jobUid }: TaskGroup): boolean =>
+  gang !== undefined && forecast.stayingOf(jobUid).length === 0;
+
+export interface Choice extends Places {
+  /** The gatherers that must give up their places for these. */
+  readonly displaced: readonly JudgedGatherer[];
+}
+
+/**
+ * Returns the only agents that `choosePlaces` needs to read, or undefined for all. The cluster may
+ * change between the steps, because `choosePlaces` checks each place.
+ */
+export function* shortlistAgents(
+  state: GatheredState,
+  group: TaskGroup,
+  wanted: Wanted,
+): Generator<void, Wanted['shortlist']> {
+  const { forecast, gathered } = state;
+  const gang = isForming(state, group) ? group.gang : undefined;
+  if (gang?.topologyKey !== undefined || forecast.agents.size <= MAX_AGENTS) return undefined;
+  const agents = yield* shortlistPlaces(
+    placesInput(state, group, wanted),
+    forecast.agentsFor(group),
+    {
+      count: gang?.minCount ?? Math.min(wanted.tasks, MAX_AGENTS),
+      spare: wanted.avoided.size + gathered.gatherers.flatMap(({ places }) => places).length,
+    },
+  );
+  forecast.forget(group);
+  return new Set(agents.map(({ id }) => id));
+}
+
+/** Chooses where to gather room for a group, if need be in place of gatherers that it precedes. */
+export function choosePlaces(
+  state: GatheredState,
+  group: TaskGroup,
+  wanted: Wanted,
+): Choice | undefined {
+  const { gatherers } = state.gathered;
+  const beside = placesBeside(state, group, wanted, gatherers);
+  if (beside !== undefined) return { ...beside, displaced: [] };
+  state.forecast.visits += gatherers.length;
+  const lower = gatherers.filter(
+    (other) =>
+      other.open.length > 0 &&
+      precedes(state, group, other.group) &&
+      !precedes(state, other.group, group),
+  );
+  if (lower.length === 0) return undefined;
+  const others = gatherers.filter((other) => !lower.includes(other));
+  const places = placesBeside(state, group, { ...wanted, tasks: 1 }, others);
+  if (places === undefined) return undefined;
+  const ids = new Set(places.agents.map(({ id }) => id));
+  const isGang = isForming(state, group);
+  const alike = lower.filter((other) => isForming(state, other.group) === isGang);
+  const here = lower.filter((other) => other.places.some(({ hold }) => ids.has(hold.agent)));
+  const hasAgent =
+    agentsLeft(
+      state,
+      gatherers.filter((other) => !here.includes(other)),
+    ) > 0;
+  const rivals = isGang ? alike : hasAgent ? [] : alike.slice(-1);
+  return { ...places, displaced: [...new Set([...here, ...rivals])] };
+}
+
+/** Returns how many more agents may gather for single tasks. */
+function agentsLeft(state: GatheredState, gatherers: readonly JudgedGatherer[]): number {
+  const most = Math.min(MAX_AGENTS, Math.max(1, Math.floor(state.forecast.agents.size / 10)));
+  const singles = gatherers.filter(({ group }) => !isForming(state, group));
+  return most - new Set(singles.flatMap(({ open }) => open.map(({ hold }) => hold.agent))).size;
+}
+
+/** An agent gathers for one workload at a time, and of the gangs that compete only one gathers. */
+function placesBeside(
+  state: GatheredState,
+  group: TaskGroup,
+  wanted: Wanted,
+  gatherers: readonly JudgedGatherer[],
+): Places | undefined {
+  const { forecast } = state;
+  const gang = isForming(state, group) ? group.gang : undefined;
+  const count = gang?.minCount ?? Math.min(wanted.tasks, agentsLeft(state, gatherers));
+  if (count <= 0) return undefined;
+  const holders = new Map(
+    gatherers.flatMap((it) => it.places.map(({ hold }) => [hold.agent, it.group] as const)),
+  );
+  const possible = forecast.agentsFor(group);
+  const rivals = new Set(possible.flatMap(({ id }) => holders.get(id) ?? []));
+  if (gang && [...rivals].some((rival) => isForming(state, rival))) return undefined;
+  const agents = possible.filter(
+    ({ id }) => !holders.has(id) && !wanted.avoided.has(id) && (wanted.shortlist?.has(id) ?? true),
+  );
+  const input = placesInput(state, group, wanted);
+  const [best] = domainsOf(forecast, agents, { topologyKey: gang?.topologyKey, members: [] })
+    .map((domain) => decidePlaces(input, domain, count))
+    .filter((places) => places.agents.length >= (gang?.minCount ?? 1))
+    .sort((left, right) => compareTimes(left.freeAtMs, right.freeAtMs));
+  return best !== undefined && best.freeAtMs > 0 ? best : undefined;
+}

@@ -1,0 +1,45 @@
+import { fits, type Resources } from '../../../../../common/model/resources.ts';
+import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
+import { formatResources, parseResources } from '../../../../../common/schema/quantity.ts';
+import { encodePlaces, type Place } from '../../records/gatheringRecords.ts';
+import type { Gathering } from '../../workload.ts';
+
+/** A hold moves to other agents if it has not grown for this long, and no start time is known. */
+export const PROGRESS_MS = 1_800_000;
+/** An earlier start time is stored only if it is earlier by more than this. */
+const MIN_GAIN_MS = 10_000;
+
+export interface ReviewFacts {
+  readonly nowMs: number;
+  /** The places whose instance still waits and whose room will come. */
+  readonly places: readonly Place[];
+  /** The number of places below which the others are useless. */
+  readonly minPlaces: number;
+  readonly held: Resources;
+  /** Infinity if the run times give no start time. */
+  readonly startsByMs: number;
+}
+
+export type Review =
+  | { readonly kind: 'keep'; readonly record: Gathering }
+  | { readonly kind: 'end' | 'move' };
+
+/** Decides whether gathered room is kept, and brings its record up to date. */
+export function decideReview(record: Gathering, facts: ReviewFacts): Review {
+  const { nowMs, places, held, startsByMs } = facts;
+  if (places.length < Math.max(1, facts.minPlaces)) return { kind: 'end' };
+  const { startsBy, ...rest } = record;
+  const isKnown = Number.isFinite(startsByMs) && record.phase === 'Gathering';
+  const storedMs = startsBy === undefined ? Number.POSITIVE_INFINITY : parseTime(startsBy);
+  const isSame = startsByMs <= storedMs && storedMs - startsByMs <= MIN_GAIN_MS;
+  const kept = {
+    ...rest,
+    places: encodePlaces(places),
+    ...(isKnown && { startsBy: isoTime(isSame ? storedMs : Math.ceil(startsByMs / 1000) * 1000) }),
+  };
+  if (nowMs < parseTime(record.until)) return { kind: 'keep', record: kept };
+  const hasGrown = !fits(held, parseResources(record.baseline));
+  if (!hasGrown && !(isKnown && startsByMs > nowMs)) return { kind: 'move' };
+  const renewed = { baseline: formatResources(held), until: isoTime(nowMs + PROGRESS_MS) };
+  return { kind: 'keep', record: { ...kept, ...renewed } };
+}

@@ -1,0 +1,204 @@
+import { equalJson } from '../../../../../common/model/hash.ts';
+import type { AgentId } from '../../../../../common/model/ids.ts';
+import { type PendingTask, TIER_RANK } from '../../../../../common/model/job.ts';
+import { min, sumOf, times } from '../../../../../common/model/resources.ts';
+import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
+import { formatResources } from '../../../../../common/schema/quantity.ts';
+import { byUrgency } from '../../../placement/decideMatch.ts';
+import { isOvertaken } from '../../../placement/gathering/rules.ts';
+import { tryEach } from '../../../runtime/tryEach.ts';
+import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
+import { placeKey } from '../../holds/gatheredRooms.ts';
+import { describeGathering, encodePlaces } from '../../records/gatheringRecords.ts';
+import type { Gathering } from '../../workload.ts';
+import type { PlanTools } from '../applyPlans.ts';
+import type { Contender } from '../decideTurns.ts';
+import type { GatheredState } from '../gatherPreemption.ts';
+import type { Pass } from '../pass.ts';
+import { type Choice, choosePlaces, shortlistAgents } from './choosePlaces.ts';
+import { PROGRESS_MS } from './decideReview.ts';
+import { reviewGatherer } from './reviewGatherer.ts';
+import { endsIn, START_MARGIN_MS } from './runTimes.ts';
+
+/** How long an instance waits before room is gathered for it. */
+const GATHER_AFTER_MS = 30_000;
+/** How long a workload leaves agents to others after it has gathered there in vain. */
+const AVOID_MS = 300_000;
+/** The number of agents and tasks that one pass may visit to choose places. */
+const MAX_VISITS = 50_000;
+/** While the cluster changes, a workload that found no places looks again at this interval. */
+const RETRY_MS = 5_000;
+/** In a cluster at rest it looks again only for what the version misses, such as a run time. */
+const REST_RETRY_MS = 300_000;
+
+/** The part of each pass that starts, updates and ends the gathering of room. */
+export class GatheringPasses {
+  readonly #tools: PlanTools;
+  /** The last search for each waiting workload that found no places. */
+  #searches = new Map<string, { readonly version: number; readonly atMs: number }>();
+  readonly #avoided = new Map<string, { agents: ReadonlySet<AgentId>; untilMs: number }>();
+
+  constructor(tools: PlanTools) {
+    this.#tools = tools;
+  }
+
+  /**
+   * Opens the places that suffice, and updates the records. Returns false if `state` is outdated.
+   * Errors: the first failed write, after all others were tried.
+   */
+  async review(state: GatheredState): Promise<boolean> {
+    const { rooms, scheduler, workloads, clock, recorder } = this.#tools;
+    const nowMs = clock.nowMs();
+    const endOf = endsIn(workloads, nowMs);
+    const usable = state.gathered.gatherers.flatMap(({ places, open }) =>
+      open.length === places.length ? [] : places.filter((place) => place.state === 'free'),
+    );
+    const opened = usable.filter(({ hold }) => !rooms.usable.has(placeKey(hold)));
+    rooms.usable = new Set(usable.map(({ hold }) => placeKey(hold)));
+    for (const role of new Set(opened.map(({ hold }) => hold.role))) scheduler.nudge(role);
+    const changes = state.gathered.gatherers.flatMap((gatherer) => {
+      const { workload, record, places } = gatherer;
+      if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return [];
+      const isRefused = record.phase === 'Gathering' && scheduler.rejectionOf(workload.key);
+      const review = isRefused ? undefined : reviewGatherer(state, gatherer, { nowMs, endOf });
+      const gathering = review?.kind === 'keep' ? review.record : undefined;
+      if (review?.kind === 'move') {
+        const agents = new Set(places.map(({ hold }) => hold.agent));
+        this.#avoided.set(workload.key, { agents, untilMs: nowMs + AVOID_MS });
+        const note = `the gathered room has not grown for ${PROGRESS_MS / 60_000} minutes and is released; other agents are tried`;
+        recorder.event(workload.object, 'Warning', 'GatheringMoved', note);
+      }
+      return equalJson(gathering, record) ? [] : { workload, gathering };
+    });
+    await tryEach(changes, ({ workload, gathering }) => rooms.save(workload, { gathering }));
+    // Instances above a gang's minimum have declined offers while they waited for its start.
+    for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
+    return changes.length === 0;
+  }
+
+  /** Begins to gather room for the first contender that is due and has places. */
+  async begin(pass: Pass, version: number): Promise<void> {
+    const { clock, workloads } = this.#tools;
+    if (pass.isSliceOver) await pass.yield();
+    const nowMs = clock.nowMs();
+    const due = this.#due(pass.contenders(), version);
+    if (due.length === 0) return;
+    const first = this.#firstInLine(pass.state(), pass.contenders());
+    const maxVisits = pass.visits + MAX_VISITS;
+    const endOf = endsIn(workloads, nowMs);
+    for (const next of due.sort(inTurn(pass.state()))) {
+      const { tasks, stopsNothing = false } = next;
+      const { group, sinceMs } = tasks[0];
+      if (pass.visits >= maxVisits) return;
+      if (pass.isSliceOver) await pass.yield();
+      this.#searches.set(group.jobKey, { version, atMs: nowMs });
+      const isStarving = isOvertaken(pass.state(), group, Math.max(sinceMs, nowMs - PROGRESS_MS));
+      if (!isStarving && next !== first) continue;
+      const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
+      const wanted = { tasks: tasks.length, stopsNothing, avoided, endOf, nowMs };
+      const shortlist = await pass.run(shortlistAgents(pass.state(), group, wanted));
+      if (shortlist?.size === 0) continue;
+      pass.refresh();
+      const waiting = pass.latest(next)?.tasks;
+      if (waiting === undefined) continue;
+      const [count, state] = [this.#count(waiting), pass.state()];
+      const places = choosePlaces(state, group, { ...wanted, tasks: count, shortlist });
+      state.forecast.forget(group);
+      if (places !== undefined && isWorthIt(places, isStarving, nowMs))
+        return await this.#save(state, waiting, places);
+    }
+  }
+
+  /** Returns the contenders whose last search may be outdated, and forgets all other workloads. */
+  #due(contenders: readonly Contender[], version: number): Contender[] {
+    const { clock, workloads, claims, shares } = this.#tools;
+    const nowMs = clock.nowMs();
+    for (const [key, { untilMs }] of this.#avoided) if (untilMs <= nowMs) this.#avoided.delete(key);
+    const served = new Set([
+      ...workloads.gathering().map(({ key }) => key),
+      ...claims().map(({ hold }) => hold.jobKey),
+    ]);
+    const searches = this.#searches;
+    this.#searches = new Map();
+    return contenders.filter(({ tasks: [{ group, sinceMs }], tasks }) => {
+      if (nowMs - sinceMs < GATHER_AFTER_MS || served.has(group.jobKey)) return false;
+      const last = searches.get(group.jobKey);
+      if (last !== undefined) this.#searches.set(group.jobKey, last);
+      const retryMs = last?.version === version ? REST_RETRY_MS : RETRY_MS;
+      return (
+        (last === undefined || Math.abs(nowMs - last.atMs) >= retryMs) &&
+        shares.runnable(group, tasks.length) > 0
+      );
+    });
+  }
+
+  /** Returns the contender whose turn is next, unless tasks of its workload run already. */
+  #firstInLine(state: GatheredState, contenders: readonly Contender[]): Contender | undefined {
+    const first = contenders
+      .toSorted(inTurn(state))
+      .find(({ tasks }) => this.#tools.shares.runnable(tasks[0].group, tasks.length) > 0);
+    return first && state.forecast.stayingOf(first.tasks[0].group.jobUid).length === 0
+      ? first
+      : undefined;
+  }
+
+  /** A workload gathers for as many instances as its role is entitled to, and for at least one. */
+  #count(tasks: Contender['tasks']): number {
+    if (tasks.length === 1) return 1;
+    const { role, resources } = tasks[0].group;
+    const book = this.#tools.shares.now();
+    const left = boundAfter(book.entitlementOf(role), book.heldBy(role));
+    return Math.max(1, Math.min(tasks.length, countCovered(resources, left)));
+  }
+
+  async #save(state: GatheredState, waiting: Contender['tasks'], places: Choice): Promise<void> {
+    const { workloads, scheduler, rooms, clock, recorder } = this.#tools;
+    const { group } = waiting[0];
+    const tasks = waiting.slice(0, places.agents.length);
+    const held = Array.from(
+      Map.groupBy(places.agents, (agent) => agent),
+      ([agent, here]) =>
+        min(times(group.resources, here.length), state.forecast.hostFor(agent, group).resources),
+    );
+    const asked = workloads.get(group.jobKey);
+    if (!asked || (await scheduler.admittedCount(asked, tasks, 0)) < places.agents.length) return;
+    const startsByMs = Math.ceil((places.freeAtMs + START_MARGIN_MS) / 1000) * 1000;
+    const gathering: Gathering = {
+      phase: 'Gathering',
+      places: encodePlaces(
+        places.agents.map(({ id }, at) => ({
+          agent: id,
+          instance: (tasks[at] as PendingTask).instance,
+        })),
+      ),
+      resources: formatResources(group.resources),
+      baseline: formatResources(sumOf(held)),
+      since: isoTime(clock.nowMs()),
+      until: isoTime(clock.nowMs() + PROGRESS_MS),
+      ...(Number.isFinite(startsByMs) && { startsBy: isoTime(startsByMs) }),
+    };
+    for (const { workload: other } of places.displaced)
+      await rooms.save(workloads.get(other.key) ?? other, { gathering: undefined });
+    const workload = workloads.get(group.jobKey) ?? asked;
+    await rooms.save(workload, { gathering });
+    recorder.event(workload.object, 'Normal', 'GatheringRoom', describeGathering(gathering));
+  }
+}
+
+/**
+ * A job that nothing overtakes gathers only to learn its start time. Room stands idle for quota
+ * only for a starving job, and not if the wait is known to be long.
+ */
+function isWorthIt({ freeAtMs, awaitsQuota }: Choice, isStarving: boolean, nowMs: number): boolean {
+  if (!Number.isFinite(freeAtMs)) return isStarving;
+  return !awaitsQuota || (isStarving && freeAtMs - nowMs <= PROGRESS_MS);
+}
+
+/** Orders by tier, then by the share of the role, then by priority and waiting time. */
+const inTurn =
+  ({ order }: GatheredState) =>
+  ({ tasks: [left] }: Contender, { tasks: [right] }: Contender): number =>
+    TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||
+    order.compareShares(left.group.role, right.group.role) ||
+    (left.group.role === right.group.role ? 0 : left.sinceMs - right.sinceMs) ||
+    byUrgency(left, right);

@@ -1,0 +1,48 @@
+import type { TaskGroup } from '../../../../../common/model/job.ts';
+import { parseTime } from '../../../../../common/model/timestamps.ts';
+import { mayUseGathered } from '../../../placement/gathering/rules.ts';
+import { MAX_WAIT_MS } from '../../../placement/preemption/victimOrder.ts';
+import { timeOf } from '../../../tasks/podTimes.ts';
+import type { Workload } from '../../workload.ts';
+import type { GatheredState, PreemptionSources } from '../gatherPreemption.ts';
+import type { JudgedGatherer } from './gatheredPlaces.ts';
+import { goneByMs } from './runTimes.ts';
+
+/** Separates the gatherers whose open places the group may use from the others. */
+export function splitGatherers(
+  { workloads, clock }: Pick<PreemptionSources, 'workloads' | 'clock'>,
+  state: GatheredState,
+  group: TaskGroup,
+): Record<'usable' | 'kept', readonly JudgedGatherer[]> {
+  const gatherers = state.gathered.gatherers.filter(({ open }) => open.length > 0);
+  const own = gatherers.length === 0 ? undefined : workloads.get(group.jobKey);
+  const isRunningGang =
+    own?.gang !== undefined && state.forecast.stayingOf(group.jobUid).length > 0;
+  const mustStayUp = own !== undefined && (own.deadlineMs === undefined || isRunningGang);
+  let goneMs: number | undefined;
+  const mayUse = ({ workload, record, group: gatherer }: JudgedGatherer): boolean =>
+    workload.key === group.jobKey ||
+    mayUseGathered({
+      state,
+      group,
+      gatherer,
+      isEstablished: mustStayUp && hasRunWholeSince(own, parseTime(record.since)),
+      startsByMs: timeOf(record.startsBy),
+      goneByMs: () => (goneMs ??= goneByMs(own, clock.nowMs())),
+    });
+  state.forecast.visits += gatherers.length;
+  const { usable = [], kept = [] } = Object.groupBy(gatherers, (it) =>
+    mayUse(it) ? 'usable' : 'kept',
+  );
+  return { usable, kept };
+}
+
+/** Whether the workload is older than `ms`, began to wait only after it, and not as a victim. */
+function hasRunWholeSince({ createdAtMs, pending, records }: Workload, ms: number): boolean {
+  const sinceMs = pending[0]?.task.sinceMs ?? 0;
+  return (
+    (createdAtMs ?? ms) < ms &&
+    sinceMs > ms &&
+    records.preempted.every(({ at }) => parseTime(at) < sinceMs - MAX_WAIT_MS)
+  );
+}

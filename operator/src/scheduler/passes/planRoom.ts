@@ -1,0 +1,132 @@
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { holdKey } from '../../capacity/capacityHold.ts';
+import { isPinned } from '../../placement/gangStarts.ts';
+import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
+import type { Wanted } from '../../placement/preemption/draftRoom.ts';
+import { hasVictims, type Terms } from '../../placement/preemption/rights.ts';
+import { NO_HELP, type NoPlan } from '../../placement/preemption/searchAgents.ts';
+import { MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from '../records/preemptionRecords.ts';
+import type { PlannedTask, PlanTools } from './applyPlans.ts';
+import type { Contender } from './decideTurns.ts';
+import { membersOf } from './gangs.ts';
+import type { JudgedGatherer } from './gathering/gatheredPlaces.ts';
+import { splitGatherers } from './gathering/splitGatherers.ts';
+import type { GatheredState } from './gatherPreemption.ts';
+import { decideInHomes } from './homes.ts';
+
+/** A group that finds room may go on for longer, so that its instances share a grace period. */
+export const MAX_GROUP_VISITS = 500_000;
+
+/** The result of one group's turn in a pass. */
+export interface Turn extends Omit<Decision, 'plans'> {
+  /** The plans that need a record or a hold. The room of other plans is free, and will be offered. */
+  readonly due: readonly PlannedTask[];
+  /** True if the plans are those of a gang, and must be applied together or not at all. */
+  readonly isWhole: boolean;
+  readonly hasPlans: boolean;
+  /** True if the group was not examined, because there was no victim and no offer to rescind. */
+  readonly awaitsOffers: boolean;
+  /** True if room of the group's own was taken out of the forecast. */
+  readonly hasChangedState: boolean;
+}
+
+/** Finds room for the waiting tasks of one group, and promises it in the forecast. */
+export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
+  const { forecast, gathered } = state;
+  const { group, sinceMs } = contender.tasks[0];
+  // An update has waited before it stopped the old task.
+  const hasWaited = contender.tasks.some((task) =>
+    state.partial.has(holdKey({ ...group, ...task })),
+  );
+  const terms: Terms = {
+    stopsNothing: contender.stopsNothing === true,
+    times: { sinceMs: hasWaited ? 0 : sinceMs, nowMs: tools.clock.nowMs() },
+    fairShareVictims: tools.pace.left(forecast.index.size),
+  };
+  const tasks = withoutPlace(contender.tasks, gathered.of(group.jobKey));
+  const wanted = { ...terms, ...wantedOf(tools, state, group, tasks.length) };
+  const isWhole = wanted.whole !== undefined;
+  const victims = hasVictims(state, group, terms);
+  const { usable, kept } = splitGatherers(tools, state, group);
+  // Room that comes is held only for work that would otherwise preempt whoever takes it.
+  const mayHold = victims.now || (group.tier === 'production' && !terms.stopsNothing);
+  const needsHold = isWhole || usable.length > 0;
+  const mayRescind = forecast.hasOffers && !terms.stopsNothing;
+  const awaitsOffers = !(
+    needsHold ||
+    victims.now ||
+    (mayHold && forecast.hasLeaving) ||
+    mayRescind
+  );
+  const ownRoom = tasks
+    .map(({ instance }) => holdKey({ ...group, instance }))
+    .flatMap((key) => state.partial.get(key) ?? state.homes.get(key) ?? []);
+  for (const placed of ownRoom) forecast.unplace(placed);
+  const decide = () => gathered.beside(kept, () => decidePreemption(state, group, wanted));
+  const outside = awaitsOffers ? decidePreemption(state, group, { tasks: 0 }) : decide();
+  const inHomes =
+    outside.plans.length > 0 || terms.stopsNothing
+      ? undefined
+      : decideInHomes(state, state.homes, group, decide);
+  const { plans, noPlan, changesAtMs } = inHomes ?? outside;
+  const isDue = ({ plan }: PlannedTask): boolean =>
+    plan.victims.length > 0 ||
+    inHomes !== undefined ||
+    (plan.awaitsTasks ? mayHold || isWhole : needsHold || plan.rescind.length > 0);
+  // Preemption may still help once further tasks have run long enough.
+  const isFinal = !Number.isFinite(changesAtMs) || noPlan?.isBlocked === true;
+  const isExplained = isWhole || (victims.now && isFinal) || plans.length === wanted.tasks;
+  return {
+    due: plans.map((plan, at) => ({ plan, task: tasks[at] as PendingTask })).filter(isDue),
+    isWhole,
+    hasPlans: plans.length > 0,
+    noPlan: isExplained ? noPlan : victims.isPaced ? PACED : withoutVictims(group, terms),
+    changesAtMs: Math.min(changesAtMs, victims.changesAtMs),
+    awaitsOffers,
+    hasChangedState: ownRoom.length > 0,
+  };
+}
+
+/** Leaves out the tasks whose gathered room suffices. */
+export function withoutPlace(tasks: readonly PendingTask[], own: JudgedGatherer | undefined) {
+  if (own === undefined) return tasks;
+  const served = new Set(own.places.map(({ hold }) => hold.instance));
+  for (const { hold, isIdle } of own.open) if (!isIdle) served.delete(hold.instance);
+  return tasks.filter(({ instance }) => !served.has(instance));
+}
+
+/** A gang below its minimum wants room for all missing members, and for no others until it runs. */
+export function wantedOf(
+  tools: PlanTools,
+  state: GatheredState,
+  group: TaskGroup,
+  waiting: number,
+): Wanted {
+  const { forecast, gathered } = state;
+  const { gang, jobKey, jobUid } = group;
+  if (gang !== undefined && forecast.stayingOf(jobUid).length < gang.minCount) {
+    const members = membersOf(state, group);
+    const { places = [], open = [] } = gathered.of(jobKey) ?? {};
+    const missing = places.length > open.length ? 0 : gang.minCount - members.length;
+    return { tasks: waiting < missing ? 0 : missing, whole: { ...gang, members, waiting } };
+  }
+  const open = openPreemptions(tools.workloads, jobKey);
+  return {
+    tasks: isPinned(group) ? Math.min(waiting, MAX_OPEN - open.length) : 0,
+    maxVictims: MAX_OPEN_VICTIMS - open.flatMap(({ victims }) => victims).length,
+    maxVisits: forecast.visits + MAX_GROUP_VISITS,
+  };
+}
+
+const PACED: NoPlan = {
+  why: 'reclaim for fair shares has reached its limit of tasks per minute, and continues after a pause',
+  isBlocked: false,
+  dependsOnAgentsOnly: false,
+};
+
+/** Only production work expects to preempt, so only it is told that there is nothing to preempt. */
+function withoutVictims({ tier, role }: TaskGroup, { stopsNothing }: Terms): NoPlan | undefined {
+  if (tier !== 'production' || stopsNothing) return undefined;
+  const why = `${NO_HELP}: no running task has a lower tier, or a lower priority in role ${role}`;
+  return { why, isBlocked: false, dependsOnAgentsOnly: false };
+}

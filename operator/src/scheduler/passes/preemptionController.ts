@@ -1,0 +1,242 @@
+import { equalJson } from '../../../../common/model/hash.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { lazy } from '../../../../common/model/memo.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { clusterFigures } from '../../placement/clusterFigures.ts';
+import { type Decision } from '../../placement/preemption/decidePreemption.ts';
+import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
+import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
+import type { Controller, Watch } from '../../runtime/controller.ts';
+import { inSlices } from '../../runtime/inSlices.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
+import type { ShareBook } from '../../sharing/shareBook.ts';
+import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { killTask } from '../../tasks/taskWrites.ts';
+import { decideStep, finished } from '../records/decideStep.ts';
+import { isOpen, liveVictims, ranOn, saveChanges } from '../records/preemptionRecords.ts';
+import { recordLoss } from '../records/recordLoss.ts';
+import type { Preemption, Workload } from '../workload.ts';
+import type { PlanTools } from './applyPlans.ts';
+import { decideFirstVictims } from './decideFirstVictims.ts';
+import { type FrameworkParts, FrameworkPasses } from './frameworks/frameworkPasses.ts';
+import { PreemptionPasses } from './preemptionPasses.ts';
+import { previewReclaim } from './previewReclaim.ts';
+import { proposeRoom, type Replaced } from './proposeRoom.ts';
+import { ReclaimPace } from './reclaimPace.ts';
+import { RefusedEvictions } from './refusedEvictions.ts';
+import { Shares } from './shares.ts';
+import { taskShareOf } from './taskShare.ts';
+
+export interface PreemptionOptions
+  extends Omit<PlanTools, 'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents'> {
+  /** The resources that do not count in dominant shares. */
+  readonly fairnessExclude?: readonly string[];
+  /** If omitted, nothing is reclaimed for external frameworks, and they get no notice. */
+  readonly frameworks?: FrameworkParts;
+  /** Watches that enqueue the workloads with an open preemption. */
+  readonly watches: readonly Watch[];
+}
+
+/** A controller whose `reconcile` continues the open preemptions of one workload. */
+export interface PreemptionController extends Controller {
+  /** Runs one pass, which starts preemptions for waiting tasks. */
+  consider(): Promise<void>;
+  /** Returns why the last pass found no preemption for a workload, if it found none. */
+  whyNot(key: string): string | undefined;
+  /** Returns the entitlements of the roles and what they hold, as of the last seconds. */
+  shares(): ShareBook;
+  previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
+  /**
+   * Returns the decision for tasks of a group, and changes nothing. `besides` are the agents on
+   * which other tasks of the group would start now.
+   */
+  propose(
+    group: TaskGroup,
+    besides: readonly AgentId[],
+    tasks?: number,
+    replaced?: Replaced,
+  ): Decision;
+}
+
+/** The methods that change nothing. */
+export type PreemptionAnswers = Pick<PreemptionController, 'whyNot' | 'propose' | 'shares'>;
+
+const CHECK_MS = 1_000;
+
+export function createPreemptionController(options: PreemptionOptions): PreemptionController {
+  const { scheduler, clock, fairnessExclude = [], sliceMs = Number.POSITIVE_INFINITY } = options;
+  const index = new TaskIndex();
+  const tools = {
+    ...options,
+    index,
+    possibleAgents: possibleAgentsIn(options.world),
+    shares: new Shares({
+      ...options,
+      index,
+      fairnessExclude,
+      waiting: () => scheduler.waiting(),
+      ofFrameworks: () => options.frameworks?.wants.demand() ?? [],
+    }),
+    pace: new ReclaimPace(options.clock),
+    refusedEvictions: new RefusedEvictions(options.clock),
+  };
+  const passes = new PreemptionPasses(tools);
+  const frameworkPasses = options.frameworks && new FrameworkPasses(tools, options.frameworks);
+  const inherited = lazy(() => intendedIn(options.workloads));
+  let isConsidering = false;
+  return {
+    name: 'preemption',
+    watches: options.watches,
+    async consider() {
+      if (isConsidering) return;
+      isConsidering = true;
+      // Read before this leader writes its first record.
+      inherited();
+      try {
+        await tryEach([passes, frameworkPasses], async (each) => await each?.run());
+      } finally {
+        isConsidering = false;
+      }
+    },
+    whyNot: (key) => passes.whyNot(key),
+    shares: () => tools.shares.now(),
+    previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
+    reconcile: (key) => drive(tools, key, inherited()),
+    propose: (group, besides, tasks = 1, replaced) =>
+      proposeRoom(tools, group, { besides, tasks, replaced }),
+  };
+}
+
+function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {
+  const possible = new PossibleAgents();
+  nodes.subscribeToChanges((event) => {
+    if (event.kind !== 'modified') return;
+    const [before, now] = [event.previous, event.object].map((it) => [it.metadata.labels, it.spec]);
+    if (!equalJson(before, now)) possible.clear();
+  });
+  return possible;
+}
+
+const recordKey = ({ uid }: Workload, { id, startedAt }: Preemption): string =>
+  `${uid} ${id} ${startedAt}`;
+
+/** Leaves out gangs, whose records belong together, and frameworks, which would wait anew. */
+function intendedIn(workloads: PlanTools['workloads']): ReadonlySet<string> {
+  const single = workloads.preempting().filter(({ gang, framework }) => !gang && !framework);
+  return new Set(
+    single.flatMap((workload) =>
+      workload.records.preemptions
+        .filter(({ phase }) => phase === 'Intended')
+        .map((record) => recordKey(workload, record)),
+    ),
+  );
+}
+
+function isUntouched(world: PlanTools['world'], record: Preemption): boolean {
+  const running = liveVictims(world, record).filter((task) => !isLeaving(task));
+  return running.length > 0 && running.length === record.victims.length;
+}
+
+/** Takes the next step of each open preemption of a workload, and stores them in one write. */
+async function drive(
+  tools: PlanTools & Pick<PreemptionOptions, 'frameworks'>,
+  key: string,
+  inherited: ReadonlySet<string>,
+): Promise<WorkResult> {
+  const { world, workloads, clock } = tools;
+  const workload = workloads.get(key);
+  const open = workload?.records.preemptions.filter(isOpen) ?? [];
+  if (workload === undefined || open.length === 0) return { kind: 'awaitChange' };
+  const tasks = world.pods.byIndex('jobUid', workload.uid).map(taskViewOf);
+  const agents = new Map(
+    tasks.filter((task) => !task.terminal).map((task) => [task.instance, task.agent]),
+  );
+  const first = decideFirstVictims(
+    open.flatMap((record) => liveVictims(world, record)),
+    {
+      roles: roleTableOf(world.roles.list(), world.quotas.list()).specs,
+      preemptor: workload.role,
+      consumedBy: (role) =>
+        clusterFigures(tools.allocation.snapshot().snapshot).consumption.consumed.get(role) ?? {},
+    },
+  );
+  const firstKeys = new Set([...first].map((task) => task.key));
+  const steps: Preemption[] = [];
+  try {
+    await tryEach(open, async (record) => {
+      // A pass may have abandoned the record during the evictions for the records before it.
+      const stored = workloads.get(key)?.records.preemptions.find(({ id }) => id === record.id);
+      if (stored === undefined || !isOpen(stored)) return;
+      const { evict, next } = decideStep(record, {
+        nowMs: clock.nowMs(),
+        placedOn: agents.get(record.instance) ?? ranOn(world, record),
+        // A Pending Pod is exempt from its disruption budget only until it runs.
+        isDue: (task) =>
+          !tools.frameworks?.notices.protects(record, task) &&
+          (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
+        isNeeded: workload.needs(record.instance),
+        isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
+        victims: liveVictims(world, record),
+      });
+      const refusal = await evictAll(tools, workload, record, evict);
+      steps.push(
+        refusal === undefined ? next : finished(record, 'Abandoned', refusal, clock.nowMs()),
+      );
+    });
+  } finally {
+    await saveChanges(tools, key, withShareAfter(tools, workload, steps));
+  }
+  if (steps.some(({ phase }) => phase === 'Held')) tools.scheduler.nudge(workload.role);
+  return { kind: 'requeueAfter', delayMs: CHECK_MS };
+}
+
+function withShareAfter(
+  { shares, index }: PlanTools,
+  { role }: Workload,
+  steps: readonly Preemption[],
+) {
+  if (steps.every(({ phase }) => phase !== 'Completed')) return steps;
+  const { agents } = shares.refresh();
+  const held = index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
+  const shareAfter = taskShareOf(role, held, agents);
+  return steps.map((step) => (step.phase === 'Completed' ? { ...step, shareAfter } : step));
+}
+
+/**
+ * Evicts the victims, each after noting the eviction on its workload. Stops at the first that the
+ * API server protects, and returns why the instance needs other victims.
+ */
+async function evictAll(
+  tools: PlanTools,
+  preemptor: Workload,
+  { id, rule }: Preemption,
+  victims: readonly TaskView[],
+): Promise<string | undefined> {
+  const why = `preempted by ${preemptor.title ?? preemptor.key} (${rule}, record ${id})`;
+  for (const task of victims) {
+    const nowMs = tools.clock.nowMs();
+    const outcome = await killTask(tools.kube, task, {
+      intent: 'preempt',
+      nowMs,
+      why,
+      annotations: { [ANNOTATION.preemptedBy]: id },
+      onAllowed: () =>
+        recordLoss(tools, {
+          task,
+          record: { id, by: preemptor.key, rule, at: isoTime(nowMs) },
+          event: { reason: 'TaskPreempted', why },
+        }),
+    });
+    if (outcome.kind !== 'blocked') continue;
+    tools.refusedEvictions.add(task, outcome.message);
+    const refusal = `${task.key} on ${task.agent} cannot be evicted: ${outcome.message}`;
+    tools.recorder.event(preemptor.object, 'Warning', 'PreemptionBlocked', refusal);
+    return `needs other victims, because ${refusal}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,353 @@
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { holdKey } from '../../capacity/capacityHold.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { byUrgency } from '../../placement/decideMatch.ts';
+import { Rights } from '../../placement/preemption/rights.ts';
+import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
+import { preemptsFromMs } from '../mayPreempt.ts';
+import { decidePause } from '../records/decidePause.ts';
+import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
+import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
+import { type ClusterVersion, VersionWatch } from './clusterVersion.ts';
+import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
+import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
+import { inOneGroup } from './gangs.ts';
+import { GatheringPasses } from './gathering/gatheringPasses.ts';
+import {
+  type GatheredState,
+  leavingTasks,
+  pendingGroupOf,
+  rescindableOffers,
+} from './gatherPreemption.ts';
+import { Pass } from './pass.ts';
+import { planRoom, type Turn } from './planRoom.ts';
+
+/**
+ * The lanes of a pass, in order, with the number of agents and tasks that the decisions of each may
+ * visit. That bounds the time of a pass, and no lane can use up another's turn. `retried` has the
+ * production groups that got no room last time.
+ */
+const LANES = [
+  { lane: 'production', maxVisits: 150_000 },
+  { lane: 'retried', maxVisits: 75_000 },
+  { lane: 'preemptible', maxVisits: 25_000 },
+] as const;
+/** Gathered room is reviewed at this interval while the cluster does not change. */
+const REVIEW_MS = 10_000;
+
+/** The last decision about a group that got no further room. */
+interface Outcome {
+  readonly jobKey: string;
+  /** Undefined if the group is decided again in the next pass, even if nothing changes. */
+  readonly version: ClusterVersion | undefined;
+  readonly noPlan: NoPlan | undefined;
+  /** True if the group was not examined, because there was no victim and no offer to rescind. */
+  readonly awaitsOffers: boolean;
+  /** When the decision may change by time alone. */
+  readonly changesAtMs?: number;
+  readonly stopsNothing?: boolean | undefined;
+  /** The number of waiting members, if the group is a gang. */
+  readonly tasks?: number | undefined;
+}
+
+/** Looks for room for the waiting tasks, one pass at a time. */
+export class PreemptionPasses {
+  readonly #tools: PlanTools;
+  readonly #versions: VersionWatch;
+  /** The number of the last pass in which each queue had a turn. */
+  readonly #turns = new Map<string, number>();
+  /** By the innermost queue of each waiting group. */
+  readonly #outcomes = new Map<string, Outcome>();
+  readonly #whyByJob = new Map<string, string>();
+  readonly #errors: unknown[] = [];
+  readonly #gathering: GatheringPasses;
+  #reviewed: { readonly version: number; readonly atMs: number } | undefined;
+  #pass = 0;
+  #claimsCheckedAt: number | undefined;
+
+  constructor(tools: PlanTools) {
+    this.#tools = tools;
+    this.#versions = new VersionWatch(tools);
+    this.#gathering = new GatheringPasses(tools);
+  }
+
+  /** Returns why the last decision found no preemption for the workload, if it found none. */
+  whyNot(key: string): string | undefined {
+    return this.#whyByJob.get(key);
+  }
+
+  /** Errors: the first failed write, after all other workloads have had their turn. */
+  async run(): Promise<void> {
+    const { refusedEvictions, scheduler, claims, rooms, shares } = this.#tools;
+    const pass = new Pass(this.#tools, () => this.#contenders(scheduler.waiting()));
+    await pass.run(shares.catchUp());
+    if (rooms.isEmpty) rooms.usable = new Set();
+    if (!rooms.isEmpty || claims().length > 0 || scheduler.waiting().length > 0) {
+      const version = this.#versions.read(refusedEvictions.current());
+      if (pass.isSliceOver) await pass.yield();
+      await this.#checkClaims(pass, version);
+      await this.#reviewGatherers(pass, version);
+      if (pass.isSliceOver) await pass.yield();
+      await this.#holdComingRoom(pass, version);
+      await this.#decide(pass, version);
+      await this.#tolerate(this.#gathering.begin(pass, version.all));
+      if (pass.isSliceOver) await pass.yield();
+    } else {
+      this.#contenders([]);
+      this.#tools.transientHolds.forgetChecks();
+    }
+    this.#publishOutcomes();
+    const errors = this.#errors.splice(0);
+    if (errors.length > 0) throw errors[0];
+  }
+
+  /** Keeps one workload's failure from delaying the others. */
+  async #tolerate<T>(write: Promise<T>): Promise<T | undefined> {
+    return await write.catch((error: unknown) => void this.#errors.push(error));
+  }
+
+  async #reviewGatherers(pass: Pass, { all: version }: ClusterVersion): Promise<void> {
+    const { rooms, clock } = this.#tools;
+    const atMs = clock.monotonicMs();
+    const isRecent = this.#reviewed?.version === version && atMs - this.#reviewed.atMs < REVIEW_MS;
+    if (rooms.isEmpty || isRecent) return;
+    const isCurrent = await this.#tolerate(this.#gathering.review(pass.state()));
+    this.#reviewed = isCurrent === true ? { version, atMs } : undefined;
+    if (isCurrent !== true) pass.dropState();
+  }
+
+  /** Gives up the room that will not come. */
+  async #checkClaims(pass: Pass, version: ClusterVersion): Promise<void> {
+    const { transientHolds, claims, scheduler, allocation, workloads } = this.#tools;
+    const transient = transientHolds.list();
+    const unspent = new Set(allocation.unspent(transient));
+    for (const hold of transient)
+      if (!unspent.has(hold) || pendingGroupOf(workloads, hold) === undefined)
+        transientHolds.delete(hold);
+    if (claims().length === 0) return transientHolds.forgetChecks();
+    if (this.#claimsCheckedAt === version.all) return;
+    const state = pass.state();
+    const [premature, broken] = [new Set<string>(), new Map<string, Map<number, string>>()];
+    for (const [hold, claim] of state.claims) {
+      // A broken claim holds its room until it is abandoned, and must not be used meanwhile.
+      if (claim.kind === 'awaitsQuota' || claim.kind === 'broken') premature.add(holdKey(hold));
+      else if (transientHolds.premature.has(holdKey(hold))) scheduler.nudge(hold.role);
+      if (claim.kind === 'free') transientHolds.noteFree(hold);
+      if (claim.kind !== 'broken') continue;
+      transientHolds.delete(hold);
+      broken.set(
+        hold.jobKey,
+        (broken.get(hold.jobKey) ?? new Map<number, string>()).set(hold.instance, claim.why),
+      );
+    }
+    transientHolds.premature = premature;
+    for (const { hold } of claims())
+      if (state.homeStates.get(holdKey(hold)) !== transientHolds.homeStates.get(holdKey(hold)))
+        scheduler.nudge(hold.role);
+    transientHolds.homeStates = state.homeStates;
+    for (const [jobKey, reasons] of broken)
+      await this.#tolerate(abandon(this.#tools, jobKey, reasons));
+    this.#claimsCheckedAt = this.#errors.length === 0 ? version.all : undefined;
+    if (broken.size > 0) pass.dropState();
+  }
+
+  /** Returns the groups with tasks that need room, and forgets all other groups. */
+  #contenders(waiting: readonly PendingTask[]): readonly Contender[] {
+    const { world, clock, claims, delayMs } = this.#tools;
+    const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+    const claimOf = new Map(claims().map((claim) => [holdKey(claim.hold), claim]));
+    const nowMs = clock.nowMs();
+    const claimFor = ({ group, instance }: PendingTask) =>
+      claimOf.size === 0 ? undefined : claimOf.get(holdKey({ jobKey: group.jobKey, instance }));
+    const mayPreempt = (task: PendingTask): boolean => {
+      const claim = claimFor(task);
+      const fromMs = preemptsFromMs(roleOf.get(task.group.role), task.sinceMs, delayMs);
+      // An update has waited for its role's delay before it stopped the old task.
+      return fromMs !== undefined && (nowMs >= fromMs || (claim !== undefined && !claim.home));
+    };
+    const needy = waiting.filter((task) => {
+      const claim = claimFor(task);
+      return task.group.tier !== 'revocable' && (claim === undefined || claim.isPartial === true);
+    });
+    const groups = Map.groupBy(needy, ({ group }) => (group.gang ? group.jobKey : group));
+    const contenders = [...groups.values()].flatMap((all): Contender[] => {
+      const { group, sinceMs } = all[0] as PendingTask;
+      const preempting = all.filter(mayPreempt);
+      const stopsNothing = preempting.length === 0;
+      // Most tasks get an offer within the first delay. A gang starts only through a pass.
+      if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
+      const tasks = inOneGroup(stopsNothing || group.gang ? all : preempting).toSorted(byUrgency);
+      return [{ queues: queuesOf(group), tasks: tasks as [PendingTask], stopsNothing }];
+    });
+    const inUse = new Set(contenders.flatMap(({ queues }) => queues));
+    for (const known of [this.#turns, this.#outcomes])
+      for (const queue of known.keys()) if (!inUse.has(queue)) known.delete(queue);
+    return contenders;
+  }
+
+  /** Gives tasks the room that other tasks are leaving by themselves. */
+  async #holdComingRoom(pass: Pass, version: ClusterVersion): Promise<void> {
+    const { world, clock, claims, workloads, allocation } = this.#tools;
+    const promised = claims();
+    const claimed = new Set(promised.flatMap(({ victims }) => victims));
+    if (leavingTasks(world, clock.nowMs()).every((task) => claimed.has(task))) return;
+    const hasOwnRoom = new Set([
+      ...promised.flatMap(({ hold, isPartial }) => (isPartial ? hold.jobKey : [])),
+      ...workloads.gathering().map(({ key }) => key),
+    ]);
+    const rivals = productionRivals(
+      pass.contenders().filter((it) => this.#isDue(it, version, false)),
+      hasOwnRoom,
+    );
+    if (rivals.length === 0) return;
+    pass.refresh();
+    const state = pass.state();
+    const promises = divideComingRoom(state, rivals, allocation.shareTree());
+    if (promises.length > 0) pass.dropState();
+    const planned = promises.filter(({ plan }) => plan.awaitsTasks);
+    for (const ofJob of Map.groupBy(planned, ({ task }) => task.group.jobKey).values())
+      await this.#tolerate(applyPlans(this.#tools, ofJob, state));
+    if (planned.length > 0) pass.dropContenders();
+  }
+
+  /** Lets the groups whose last outcome may be outdated take turns, until the pass is spent. */
+  async #decide(pass: Pass, version: ClusterVersion): Promise<void> {
+    const hasOffers = rescindableOffers(this.#tools).length > 0;
+    const unsettled = pass
+      .contenders()
+      .filter((contender) => this.#isDue(contender, version, hasOffers));
+    const inLane = Map.groupBy(unsettled, (contender) => this.#laneOf(contender));
+    this.#pass += 1;
+    for (const { lane, maxVisits } of LANES) {
+      const before = pass.visits;
+      for (const next of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
+        if (pass.visits - before >= maxVisits) break;
+        if (pass.isSliceOver) await pass.yield();
+        // The first production group is likely to get victims, and would have to search again.
+        if (lane === 'production' && pass.visits === before) pass.refresh();
+        if (lane === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
+        await this.#takeTurn(pass, next, version);
+      }
+    }
+  }
+
+  async #prepareReclaim(
+    pass: Pass,
+    { tasks: [{ group, sinceMs }], stopsNothing = false }: Contender,
+  ) {
+    const times = { sinceMs, nowMs: this.#tools.clock.nowMs() };
+    await pass.run(Rights.prepare(pass.state(), group, { stopsNothing, times }));
+  }
+
+  async #takeTurn(pass: Pass, next: Contender, version: ClusterVersion): Promise<void> {
+    const contender = pass.latest(next);
+    if (contender === undefined || this.#isPaused(contender)) return;
+    // The turn counts before any write, so a workload whose writes fail does not stay first.
+    for (const queue of contender.queues) this.#turns.set(queue, this.#pass);
+    const state = pass.state();
+    const turn = planRoom(this.#tools, state, contender);
+    if (pass.isAged && (turn.due.length > 0 || this.#uselessOf(contender, turn).length > 0)) {
+      pass.dropState();
+      if (pass.isSliceOver) await pass.yield();
+      pass.refresh();
+      await this.#takeTurn(pass, contender, version);
+    } else if (!(await this.#serve(contender, turn, { state, version }))) pass.dropState();
+  }
+
+  /** Returns the open preemptions of a gang that cannot start. */
+  #uselessOf({ tasks }: Contender, { isWhole, noPlan }: Turn) {
+    return isWhole && noPlan ? openPreemptions(this.#tools.workloads, tasks[0].group.jobKey) : [];
+  }
+
+  #laneOf({ queues, tasks }: Contender): (typeof LANES)[number]['lane'] {
+    if (tasks[0].group.tier !== 'production') return 'preemptible';
+    return this.#outcomes.get(queues.at(-1) ?? '')?.noPlan === undefined ? 'production' : 'retried';
+  }
+
+  #isDue(
+    { queues, tasks, stopsNothing }: Contender,
+    now: ClusterVersion,
+    hasOffers: boolean,
+  ): boolean {
+    const { scheduler, clock } = this.#tools;
+    const outcome = this.#outcomes.get(queues.at(-1) ?? '');
+    const { version, noPlan, awaitsOffers, changesAtMs = Number.POSITIVE_INFINITY } = outcome ?? {};
+    const isOutdated =
+      changesAtMs <= clock.nowMs() ||
+      outcome?.stopsNothing !== stopsNothing ||
+      outcome?.tasks !== (tasks[0].group.gang && tasks.length);
+    const isSame = noPlan?.dependsOnAgentsOnly
+      ? version?.agents === now.agents
+      : version?.all === now.all;
+    if (isSame && !isOutdated && !(awaitsOffers && hasOffers)) return false;
+    return (scheduler.rejectionOf(tasks[0].group.jobKey)?.retryAtMs ?? 0) <= clock.nowMs();
+  }
+
+  #isPaused({ queues, tasks: [{ group }] }: Contender): boolean {
+    const { workloads, clock } = this.#tools;
+    const why = decidePause(workloads.get(group.jobKey)?.records.preemptions ?? [], clock.nowMs());
+    if (why !== undefined) this.#outcomes.set(queues.at(-1) ?? '', blocked(group, why));
+    return why !== undefined;
+  }
+
+  /** Notes the outcome of a turn, and applies its plans. Returns false if `state` is outdated then. */
+  async #serve(
+    contender: Contender,
+    turn: Turn,
+    { state, version }: { readonly state: GatheredState; readonly version: ClusterVersion },
+  ): Promise<boolean> {
+    const { queues, tasks, stopsNothing } = contender;
+    const { group } = tasks[0];
+    const { jobKey } = group;
+    const { due, noPlan, awaitsOffers, changesAtMs } = turn;
+    // An agent's refusal of a task ends by time alone.
+    const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
+    const queue = queues.at(-1) ?? '';
+    this.#outcomes.set(queue, {
+      jobKey,
+      version: isSettled ? version : undefined,
+      noPlan,
+      awaitsOffers,
+      changesAtMs,
+      stopsNothing,
+      tasks: group.gang && tasks.length,
+    });
+    const useless = this.#uselessOf(contender, turn);
+    if (useless.length > 0) {
+      const why = 'cannot start, because other members of its gang have lost their room';
+      await this.#tolerate(
+        abandon(this.#tools, jobKey, new Map(useless.map((it) => [it.instance, why]))),
+      );
+    }
+    if (due.length === 0) return !turn.hasChangedState && useless.length === 0;
+    const apply = turn.isWhole ? applyWhole : applyPlans;
+    const refusal = await this.#tolerate(apply(this.#tools, due, state));
+    if (refusal !== undefined)
+      this.#outcomes.set(queue, blocked(group, `preemption is blocked ${refusal}`));
+    return false;
+  }
+
+  /** Asks the workloads to report a reason that has changed. */
+  #publishOutcomes(): void {
+    const { workloads, recorder } = this.#tools;
+    const now = new Map<string, NoPlan>();
+    for (const { jobKey, noPlan } of this.#outcomes.values()) if (noPlan) now.set(jobKey, noPlan);
+    for (const key of new Set([...this.#whyByJob.keys(), ...now.keys()])) {
+      const noPlan = now.get(key);
+      if (noPlan?.why === this.#whyByJob.get(key)) continue;
+      if (noPlan === undefined) this.#whyByJob.delete(key);
+      else this.#whyByJob.set(key, noPlan.why);
+      const workload = workloads.get(key);
+      workload?.requestReport();
+      if (workload !== undefined && noPlan?.isBlocked === true)
+        recorder.event(workload.object, 'Warning', 'PreemptionBlocked', noPlan.why);
+    }
+  }
+}
+
+const blocked = ({ jobKey }: TaskGroup, why: string): Outcome => ({
+  jobKey,
+  version: undefined,
+  noPlan: { why, isBlocked: true, dependsOnAgentsOnly: false },
+  awaitsOffers: false,
+});

@@ -1,0 +1,109 @@
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { commonAncestor } from '../../../../common/model/rolePaths.ts';
+import { DEFAULT_SHARING } from '../../../../common/model/sharing.ts';
+import type {
+  ImaginedPolicy,
+  ReclaimPreview,
+  ReclaimVictim,
+} from '../../../../common/schema/http/whatIf.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
+import { holdKey } from '../../capacity/capacityHold.ts';
+import { roleTableOf, withTopLevelSharing } from '../../capacity/roleTable.ts';
+import { byUrgency } from '../../placement/decideMatch.ts';
+import {
+  decidePreemption,
+  type PreemptionPlan,
+} from '../../placement/preemption/decidePreemption.ts';
+import { domainsOf } from '../../placement/preemption/draftGang.ts';
+import { hasVictims } from '../../placement/preemption/rights.ts';
+import { atOnce } from '../../runtime/inSlices.ts';
+import { preemptsFromMs } from '../mayPreempt.ts';
+import type { PlanTools } from './applyPlans.ts';
+import { inOneGroup } from './gangs.ts';
+import { splitGatherers } from './gathering/splitGatherers.ts';
+import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
+
+/**
+ * Returns the tasks that a reclaim policy would stop at its level of the tree, once all waits and
+ * minimum run times are over. It changes nothing, and searches as long as one group of a pass may.
+ * Each step decides one group. If the task index changes meanwhile, it starts again without pauses.
+ * Does not: predict what frameworks would reclaim, because their demand is unknown.
+ */
+export function* previewReclaim(
+  tools: PlanTools,
+  policy: ImaginedPolicy,
+): Generator<void, ReclaimPreview> {
+  const roles = withPolicy(tools.allocation.snapshot().snapshot.roles, policy);
+  const state = gatherPreemption(tools, tools.refusedEvictions.current(), undefined, roles);
+  const { changes } = tools.index;
+  const isSpent = (): boolean => state.forecast.visits >= MAX_GROUP_VISITS;
+  const found = new Map<string, ReclaimVictim>();
+  for (const tasks of waitingGroups(tools, state)) {
+    if (isSpent()) break;
+    yield;
+    if (tools.index.changes !== changes) return atOnce(previewReclaim(tools, policy));
+    const { group } = tasks[0] as PendingTask;
+    for (const { rule, victims } of plansFor(tools, state, tasks)) {
+      if (rule !== 'ReclaimGuarantee' && rule !== 'ReclaimFairShare') continue;
+      const isAtLevel = victims.some(
+        ({ role }) => role !== group.role && commonAncestor(role, group.role) === policy.role,
+      );
+      for (const { key, role, agent } of isAtLevel ? victims : [])
+        found.set(key, { pod: key, role, agent, rule, forJob: group.jobKey });
+    }
+  }
+  return { victims: [...found.values()], truncated: isSpent() };
+}
+
+function withPolicy(roles: readonly RoleSpec[], { reclaim, role }: ImaginedPolicy) {
+  const sharing = { ...DEFAULT_SHARING, reclaim };
+  return role === undefined
+    ? withTopLevelSharing(roles, sharing)
+    : roles.map((spec) => (spec.path === role ? { ...spec, sharing } : spec));
+}
+
+/** Returns the tasks that have no room promised and may preempt, by group, the most urgent first. */
+function waitingGroups({ world, scheduler }: PlanTools, { claims }: GatheredState) {
+  const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+  const promised = new Set([...claims.keys()].map(holdKey));
+  const needy = scheduler
+    .waiting()
+    .filter(
+      ({ group: { role, jobKey }, instance, sinceMs }) =>
+        preemptsFromMs(roleOf.get(role), sinceMs) !== undefined &&
+        scheduler.rejectionOf(jobKey) === undefined &&
+        !promised.has(holdKey({ jobKey, instance })),
+    );
+  const groups = Map.groupBy(needy.sort(byUrgency), ({ group }) =>
+    group.gang ? group.jobKey : group,
+  );
+  return Array.from(groups.values(), inOneGroup);
+}
+
+function plansFor(
+  tools: PlanTools,
+  state: GatheredState,
+  waiting: readonly PendingTask[],
+): readonly PreemptionPlan[] {
+  const { group } = waiting[0] as PendingTask;
+  if (!hasVictims(state, group).now) return [];
+  const tasks = withoutPlace(waiting, state.gathered.of(group.jobKey));
+  for (const { instance } of tasks) {
+    const key = holdKey({ ...group, instance });
+    const ownRoom = state.partial.get(key) ?? state.homes.get(key);
+    if (ownRoom !== undefined) state.forecast.unplace(ownRoom);
+  }
+  const first = wantedOf(tools, state, group, tasks.length);
+  return state.gathered.beside(splitGatherers(tools, state, group).kept, () => {
+    const all = { tasks: tasks.length, maxVisits: MAX_GROUP_VISITS };
+    if (first.whole === undefined) return decidePreemption(state, group, all).plans;
+    const members = decidePreemption(state, group, first).plans;
+    if (members.length === 0) return [];
+    const started = { ...first.whole, members: members.map(({ agent }) => agent.id) };
+    const [domain = []] = domainsOf(state.forecast, [...state.forecast.agents.values()], started);
+    const agents = new Set(domain.map(({ id }) => id));
+    const rest = { ...all, agents, tasks: tasks.length - members.length };
+    return [...members, ...decidePreemption(state, group, rest).plans];
+  });
+}

@@ -1,0 +1,207 @@
+import { keyOf } from '../../../../common/model/keys.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { add, amountOf } from '../../../../common/model/resources.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { type Clock, sleep } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import type { LendingAnswer, LendingReport } from '../../../../common/schema/http/lendingReport.ts';
+import { MAX_REPORTED_PODS } from '../../../../common/schema/http/reportBounds.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import type { World } from '../../runtime/world.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { hasHealthCheck } from '../../tasks/starved.ts';
+import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { killTask } from '../../tasks/taskWrites.ts';
+import { recordLoss } from '../records/recordLoss.ts';
+import type { Workloads } from '../workload.ts';
+import { type BorrowingTask, decideRevocation, type RevocationNeed } from './decideRevocation.ts';
+
+export interface RevokerOptions {
+  readonly world: World;
+  readonly workloads: Workloads;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly recorder: Recorder;
+  readonly usage: UsageBoard;
+}
+
+type Need = NonNullable<LendingReport['need']>;
+interface Cause {
+  /** The job or Pod that gets the resource back. */
+  readonly by: string;
+  readonly need: Need;
+  readonly why: string;
+}
+interface Borrower extends BorrowingTask {
+  readonly task: TaskView;
+}
+
+/**
+ * Grace period for evictions under memory pressure. It is short, because the kernel kills processes
+ * when memory runs out.
+ */
+const MEMORY_GRACE_SECONDS = 2;
+const MAX_TRIES = 10;
+const STATIC_POD_HASH = 'kubernetes.io/config.hash';
+const RETRY_MS = 200;
+
+/**
+ * Reports to the actuators which Pods use revocable capacity. Evicts such a Pod if throttling it
+ * did not free enough for the Pods that own the capacity.
+ */
+export class Revoker {
+  readonly #options: RevokerOptions;
+  readonly #busy = new Set<string>();
+
+  constructor(options: RevokerOptions) {
+    this.#options = options;
+  }
+
+  answer({ node, need, isLimiting }: LendingReport): LendingAnswer {
+    if (need !== undefined) this.#begin('revocation', node, () => this.#revoke(node, need));
+    if (isLimiting === true)
+      this.#begin('annotating CPU-limited tasks', node, () => this.#noteLimits(node));
+    const borrowers = this.#borrowing(node).map(({ task: { pod, deleting } }) => ({
+      uid: pod.metadata.uid ?? '',
+      terminating: deleting,
+    }));
+    return { borrowers: borrowers.slice(0, MAX_REPORTED_PODS) };
+  }
+
+  /**
+   * Starts an action in the background, unless the same action is already running for this node.
+   */
+  #begin(what: string, node: string, run: () => Promise<void>): void {
+    const key = `${what} ${node}`;
+    if (this.#busy.has(key)) return;
+    this.#busy.add(key);
+    run()
+      .catch((error: unknown) => this.#options.log.warn(`${what} failed`, { node, error }))
+      .finally(() => this.#busy.delete(key));
+  }
+
+  /**
+   * Annotates tasks that have a health check as CPU-limited. Their health check may then fail for
+   * lack of CPU, which does not count as a task failure.
+   */
+  async #noteLimits(node: string): Promise<void> {
+    const { kube, clock } = this.#options;
+    const annotations = { [ANNOTATION.cpuLimited]: isoTime(clock.nowMs()) };
+    const checked = this.#borrowing(node).filter(({ task: { pod, jobKey } }) => {
+      const isNoted = pod.metadata.annotations?.[ANNOTATION.cpuLimited] !== undefined;
+      return jobKey !== undefined && pod.guest === undefined && hasHealthCheck(pod) && !isNoted;
+    });
+    await tryEach(checked, async ({ task: { pod } }) => {
+      const { uid, resourceVersion } = pod.metadata;
+      try {
+        // The precondition ensures that the task has not ended. A Pod that has changed is annotated
+        // after the next report.
+        await kube.patch(PODS, keyOf(pod), 'merge', {
+          metadata: { uid, resourceVersion, annotations },
+        });
+      } catch (error) {
+        if (!isKubeError(error, 'conflict', 'notFound')) throw error;
+      }
+    });
+  }
+
+  #borrowing(node: string): readonly Borrower[] {
+    return this.#options.world.pods
+      .byIndex('node', node)
+      .filter(hasNode)
+      .flatMap((pod) => chargedTaskOf(pod) ?? [])
+      .filter((task) => task.tier === 'revocable' && !task.terminal)
+      .map((task) => {
+        const used = this.#options.usage.usedBy(task);
+        const usedBytes = used?.['mem'] ?? 0;
+        const askedBytes = amountOf(add(task.resources, task.revocable), 'mem');
+        const isGreedy = usedBytes > askedBytes;
+        return { task, usedMillis: used?.['cpus'] ?? 0, usedBytes, isGreedy };
+      });
+  }
+
+  /**
+   * Evicts the first candidate that no PodDisruptionBudget protects. Stops after any other error,
+   * because the eviction may have succeeded, and the actuator will ask again if needed.
+   */
+  async #revoke(node: string, need: Need): Promise<void> {
+    const { log } = this.#options;
+    const owner = this.#ownerOf(node, need);
+    const revocation = decideRevocation(needOf(need, owner), this.#borrowing(node));
+    if (revocation === undefined) return;
+    const { victims, why } = revocation;
+    for (const { task } of victims) {
+      const refusal = await this.#evictWithRetry(task, { by: owner ?? `Agent/${node}`, need, why });
+      if (refusal === undefined) {
+        log.info('revocable task evicted', { node, pod: task.key, why });
+        return;
+      }
+      log.info('eviction of revocable task refused', { node, pod: task.key, refusal });
+    }
+  }
+
+  /**
+   * Evicts the task. On a conflict, retries with the latest Pod version, because the eviction has
+   * already been recorded on the task's job.
+   */
+  async #evictWithRetry(task: TaskView, cause: Cause): Promise<string | undefined> {
+    const { world, clock } = this.#options;
+    const { namespace = '', name, uid } = task.pod.metadata;
+    for (let tries = 1; ; tries += 1) {
+      const pod = world.pods.get({ namespace, name });
+      if (pod === undefined || pod.metadata.uid !== uid) return undefined;
+      if (pod.metadata.deletionTimestamp !== undefined) return undefined;
+      try {
+        return await this.#evict(taskViewOf(pod), cause);
+      } catch (error) {
+        if (!isKubeError(error, 'conflict') || tries === MAX_TRIES) throw error;
+        await sleep(clock, RETRY_MS);
+      }
+    }
+  }
+
+  /** Returns why the task was not evicted; undefined if it was. */
+  async #evict(task: TaskView, { by, need, why }: Cause): Promise<string | undefined> {
+    const { kube, clock } = this.#options;
+    const nowMs = clock.nowMs();
+    const record = {
+      id: `revoked.${task.pod.metadata.uid}`,
+      by,
+      rule: need.kind === 'cpu' ? 'OwnerNeedsCpu' : 'NodeLacksMemory',
+      at: isoTime(nowMs),
+      message: why,
+    };
+    const event = { reason: 'TaskRevoked', why };
+    const { terminationGracePeriodSeconds: own = MEMORY_GRACE_SECONDS } = task.pod.spec;
+    const outcome = await killTask(kube, task, {
+      intent: 'preempt',
+      why,
+      nowMs,
+      ...(need.kind === 'memory' ? { graceSeconds: Math.min(own, MEMORY_GRACE_SECONDS) } : {}),
+      onAllowed: () => recordLoss(this.#options, { task, record, event }),
+    });
+    return outcome.kind === 'blocked' ? outcome.message : undefined;
+  }
+
+  /** Returns the job, or the non-Mezzo Pod, that needs its CPU back. */
+  #ownerOf(node: string, need: Need): string | undefined {
+    const uid = need.kind === 'cpu' ? need.ownerUid : undefined;
+    if (uid === undefined) return undefined;
+    // The cgroup of a static Pod is named after the hash of its manifest.
+    const isOwner = ({ metadata }: Pod): boolean =>
+      metadata.uid === uid || metadata.annotations?.[STATIC_POD_HASH] === uid;
+    const pod = this.#options.world.pods.byIndex('node', node).find(isOwner);
+    if (pod === undefined) return undefined;
+    const { namespace = '', name } = pod.metadata;
+    return chargedTaskOf(pod)?.jobKey ?? `Pod/${namespace}/${name}`;
+  }
+}
+
+const needOf = (need: Need, owner: string | undefined): RevocationNeed =>
+  need.kind === 'memory' ? need : { kind: 'cpu', owner, wantedMillis: need.wantedMillis };

@@ -1,0 +1,214 @@
+import { equalJson, stableJson } from '../../../../common/model/hash.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import {
+  add,
+  equal,
+  min,
+  type Resources,
+  sumOf,
+  times,
+} from '../../../../common/model/resources.ts';
+import { type Toleration, tolerates } from '../../../../common/model/taints.ts';
+import { RoleSums } from '../../allocator/roleSums.ts';
+import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import { idleReservations } from '../../capacity/idleReservations.ts';
+import { POD_LIMIT } from '../../placement/fitChecks.ts';
+import type { RunningClass } from '../../placement/preemption/taskIndex.ts';
+import {
+  decideEntitlements,
+  type EntitlementInput,
+  type Entitlements,
+} from '../../sharing/decideEntitlements.ts';
+import { ShareBook } from '../../sharing/shareBook.ts';
+import {
+  areSameClasses,
+  type CountedClass,
+  classOf,
+  counted,
+  mergeClasses,
+} from '../../sharing/taskClasses.ts';
+import { RunnableCounts } from './runnableCounts.ts';
+import { type IndexSources, standingsIn } from './standings.ts';
+
+interface Options extends IndexSources {
+  readonly waiting: () => readonly PendingTask[];
+  /** The demand of external frameworks beyond their running tasks. */
+  readonly ofFrameworks?: () => readonly ClassDemand[];
+  readonly fairnessExclude: readonly string[];
+}
+
+export interface ClassDemand extends CountedClass {
+  readonly tolerations: readonly Toleration[];
+}
+
+/** Readers other than the passes get a book of at most this age, which grows with its cost. */
+const MAX_AGE = { shortestMs: 1_000, perClassMs: 2, longestMs: 10_000 } as const;
+const AGENTS_PER_STEP = 25;
+
+/** Reads the running and the waiting tasks, and keeps the entitlements that follow from them. */
+export class Shares {
+  readonly #options: Options;
+  readonly #counts: RunnableCounts;
+  /** The agents whose tasks may differ from those in the index. */
+  readonly #outdated = new Set<AgentId>();
+  #decided: { readonly input: EntitlementInput; readonly result: Entitlements } | undefined;
+  #recent: { readonly book: ShareBook; readonly atMs: number } | undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#counts = new RunnableCounts(options.clock, options.allocation);
+    options.allocation.followAgents((agent) => this.#outdated.add(agent));
+  }
+
+  /** Returns a recent book, which its readers share and must not change. */
+  now(): ShareBook {
+    const atMs = this.#options.clock.monotonicMs();
+    const costMs = MAX_AGE.perClassMs * (this.#decided?.input.demand.length ?? 0);
+    const maxAgeMs = Math.min(Math.max(costMs, MAX_AGE.shortestMs), MAX_AGE.longestMs);
+    if (this.#recent === undefined || atMs - this.#recent.atMs >= maxAgeMs)
+      this.#recent = { book: this.read(this.refresh()), atMs };
+    return this.#recent.book;
+  }
+
+  /**
+   * Returns a new book of the last `refresh`, in which `imagined` tasks wait too. Its entitlements
+   * stay the same object until their input changes. `roles` may differ in reclaim policies only.
+   */
+  read(
+    snapshot: AllocatorSnapshot,
+    imagined?: { readonly group: TaskGroup; readonly tasks: number },
+    roles?: AllocatorSnapshot['roles'],
+  ): ShareBook {
+    const { index, waiting } = this.#options;
+    const running: RunningClass[] = [];
+    for (const { classes } of index.kinds()) for (const it of classes.values()) running.push(it);
+    const groups = Map.groupBy(waiting(), ({ group }) => group);
+    const wanted = Array.from(groups, ([group, { length }]) => ({ group, tasks: length }));
+    if (imagined && wanted.every(({ group }) => group.jobKey !== imagined.group.jobKey))
+      wanted.push(imagined);
+    const demand = wanted.map(({ group, tasks }) => ({
+      ...classOf(group, group),
+      count: group === imagined?.group ? tasks : this.runnable(group, tasks),
+      tolerations: group.placement?.tolerations ?? [],
+    }));
+    const staying = running.map((it) => counted(it, it.staying));
+    // An idle reservation takes up its role's share as a task that cannot be reclaimed does.
+    const idle = idleReservations(
+      splitAgents(snapshot.agents).reserving,
+      (id) => index.stockOn(id).tasks,
+    ).map(({ role, resources }) => ({
+      ...classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined }),
+      count: 1,
+      tolerations: [],
+    }));
+    const input = this.#inputOf(
+      snapshot,
+      [...running, ...idle, ...demand, ...(this.#options.ofFrameworks?.() ?? [])],
+      staying,
+    );
+    if (this.#decided === undefined || !isSameInput(this.#decided.input, input))
+      this.#decided = { input, result: decideEntitlements(input, this.#decided?.result) };
+    return new ShareBook(roles ?? snapshot.roles, this.#decided.result, [...staying, ...idle]);
+  }
+
+  /** Brings the task index up to date, and the agents that `runnable` counts with. */
+  refresh(): AllocatorSnapshot {
+    const { snapshot } = this.#options.allocation.snapshot();
+    this.#index([...this.#outdated]);
+    this.#counts.setAgents(snapshot.agents);
+    return snapshot;
+  }
+
+  /** Does most of the work of the next `refresh`, in short steps. */
+  *catchUp(): Generator<void, void> {
+    const agents = [...this.#outdated];
+    for (let at = 0; at < agents.length; at += AGENTS_PER_STEP) {
+      this.#index(agents.slice(at, at + AGENTS_PER_STEP));
+      yield;
+    }
+  }
+
+  #index(agents: readonly AgentId[]): void {
+    const { allocation, index, workloads } = this.#options;
+    const tasks = agents.map((agent) => [agent, allocation.tasksOn(agent)] as const);
+    index.update(tasks, standingsIn(this.#options), workloads.version);
+    for (const agent of agents) this.#outdated.delete(agent);
+  }
+
+  /** Returns how many waiting tasks of a group could run if their workload had the cluster alone. */
+  runnable(group: TaskGroup, waiting: number): number {
+    const live = this.#options.index
+      .tasksOfJob(group.jobUid)
+      .filter(({ resources }) => group.gang || equal(resources, group.resources)).length;
+    const all = group.tier === 'revocable' ? 0 : this.#counts.of(group, live + waiting);
+    return all < (group.gang?.minCount ?? 1) ? 0 : Math.max(0, all - live);
+  }
+
+  #inputOf(
+    { agents, roles }: AllocatorSnapshot,
+    demand: readonly ClassDemand[],
+    staying: readonly CountedClass[],
+  ): EntitlementInput {
+    const production = new Map<string, Resources>();
+    for (const it of staying.filter(({ tier }) => tier === 'production'))
+      production.set(it.role, add(production.get(it.role) ?? {}, amountsOf(it)));
+    const reserved = new RoleSums();
+    for (const { reservations } of splitAgents(agents).reserving)
+      for (const { role, resources } of reservations) reserved.add(role, resources);
+    return {
+      roles,
+      capacity: this.#capacity(agents, demand),
+      demand: mergeClasses(demand).filter(({ count }) => count > 0),
+      production,
+      reserved: reserved.withSubRoles(),
+      fairnessExclude: this.#options.fairnessExclude,
+    };
+  }
+
+  /** A closed agent counts with its tasks, and tainted ones as far as demand tolerates them. */
+  #capacity(agents: readonly AllocatorAgent[], demand: readonly ClassDemand[]): Resources {
+    const { index } = this.#options;
+    const { closed, openTotal } = splitAgents(agents);
+    const parts = Array.from(closed.values(), (alike) => {
+      const taints = alike[0]?.taints;
+      const tolerant = demand.filter((it) => taints && tolerates(it.tolerations, taints));
+      const stranded = alike
+        .flatMap(({ id }) => index.stockOn(id).tasks)
+        .filter(({ pod }) => !taints || !tolerates(pod.spec.tolerations ?? [], taints));
+      const wanted = [...tolerant.map(amountsOf), ...stranded.map(({ resources }) => resources)];
+      return min(totalOf(alike), sumOf(wanted));
+    });
+    return sumOf([openTotal, ...parts]);
+  }
+}
+
+const amountsOf = ({ resources, count }: CountedClass): Resources => times(resources, count);
+
+const isOpen = ({ schedulable, unschedulableReason }: AllocatorAgent): boolean =>
+  schedulable || unschedulableReason === POD_LIMIT;
+
+const totalOf = (agents: readonly AllocatorAgent[]) => sumOf(agents.map(({ total }) => total));
+
+const splitAgents = memoize((agents: readonly AllocatorAgent[]) => ({
+  openTotal: totalOf(agents.filter(isOpen)),
+  reserving: agents.filter((agent) => isOpen(agent) && agent.reservations.length > 0),
+  closed: Map.groupBy(
+    agents.filter((agent) => !isOpen(agent)),
+    ({ taints }) => stableJson(taints ?? null),
+  ),
+}));
+
+function isSameInput(left: EntitlementInput, right: EntitlementInput): boolean {
+  const plain = ({ capacity, production, reserved }: EntitlementInput) => [
+    capacity,
+    [...production],
+    [...reserved],
+  ];
+  return (
+    left.roles === right.roles &&
+    areSameClasses(left.demand, right.demand) &&
+    equalJson(plain(left), plain(right))
+  );
+}

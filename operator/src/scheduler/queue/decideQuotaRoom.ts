@@ -1,0 +1,135 @@
+import { amountOf, type Resources } from '../../../../common/model/resources.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
+import { requestsAsked } from '../../tasks/podRequests.ts';
+
+type Amounts = { readonly [name: string]: string };
+
+interface Scope {
+  readonly scopeName: string;
+  readonly operator: string;
+  readonly values?: readonly string[];
+}
+
+/** A ResourceQuota of Kubernetes. */
+export interface ResourceQuota extends KubeObject {
+  readonly spec?: {
+    readonly scopes?: readonly string[];
+    readonly scopeSelector?: { readonly matchExpressions?: readonly Scope[] };
+  };
+  readonly status?: { readonly hard?: Amounts; readonly used?: Amounts };
+}
+
+/** How many more Pods fit, and the entry of a ResourceQuota that allows no more. */
+export interface QuotaRoom {
+  readonly pods: number;
+  readonly quota: string;
+  readonly entry: string;
+}
+
+/**
+ * Returns how many Pods like `pod` the ResourceQuotas of its namespace admit after the `promised`
+ * Pods were created. Returns undefined if no quota restricts the Pod.
+ * Source: Kubernetes `pkg/quota/v1/evaluator/core/pods.go`.
+ */
+export function decideQuotaRoom(
+  quotas: readonly ResourceQuota[],
+  pod: Pod,
+  promised: readonly Pod[],
+): QuotaRoom | undefined {
+  let least: QuotaRoom | undefined;
+  for (const { quota, entry, needed, free } of quotaCharges(quotas, pod, promised)) {
+    const pods = Math.max(0, Math.floor(free / needed));
+    if (least === undefined || pods < least.pods) least = { pods, quota, entry };
+  }
+  return least;
+}
+
+/** What one Pod needs of an entry of a ResourceQuota, and what is left of that entry. */
+export interface QuotaCharge {
+  /** Identifies the entry in the cluster. */
+  readonly key: string;
+  readonly quota: string;
+  readonly entry: string;
+  readonly needed: number;
+  readonly free: number;
+}
+
+export function quotaCharges(
+  quotas: readonly ResourceQuota[],
+  pod: Pod,
+  promised: readonly Pod[],
+): readonly QuotaCharge[] {
+  return quotas
+    .filter((quota) => covers(quota, pod))
+    .flatMap((quota) => {
+      const { name, namespace } = quota.metadata;
+      const { hard = {}, used = {} } = quota.status ?? {};
+      const others = promised.filter((other) => covers(quota, other));
+      return Object.entries(hard).flatMap(([entry, limit]) => {
+        const needed = usageOf(pod, entry);
+        if (needed === 0) return [];
+        const taken = others.reduce((sum, other) => sum + usageOf(other, entry), 0);
+        const free = amountIn(entry, limit) - amountIn(entry, used[entry] ?? '0') - taken;
+        return [{ key: `${namespace}/${name}/${entry}`, quota: name, entry, needed, free }];
+      });
+    });
+}
+
+/** Parses an amount of a quota entry such as `requests.cpu` into Mezzo's name and unit. */
+const parseEntry = (entry: string, text: string): Resources =>
+  resourcesFromKube({ [entry.replace(/^(requests|limits)\./, '')]: text });
+
+const amountIn = (entry: string, text: string): number =>
+  Object.values(parseEntry(entry, text))[0] ?? 0;
+
+function usageOf({ spec }: Pod, entry: string): number {
+  if (entry === 'pods' || entry === 'count/pods') return amountIn(entry, '1');
+  const [name = ''] = Object.keys(parseEntry(entry, '1'));
+  // Quotas ignore the limits of extended resources, and their names without a prefix.
+  if (entry.includes('/') && !entry.startsWith('requests.')) return 0;
+  return amountOf(entry.startsWith('limits.') ? limitsOf(spec) : requestsAsked(spec), name);
+}
+
+/** Limits add up like requests, and a missing request defaults to the limit. */
+function limitsOf(spec: Pod['spec']): Resources {
+  const onlyLimits = (container: Container): Container => ({
+    ...container,
+    resources: { limits: container.resources?.limits ?? {} },
+  });
+  const podLimits = spec.resources?.limits ?? {};
+  return requestsAsked({
+    ...spec,
+    containers: spec.containers.map(onlyLimits),
+    initContainers: (spec.initContainers ?? []).map(onlyLimits),
+    resources: { requests: podLimits },
+  });
+}
+
+/** True if the Pod has neither requests nor limits of CPU or memory. */
+export const isBestEffort = ({ spec }: Pod): boolean =>
+  [requestsAsked(spec), limitsOf(spec)].every(
+    (amounts) => amountOf(amounts, 'cpus') + amountOf(amounts, 'mem') === 0,
+  );
+
+function hasPriorityClass({ spec: { priorityClassName = '' } }: Pod, scope: Scope): boolean {
+  const isListed = scope.values?.includes(priorityClassName) ?? priorityClassName !== '';
+  return scope.operator === 'In' || scope.operator === 'Exists' ? isListed : !isListed;
+}
+
+/** A quota with any other scope is ignored; the dry run still checks it for one Pod. */
+const SCOPES: { readonly [name: string]: (pod: Pod, scope: Scope) => boolean } = {
+  Terminating: ({ spec }) => spec.activeDeadlineSeconds !== undefined,
+  NotTerminating: ({ spec }) => spec.activeDeadlineSeconds === undefined,
+  BestEffort: isBestEffort,
+  NotBestEffort: (pod) => !isBestEffort(pod),
+  PriorityClass: hasPriorityClass,
+};
+
+function covers({ spec: { scopes = [], scopeSelector } = {} }: ResourceQuota, pod: Pod): boolean {
+  return [
+    ...scopes.map((scopeName) => ({ scopeName, operator: 'Exists' })),
+    ...(scopeSelector?.matchExpressions ?? []),
+  ].every((scope) => SCOPES[scope.scopeName]?.(pod, scope) === true);
+}

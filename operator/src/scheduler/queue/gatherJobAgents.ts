@@ -1,0 +1,39 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { attributesOf } from '../../capacity/agents.ts';
+import type { MatchInput } from '../../placement/decideMatch.ts';
+import type { GangInput } from '../../placement/gangStarts.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
+import type { World } from '../../runtime/world.ts';
+import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
+
+/**
+ * Reads, on demand, the attributes of agents, and the agents that run or have refused the tasks of
+ * a job. `launching` has the tasks whose Pods are still being created.
+ */
+export function gatherJobAgents(
+  { nodes, agents, pods }: World,
+  launching: ReadonlyMap<string, { readonly task: PendingTask; readonly agent: AgentId }>,
+  nowMs: number,
+): Pick<MatchInput, 'attributesOf' | 'agentsOfJob' | 'refusedBy'> &
+  Pick<GangInput, 'hasStayingTask'> {
+  const tasksOf = (jobUid: string) => pods.byIndex('jobUid', jobUid).map(taskViewOf);
+  return {
+    attributesOf(name) {
+      const node = nodes.get({ name });
+      return node === undefined ? {} : attributesOf(node, agents.get({ name }));
+    },
+    agentsOfJob(jobUid) {
+      const tasks = tasksOf(jobUid);
+      const seen = new Set(tasks.map((task) => task.pod.metadata.name));
+      const coming = [...launching.values()].filter(
+        ({ task }) => task.group.jobUid === jobUid && !seen.has(task.podName),
+      );
+      return [...tasks.filter((task) => !task.terminal), ...coming].map(({ agent }) => agent);
+    },
+    hasStayingTask: (jobUid) =>
+      tasksOf(jobUid).some((task) => !task.terminal && !isLeaving(task)) ||
+      [...launching.values()].some(({ task }) => task.group.jobUid === jobUid),
+    refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), nowMs),
+  };
+}

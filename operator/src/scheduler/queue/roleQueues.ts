@@ -1,0 +1,94 @@
+import type { RolePath } from '../../../../common/model/ids.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import type { RoleDemand, RoleDemands } from '../../allocator/types.ts';
+import type { Demand } from '../workload.ts';
+import { decideRoleDemand } from './decideRoleDemand.ts';
+import { tolerationsOf } from './tolerationsOf.ts';
+
+/** Describing a longer queue after each launch would cost more than the offers that it saves. */
+const MAX_DESCRIBED = 1_000;
+const ANYTHING: RoleDemand = { smallest: {} };
+
+/** The pending tasks of workloads, by role. */
+export class RoleQueues {
+  /** For each role, the tasks by the key of their workload. */
+  readonly #byRole = new Map<RolePath, Map<string, readonly Demand[]>>();
+  /** Tasks with the same template share a group. */
+  readonly #groupsByWorkload = new Map<string, readonly TaskGroup[]>();
+  readonly #tolerant = new Set<string>();
+  readonly #touched = new Set<RolePath>();
+  #demands: RoleDemands = new Map();
+
+  /** Replaces the tasks of a workload. */
+  set(key: string, pending: readonly Demand[]): void {
+    for (const { role } of this.groupsOf(key)) {
+      this.#byRole.get(role)?.delete(key);
+      if (this.#byRole.get(role)?.size === 0) this.#byRole.delete(role);
+      this.touch(role);
+    }
+    for (const [role, own] of Map.groupBy(pending, ({ task }) => task.group.role)) {
+      this.#byRole.set(role, (this.#byRole.get(role) ?? new Map()).set(key, own));
+      this.touch(role);
+    }
+    if (pending.length === 0) this.#groupsByWorkload.delete(key);
+    else this.#groupsByWorkload.set(key, [...new Set(pending.map(({ task }) => task.group))]);
+    if (tolerationsOf(this.groupsOf(key)).size > 0) this.#tolerant.add(key);
+    else this.#tolerant.delete(key);
+  }
+
+  /** Notes that a task of the role may have been placed, or may have lost its place. */
+  touch(role: RolePath): void {
+    this.#touched.add(role);
+  }
+
+  /** The roles that have pending tasks. */
+  roles(): readonly RolePath[] {
+    return [...this.#byRole.keys()];
+  }
+
+  has(role: RolePath): boolean {
+    return this.#byRole.has(role);
+  }
+
+  groupsOf(key: string): readonly TaskGroup[] {
+    return this.#groupsByWorkload.get(key) ?? [];
+  }
+
+  /** The groups of the workloads that have tasks in one of the roles. */
+  groupsIn(roles: readonly RolePath[]): readonly TaskGroup[] {
+    const keys = roles.flatMap((role) => [...(this.#byRole.get(role)?.keys() ?? [])]);
+    return keys.flatMap((key) => this.groupsOf(key));
+  }
+
+  tolerations(): ReturnType<typeof tolerationsOf> {
+    return tolerationsOf([...this.#tolerant].flatMap((key) => this.groupsOf(key)));
+  }
+
+  /** Describes the touched roles again. The descriptions of the others stay the same objects. */
+  demands(
+    isPlaced: (task: PendingTask) => boolean,
+    choicesFor: (tasks: readonly PendingTask[]) => number | undefined,
+  ): RoleDemands {
+    if (this.#touched.size === 0) return this.#demands;
+    const demands = new Map(this.#demands);
+    for (const role of this.#touched) {
+      const tasks = this.#firstTasks(role);
+      if (tasks.length === 0) demands.delete(role);
+      else if (tasks.length > MAX_DESCRIBED) demands.set(role, ANYTHING);
+      else {
+        const unplaced = tasks.filter((task) => !isPlaced(task));
+        demands.set(role, decideRoleDemand(unplaced, choicesFor(unplaced)));
+      }
+    }
+    this.#touched.clear();
+    this.#demands = demands;
+    return demands;
+  }
+
+  #firstTasks(role: RolePath): readonly PendingTask[] {
+    const tasks: PendingTask[] = [];
+    for (const pending of this.#byRole.get(role)?.values() ?? [])
+      for (const { task } of pending) if (tasks.push(task) > MAX_DESCRIBED) return tasks;
+    return tasks;
+  }
+}

@@ -1,0 +1,84 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Metrics } from '../../../../common/ports/metrics.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+
+interface Tools {
+  readonly clock: Clock;
+  readonly metrics: Pick<Metrics, 'taskAssigned' | 'taskRunning'>;
+}
+
+interface WantedTask {
+  readonly task: Pick<PendingTask, 'podName'>;
+  readonly notBeforeMs: number | undefined;
+}
+
+/**
+ * Maximum number of starting Pods that are tracked. Above this number, the oldest entry is dropped.
+ */
+const MAX_STARTING = 50_000;
+
+/**
+ * Measures how long instances of jobs take to get an agent, and to run. Ignores starts that a
+ * former leader began.
+ */
+export class StartTimes {
+  readonly #tools: Tools;
+  /** When each pending task could have started, by job key and Pod name. */
+  readonly #waiting = new Map<string, ReadonlyMap<string, number>>();
+  /**
+   * Earliest possible start time of each Pod that was created but is not running yet, keyed by
+   * `namespace/name`.
+   */
+  readonly #starting = new BoundedMap<string, number>(MAX_STARTING);
+
+  constructor(tools: Tools) {
+    this.#tools = tools;
+  }
+
+  /** Sets the pending tasks of the job. */
+  want(jobKey: string, wanted: readonly WantedTask[]): void {
+    const nowMs = this.#tools.clock.nowMs();
+    const before = this.#waiting.get(jobKey);
+    if (wanted.length === 0) this.#waiting.delete(jobKey);
+    else
+      this.#waiting.set(
+        jobKey,
+        new Map(
+          wanted.map(({ task: { podName }, notBeforeMs = 0 }) => [
+            podName,
+            before?.get(podName) ?? Math.max(nowMs, notBeforeMs),
+          ]),
+        ),
+      );
+  }
+
+  sinceOf({ group, podName }: PendingTask): number | undefined {
+    return this.#waiting.get(group.jobKey)?.get(podName);
+  }
+
+  /**
+   * Records that a task's Pod was created. `sinceMs` is the time from which the task could have
+   * started.
+   */
+  assign({ group, podName }: PendingTask, sinceMs: number): void {
+    const { clock, metrics } = this.#tools;
+    metrics.taskAssigned(group.tier, Math.max(0, clock.nowMs() - sinceMs));
+    this.#starting.set(`${parseJobKey(group.jobKey).namespace}/${podName}`, sinceMs);
+  }
+
+  /** Must be called with every change of a Pod. */
+  see({ kind, object }: { readonly kind: string; readonly object: Pod }): void {
+    const key = `${object.metadata.namespace}/${object.metadata.name}`;
+    const sinceMs = this.#starting.get(key);
+    if (sinceMs === undefined) return;
+    const { tier, terminal, readySinceMs } = taskViewOf(object);
+    const isRunning = readySinceMs !== undefined;
+    if (kind === 'deleted' || terminal || isRunning) this.#starting.delete(key);
+    if (isRunning && kind !== 'deleted')
+      this.#tools.metrics.taskRunning(tier, Math.max(0, this.#tools.clock.nowMs() - sinceMs));
+  }
+}

@@ -1,0 +1,27 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import type { RoleToleration } from '../../allocator/types.ts';
+
+/** Returns the distinct tolerations of the groups in each role, by a key that identifies them. */
+export function tolerationsOf(groups: Iterable<TaskGroup>): ReadonlyMap<string, RoleToleration> {
+  const tolerations = new Map<string, RoleToleration>();
+  for (const group of groups)
+    for (const [key, toleration] of keyedIn(group)) tolerations.set(key, toleration);
+  return tolerations;
+}
+
+const keyedIn = memoize(({ placement, role }: TaskGroup) =>
+  (placement?.tolerations ?? [])
+    .filter((toleration) => !isDefault(toleration))
+    .map(
+      (toleration) => [`${role} ${JSON.stringify(toleration)}`, { ...toleration, role }] as const,
+    ),
+);
+
+/**
+ * True for the tolerations that Kubernetes adds to every Pod. They open no agent, because a node
+ * with these taints is not ready.
+ */
+const isDefault = ({ key, effect }: RoleToleration): boolean =>
+  effect === 'NoExecute' &&
+  (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable');

@@ -1,0 +1,84 @@
+import type { Metrics } from '../../../../common/ports/metrics.ts';
+import { lendsGuarantees } from '../../allocator/keptGuarantees.ts';
+import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
+import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
+import type { CapacityHold } from '../../capacity/capacityHold.ts';
+import { beyondPromised, keptForUpdates } from '../../capacity/keptRoom.ts';
+import type { AllocationLoop } from '../../offers/allocationLoop.ts';
+import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
+import { isOpen, liveVictims } from '../records/preemptionRecords.ts';
+import { StartTimes } from './startTimes.ts';
+import {
+  createWorkloadScheduler,
+  type WorkloadScheduler,
+  type WorkloadSchedulerOptions,
+} from './workloadScheduler.ts';
+
+interface Options
+  extends Pick<
+    WorkloadSchedulerOptions,
+    'world' | 'clock' | 'log' | 'workloads' | 'holds' | 'kube' | 'priorityClasses' | 'onUnusable'
+  > {
+  readonly metrics: Metrics;
+  readonly loop: Pick<AllocationLoop, 'scheduling' | 'state' | 'offerHolds'>;
+}
+
+/** Room that is held for a framework is in no offer to the scheduler. Only its guard applies. */
+const withoutFrameworkRoom = (hold: CapacityHold): CapacityHold =>
+  hold.framework === undefined ? hold : { ...hold, resources: {} };
+
+/**
+ * Connects the scheduler to the allocation cycle, and measures how long its tasks take to start.
+ */
+export function wireScheduler(options: Options): WorkloadScheduler {
+  const { world, clock, log, metrics, workloads, holds, kube, priorityClasses, onUnusable } =
+    options;
+  const { scheduling, state: allocation } = options.loop;
+  const starts = new StartTimes({ clock, metrics });
+  world.pods.subscribe((event) => starts.see(event));
+  return createWorkloadScheduler({
+    scheduling,
+    world,
+    clock,
+    log,
+    starts,
+    // A hold whose instance was placed is used up, even if its record has not been updated yet.
+    holds: () => allocation.unspent(holds()).map(withoutFrameworkRoom),
+    onUnusable,
+    offerHolds: (role) => options.loop.offerHolds(role),
+    shareTree: () => allocation.shareTree(),
+    jobUse: allocation.jobUse(),
+    agents: () => allocation.agents(),
+    isOffering: () => allocation.isOffering(),
+    guarantees: () => guaranteesAtRisk(options),
+    kept: () => {
+      const kept = keptForUpdates(world);
+      if (kept.length === 0) return undefined;
+      const gathered = allocation.snapshot();
+      return {
+        ...consumptionWithoutOffers(gathered.snapshot),
+        kept: beyondPromised(kept, gathered),
+      };
+    },
+    workloads,
+    kube,
+    priorityClasses,
+  });
+}
+
+function guaranteesAtRisk({
+  world,
+  workloads,
+  loop: { state },
+}: Options): GuaranteeInput | undefined {
+  const roles = state.roles();
+  if (guaranteedRoles(roles).resourceNames.size === 0) return undefined;
+  const victims = workloads.preempting().flatMap(({ role, records }) =>
+    records.preemptions
+      .filter((record) => isOpen(record) && record.rule === 'TierAboveVictims')
+      .flatMap((record) => liveVictims(world, record))
+      .filter((task) => task.role !== role),
+  );
+  if (victims.length === 0 && !lendsGuarantees(roles)) return undefined;
+  return { snapshot: () => state.snapshot().snapshot, victims };
+}

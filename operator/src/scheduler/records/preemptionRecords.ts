@@ -1,0 +1,120 @@
+import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Metrics } from '../../../../common/ports/metrics.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import type { World } from '../../runtime/world.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { Preempted, Preemption, Workloads } from '../workload.ts';
+import { podNameOf } from './decidePause.ts';
+import { finished, subjectOf } from './decideStep.ts';
+
+/** Maximum number of finished records in a list (the newest are kept), so that the object stays small. */
+const MAX_RECORDS = 10;
+/** Maximum number of open preemptions of a workload. Further instances follow as these end. */
+export const MAX_OPEN = 100;
+/** No further preemption of a workload starts while its open ones have this many victims. */
+export const MAX_OPEN_VICTIMS = 500;
+
+const OPEN: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting', 'Held']);
+
+export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
+
+/** Returns the open preemptions of a workload, or none if the workload no longer exists. */
+export const openPreemptions = (workloads: Workloads, key: string): readonly Preemption[] =>
+  workloads.get(key)?.records.preemptions.filter(isOpen) ?? [];
+
+/** Returns the agent of the task for which room was made, if that task has run and ended. */
+export function ranOn(world: World, record: Preemption): string | undefined {
+  const { namespace } = parseJobKey(record.preemptor);
+  const pod = world.pods.get({ namespace, name: podNameOf(record) });
+  const task = pod && taskViewOf(pod);
+  const hasRun = task?.startedAtMs !== undefined || pod?.status?.phase === 'Succeeded';
+  return hasRun && task?.terminal === true ? task.agent : undefined;
+}
+
+/** Returns the record's victims that still hold resources. */
+export function liveVictims(
+  world: World,
+  record: Pick<Preemption, 'victims'>,
+): readonly TaskView[] {
+  return record.victims.flatMap((victim) => {
+    const { namespace, name } = parseKey(victim.pod);
+    const pod = world.pods.get({ namespace, name });
+    if (pod === undefined || pod.metadata.uid !== victim.uid) return [];
+    const task = taskViewOf(pod);
+    return task.terminal ? [] : [task];
+  });
+}
+
+/**
+ * Adds or replaces records by id. Open records are never dropped; the oldest finished records are
+ * dropped while the list is too long.
+ */
+export function withRecords(
+  records: readonly Preemption[],
+  changed: readonly Preemption[],
+): Preemption[] {
+  const byId = new Map([...records, ...changed].map((record) => [record.id, record]));
+  const all = [...byId.values()];
+  const dropped = all
+    .filter((record) => !isOpen(record))
+    .slice(0, Math.max(0, all.length - MAX_RECORDS));
+  return all.filter((record) => !dropped.includes(record));
+}
+
+export interface RecordTools {
+  readonly world: World;
+  readonly workloads: Workloads;
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+  readonly recorder: Recorder;
+}
+
+/** Stores and reports the records whose phase differs from that of an open stored record. */
+export async function saveChanges(
+  { world, workloads, metrics, recorder }: RecordTools,
+  key: string,
+  records: readonly Preemption[],
+): Promise<void> {
+  const workload = workloads.get(key);
+  const phases = new Map(openPreemptions(workloads, key).map(({ id, phase }) => [id, phase]));
+  const changed = records.filter(({ id, phase }) => phases.has(id) && phases.get(id) !== phase);
+  if (workload === undefined || changed.length === 0) return;
+  await workload.saveRecords({ preemptions: withRecords(workload.records.preemptions, changed) });
+  for (const { phase, victims, agent, instance, rule, message = '' } of changed) {
+    const pods = victims.slice(0, 8).map(({ pod }) => pod);
+    if (victims.length > pods.length) pods.push(`and ${victims.length - pods.length} more`);
+    if (phase === 'Evicting') {
+      const isHere = liveVictims(world, { victims }).every((task) => task.agent === agent);
+      const note = `evicts ${pods.join(', ')} ${isHere ? 'on' : 'to make room on'} ${agent} for ${subjectOf(key, instance)} (${rule})`;
+      recorder.event(workload.object, 'Normal', 'PreemptionStarted', note);
+    } else if (phase === 'Completed' || phase === 'Abandoned') {
+      metrics.preemption(phase);
+      const type = phase === 'Completed' ? 'Normal' : 'Warning';
+      recorder.event(workload.object, type, `Preemption${phase}`, message);
+    }
+  }
+}
+
+/** Abandons the open preemptions of some instances. `reasons` completes a sentence about each. */
+export async function abandon(
+  tools: RecordTools,
+  key: string,
+  reasons: ReadonlyMap<number, string>,
+): Promise<void> {
+  const records = openPreemptions(tools.workloads, key).flatMap((record) => {
+    const reason = reasons.get(record.instance);
+    return reason === undefined ? [] : finished(record, 'Abandoned', reason, tools.clock.nowMs());
+  });
+  await saveChanges(tools, key, records);
+}
+
+export function withPreempted(
+  records: readonly Preempted[] | undefined,
+  record: Preempted,
+): Preempted[] {
+  if (records?.some((existing) => existing.id === record.id && existing.pod === record.pod))
+    return [...records];
+  const number = (records?.at(-1)?.number ?? records?.length ?? 0) + 1;
+  return [...(records ?? []), { ...record, number }].slice(-MAX_RECORDS);
+}

@@ -1,0 +1,36 @@
+import { isKubeError } from '../../../../common/ports/kubeApi.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { Preempted, Workloads } from '../workload.ts';
+import { withPreempted } from './preemptionRecords.ts';
+
+export interface Loss {
+  readonly task: TaskView;
+  readonly record: Omit<Preempted, 'pod'>;
+  /** The event on the workload that loses the task, or on the Pod of a guest. */
+  readonly event: { readonly reason: string; readonly why: string };
+}
+
+/**
+ * Records on a task's workload why the task is evicted, and which workload or Pod benefits. Called
+ * before the eviction.
+ */
+export async function recordLoss(
+  { workloads, recorder }: { readonly workloads: Workloads; readonly recorder: Recorder },
+  { task, record, event }: Loss,
+): Promise<void> {
+  const workload = task.jobKey === undefined ? undefined : workloads.get(task.jobKey);
+  if (workload === undefined) return;
+  const { preempted } = workload.records;
+  if (preempted.some(({ id, pod }) => id === record.id && pod === task.key)) return;
+  await workload
+    .saveRecords({ preempted: withPreempted(preempted, { ...record, pod: task.key }) })
+    .catch((error: unknown) => {
+      // A workload whose status cannot be written must not be immune to preemption.
+      if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;
+    });
+  const [object, subject] = task.pod.guest
+    ? [task.pod, `Pod ${task.pod.metadata.name}`]
+    : [workload.object, `instance ${task.instance}`];
+  recorder.event(object, 'Warning', event.reason, `${subject} on ${task.agent} was ${event.why}`);
+}
