@@ -1,9 +1,8 @@
 // What must never happen. Each judge returns its violations, and may repeat one.
 import { type History, ofKind, type PodFacts } from './observation.ts';
+import { isInterruptedStart, isLiveOn, leaseLosses, outagesOf, podsBetween } from './outages.ts';
 import { CRON_JOBS, LIMIT_MILLIS, UNTOUCHED } from './workload.ts';
 
-/** A leader that cannot renew its lease exits by design, up to this long after the outage. */
-const LEASE_LOSS_MS = 30_000;
 /** Mezzo stops waiting for a victim 15 s after its grace of 2 s. Pods' times are whole seconds. */
 const STUCK_MS = 15_000;
 /** Room that comes free this shortly before an eviction may be too late to prevent it. */
@@ -24,15 +23,10 @@ export const doubled = ({ moments }: History): string[] =>
       .filter((task, index, tasks) => tasks.indexOf(task) < index),
   );
 
-/** Counts a job's Pods without those that were pending when a kubelet was killed, and failed to start. */
+/** Counts a job's Pods without those whose start a killed kubelet interrupted. */
 function countRuns({ log, states }: History, job: string): number {
-  const kills = ofKind(log, 'killed').filter(({ fault }) => fault === 'kubelet');
   const lives = Map.groupBy(states.get(job) ?? [], ({ uid }) => uid);
-  return [...lives.values()].filter(
-    (life) =>
-      !life.some(({ hasStartError }) => hasStartError) ||
-      !kills.some(({ atMs }) => life.findLast((pod) => pod.atMs <= atMs)?.phase === 'Pending'),
-  ).length;
+  return [...lives.values()].filter((life) => !isInterruptedStart(log, life)).length;
 }
 
 /** No batch task fails, and only borrowers may be evicted, so each runs exactly once. */
@@ -51,6 +45,38 @@ export function stopped({ states, moments }: History): string[] {
         !present.has(uid) || isDeleted || restarts > 0 || !['Pending', 'Running'].includes(phase),
     )
     .map(({ name }) => name);
+}
+
+export const servingPods = (pods: readonly PodFacts[], job: string): PodFacts[] =>
+  pods.filter((pod) => pod.job === job && pod.phase === 'Running' && !pod.isDeleted);
+
+/**
+ * An update stops one instance at a time, and only the fillers may be preempted. An instance does
+ * not count while the kubelet of its Pod is down or recovers.
+ */
+export function unavailable(history: History): string[] {
+  const { log, moments } = history;
+  const kubeletOutages = outagesOf(log).filter(({ fault }) => fault === 'kubelet');
+  const touchedInstances = (job: string, atMs: number) =>
+    kubeletOutages
+      .filter(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs)
+      .flatMap(({ node, fromMs }) =>
+        podsBetween(history, fromMs, atMs)
+          .flat()
+          .filter((pod) => pod.job === job && isLiveOn(pod, node)),
+      )
+      .map(({ instance }) => instance);
+  return ofKind(log, 'order').flatMap(({ order: { job, count, version } }) => {
+    if (version !== 0 || job === 'filler') return [];
+    // Only the moment of a loss is judged here. `late` judges how long the replacement takes.
+    return moments.flatMap(({ atMs, pods }, index) => {
+      const serving = servingPods(pods, job).map(({ instance }) => instance);
+      const before = servingPods(moments[index - 1]?.pods ?? [], job);
+      if (serving.length >= Math.min(before.length, count - 1)) return [];
+      const counted = new Set([...serving, ...touchedInstances(job, atMs)]);
+      return counted.size >= count - 1 ? [] : [`${job} had ${serving.length} of ${count}`];
+    });
+  });
 }
 
 export const aboveLimit = ({ moments }: History): string[] =>
@@ -119,13 +145,10 @@ export const wrongCronRuns = (history: History): string[] =>
   });
 
 export function crashes({ log }: History): string[] {
-  const found: string[] = [];
-  let excusedUntilMs = 0;
-  for (const seen of log) {
-    if ('fault' in seen && seen.fault === 'apiServer')
-      excusedUntilMs = seen.kind === 'killed' ? Infinity : seen.atMs + LEASE_LOSS_MS;
-    if (seen.kind === 'exit' && (seen.program !== 'operator' || seen.atMs > excusedUntilMs))
-      found.push(`${seen.program} (${seen.outcome}) at ${new Date(seen.atMs).toISOString()}`);
-  }
-  return found;
+  const excused = new Set(leaseLosses(log));
+  return ofKind(log, 'exit')
+    .filter((exit) => !excused.has(exit))
+    .map(
+      ({ program, outcome, atMs }) => `${program} (${outcome}) at ${new Date(atMs).toISOString()}`,
+    );
 }

@@ -26,6 +26,7 @@ const pod = (job: string, id: number, facts: Partial<PodFacts> = {}) =>
       job,
       instance: String(id),
       role: 'shop',
+      node: 'spared',
       version: 0,
       heldMillis: 0,
       phase: 'Running',
@@ -60,16 +61,58 @@ const gangBeside = (heldMillis: number): Story => [
   pod('gang-b', 0, { role: 'research', heldMillis: 100 }),
 ];
 const run = (job: string, id = 0) => pod(job, id, { ...DONE, role: 'cron' });
-const exitAfterOutage = (seconds: number, program: string): Story => [
-  { kind: 'killed', fault: 'apiServer' },
-  { kind: 'restarted', fault: 'apiServer' },
+const killed = (fault: Fault): Fact => ({ kind: 'killed', fault, node: 'hit' });
+const outage = (fault: Fault, seconds: number): Story => [
+  killed(fault),
   seconds,
-  { kind: 'exit', program, outcome: 'code 1' },
+  { kind: 'restarted', fault },
+];
+const exit = (outcome: string, program = 'operator'): Fact => ({ kind: 'exit', program, outcome });
+const LOST_LEASE = exit('code 3');
+const HIT = { node: 'hit' };
+const threeWebs = (facts: Partial<PodFacts> = {}): Story => [
+  order('web', { count: 3, version: 0 }),
+  ...[0, 1, 2].map((id) => pod('web', id, facts)),
+];
+const successor = (id: number) => pod('web', id + 3, { instance: String(id) });
+const GANG = order('gang-a', { role: 'research', count: 3 });
+const member = (id: number, facts: Partial<PodFacts> = {}) =>
+  pod('gang-a', id, { role: 'research', ...facts });
+const PENDING = { phase: 'Pending' };
+/** All members are created together. The last one starts after the pause. */
+const gangWithPause = (pause: Story, node: string): Story => [
+  GANG,
+  member(0, PENDING),
+  member(1, PENDING),
+  member(2, { ...PENDING, node }),
+  member(0),
+  member(1),
+  ...pause,
+  member(2, { node }),
+];
+const urgentAfter = (...pause: Story): Story => [
+  order('urgent-0', { role: 'lab' }),
+  ...pause,
+  pod('urgent-0', 0, { role: 'lab' }),
+  pod('urgent-0', 0, { role: 'lab', ...DONE }),
+];
+/** An update whose first new Pod fails to start. The next update comes 90 s later. */
+const rolledBackAfter = (fault: Fault): Story => [
+  ...WEB,
+  order('web', { version: 1 }),
+  gone('web', 0),
+  pod('web', 1, { ...HIT, ...PENDING, version: 1 }),
+  ...outage(fault, 0),
+  pod('web', 1, { ...HIT, phase: 'Failed', hasStartError: true, version: 1 }),
+  pod('web', 2),
+  90,
+  order('web', { version: 3 }),
+  pod('web', 2, { version: 3 }),
 ];
 const failedStart = (fault: Fault, hasStartError: boolean): Story => [
   order('a'),
-  pod('a', 0, { phase: 'Pending' }),
-  { kind: 'killed', fault },
+  pod('a', 0, { ...HIT, phase: 'Pending' }),
+  killed(fault),
   pod('a', 0, { phase: 'Failed', hasStartError }),
   pod('a', 1),
 ];
@@ -187,26 +230,131 @@ test.each<{ name: string; judge: string; right: Story; wrong: Story }>([
   {
     name: 'a slow replacement',
     judge: 'late',
-    right: [...WEB, gone('web', 0), 200, pod('web', 1)],
-    wrong: [...WEB, gone('web', 0), 400, pod('web', 1)],
+    right: [...WEB, gone('web', 0), 40, pod('web', 1)],
+    wrong: [...WEB, gone('web', 0), 200, pod('web', 1)],
   },
   {
-    name: 'a crash of the operator',
+    name: 'a service without any Pod for 280 s',
+    judge: 'instances down|late',
+    right: [...threeWebs(), ...[0, 1, 2].flatMap((id) => [gone('web', id), successor(id)])],
+    wrong: [
+      ...threeWebs(),
+      ...[0, 1, 2].map((id) => gone('web', id)),
+      280,
+      ...[0, 1, 2].map(successor),
+    ],
+  },
+  {
+    name: 'two stopped instances, unless their kubelet is down',
+    judge: 'instances down',
+    right: [...threeWebs(HIT), killed('kubelet'), gone('web', 0), gone('web', 1)],
+    wrong: [...threeWebs(), killed('kubelet'), gone('web', 0), gone('web', 1)],
+  },
+  {
+    name: 'two instances that stop while the operator is down',
+    judge: 'instances down',
+    right: [...threeWebs(HIT), killed('operator'), gone('web', 0)],
+    wrong: [...threeWebs(HIT), killed('operator'), gone('web', 0), gone('web', 1)],
+  },
+  {
+    name: 'a gang that runs one member at a time, 90 s apart',
+    judge: 'late',
+    right: [GANG, member(0), member(1), member(2)],
+    wrong: [GANG, ...[0, 1, 2].flatMap((id) => [member(id), member(id, DONE), id < 2 ? 90 : 0])],
+  },
+  {
+    name: 'a gang whose Pods are created apart, unless the operator is down',
+    judge: 'late',
+    right: [GANG, member(0), ...outage('operator', 0), 15, member(1), member(2)],
+    wrong: [GANG, member(0), 15, member(1), member(2)],
+  },
+  {
+    name: 'a late member of a gang, unless its own kubelet is down',
+    judge: 'late',
+    right: gangWithPause(outage('kubelet', 60), 'hit'),
+    wrong: gangWithPause(outage('kubelet', 60), 'spared'),
+  },
+  {
+    name: 'an urgent task that starts after 285 s without an outage',
+    judge: 'late',
+    right: urgentAfter(20),
+    wrong: urgentAfter(285),
+  },
+  {
+    name: 'a wait that outlasts the outage and its recovery',
+    judge: 'late',
+    right: urgentAfter(...outage('operator', 10), 40),
+    wrong: urgentAfter(...outage('operator', 10), 60),
+  },
+  {
+    name: 'a wait long after an outage',
+    judge: 'late',
+    right: [...outage('apiServer', 20), ...urgentAfter(50)],
+    wrong: [...outage('apiServer', 20), 60, ...urgentAfter(50)],
+  },
+  {
+    name: 'a wait that two simultaneous outages excuse only once',
+    judge: 'late',
+    right: urgentAfter(
+      killed('operator'),
+      ...outage('apiServer', 40),
+      { kind: 'restarted', fault: 'operator' },
+      50,
+    ),
+    wrong: urgentAfter(
+      killed('operator'),
+      ...outage('apiServer', 40),
+      { kind: 'restarted', fault: 'operator' },
+      70,
+    ),
+  },
+  {
+    name: 'a wait for a silent node while the other node has room',
+    judge: 'late',
+    right: [pod('owner', 0, { heldMillis: 2000 }), ...urgentAfter(...outage('agent', 40))],
+    wrong: [pod('owner', 0, { heldMillis: 1400 }), ...urgentAfter(...outage('agent', 40))],
+  },
+  {
+    name: 'an update that is rolled back, unless a killed kubelet failed it',
+    judge: 'late',
+    right: rolledBackAfter('kubelet'),
+    wrong: rolledBackAfter('agent'),
+  },
+  {
+    name: 'a crash while the API server is away',
     judge: 'crashed',
-    right: exitAfterOutage(5, 'operator'),
-    wrong: exitAfterOutage(60, 'operator'),
+    right: [killed('apiServer'), 10, LOST_LEASE],
+    wrong: [killed('apiServer'), 10, exit('code 1')],
+  },
+  {
+    name: 'a lease that is lost long after an outage',
+    judge: 'crashed',
+    right: [...outage('apiServer', 0), 10, LOST_LEASE],
+    wrong: [...outage('apiServer', 0), 60, LOST_LEASE],
+  },
+  {
+    name: 'a lease that is given up before its deadline',
+    judge: 'crashed',
+    right: [killed('apiServer'), 8, LOST_LEASE],
+    wrong: [killed('apiServer'), LOST_LEASE],
+  },
+  {
+    name: 'a second lost lease in one outage',
+    judge: 'crashed',
+    right: [killed('apiServer'), 10, LOST_LEASE],
+    wrong: [killed('apiServer'), 10, LOST_LEASE, 5, LOST_LEASE],
   },
   {
     name: 'an agent that dies with the API server',
     judge: 'crashed',
     right: [],
-    wrong: exitAfterOutage(5, 'agent-1'),
+    wrong: [killed('apiServer'), 10, exit('code 3', 'agent-1')],
   },
 ])('the soak finds $name', ({ judge, right, wrong }) => {
   const objections = (story: Story) =>
     violationsOf(play(story)).flatMap(({ what, found }) => (found.length > 0 ? [what] : []));
   expect(objections(right)).toEqual([]);
-  expect(objections(wrong)).toEqual([expect.stringContaining(judge)]);
+  expect(objections(wrong)).toEqual(judge.split('|').map((part) => expect.stringContaining(part)));
 });
 
 test('a soak in which nothing ran fails', () => {
@@ -226,6 +374,10 @@ test.each<[string, boolean, number, (minute: number) => number]>([
   ['one peak', true, 60, (minute) => (minute === 59 ? 200 : 100)],
   ['a leak', false, 60, (minute) => 100 + minute / 2],
   ['a leak and a restart', false, 40, (minute) => 100 + (minute % 40)],
+  ['a slow leak of 1.4 GB a day', false, 42, (minute) => 250 + (minute * 1400) / 1440],
+  ['the same leak under a sawtooth', false, 42, (minute) => 250 + minute + (minute % 4) * 3],
+  ['a sawtooth and a drift of 3 MB', true, 42, (minute) => 250 + minute / 14 + (minute % 4) * 3],
+  ['a level above the limit', false, 60, () => 1100],
   ['only short lives', false, 10, () => 100],
 ])('memory with %s counts as flat: %s', (_, isFlat, lifeMinutes, megabytes) => {
   const log = Array.from({ length: 60 }, (__, minute) => ({
@@ -236,6 +388,20 @@ test.each<[string, boolean, number, (minute: number) => number]>([
     rssBytes: megabytes(minute) * 1e6,
   }));
   expect(judgeMemory(log, 'operator').isRight).toBe(isFlat);
+});
+
+test.each([
+  ['operator', true],
+  ['actuator-1', false],
+])('a growth of 4 MB an hour from 56 MB is within the limit of %s: %s', (program, isFlat) => {
+  const log = Array.from({ length: 60 }, (_, minute) => ({
+    kind: 'memory' as const,
+    program,
+    atMs: minute * 60_000,
+    pid: 1,
+    rssBytes: (56 + minute / 15) * 1e6,
+  }));
+  expect(judgeMemory(log, program).isRight).toBe(isFlat);
 });
 
 test('the shortest soak has every fault, and an hour spares one leader for 55 steps', () => {

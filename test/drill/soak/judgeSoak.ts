@@ -10,9 +10,18 @@ import {
   partialGangs,
   repeated,
   stopped,
+  unavailable,
   wrongCronRuns,
 } from './judgeSafety.ts';
-import { late, MAX_WAIT_SECONDS, outstanding, secondsOf, waitsOf } from './judgeWaits.ts';
+import {
+  ALLOWED_SECONDS,
+  late,
+  MAX_WAIT_SECONDS,
+  outstanding,
+  secondsOf,
+  unexcusedSeconds,
+  waitsOf,
+} from './judgeWaits.ts';
 import { type History, ofKind } from './observation.ts';
 
 /** In a shorter soak, no leader lives long enough. */
@@ -23,6 +32,7 @@ const JUDGES = {
   'tasks that ran in two Pods at once': doubled,
   'batch jobs with a repeated task': repeated,
   'tasks stopped without a cause': stopped,
+  'services with two instances down': unavailable,
   'limits exceeded': aboveLimit,
   'gangs started without room for all': partialGangs,
   'victims without need': needlessVictims,
@@ -66,12 +76,20 @@ export function judgeSoak(history: History): Finding[] {
   const { log, nowMs } = history;
   const minutes = (nowMs - (ofKind(log, 'begin')[0]?.atMs ?? nowMs)) / 60_000;
   const measured = minutes < MEMORY_FROM_MINUTES ? [] : ['operator', 'agent-1', 'actuator-1'];
-  const longest = Math.max(0, ...waitsOf(history).map((wait) => secondsOf(wait, nowMs)));
+  const waits = waitsOf(history);
+  const longest = Math.max(0, ...waits.map((wait) => secondsOf(wait, nowMs)));
+  const besideOutages = Object.entries(ALLOWED_SECONDS).map(([kind, allowed]) => {
+    const seconds = waits
+      .filter((wait) => wait.kind === kind)
+      .map((wait) => unexcusedSeconds(history, wait));
+    return atMost(`longest time ${kind}, beside outages`, Math.max(0, ...seconds), allowed, 's');
+  });
   return [
     ...coverage(history),
     ...violationsOf(history).map(({ what, found }) => none(what, found)),
     none('work that was lost', outstanding(history)),
     atMost('longest time from due to done', longest, MAX_WAIT_SECONDS, 's'),
+    ...besideOutages,
     ...measured.map((program) => judgeMemory(log, program)),
   ];
 }

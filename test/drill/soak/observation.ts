@@ -7,6 +7,8 @@ export interface PodFacts {
   /** Absent for the Pods of other controllers. */
   readonly instance: string | undefined;
   readonly role: string;
+  /** Absent until the Pod is bound. */
+  readonly node: string | undefined;
   readonly version: number;
   /** The CPU request, from the Pod's release to its end, and otherwise 0. */
   readonly heldMillis: number;
@@ -34,7 +36,9 @@ export type Fact =
   | { readonly kind: 'list'; readonly pods: readonly PodFacts[] }
   | { readonly kind: 'pod' | 'gone'; readonly pod: PodFacts }
   | { readonly kind: 'order'; readonly order: Order }
-  | { readonly kind: 'killed' | 'restarted'; readonly fault: Fault }
+  /** `node` is the node on which a kubelet or a node agent is killed. */
+  | { readonly kind: 'killed'; readonly fault: Fault; readonly node: string }
+  | { readonly kind: 'restarted'; readonly fault: Fault }
   | { readonly kind: 'exit'; readonly program: string; readonly outcome: string }
   | {
       readonly kind: 'memory';

@@ -109,7 +109,7 @@ export class SoakRun {
       },
     };
     await sleep(afterMs);
-    this.#record({ kind: 'killed', fault });
+    this.#record({ kind: 'killed', fault, node: node.name });
     await ways[fault]();
     this.#record({ kind: 'restarted', fault });
   }

@@ -15,6 +15,7 @@ function factsOf(pod: Pod): PodFacts {
     job: labels[LABEL.job] ?? labels['app'] ?? '',
     instance: labels[LABEL.instance],
     role: labels['payer'] ?? '',
+    node: pod.spec?.nodeName,
     version: Number(labels['version']),
     heldMillis: heldCpuMillis([pod]),
     phase: pod.status?.phase ?? 'Pending',

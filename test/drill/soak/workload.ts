@@ -3,11 +3,14 @@ import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { BUSYBOX_IMAGE } from '../../../local-cluster/images/baseImages.ts';
 import type { Order } from './observation.ts';
 
+export const NODE_MILLIS = 2000;
 export const LIMIT_MILLIS = { lab: 700, research: 400, guests: 300 } as const;
 /** Services that nobody updates or may preempt. */
 export const UNTOUCHED: readonly string[] = ['owner', 'resident'];
 /** The second follows the first, which runs every minute. */
 export const CRON_JOBS = ['tick', 'tock'] as const;
+
+export const cronOrder = (job: string): Order => ({ job, role: 'cron', count: 1, cpuMillis: 20 });
 
 export interface Submission {
   readonly order: Order;
@@ -122,7 +125,7 @@ export const SCHEDULES: readonly object[] = CRON_JOBS.map((job, index) =>
     catchUp: 'All',
     collisionPolicy: 'Allow',
     historyLimits: { succeeded: 0 },
-    jobTemplate: { spec: jobSpec({ job, role: 'cron', count: 1, cpuMillis: 20 }, 'sleep 2') },
+    jobTemplate: { spec: jobSpec(cronOrder(job), 'sleep 2') },
   }),
 );
 
