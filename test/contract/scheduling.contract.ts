@@ -31,7 +31,7 @@ const NODE = agentId('node-1');
 
 /** Free resources of the only agent. */
 export const WHOLE_AGENT: Resources = { cpus: 4000, mem: 4 * 2 ** 30 };
-const PLACES = 3;
+const POD_SLOTS = 3;
 /** Long enough for one allocation cycle and its effects. */
 const CYCLE_MS = 50;
 
@@ -89,7 +89,7 @@ export function describeScheduling(
   beforeEach(() => {
     clock = new FakeClock();
     all = new OperatorWorld(clock);
-    all.node(NODE, { cpu: '4', memory: '4Gi', pods: String(PLACES) });
+    all.node(NODE, { cpu: '4', memory: '4Gi', pods: String(POD_SLOTS) });
     scheduling = create(all, clock);
     f = new Member();
   });
@@ -208,7 +208,7 @@ export function describeScheduling(
 
     test('is counted on its agent immediately, and only once', async () => {
       const counted = (): readonly number[] => [
-        PLACES - scheduling.podPlaces().left(NODE),
+        POD_SLOTS - scheduling.podSlots().left(NODE),
         scheduling.cluster().podsOn(NODE).length,
       ];
       const id = await offered();
@@ -256,12 +256,12 @@ export function describeScheduling(
 
     test('more Pods than the agent allows, not counting tasks that join an existing Pod', async () => {
       const id = await offered();
-      const tasks = Array.from({ length: PLACES + 1 }, (_, at) => request(`t${at}`, 10));
+      const tasks = Array.from({ length: POD_SLOTS + 1 }, (_, at) => request(`t${at}`, 10));
       const joins = request('joins', 10, { instead: async () => undefined });
       const launching = { kind: 'launching' };
       expect(accept([id], ...tasks, joins)).toMatchObject({
         verdicts: [
-          ...Array.from({ length: PLACES }, () => launching),
+          ...Array.from({ length: POD_SLOTS }, () => launching),
           { kind: 'refused', reason: 'AgentFull' },
           launching,
         ],

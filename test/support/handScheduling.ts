@@ -23,7 +23,7 @@ import {
   type Unavailability,
 } from '../../operator/src/allocator/offerBook.ts';
 import type { TierMeter } from '../../operator/src/allocator/tierCheck.ts';
-import { PodPlaces } from '../../operator/src/capacity/podPlaces.ts';
+import { PodSlots } from '../../operator/src/capacity/podSlots.ts';
 import { TierGate } from '../../operator/src/capacity/tierGate.ts';
 import type { AcceptedPool } from '../../operator/src/offers/acceptedPool.ts';
 import { ConnectedFrameworks } from '../../operator/src/offers/connectedFrameworks.ts';
@@ -226,7 +226,7 @@ export class HandScheduling implements Scheduling {
     const room = new LaunchRoom({
       offers: accepted,
       tiers: this.#tiers,
-      places: this.podPlaces(),
+      podSlots: this.podSlots(),
       reservations: () => this.reservationObjects,
     });
     const verdicts = operations.map((operation) =>
@@ -267,8 +267,8 @@ export class HandScheduling implements Scheduling {
     return this.#tiers.meter();
   }
 
-  podPlaces(): PodPlaces {
-    return new PodPlaces(this.#world, (agent) =>
+  podSlots(): PodSlots {
+    return new PodSlots(this.#world, (agent) =>
       [...this.#assumed].filter((pod) => agentOfPod(pod) === agent),
     );
   }

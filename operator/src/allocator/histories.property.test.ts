@@ -287,7 +287,7 @@ class Replay {
 
 function halved(of: Resources): Resources {
   return resources(
-    Object.fromEntries(Object.entries(of).map(([name, it]) => [name, Math.floor(it / 2)])),
+    Object.fromEntries(Object.entries(of).map(([name, amount]) => [name, Math.floor(amount / 2)])),
   );
 }
 

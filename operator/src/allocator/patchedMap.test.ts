@@ -13,7 +13,7 @@ test('a patched map equals a changed copy, and knows how it differs from each fo
     const key = `role-${rng.int(100)}`;
     const map = patched(last?.map, [key], (sum) => ({ count: (sum?.count ?? 0) + 1 }));
     const copy = new Map(last?.copy).set(key, { count: (last?.copy.get(key)?.count ?? 0) + 1 });
-    const differing = [...copy.keys()].filter((it) => copy.get(it) !== former?.copy.get(it));
+    const differing = [...copy.keys()].filter((role) => copy.get(role) !== former?.copy.get(role));
     expect([...new Set(changedKeys(map, former?.map))].sort()).toEqual(differing.sort());
     versions.push({ map, copy });
   }

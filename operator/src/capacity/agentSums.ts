@@ -94,7 +94,9 @@ function differences(
 function differOnlyInOffers(left: AgentFacts, right: AgentFacts): boolean {
   if (left.agent !== right.agent) return false;
   const [former, present] = [left.allocations.filter(isTaken), right.allocations.filter(isTaken)];
-  return former.length === present.length && former.every((it, at) => it === present[at]);
+  return (
+    former.length === present.length && former.every((allocation, at) => allocation === present[at])
+  );
 }
 
 /** Without reservations and holds, what a task consumes does not depend on the other tasks. */
@@ -110,10 +112,12 @@ function totalsOf(
   others: readonly AgentFacts[],
   roles: readonly RoleSpec[],
 ): Totals {
-  const ofOthers = new Map(others.filter(isAdditive).map((it) => [it.agent, it.allocations]));
-  const differing = facts.flatMap((it) => {
-    const common = (isAdditive(it) && ofOthers.get(it.agent)) || [];
-    return it.allocations.filter((each) => isTaken(each) && !common.includes(each));
+  const ofOthers = new Map(
+    others.filter(isAdditive).map((agentFacts) => [agentFacts.agent, agentFacts.allocations]),
+  );
+  const differing = facts.flatMap((agentFacts) => {
+    const common = (isAdditive(agentFacts) && ofOthers.get(agentFacts.agent)) || [];
+    return agentFacts.allocations.filter((each) => isTaken(each) && !common.includes(each));
   });
   const taken = facts.map(({ allocations }) => allocations.filter(isTaken));
   const takenOn = new Map(facts.map(({ agent }, at) => [agent, taken[at]]));

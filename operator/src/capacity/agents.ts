@@ -19,7 +19,7 @@ import { REVOCABLE_CPU, REVOCABLE_MEMORY, type TaskView } from '../tasks/taskVie
 import { claimOnlyAttribute } from './devices/devices.ts';
 import { hardwareLabels } from './hardwareLabels.ts';
 import type { Ledger } from './ledger.ts';
-import { podLimitOf } from './podPlaces.ts';
+import { podLimitOf } from './podSlots.ts';
 import { taintsOf } from './taintsOf.ts';
 
 export interface AgentInput {

@@ -8,7 +8,7 @@ import { ended, nodeOf, RUNNING, taskPod } from '../../../test/support/operatorW
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../tasks/taskView.ts';
 import { type AgentInput, allocatorAgentOf, revocableTarget } from './agents.ts';
 import { ledgerOf } from './ledger.ts';
-import { podLimitOf } from './podPlaces.ts';
+import { podLimitOf } from './podSlots.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1, 12);
 

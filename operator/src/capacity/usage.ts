@@ -90,7 +90,7 @@ function placeOf(index: ReadonlyMap<string, Place>, task: MeasuredTask): Place |
 /** Changes the index, which is large and so slow, only for the Pods that came or left. */
 function reindex(index: Map<string, Place>, report: NodeReport, pods: readonly PodUsage[]): void {
   if (!report.isIndexed) unindex(index, report.places);
-  const former = new Map(report.isIndexed ? report.places.map((it) => [it.uid, it]) : []);
+  const former = new Map(report.isIndexed ? report.places.map((place) => [place.uid, place]) : []);
   const enter = (uid: string): Place => {
     const other = index.get(uid);
     if (other !== undefined) {

@@ -109,9 +109,9 @@ function withSameRules(members: readonly GuestDemand[]): readonly GuestDemand[] 
     ...(placement && { placement }),
   };
   const same = new Map(groups.map((group) => [group, { ...group, ...rules }]));
-  return members.map((it) => ({
-    ...it,
-    task: { ...it.task, group: same.get(it.task.group) as TaskGroup },
+  return members.map((member) => ({
+    ...member,
+    task: { ...member.task, group: same.get(member.task.group) as TaskGroup },
   }));
 }
 

@@ -95,7 +95,7 @@ function decideIncomplete(
   const budgets = facts.budgets();
   const mayEvictAll = [...Map.groupBy(placed, (pod) => budgets.limitOf(pod))].every(
     ([limit, pods]) =>
-      (limit?.left ?? pods.length) >= pods.length && pods.every((it) => it.guest.isEvictable),
+      (limit?.left ?? pods.length) >= pods.length && pods.every((pod) => pod.guest.isEvictable),
   );
   const victims = mayEvictAll && nowMs < untilMs + STOPPING_MS ? placed : [];
   return { sinceMs, untilMs, victims, isStopping: victims.length > 0 && nowMs >= untilMs };

@@ -71,6 +71,8 @@ function* unusedNumbers(
   used: ReadonlySet<number>,
   promised: TicketFacts['promised'],
 ): Generator<number, never> {
-  yield* [...promised.keys()].filter((it) => !used.has(it)).sort((left, right) => left - right);
+  yield* [...promised.keys()]
+    .filter((instance) => !used.has(instance))
+    .sort((left, right) => left - right);
   for (let next = 0; ; next += 1) if (!used.has(next) && !promised.has(next)) yield next;
 }

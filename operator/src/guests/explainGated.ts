@@ -90,7 +90,9 @@ function explainShape(
 ): Omit<Explanation, 'pods'> {
   const { world, rejection, preemption, status } = sources;
   if (rejection?.templateHash === templateHash) return rejection;
-  const members = queue.gang?.isForming ? inOneGroup(queue.pending.map((it) => it.task)) : [];
+  const members = queue.gang?.isForming
+    ? inOneGroup(queue.pending.map((demand) => demand.task))
+    : [];
   const { group } = members[0] ?? task;
   const { preemptions = [], gathering } = status;
   const { summary, fits, heldBack } = recentReport(sources, {

@@ -30,7 +30,7 @@ export async function savePodSet(
 ): Promise<void> {
   const stored = object.metadata.uid === undefined ? await kube.create(POD_SETS, object) : object;
   const entries = Object.entries({ ...stored.status, ...parts }).filter(
-    ([, it]) => it !== undefined,
+    ([, value]) => value !== undefined,
   );
   await writeStatus(kube, POD_SETS, stored, Object.fromEntries(entries));
 }
@@ -41,7 +41,7 @@ export function neededUntilMs(status: PodSetStatus): number {
   if (pending || gathering || gang || preemptions.some(isOpen)) return Number.POSITIVE_INFINITY;
   if (status.notices?.unsent !== undefined) return Number.POSITIVE_INFINITY;
   const times = [
-    ...preemptions.map((it) => it.finishedAt ?? it.startedAt),
+    ...preemptions.map((record) => record.finishedAt ?? record.startedAt),
     ...preempted.map(({ at }) => at),
   ];
   return Math.max(...times.map(parseTime)) + RECORDS_KEPT_MS;

@@ -119,7 +119,10 @@ export class PodSetQueues {
     const object = first
       ? newPodSet(key, first)
       : this.#options.world.podSets.get(parseJobKey(key));
-    const needed = [...pending.map(({ task }) => task), ...members.staying.map((it) => it.guest)];
+    const needed = [
+      ...pending.map(({ task }) => task),
+      ...members.staying.map((member) => member.guest),
+    ];
     const times = members.staying.map(({ metadata }) => timeOf(metadata.creationTimestamp) ?? 0);
     return (
       object && {
@@ -159,8 +162,8 @@ export class PodSetQueues {
 
 const promisedIn = ({ gathering, preemptions = [] }: PodSetStatus) =>
   new Map<number, string | undefined>([
-    ...(gathering ? placesOf(gathering) : []).map((it) => [it.instance, undefined] as const),
-    ...preemptions.filter(isOpen).map((it) => [it.instance, podNameOf(it)] as const),
+    ...(gathering ? placesOf(gathering) : []).map((place) => [place.instance, undefined] as const),
+    ...preemptions.filter(isOpen).map((record) => [record.instance, podNameOf(record)] as const),
   ]);
 
 /** Returns when the kubelets stop the last of the Pods, if those that wait start at `startMs`. */

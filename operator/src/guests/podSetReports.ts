@@ -76,7 +76,8 @@ export class PodSetReports {
     const { reason, message, heldBack, pods } = reported[0];
     // The status has one reason, so it names a Pod unless the reason holds for the whole owner.
     const isGeneral =
-      reported.every((it) => it.message === message) && controllerOf(oldest.pod) !== undefined;
+      reported.every((report) => report.message === message) &&
+      controllerOf(oldest.pod) !== undefined;
     const summary = isGeneral ? message : `Pod ${pods[0]?.metadata.name}: ${message}`;
     const position = heldBack && scheduler.positionOf(queue.key);
     const pending = {

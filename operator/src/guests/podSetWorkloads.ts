@@ -75,12 +75,12 @@ export class PodSetWorkloads implements Workloads {
 
   preempting(): readonly Workload[] {
     const own = preemptingAmong(this.#options.world.podSets.list());
-    return [...this.#others.preempting(), ...own.map((it) => this.#workloadOf(it))];
+    return [...this.#others.preempting(), ...own.map((podSet) => this.#workloadOf(podSet))];
   }
 
   gathering(): readonly Workload[] {
     const own = gatheringAmong(this.#options.world.podSets.list());
-    return [...this.#others.gathering(), ...own.map((it) => this.#workloadOf(it))];
+    return [...this.#others.gathering(), ...own.map((podSet) => this.#workloadOf(podSet))];
   }
 
   #workloadOf(object: PodSetObject): Workload<GuestDemand> {

@@ -41,10 +41,10 @@ import { Channel, type Controller, watch } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import type { World } from '../runtime/world.ts';
+import { EvictionWarnings } from '../scheduler/passes/frameworks/evictionWarnings.ts';
 import type { FrameworkParts } from '../scheduler/passes/frameworks/frameworkPasses.ts';
 import { FrameworkWants } from '../scheduler/passes/frameworks/frameworkWants.ts';
 import { FrameworkWorkloads } from '../scheduler/passes/frameworks/frameworkWorkloads.ts';
-import { Notices } from '../scheduler/passes/frameworks/notices.ts';
 import {
   createPreemptionController,
   type PreemptionController,
@@ -228,7 +228,7 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
   const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
   const allocation = (): AllocationState => loop.state;
   const takers = new FrameworkWorkloads(workloads, { world, kube, clock, allocation });
-  const notices = new Notices(options, takers);
+  const warnings = new EvictionWarnings(options, takers);
   const held = createHeldRoom(options, takers, allocation);
   const { transientHolds, keptPlaces, claims, rooms, holds } = held;
   const suspects = new SuspectAgents({ world, clock, log, signal });
@@ -246,7 +246,7 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
     suspects: () => suspects.list(),
     unavailable: () => unavailableAgents(world, clock.nowMs()),
-    notices: () => notices.list(),
+    notices: () => warnings.list(),
     onBackOff: (backOff) => reportBackOff({ world, recorder, log }, backOff),
     sharing: config.sharing,
     batchMs: config.batchMs,
@@ -271,7 +271,7 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
     rescind: (offers) => loop.rescind(offers),
     scheduler,
     workloads: takers,
-    frameworks: frameworkParts(options, { loop, launcher }, { workloads: takers, notices }),
+    frameworks: frameworkParts(options, { loop, launcher }, { workloads: takers, warnings }),
     claims,
     rooms,
     transientHolds,
@@ -322,7 +322,7 @@ function wireLauncher(
 const frameworkParts = (
   { world, clock }: ControllerSetOptions,
   { loop, launcher }: Pick<ControllerSet, 'loop' | 'launcher'>,
-  parts: Pick<FrameworkParts, 'workloads' | 'notices'>,
+  parts: Pick<FrameworkParts, 'workloads' | 'warnings'>,
 ): FrameworkParts => ({
   ...parts,
   wants: new FrameworkWants({ world, clock, allocation: loop.state }),

@@ -37,7 +37,7 @@ export function decideOutbox(
       id: `${subject.metadata.uid}-${shortHash(`${notice.event} ${occurrence}`, 10)}`,
       ...notice,
       message: message.slice(0, MAX_NOTICE_LENGTH).toWellFormed(),
-      to: audience.filter((it) => asksFor(it, notice.event)).map(({ key }) => key),
+      to: audience.filter((receiver) => asksFor(receiver, notice.event)).map(({ key }) => key),
     }));
   const all = [...remaining, ...added].filter(({ to }) => to.length > 0);
   const overflow = all.toSorted(failuresLast).slice(0, Math.max(all.length - MAX_UNSENT, 0));

@@ -69,7 +69,9 @@ async function reconcile(context: Context, key: string): Promise<WorkResult> {
   const object: Owner | Subject | undefined = world[cache].get(where);
   const subject = object !== undefined && isSubject(object) ? object : undefined;
   const stored = subject?.status?.notices?.unsent ?? [];
-  courier.forgetOutcomes(key, (to, id) => stored.some((it) => it.id === id && it.to.includes(to)));
+  courier.forgetOutcomes(key, (to, id) =>
+    stored.some((notice) => notice.id === id && notice.to.includes(to)),
+  );
   if (object === undefined) return { kind: 'awaitChange' };
   const nowMs = clock.nowMs();
   const plan =
@@ -84,7 +86,7 @@ async function reconcile(context: Context, key: string): Promise<WorkResult> {
     kube,
     ref,
     object,
-    Object.fromEntries(fields.filter(([, it]) => it !== undefined)),
+    Object.fromEntries(fields.filter(([, value]) => value !== undefined)),
   );
   own.onWritten();
   if (subject && plan) handOver(courier, subject, plan);

@@ -15,7 +15,7 @@ export function noticeWatches(world: World, courier: Courier): readonly Watch[] 
   const coveredBy = ({ kind, metadata, spec }: Owner): readonly Subject[] => {
     if ('path' in spec)
       return subjects.flatMap((cache) =>
-        cache.list().filter((it) => isWithin(it.spec.role, spec.path)),
+        cache.list().filter((subject) => isWithin(subject.spec.role, spec.path)),
       );
     return kind === 'CronJob'
       ? adhocJobs.list().filter((run) => cronJobOf(run)?.uid === metadata.uid)
@@ -28,7 +28,8 @@ export function noticeWatches(world: World, courier: Courier): readonly Watch[] 
     const before = ownReceivers(event.kind === 'modified' ? event.previous : object, 0);
     const after = event.kind === 'deleted' ? [] : ownReceivers(object, 0);
     if (before.length + after.length === 0 && object.status?.receivers === undefined) return [];
-    for (const { key } of before) if (!after.some((it) => it.key === key)) courier.unregister(key);
+    for (const { key } of before)
+      if (!after.some((receiver) => receiver.key === key)) courier.unregister(key);
     for (const receiver of after) courier.register(receiver);
     return [object, ...coveredBy(object)].map(objectKey);
   };

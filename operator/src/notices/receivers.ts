@@ -45,7 +45,9 @@ export function receiversOf(world: World, subject: Subject, nowMs: number): read
   const { namespace = '' } = subject.metadata;
   const cron = parent && world.cronJobs.get({ namespace, name: parent.name });
   const crons = cron !== undefined && cron.metadata.uid === parent?.uid ? [cron] : [];
-  return [subject, ...crons, ...rolesOf(world, subject)].flatMap((it) => ownReceivers(it, nowMs));
+  return [subject, ...crons, ...rolesOf(world, subject)].flatMap((owner) =>
+    ownReceivers(owner, nowMs),
+  );
 }
 
 const withReceivers = filterOnce(({ spec }: RoleObject) => spec.notify !== undefined);

@@ -10,7 +10,7 @@ import type {
 } from '../allocator/types.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { PastUse } from '../capacity/pastUse.ts';
-import { type PodPlaces, slotsLeft } from '../capacity/podPlaces.ts';
+import { type PodSlots, slotsLeft } from '../capacity/podSlots.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import type { TaskView } from '../tasks/taskView.ts';
@@ -73,7 +73,7 @@ export class AllocationState {
   }
 
   /** The Pod slots that are free as of the last `snapshot`. It reads no Pod. */
-  podPlaces(): Pick<PodPlaces, 'left'> {
+  podSlots(): Pick<PodSlots, 'left'> {
     const { options, agentCache } = this.#parts;
     return { left: (agent) => slotsLeft(options.world, agent, agentCache.record(agent)?.ledger) };
   }

@@ -5,7 +5,7 @@ import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { type OutstandingOffer, refusalSentence } from '../allocator/offerBook.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { RoleToleration } from '../allocator/types.ts';
-import type { PodPlaces } from '../capacity/podPlaces.ts';
+import type { PodSlots } from '../capacity/podSlots.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { OutstandingOffers } from './outstandingOffers.ts';
@@ -152,8 +152,8 @@ export class FrameworkCalls implements Scheduling {
     return this.#parts.tiers.meter();
   }
 
-  podPlaces(): PodPlaces {
-    return this.#parts.operations.places();
+  podSlots(): PodSlots {
+    return this.#parts.operations.podSlots();
   }
 
   cluster(): CachedCluster {

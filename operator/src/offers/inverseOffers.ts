@@ -86,7 +86,9 @@ export class InverseOffers {
     return inverseAnswers(this.#book)
       .filter(
         (row) =>
-          !this.#notices.some((it) => it.framework === row.framework && it.agent === row.agent),
+          !this.#notices.some(
+            (request) => request.framework === row.framework && request.agent === row.agent,
+          ),
       )
       .map((row) => ({ ...row, atMs: row.atMs + offsetMs }));
   }

@@ -4,7 +4,7 @@ import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
-import type { PodPlaces } from '../capacity/podPlaces.ts';
+import type { PodSlots } from '../capacity/podSlots.ts';
 import type { TierGate } from '../capacity/tierGate.ts';
 import { AcceptedPool, type PartKind } from './acceptedPool.ts';
 import type { LaunchRequest, RefusedLaunch } from './types.ts';
@@ -13,7 +13,7 @@ interface LaunchRoomOptions {
   /** The accepted offers: at least one, all for the same agent and role. */
   readonly offers: readonly OutstandingOffer[];
   readonly tiers: TierGate;
-  readonly places: PodPlaces;
+  readonly podSlots: PodSlots;
   /** Reservations by name, including those being written. */
   readonly reservations: () => ReadonlyMap<string, ReservationObject>;
 }
@@ -27,15 +27,15 @@ export class LaunchRoom {
   readonly #agent: AgentId;
   readonly #tiers: TierGate;
   readonly #meter: TierMeter | undefined;
-  readonly #places: PodPlaces;
+  readonly #podSlots: PodSlots;
 
-  constructor({ offers, tiers, places, reservations }: LaunchRoomOptions) {
+  constructor({ offers, tiers, podSlots, reservations }: LaunchRoomOptions) {
     const { agent, role } = offers[0] as OutstandingOffer;
     this.pool = new AcceptedPool(offers, () => partKindsIn(reservations()));
     this.#agent = agent;
     this.#tiers = tiers;
     this.#meter = tiers.meter(role);
-    this.#places = places;
+    this.#podSlots = podSlots;
   }
 
   /**
@@ -44,21 +44,21 @@ export class LaunchRoom {
    */
   take(launch: LaunchRequest): Result<Resources, RefusedLaunch> {
     const { task } = launch;
-    const [agent, places] = [this.#agent, this.#places];
+    const [agent, podSlots] = [this.#agent, this.#podSlots];
     if (this.pool.missingVolume(launch) !== undefined || !this.pool.holds(launch)) {
       const message = `task ${task} asks for more than is left of the accepted offers on ${agent}`;
       return refuse({ kind: 'refused', task, reason: 'NotEnoughOffered', message });
     }
     // A task that joins an existing Pod does not count against the agent's Pod limit.
-    const takesPlace = launch.instead === undefined;
-    if (takesPlace && places.left(agent) <= 0) {
+    const takesSlot = launch.instead === undefined;
+    if (takesSlot && podSlots.left(agent) <= 0) {
       const message = `${agent} has reached its maximum number of Pods, counting the slots that are held for other tasks`;
       return refuse({ kind: 'refused', task, reason: 'AgentFull', message });
     }
     const overTier = this.#tiers.admit(this.#meter, launch.pod);
     if (overTier !== undefined)
       return refuse({ kind: 'refused', task, reason: 'QuotaExceeded', message: overTier });
-    if (takesPlace) places.take(agent);
+    if (takesSlot) podSlots.take(agent);
     return ok(this.pool.take(launch));
   }
 }

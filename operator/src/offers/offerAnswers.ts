@@ -40,9 +40,10 @@ export class OfferAnswers {
       answers.usedOfHold = subtract(sumOf(offers.map(({ resources }) => resources)), left);
     const nowMs = this.#clock.nowMs();
     const untilMs = nowMs + Math.min(Math.max(refuseMs, REMEMBER.minMs), REMEMBER.maxMs);
-    if (answers.unused.some((it) => it.untilMs >= untilMs && fits(left, it.resources))) return;
+    if (answers.unused.some((offer) => offer.untilMs >= untilMs && fits(left, offer.resources)))
+      return;
     answers.unused = answers.unused
-      .filter((it) => it.untilMs > (fits(it.resources, left) ? untilMs : nowMs))
+      .filter((offer) => offer.untilMs > (fits(offer.resources, left) ? untilMs : nowMs))
       .concat({ resources: left, untilMs })
       .sort((first, other) => amountOf(other.resources, 'cpus') - amountOf(first.resources, 'cpus'))
       .slice(0, MAX_UNUSED);
@@ -80,7 +81,10 @@ export class OfferAnswers {
   ): Omit<RoleAnswers, 'unused'> & { unused: Resources[] } {
     const { unused = [], ...rest } = this.#answers.get(framework)?.get(role) ?? {};
     const nowMs = this.#clock.nowMs();
-    return { ...rest, unused: unused.filter((it) => it.untilMs > nowMs).map((it) => it.resources) };
+    return {
+      ...rest,
+      unused: unused.filter((offer) => offer.untilMs > nowMs).map((offer) => offer.resources),
+    };
   }
 
   #entry(framework: FrameworkId, role: RolePath): RoleAnswers {

@@ -3,7 +3,7 @@ import type { Resources } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import { type CapacityHold, needsSlot } from '../capacity/capacityHold.ts';
-import { PodPlaces } from '../capacity/podPlaces.ts';
+import { PodSlots } from '../capacity/podSlots.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
 import type { TierGate } from '../capacity/tierGate.ts';
 import type {
@@ -71,8 +71,8 @@ export class Operations {
     const { agent } = offers[0] as OutstandingOffer;
     const { tiers, frameworkReservations } = this.#options;
     const reservations = () => frameworkReservations.current();
-    const places = this.#placesFor(framework, agent);
-    const room = new LaunchRoom({ offers, tiers, places, reservations });
+    const podSlots = this.#podSlotsFor(framework, agent);
+    const room = new LaunchRoom({ offers, tiers, podSlots, reservations });
     const { pool } = room;
     const verdicts = operations.map((operation) =>
       operation.kind === 'launch'
@@ -86,19 +86,19 @@ export class Operations {
    * Returns how many more Pods each agent can run. Callers record the tasks they place in the
    * returned object.
    */
-  places(): PodPlaces {
+  podSlots(): PodSlots {
     const { world, launcher } = this.#options;
-    return new PodPlaces(world, (agent) => launcher.assumed(agent));
+    return new PodSlots(world, (agent) => launcher.assumed(agent));
   }
 
   /** An external framework does not get the Pod slots that are held for others. */
-  #placesFor(framework: FrameworkId, agent: AgentId): PodPlaces {
+  #podSlotsFor(framework: FrameworkId, agent: AgentId): PodSlots {
     const { world, launcher, holdsOn } = this.#options;
-    const places = this.places();
-    if (framework === JOBS_FRAMEWORK) return places;
+    const podSlots = this.podSlots();
+    if (framework === JOBS_FRAMEWORK) return podSlots;
     for (const hold of openHoldsNow(world, launcher.assumed(agent), holdsOn(agent)))
-      if (needsSlot(hold) && hold.framework !== framework) places.take(agent);
-    return places;
+      if (needsSlot(hold) && hold.framework !== framework) podSlots.take(agent);
+    return podSlots;
   }
 
   #launch(

@@ -8,7 +8,7 @@ import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { RoleConstraints } from '../allocator/offerConstraints.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { RoleDemands, RoleToleration } from '../allocator/types.ts';
-import type { PodPlaces } from '../capacity/podPlaces.ts';
+import type { PodSlots } from '../capacity/podSlots.ts';
 import type { SeenCluster } from '../placement/podRules/seen.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservations/planOperation.ts';
@@ -196,7 +196,7 @@ export interface Scheduling {
   /** The resources that tasks of each tier use now; undefined while no tier is limited. */
   tierMeter(): TierMeter | undefined;
   /** Tracks how many more Pods fit on each agent. */
-  podPlaces(): Pick<PodPlaces, 'left'>;
+  podSlots(): Pick<PodSlots, 'left'>;
   /** Nodes and Pods as the placement rules see them, including Pods being created. */
   cluster(): SeenCluster;
   /**

@@ -217,12 +217,12 @@ test("an agent gets no more tasks than its kubelet's Pod limit, and the rest go 
     [agentId('a'), 2],
     [agentId('b'), 1],
   ]);
-  const places = {
+  const podSlots = {
     left: (agent: AgentId) => left.get(agent) ?? 0,
   };
   const tasks = [0, 1, 2, 3].map((instance) => pending('web', 100, { instance }));
   const offers = [offer('o1', 'a', 1000), offer('o2', 'b', 2000)];
-  expect(match({ offers, pending: tasks, places })).toEqual([
+  expect(match({ offers, pending: tasks, podSlots })).toEqual([
     'web-0 on o1',
     'web-1 on o1',
     'web-2 on o2',

@@ -59,7 +59,7 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   const simulation = new Simulation({
     ...input,
     hosts,
-    places: slotsOf(input),
+    podSlots: slotsOf(input),
     quota: quotaOf(input, served),
   });
   const placements: Placement[] = [];
@@ -163,14 +163,14 @@ function nominationsOf({ holds, pending }: MatchInput): ReadonlyMap<PendingTask,
  * Takes out the Pod slots of the holds without a nomination. Their tasks are not pending yet, as
  * when a job has not seen the end of an old task.
  */
-function slotsOf({ places, holds, pending }: MatchInput): MatchInput['places'] {
-  if (places === undefined || holds.length === 0) return places;
+function slotsOf({ podSlots, holds, pending }: MatchInput): MatchInput['podSlots'] {
+  if (podSlots === undefined || holds.length === 0) return podSlots;
   const keys = new Set(
     pending.map(({ group: { jobKey }, instance }) => holdKey({ jobKey, instance })),
   );
   const others = holds.filter((hold) => needsSlot(hold) && !keys.has(holdKey(hold)));
   const heldOn = Map.groupBy(others, ({ agent }) => agent);
-  return { left: (agent) => places.left(agent) - (heldOn.get(agent)?.length ?? 0) };
+  return { left: (agent) => podSlots.left(agent) - (heldOn.get(agent)?.length ?? 0) };
 }
 
 function quotaOf(

@@ -10,7 +10,7 @@ export interface WithheldInput extends Pick<MatchInput, 'offers' | 'pending' | '
   readonly placements: readonly Placement[];
   /** The allocator's shares, which include `offers`. */
   readonly shares: ShareTree;
-  readonly places: { left(agent: AgentId): number };
+  readonly podSlots: { left(agent: AgentId): number };
 }
 
 /** The sum of the offers that are being divided. */
@@ -53,14 +53,14 @@ export function decideWithheld(input: WithheldInput): readonly Placement[] {
   return withheld.length === placements.length ? withheld.slice(1) : withheld;
 }
 
-function roomOf({ offers, placements, places }: WithheldInput): Room {
+function roomOf({ offers, placements, podSlots }: WithheldInput): Room {
   const ids = new Set(placements.map(({ offer }) => offer));
   const used = offers.filter(({ id }) => ids.has(id));
   const agents = [...new Set(used.map(({ agent }) => agent))];
   return {
     resources: sumOf(used.map(({ resources }) => resources)),
     revocable: sumOf(used.map(({ revocable }) => revocable)),
-    pods: agents.reduce((sum, agent) => sum + places.left(agent), 0),
+    pods: agents.reduce((sum, agent) => sum + podSlots.left(agent), 0),
   };
 }
 

@@ -95,7 +95,7 @@ function inputOf(given: Case, placed: readonly AgentId[] = []) {
     attributesOf: (agent: AgentId) => given.nodes[AGENTS.indexOf(agent)]?.labels ?? {},
     agentsOfJob: () => [...given.running, ...placed],
     refusedBy: () => new Map(refusals),
-    places: {
+    podSlots: {
       left: (agent: AgentId) => (given.free[AGENTS.indexOf(agent)]?.pods ?? 0) - countOn(agent),
     },
     cluster: handCluster(given.nodes, pods, NAMESPACES),

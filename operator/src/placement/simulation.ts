@@ -21,7 +21,7 @@ export interface SimulationInput<H extends Host> {
   readonly agentsOfJob: (jobUid: string) => readonly AgentId[];
   readonly refusedBy?: (jobUid: string) => ReadonlyMap<AgentId, Refusal>;
   /** The number of further Pods that each agent accepts. */
-  readonly places?: { left(agent: AgentId): number } | undefined;
+  readonly podSlots?: { left(agent: AgentId): number } | undefined;
   /** Nodes and Pods, needed to evaluate the placement rules of Pod templates. */
   readonly cluster?: SeenCluster | undefined;
   readonly quota?: QuotaUse | undefined;
@@ -97,7 +97,7 @@ export class Simulation<H extends Host = AgentHost> {
   contextOf(group: TaskGroup): FitContext {
     const known = this.#contexts.get(group);
     if (known !== undefined) return known;
-    const { cluster, places, refusedBy } = this.#input;
+    const { cluster, podSlots, refusedBy } = this.#input;
     const rules = cluster && new PlacementRules(groupPlacement(group), cluster);
     for (const { pod, by } of this.#steps) if (pod !== undefined) rules?.change(pod, by);
     const spread = this.spreadOf(group.jobUid);
@@ -109,7 +109,7 @@ export class Simulation<H extends Host = AgentHost> {
       sameJobPerValue: (attribute, value) => spread.perValue(attribute, value),
       podsLeft: ({ id, unschedulableReason }) => {
         const withoutCount = unschedulableReason === POD_LIMIT ? 0 : Number.POSITIVE_INFINITY;
-        return (places?.left(id) ?? withoutCount) - (this.#addedPods.get(id) ?? 0);
+        return (podSlots?.left(id) ?? withoutCount) - (this.#addedPods.get(id) ?? 0);
       },
     };
     this.#contexts.set(group, context);

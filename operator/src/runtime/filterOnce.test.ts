@@ -3,7 +3,7 @@ import { filterOnce } from './filterOnce.ts';
 
 test('tests only the objects that differ from the last list', () => {
   const tested: number[] = [];
-  const evenAmong = filterOnce((it: number) => tested.push(it) > 0 && it % 2 === 0);
+  const evenAmong = filterOnce((value: number) => tested.push(value) > 0 && value % 2 === 0);
   const lists = [
     [1, 2, 3],
     [1, 2, 4],

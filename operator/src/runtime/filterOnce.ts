@@ -8,8 +8,8 @@ export function filterOnce<T>(
   let last = { list: [] as readonly T[], verdicts: [] as boolean[], kept: [] as T[] };
   return (list) => {
     if (list === last.list) return last.kept;
-    const verdicts = list.map((it, at) =>
-      it === last.list[at] ? last.verdicts[at] === true : isKept(it),
+    const verdicts = list.map((object, at) =>
+      object === last.list[at] ? last.verdicts[at] === true : isKept(object),
     );
     last = { list, verdicts, kept: list.filter((_, at) => verdicts[at]) };
     return last.kept;

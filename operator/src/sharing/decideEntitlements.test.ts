@@ -122,6 +122,8 @@ test('builds only the branches of changed roles again, with the same result', ()
   const input = { ...former.input, demand: [tasksOf('a/x', 2), ...others] };
   const { tree } = decideEntitlements(input, former);
   expect(tree).toEqual(decideEntitlements(input).tree);
-  const rebuilt = [...tree.branches].filter(([path, it]) => it !== former.tree.branches.get(path));
+  const rebuilt = [...tree.branches].filter(
+    ([path, branch]) => branch !== former.tree.branches.get(path),
+  );
   expect(rebuilt.map(([path]) => path)).toEqual(['a/x', 'a']);
 });

@@ -202,7 +202,7 @@ function ownBranch(input: EntitlementInput, role: string, wanted: readonly Count
     ([tier, inTier]) =>
       above.reduce(
         (sum, { tierLimits }) => capTo(sum, tierLimits?.[tier] ?? {}),
-        sumOf(inTier.map((it) => times(it.resources, it.count))),
+        sumOf(inTier.map((taskClass) => times(taskClass.resources, taskClass.count))),
       ),
   );
   const demand = max(fixed, sumOf(ofTiers));
@@ -268,7 +268,10 @@ function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
   }
   const usedOf = (bound: Bound, classes: readonly CountedClass[]): Resources => {
     const counts = fill(bound, classes);
-    return capTo(sumOf(classes.map((it) => times(it.resources, counts.get(it.key) ?? 0))), bound);
+    return capTo(
+      sumOf(classes.map((taskClass) => times(taskClass.resources, counts.get(taskClass.key) ?? 0))),
+      bound,
+    );
   };
 
   function leavesOf({ path, classes, children }: Branch): readonly Leaf[] {
@@ -278,7 +281,9 @@ function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
     let left = boundAfter(bound, sumOf(leaves.map(({ used }) => used)));
     for (const leaf of children.length > 1 ? leaves : []) {
       // One more task for each role spreads the rest.
-      const size = leaf.classes.map((it) => times(it.resources, it.minCount)).reduce(max, {});
+      const size = leaf.classes
+        .map((taskClass) => times(taskClass.resources, taskClass.minCount))
+        .reduce(max, {});
       const offered = add(leaf.used, min(size, resources(left)));
       const wider = mapBound(leaf.bound, (own, name) => Math.max(own, amountOf(offered, name)));
       const used = usedOf(wider, leaf.classes);
@@ -289,7 +294,9 @@ function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
     return leaves;
   }
 
-  const under = memoize((top: Branch) => new Map(leavesOf(top).map((it) => [it.path, it.bound])));
+  const under = memoize(
+    (top: Branch) => new Map(leavesOf(top).map((leaf) => [leaf.path, leaf.bound])),
+  );
   return {
     get(path) {
       const top = branches.get(topOf(path));

@@ -15,9 +15,12 @@ export function describeShare(book: ShareBook, waiting: TaskClass): string | und
   if (!taker.levels.some(({ isGuaranteed, isEntitled }) => isGuaranteed || isEntitled))
     return undefined;
   const borrowed = borrowedIn(book).filter(
-    (it) => it.role !== waiting.role && taker.ruleFor(it, 'FairShare') && taker.isBorrowed(it),
+    (taskClass) =>
+      taskClass.role !== waiting.role &&
+      taker.ruleFor(taskClass, 'FairShare') &&
+      taker.isBorrowed(taskClass),
   );
-  const first = borrowed.find((it) => taker.ruleFor(it) !== undefined) ?? borrowed[0];
+  const first = borrowed.find((taskClass) => taker.ruleFor(taskClass) !== undefined) ?? borrowed[0];
   if (first === undefined) return undefined;
   const level = taker.levelTo(first.role);
   const roles = [...new Set(borrowed.map(({ role }) => role))].filter(
@@ -36,9 +39,9 @@ function borrowedIn(book: ShareBook): readonly TaskClass[] {
   const known = borrowedByBook.get(book);
   if (known !== undefined) return known;
   const all = [...book.classes()].filter(
-    (it) => it.tier === 'preemptible' && book.exceeds(it, 'entitled'),
+    (taskClass) => taskClass.tier === 'preemptible' && book.exceeds(taskClass, 'entitled'),
   );
-  const borrowed = [...new Map(all.map((it) => [it.role, it])).values()];
+  const borrowed = [...new Map(all.map((taskClass) => [taskClass.role, taskClass])).values()];
   borrowedByBook.set(book, borrowed);
   return borrowed;
 }

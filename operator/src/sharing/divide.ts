@@ -97,7 +97,8 @@ const amountAt = (level: number, { from, to, rate }: Growth): number =>
 
 /** Returns the highest level at which the amounts stay within the budget, which may be infinite. */
 function levelWithin(budget: number, growths: readonly Growth[]): number {
-  const sumAt = (level: number) => growths.reduce((sum, it) => sum + amountAt(level, it), 0);
+  const sumAt = (level: number) =>
+    growths.reduce((sum, growth) => sum + amountAt(level, growth), 0);
   if (sumAt(Number.POSITIVE_INFINITY) <= budget) return Number.POSITIVE_INFINITY;
   const bends: number[] = [];
   for (const { from, to, rate } of growths)

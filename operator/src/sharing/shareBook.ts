@@ -71,7 +71,7 @@ export class ShareBook {
       if (this.#judgedUnder.get(top)?.push(victim) === undefined)
         this.#judgedUnder.set(top, [victim]);
     }
-    let excesses = all.find((it) => it.parent === parent);
+    let excesses = all.find((known) => known.parent === parent);
     if (excesses === undefined) all.push((excesses = { parent }));
     return excesses;
   }

@@ -114,7 +114,10 @@ export function fill(bound: Bound, classes: Iterable<CountedClass>, inner?: Fill
   const ordered = [...classes].filter(({ count }) => count > 0).sort(byPrecedence);
   const first = ({ key, tier, count }: CountedClass): number =>
     tier === 'production' ? count : (inner?.get(key) ?? 0);
-  let left = ordered.reduce((rest, it) => boundAfter(rest, it.resources, first(it)), bound);
+  let left = ordered.reduce(
+    (rest, taskClass) => boundAfter(rest, taskClass.resources, first(taskClass)),
+    bound,
+  );
   const counts = new Map<string, number>();
   for (const taskClass of ordered) {
     const { key, resources, count, minCount } = taskClass;

@@ -239,7 +239,9 @@ export function disruptionOf(pod: Pod): Disruption | undefined {
 
 /** Returns the condition by which Kubernetes announces that it evicts or preempts a Pod. */
 export const disruptionTargetOf = ({ status }: Pod) =>
-  status?.conditions?.find((it) => it.type === 'DisruptionTarget' && it.status === 'True');
+  status?.conditions?.find(
+    (condition) => condition.type === 'DisruptionTarget' && condition.status === 'True',
+  );
 
 function stopOf(pod: Pod, state: ContainerState | undefined): TaskEnd {
   const annotations = pod.metadata.annotations ?? {};

@@ -42,7 +42,8 @@ export function gatedGuests(
 /** Returns a fault of all members, such as a release that the API server refuses. */
 const faultIn = (status: PodSetObject['status']) =>
   status?.conditions?.find(
-    (it) => it.type === 'Ready' && it.status === 'False' && it.reason !== PENDING,
+    (condition) =>
+      condition.type === 'Ready' && condition.status === 'False' && condition.reason !== PENDING,
   );
 
 function gatedGuestOf(pod: Pod, status: PodSetObject['status']): GatedGuest | undefined {

@@ -143,8 +143,8 @@ function reservedByRole({ agents }: AllocatorSnapshot): ReadonlyMap<string, Reso
 }
 
 function* jobRows(input: ViewInput, { ofJobs }: Totals): Generator<void, readonly JobView[]> {
-  const { own = [], guests = [] } = Object.groupBy(ofJobs, (it) =>
-    it.areGuests ? 'guests' : 'own',
+  const { own = [], guests = [] } = Object.groupBy(ofJobs, (tasks) =>
+    tasks.areGuests ? 'guests' : 'own',
   );
   return [...(yield* ownJobViews(input, own)), ...(yield* ownerViews(input, guests))];
 }
@@ -154,7 +154,7 @@ function* ownerViews(
   { world, sizing }: ViewInput,
   guests: readonly JobTasks[],
 ): Generator<void, readonly JobView[]> {
-  const tasksOf = new Map(guests.map((it) => [`${it.job}/${it.role}`, it]));
+  const tasksOf = new Map(guests.map((tasks) => [`${tasks.job}/${tasks.role}`, tasks]));
   const gatedOf = Map.groupBy(
     gatedGuests(world),
     ({ pod }): string => `${ownerKeyOfPod(pod)}/${pod.guest?.role}`,

@@ -35,7 +35,9 @@ function readNeeds(pod: GuestPod): Needs {
   const jobKey = podSetKeyOf(namespace, pod.guest.set);
   const placement = readPlacement(pod, namespace);
   const terms = { role, tier, priority, resources, revocable, spread: isService(pod) };
-  const claims = pod.spec.volumes?.flatMap((it) => it.persistentVolumeClaim ?? it.ephemeral ?? []);
+  const claims = pod.spec.volumes?.flatMap(
+    (volume) => volume.persistentVolumeClaim ?? volume.ephemeral ?? [],
+  );
   // Controllers give each Pod labels of its own, such as an index, which would split the group.
   const rules = { ...placement, labels: controllerOf(pod)?.uid ?? placement.labels };
   return {

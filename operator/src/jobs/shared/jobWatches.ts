@@ -93,7 +93,9 @@ const changesOf = <T>(cache: CacheReader<T>): Source<CacheEvent<T>> => ({
 function isSettled({ status = {} }: JobObject | CronJobObject): boolean {
   if ('result' in status) return true;
   const isUpdating = 'update' in status && status.update?.finishedAt === undefined;
-  const isReady = status.conditions?.some((it) => it.type === 'Ready' && it.status === 'True');
+  const isReady = status.conditions?.some(
+    (condition) => condition.type === 'Ready' && condition.status === 'True',
+  );
   return isReady === true && !isUpdating && !('pending' in status);
 }
 

@@ -44,7 +44,7 @@ export interface WhatIfOptions {
   /** Reads the claims that the template names, and makes the dry run of its Pod. */
   readonly kube: KubeApi;
   readonly clock: Clock;
-  readonly allocation: Pick<AllocationState, 'snapshot' | 'podPlaces' | 'cluster'>;
+  readonly allocation: Pick<AllocationState, 'snapshot' | 'podSlots' | 'cluster'>;
   readonly preemption: Pick<PreemptionController, 'propose'>;
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
@@ -139,7 +139,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     tasks,
     nowMs,
     cluster: allocation.cluster(),
-    places: allocation.podPlaces(),
+    podSlots: allocation.podSlots(),
   });
   // Instances are placed one by one, and `allOrNone` then applies the rule of a gang.
   const { gang: _gang, ...single } =

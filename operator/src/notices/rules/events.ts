@@ -148,8 +148,10 @@ const longWait: EventRule = ({ subject, receivers, nowMs }, handled) => {
     handled.waitSince === since && handled.waitTo?.includes(key) === true;
   const dueMs = ({ spec }: Receiver): number =>
     parseTime(since) + (spec.longWaitSeconds ?? DEFAULT_LONG_WAIT_SECONDS) * 1000;
-  const open = receivers.filter((it) => asksFor(it, 'LongWait') && !isNotified(it));
-  const audience = open.filter((it) => dueMs(it) <= nowMs);
+  const open = receivers.filter(
+    (receiver) => asksFor(receiver, 'LongWait') && !isNotified(receiver),
+  );
+  const audience = open.filter((receiver) => dueMs(receiver) <= nowMs);
   const wakeAtMs = Math.min(...open.map(dueMs).filter((ms) => ms > nowMs));
   if (audience.length === 0) return { wakeAtMs };
   const waitTo = [...receivers.filter(isNotified), ...audience].map(({ key }) => key);

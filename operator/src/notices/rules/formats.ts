@@ -72,6 +72,6 @@ export const FORMATS: Readonly<Record<NonNullable<ReceiverSpec['format']>, Forma
   },
   Alertmanager: {
     batchSize: 50,
-    body: (notices, nowMs) => notices.map((it) => alertOf(it, nowMs)),
+    body: (notices, nowMs) => notices.map((notice) => alertOf(notice, nowMs)),
   },
 };

@@ -191,7 +191,9 @@ class ChangingCluster {
     expect(running).toEqual(recounted);
     const facts = Array.from(this.#cache.records.values(), (record) => record.facts);
     expect(new Set(snapshot.agents)).toEqual(new Set(facts.flatMap(({ agent }) => agent ?? [])));
-    expect(new Set(snapshot.allocations)).toEqual(new Set(facts.flatMap((it) => it.allocations)));
+    expect(new Set(snapshot.allocations)).toEqual(
+      new Set(facts.flatMap((agentFacts) => agentFacts.allocations)),
+    );
   }
 
   #offer(offer: OutstandingOffer): void {

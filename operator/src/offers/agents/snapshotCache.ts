@@ -83,7 +83,7 @@ export class SnapshotCache {
     policies: Pick<AllocatorSnapshot, 'roles' | 'frameworks'>,
   ): AllocatorSnapshot {
     const { facts, agents, positions } = rows;
-    const allocations = lazy(() => concat(facts.map((it) => it.allocations)));
+    const allocations = lazy(() => concat(facts.map((agentFacts) => agentFacts.allocations)));
     const { holds } = this.#cache;
     const sums: SnapshotSums = {
       withoutHolds: () => this.#snapshotOf(withoutHolds(rows, holds), policies),
@@ -126,7 +126,8 @@ function rowsOf(entries: readonly (readonly [AgentId, AgentRecord])[], former: A
 /** Returns `former` if it has the same agents. */
 function agentsOf(facts: readonly AgentFacts[], former: Agents): Agents {
   const agents = facts.map(({ agent }) => agent).filter((agent) => agent !== undefined);
-  const isSame = agents.length === former.length && agents.every((it, at) => it === former[at]);
+  const isSame =
+    agents.length === former.length && agents.every((agent, at) => agent === former[at]);
   return isSame ? former : agents;
 }
 

@@ -14,7 +14,7 @@ import { gatherOccupancy, type OccupancySources } from './gatherOccupancy.ts';
 
 export interface SimulationSources
   extends OccupancySources,
-    Pick<SimulationInput<AgentHost>, 'cluster' | 'places'> {
+    Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots'> {
   readonly kept: readonly KeptRoom[];
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
@@ -26,7 +26,7 @@ export interface SimulationSources
 
 /** Starts a simulation in which one job may use all free resources, offered or not. */
 export function gatherSimulation(sources: SimulationSources): Simulation {
-  const { snapshot, kept, role, tasks, nowMs, cluster, places } = sources;
+  const { snapshot, kept, role, tasks, nowMs, cluster, podSlots } = sources;
   const { roomOn, attributesOf } = clusterFigures(snapshot);
   const hosts = (sources.agents ?? snapshot.agents).map((agent) => {
     const { resources, revocable, taken } = roomOn(agent);
@@ -40,7 +40,7 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     agentsOfJob: () => tasks.filter((task) => !task.terminal).map((task) => task.agent),
     refusedBy: () => refusalsOf(tasks, nowMs),
     cluster,
-    places,
+    podSlots,
     occupancy: gatherOccupancy(sources),
     quota: withoutGathered(quotaUseOf(snapshot, kept), sources),
   });

@@ -27,7 +27,7 @@ import { PossibleAgents } from './possibleAgents.ts';
 import type { TaskIndex } from './taskIndex.ts';
 
 export interface ForecastInput
-  extends Pick<SimulationInput<AgentHost>, 'cluster' | 'places' | 'refusedBy' | 'quota'> {
+  extends Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots' | 'refusedBy' | 'quota'> {
   readonly agents: readonly AllocatorAgent[];
   /** All tasks that hold resources. `quota` counts these, and neither offers nor holds. */
   readonly index: TaskIndex;
@@ -333,7 +333,7 @@ export class Forecast {
   }
 }
 
-/** An agent that is closed only by its Pod limit opens when a task ends. `places` has the limit. */
+/** An agent that is closed only by its Pod limit opens when a task ends. `podSlots` has the limit. */
 const withoutPodLimits = memoize((agents: readonly AllocatorAgent[]) =>
   agents.map((agent) => (agent.unschedulableReason === POD_LIMIT ? opened(agent) : agent)),
 );

@@ -78,7 +78,8 @@ export function decideGuaranteeOccupied(book: ShareBook, path: string): Conditio
   const guarantees = book.roles.find((spec) => spec.path === path)?.guarantees ?? {};
   const unused = boundAfter(guarantees, book.heldBy(path));
   const owed = waiting.filter(
-    (it) => countCovered(it.resources, unused) >= Math.min(it.count, it.minCount),
+    (taskClass) =>
+      countCovered(taskClass.resources, unused) >= Math.min(taskClass.count, taskClass.minCount),
   );
   if (owed.length === 0) return undefined;
   const due = min(guarantees, weightedShareOf(book, path));
@@ -185,8 +186,8 @@ const freeFor = (book: ShareBook, path: string): Resources =>
 
 const waitingAmong = (book: ShareBook, demand: readonly CountedClass[]): readonly CountedClass[] =>
   demand
-    .filter((it) => it.count > book.countOf(it))
-    .map((it) => ({ ...it, count: it.count - book.countOf(it) }));
+    .filter((taskClass) => taskClass.count > book.countOf(taskClass))
+    .map((taskClass) => ({ ...taskClass, count: taskClass.count - book.countOf(taskClass) }));
 
 /** Returns the specs of a role and its ancestors, from the lowest up. */
 const specsFrom = ({ roles }: ShareBook, path: string) =>

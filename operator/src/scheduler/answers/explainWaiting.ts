@@ -114,7 +114,7 @@ export function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
   { role, jobUid }: TaskGroup,
   snapshot: AllocatorSnapshot,
-  only: Pick<SimulationSources, 'agents' | 'places' | 'gatheredFor'> = {},
+  only: Pick<SimulationSources, 'agents' | 'podSlots' | 'gatheredFor'> = {},
 ): Simulation {
   const gathered = current();
   return gatherSimulation({

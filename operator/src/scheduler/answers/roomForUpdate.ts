@@ -4,7 +4,7 @@ import { lazy } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
-import { slotsLeft } from '../../capacity/podPlaces.ts';
+import { slotsLeft } from '../../capacity/podSlots.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import { agentsById, clusterFigures, kindsOf } from '../../placement/clusterFigures.ts';
@@ -112,8 +112,8 @@ function roomInPlace(
   if (owesRoom && tasks.some((task) => needsMore(group, task))) return undefined;
   const { snapshot } = sources.snapshot();
   const own = new Set(tasks.flatMap(({ agent }) => agentsById(snapshot.agents).get(agent) ?? []));
-  const places = slotsWithout(sources, []);
-  const found = decide(simulate(sources, group, snapshot, { agents: [...own], places }));
+  const podSlots = slotsWithout(sources, []);
+  const found = decide(simulate(sources, group, snapshot, { agents: [...own], podSlots }));
   return tasks.every((task) => found.agents?.get(task) === task.agent) ? found : undefined;
 }
 
@@ -142,16 +142,21 @@ function lowerTasks({ world, snapshot, nowMs }: ClusterSources, replacement: Rep
 
 function simulateWithout(sources: ClusterSources, group: TaskGroup, victims: readonly TaskView[]) {
   const { snapshot, ledger } = sources.snapshot();
-  const places = slotsWithout(sources, victims);
+  const podSlots = slotsWithout(sources, victims);
   if (victims.length === 0 && !snapshot.allocations.some(({ isGathered }) => isGathered))
-    return simulate(sources, group, snapshot, { places });
+    return simulate(sources, group, snapshot, { podSlots });
   const gone = new Set(victims);
   const tasks = ledger.tasks.filter((task) => !gone.has(task));
   const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
   const holds = snapshot.allocations.filter(
     ({ kind, isGathered }) => kind === 'hold' && !isGathered,
   );
-  return simulate(sources, group, { ...snapshot, allocations: [...staying, ...holds] }, { places });
+  return simulate(
+    sources,
+    group,
+    { ...snapshot, allocations: [...staying, ...holds] },
+    { podSlots },
+  );
 }
 
 /** The Pod slots that are free after the victims have ended, unless they are held. */

@@ -4,7 +4,7 @@ import { fits, min, type Resources } from '../../../../common/model/resources.ts
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
-import { slotsLeft } from '../../capacity/podPlaces.ts';
+import { slotsLeft } from '../../capacity/podSlots.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { type AgentFigures, allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';

@@ -20,7 +20,7 @@ import { subjectOf } from '../records/decideStep.ts';
 import { encodePlaces } from '../records/gatheringRecords.ts';
 import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/preemptionRecords.ts';
 import type { Gathering, Preemption, Workload } from '../workload.ts';
-import { noticeMsOf } from './frameworks/notices.ts';
+import { warningMsOf } from './frameworks/evictionWarnings.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
 import type { ReclaimPace } from './reclaimPace.ts';
@@ -236,7 +236,7 @@ function newRecord(
     ...(plan.quotaRole && { quotaRole: plan.quotaRole }),
     graceDeadline: isoTime(
       awaited.reduce(
-        (latest, other) => Math.max(latest, endOf(other, nowMs + noticeMsOf(rule, other))),
+        (latest, other) => Math.max(latest, endOf(other, nowMs + warningMsOf(rule, other))),
         nowMs,
       ),
     ),

@@ -7,7 +7,7 @@ import { hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
-import { slotsLeft } from '../../capacity/podPlaces.ts';
+import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { keptAt } from '../../placement/clusterFigures.ts';
 import { sentenceAbout } from '../../placement/fitChecks.ts';
@@ -205,7 +205,7 @@ function forecastOf(
     quota: quotaOf({ world, index }, gathered, roles),
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
-    places: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
+    podSlots: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
     offers: rescindableOffers({ allocation }).map((offer) => ({ ...offer, kind: 'offer' })),
   });
 }

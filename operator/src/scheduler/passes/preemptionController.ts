@@ -177,7 +177,7 @@ async function drive(
         placedOn: agents.get(record.instance) ?? ranOn(world, record),
         // A Pending Pod is exempt from its disruption budget only until it runs.
         isDue: (task) =>
-          !tools.frameworks?.notices.protects(record, task) &&
+          !tools.frameworks?.warnings.protects(record, task) &&
           (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
         isNeeded: workload.needs(record.instance),
         isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),

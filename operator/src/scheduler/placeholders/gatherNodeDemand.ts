@@ -22,7 +22,7 @@ import type { Turns } from './turns.ts';
 export interface DemandSources {
   readonly world: World;
   readonly clock: Clock;
-  readonly allocation: Pick<AllocationState, 'snapshot' | 'member' | 'cluster' | 'podPlaces'>;
+  readonly allocation: Pick<AllocationState, 'snapshot' | 'member' | 'cluster' | 'podSlots'>;
   readonly claims: () => readonly Claim[];
   readonly requests: FrameworkRequests;
   readonly admitted: AdmittedCounts;
@@ -69,7 +69,7 @@ export function gatherNodeDemand(
     kept,
     nowMs: clock.nowMs(),
     cluster: allocation.cluster(),
-    places: allocation.podPlaces(),
+    podSlots: allocation.podSlots(),
   };
   return decideHeldRoom(decideNodeDemand(applicants, quota, maxPods), {
     maxPods,

@@ -339,7 +339,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       tiers: this.#options.scheduling.tierMeter(),
       kept: this.#options.kept?.(),
       guarantees: this.#options.guarantees?.(),
-      places: this.#options.scheduling.podPlaces(),
+      podSlots: this.#options.scheduling.podSlots(),
       cluster: this.#options.scheduling.cluster(),
     };
     const answer = decideAnswer(input);

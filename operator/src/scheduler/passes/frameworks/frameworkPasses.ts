@@ -15,6 +15,7 @@ import { saveChanges } from '../../records/preemptionRecords.ts';
 import { type PlannedTask, type PlanTools, record } from '../applyPlans.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import { Pass } from '../pass.ts';
+import type { EvictionWarnings } from './evictionWarnings.ts';
 import type { FrameworkWants, Want } from './frameworkWants.ts';
 import {
   type FrameworkWorkloads,
@@ -23,14 +24,13 @@ import {
   reclaimingAmong,
 } from './frameworkWorkloads.ts';
 import { gatherRequests } from './gatherRequests.ts';
-import type { Notices } from './notices.ts';
 import { planOffer, sharingsOf, sizesOwed } from './planOffer.ts';
 
 /** The parts that reclaim for and from external frameworks needs. */
 export interface FrameworkParts {
   readonly workloads: FrameworkWorkloads;
   readonly wants: FrameworkWants;
-  readonly notices: Notices;
+  readonly warnings: EvictionWarnings;
   readonly answers: Pick<OfferAnswers, 'expectHold'>;
   /** Whether Pods are still being created on the agent. */
   readonly isLaunchingOn: (agent: string) => boolean;
@@ -80,13 +80,13 @@ export class FrameworkPasses {
 
   /** Requests a cycle when inverse offers are due to be sent or rescinded. */
   #ask(): void {
-    const { notices, trigger } = this.#parts;
+    const { warnings, trigger } = this.#parts;
     const nowMs = this.#tools.clock.monotonicMs();
     if (nowMs - this.#askedAtMs >= REQUESTS_MS) {
       this.#askedAtMs = nowMs;
-      notices.requests = gatherRequests(this.#tools);
+      warnings.requests = gatherRequests(this.#tools);
     }
-    const asked = notices.list();
+    const asked = warnings.list();
     if (!equalJson(asked, this.#asked)) trigger();
     this.#asked = asked;
   }

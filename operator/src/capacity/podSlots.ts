@@ -23,7 +23,7 @@ export function slotsLeft(
  * Tracks how many more Pods each agent accepts. Pod slots are not part of offers, because
  * frameworks know no such resource. Instead, slots are checked and counted when tasks are placed.
  */
-export class PodPlaces {
+export class PodSlots {
   readonly #world: Pick<World, 'nodes' | 'pods'>;
   readonly #assumedOn: (agent: AgentId) => readonly Pod[];
   readonly #left = new Map<AgentId, number>();

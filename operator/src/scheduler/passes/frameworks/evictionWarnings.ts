@@ -8,14 +8,14 @@ import type { TaskView } from '../../../tasks/taskView.ts';
 import { isOpen, liveVictims } from '../../records/preemptionRecords.ts';
 import type { Preemption, Workloads } from '../../workload.ts';
 
-const NOTICE_MS = 30_000;
+const WARNING_MS = 30_000;
 
 /** Returns the time between the inverse offer and the eviction. Only reclaim gives notice. */
-export const noticeMsOf = (rule: string, { framework }: TaskView): number =>
-  rule.startsWith('Reclaim') && framework !== JOBS_FRAMEWORK ? NOTICE_MS : 0;
+export const warningMsOf = (rule: string, { framework }: TaskView): number =>
+  rule.startsWith('Reclaim') && framework !== JOBS_FRAMEWORK ? WARNING_MS : 0;
 
 /** Derives from the open preemptions which frameworks are asked to leave an agent, and by when. */
-export class Notices {
+export class EvictionWarnings {
   /** The requests that no eviction follows. */
   requests: readonly InverseRequest[] = [];
   readonly #sources: { readonly world: World; readonly clock: Clock };
@@ -29,18 +29,18 @@ export class Notices {
 
   /** Whether the victim's notice period is still running. */
   protects(record: Preemption, task: TaskView): boolean {
-    return noticeMsOf(record.rule, task) > 0 && this.#sources.clock.nowMs() < this.#endOf(record);
+    return warningMsOf(record.rule, task) > 0 && this.#sources.clock.nowMs() < this.#endOf(record);
   }
 
   /** Returns a request per framework and agent, for its earliest victim. Every cycle calls it. */
   list(): readonly InverseRequest[] {
     this.#leadsSinceMs ??= this.#sources.clock.nowMs();
-    const notices = this.#workloads
+    const warnings = this.#workloads
       .preempting()
       .flatMap(({ records }) => records.preemptions.filter(isOpen))
       .flatMap((record) =>
         liveVictims(this.#sources.world, record)
-          .filter((task) => noticeMsOf(record.rule, task) > 0)
+          .filter((task) => warningMsOf(record.rule, task) > 0)
           .map(({ framework, agent, resources }) => ({
             resources,
             framework,
@@ -49,7 +49,7 @@ export class Notices {
           })),
       )
       .sort((left, right) => left.unavailability.startMs - right.unavailability.startMs);
-    const byAgent = Map.groupBy(notices, ({ framework, agent }) => `${framework} ${agent}`);
+    const byAgent = Map.groupBy(warnings, ({ framework, agent }) => `${framework} ${agent}`);
     return [
       ...this.requests,
       ...Array.from(byAgent.values(), (same) =>
@@ -64,6 +64,6 @@ export class Notices {
   /** A new leader gives the whole notice again, because the last one may never have sent it. */
   #endOf({ startedAt }: Preemption): number {
     this.#leadsSinceMs ??= this.#sources.clock.nowMs();
-    return Math.max(timeOf(startedAt) ?? 0, this.#leadsSinceMs) + NOTICE_MS;
+    return Math.max(timeOf(startedAt) ?? 0, this.#leadsSinceMs) + WARNING_MS;
   }
 }
