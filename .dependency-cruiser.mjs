@@ -119,6 +119,12 @@ const structureRules = [
     { path: `^(common|${PROGRAMS})/`, pathNot: '^console/web/build\\.mjs$' },
     { path: 'node_modules/', dependencyTypesNot: ['npm', 'type-only'] },
   ),
+  rule(
+    'oracles-import-no-operator',
+    "An oracle that uses the operator's code shares its faults.",
+    { path: '^test/simulation/safety/' },
+    { path: '^operator/' },
+  ),
   { name: 'no-cycles', severity: 'error', from: {}, to: { circular: true } },
 ];
 

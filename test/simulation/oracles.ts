@@ -1,37 +1,20 @@
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
-import {
-  ADHOC_JOBS,
-  type AdhocJobObject,
-  type QuotaObject,
-} from '../../common/schema/mezzoKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { ADHOC_JOBS, type AdhocJobObject } from '../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';
-import { guestRoleOf, isGated, isLostGuest, isRelease } from './guests/guestFacts.ts';
+import { guestRoleOf, isGated } from './guests/guestFacts.ts';
 import { KillCauses } from './killCauses.ts';
-import {
-  type Amounts,
-  amountsOf,
-  exceeds,
-  isLost,
-  isMezzo,
-  isTerminal,
-  NOTHING,
-  placeOf,
-  plus,
-  podKey,
-  requestsOf,
-  roleOf,
-  show,
-  slotOf,
-} from './podFacts.ts';
+import { isMezzo, podKey, slotOf } from './podFacts.ts';
 
 export const ORACLES = {
   instance: 'never two live Pods for one instance',
   capacity: 'never above the capacity of a node',
   quota: 'never above the limit of a role',
+  successor: 'no update stops an instance whose successor gets no room',
+  victim: 'no task is evicted without need',
   foreign: 'Pods that are neither tasks nor guests are never touched',
   finished: 'a finished instance never runs again',
   unfinished: 'nothing counts as finished that was stopped half-way',
@@ -76,7 +59,7 @@ export interface Violation {
  * Maximum time for which an operator may legitimately be unaware of a change. It covers the 5
  * minutes after which a silent watch is closed.
  */
-const STALE_VIEW_MS = 390_000;
+export const STALE_VIEW_MS = 390_000;
 
 /**
  * If a user deletes a Pod within this time after the Pod exits with code 0, the order of the two
@@ -85,44 +68,41 @@ const STALE_VIEW_MS = 390_000;
  */
 const AMBIGUOUS_MS = 10_000;
 
-/** Which process gave a Pod its place, and when. */
-interface Origin {
-  readonly by: string;
-  readonly atMs: number;
+interface Times {
+  /** When each node was last disrupted. */
+  readonly disruptedMs: ReadonlyMap<string, number>;
+  /** When each operator process started. `processStarted` fills it. */
+  readonly startedMs: Map<string, number>;
 }
 
 /**
- * Safety invariants, checked against the API server's state at every commit. End-of-run checks are
- * in `convergence.ts`.
+ * The invariants that the scenario `faults` checks at every commit, in addition to those of
+ * `safety/`. End-of-run checks are in `convergence.ts`.
  */
 export class Oracles {
   readonly violations: Violation[] = [];
   readonly #api: FakeApiServer;
   readonly #clock: FakeClock;
   readonly #disruptedMs: ReadonlyMap<string, number>;
-  readonly #liveBySlot = new Map<string, Set<string>>();
-  readonly #origins = new Map<string, Origin>();
-  readonly #startedMs = new Map<string, number>();
+  readonly #startedMs: Map<string, number>;
+  /** When each task was created, by uid. */
+  readonly #createdMs = new Map<string, number>();
   readonly #finishedSlots = new Set<string>();
   /**
    * Slots in which a task finished successfully on its own, regardless of what later happened to
    * the task's Pod.
    */
   readonly #everFinished = new Set<string>();
-  readonly #doubledSlots = new Set<string>();
   readonly #cronRuns = new Map<string, string>();
-  readonly #limits = new Map<
-    string,
-    { readonly fromMs: number; readonly limit: Partial<Amounts> | undefined }[]
-  >();
   /** UIDs of the Pods that a preemption record has named. */
   readonly #victims = new Set<string>();
   readonly #killCauses = new KillCauses();
 
-  constructor(api: FakeApiServer, clock: FakeClock, disruptedMs: ReadonlyMap<string, number>) {
+  constructor(api: FakeApiServer, clock: FakeClock, { disruptedMs, startedMs }: Times) {
     this.#api = api;
     this.#clock = clock;
     this.#disruptedMs = disruptedMs;
+    this.#startedMs = startedMs;
     api.onCommit((commit) => this.#judge(commit));
   }
 
@@ -140,9 +120,6 @@ export class Oracles {
     switch (commit.ref.plural) {
       case 'pods':
         this.#judgePod(commit);
-        break;
-      case 'quotas':
-        this.#noteQuota(commit);
         break;
       case 'servicejobs':
       case 'adhocjobs':
@@ -167,25 +144,17 @@ export class Oracles {
       if (this.#isOperator(by)) this.fail('foreign', `${by} ${change.type} ${podKey(pod)}`);
       return;
     }
-    if (change.type === 'added') {
-      this.#origins.set(pod.metadata.uid ?? '', { by, atMs: this.#clock.monotonicMs() });
-    }
+    if (change.type === 'added')
+      this.#createdMs.set(pod.metadata.uid ?? '', this.#clock.monotonicMs());
     this.#judgeSlot(change.type, pod);
-    if (this.#isOperator(by)) {
-      if (change.type === 'added') this.#judgePlacement(pod, by);
-      else this.#judgeKill(pod, change.previous as Pod | undefined, by);
-    }
+    if (this.#isOperator(by)) this.#judgeKill(pod, change.previous as Pod | undefined, by);
   }
 
-  /** A release is a placement. `watchGuestWrites` judges what is written. */
+  /** A guest is evicted only for a recorded preemption, or because its gang is incomplete. */
   #judgeGuest(change: Commit['change'], by: string): void {
     const [pod, previous] = [change.object as Pod, change.previous as Pod | undefined];
     const { uid = '', deletionTimestamp } = pod.metadata;
-    if (previous === undefined) return;
-    if (placeOf(pod) !== placeOf(previous))
-      this.#origins.set(uid, { by, atMs: this.#clock.monotonicMs() });
-    if (!this.#isOperator(by)) return;
-    if (isRelease(change)) this.#judgePlacement(pod, by);
+    if (previous === undefined || !this.#isOperator(by)) return;
     if (deletionTimestamp === previous.metadata.deletionTimestamp || this.#victims.has(uid)) return;
     const members = ([...this.#api.all(PODS)] as Pod[]).filter(
       ({ metadata }) => metadata.labels?.['app'] === pod.metadata.labels?.['app'],
@@ -199,21 +168,9 @@ export class Oracles {
   #judgeSlot(type: 'added' | 'modified' | 'deleted', pod: Pod): void {
     const slot = slotOf(pod);
     if (slot === undefined) return;
-    const { uid = '', labels, deletionTimestamp } = pod.metadata;
-    const live = this.#liveBySlot.get(slot) ?? new Set<string>();
-    this.#liveBySlot.set(slot, live);
-    const isLive = type !== 'deleted' && !isTerminal(pod) && !isLost(pod);
+    const { labels, deletionTimestamp } = pod.metadata;
     if (type === 'added' && this.#finishedSlots.has(slot)) {
       this.fail('finished', `${podKey(pod)} runs instance ${slot} again`);
-    }
-    if (isLive) live.add(uid);
-    else live.delete(uid);
-    if (live.size > 1 && !this.#doubledSlots.has(slot)) {
-      this.#doubledSlots.add(slot);
-      this.fail(
-        'instance',
-        `${live.size} live Pods of ${slot} (${labels?.[LABEL.job]}), the last is ${podKey(pod)}`,
-      );
     }
     const isBounded = labels?.[LABEL.jobKind] === 'AdhocJob';
     if (!isBounded || pod.status?.phase !== 'Succeeded') return;
@@ -232,94 +189,14 @@ export class Oracles {
   }
 
   /**
-   * Checks a placement against the Pods that the leader could know about. These are its own Pods,
-   * Pods that existed before it started, and foreign Pods old enough to be in any cache. Pods that
-   * other processes created after it started (by an in-flight request, or as a paused leader) are
-   * ignored.
-   */
-  #judgePlacement(placed: Pod, by: string): void {
-    const nodeName = placeOf(placed);
-    let onNode = NOTHING;
-    const byRole = new Map<string, Amounts>();
-    for (const pod of this.#api.all(PODS) as Iterable<Pod>) {
-      if (isTerminal(pod) || isGated(pod) || !this.#couldKnow(pod, by)) continue;
-      if (placeOf(pod) === nodeName) onNode = plus(onNode, requestsOf(pod));
-      const payer = isMezzo(pod) ? roleOf(pod) : guestRoleOf(this.#api, pod);
-      if (payer === undefined || isLost(pod) || isLostGuest(this.#api, pod)) continue;
-      for (const role of withAncestors(payer)) {
-        byRole.set(role, plus(byRole.get(role) ?? NOTHING, requestsOf(pod)));
-      }
-    }
-    const node = this.#api.peek(NODES, { name: nodeName }) as Partial<Node> | undefined;
-    const allocatable = amountsOf(node?.status?.allocatable);
-    if (node !== undefined && exceeds(onNode, allocatable)) {
-      this.fail(
-        'capacity',
-        `${by} put ${podKey(placed)} on ${nodeName}: ${show(onNode)} of ${show(allocatable)}`,
-      );
-    }
-    for (const role of withAncestors(guestRoleOf(this.#api, placed) ?? roleOf(placed))) {
-      const limit = this.#loosestLimit(role);
-      const used = byRole.get(role) ?? NOTHING;
-      if (limit !== undefined && exceeds(used, limit)) {
-        this.fail(
-          'quota',
-          `${by} made ${podKey(placed)}: role ${role} has ${show(used)} of ${show(limit)}`,
-        );
-      }
-    }
-  }
-
-  #couldKnow(pod: Pod, by: string): boolean {
-    const origin = this.#origins.get(pod.metadata.uid ?? '');
-    const nowMs = this.#clock.monotonicMs();
-    if (origin === undefined) {
-      return this.#clock.nowMs() - Date.parse(pod.metadata.creationTimestamp ?? '') > STALE_VIEW_MS;
-    }
-    if (origin.by === by) return true;
-    return origin.atMs < (this.#startedMs.get(by) ?? nowMs);
-  }
-
-  #noteQuota({ change }: Commit): void {
-    const { spec } = change.object as QuotaObject;
-    const limit = change.type === 'deleted' ? undefined : amountsOf(spec.limits);
-    const fromMs = this.#clock.monotonicMs();
-    const known = this.#limits.get(spec.role);
-    if (known === undefined) this.#limits.set(spec.role, [{ fromMs, limit }]);
-    else known.push({ fromMs, limit });
-  }
-
-  /**
-   * Returns the highest limit that an operator's cache may still hold, or undefined for no limit.
-   */
-  #loosestLimit(role: string): Amounts | undefined {
-    const steps = this.#limits.get(role);
-    if (steps === undefined) return undefined;
-    const sinceMs = this.#clock.monotonicMs() - STALE_VIEW_MS;
-    let loosest: Amounts | undefined;
-    for (const [index, { fromMs, limit }] of steps.entries()) {
-      const untilMs = steps[index + 1]?.fromMs ?? Infinity;
-      if (untilMs < sinceMs) continue;
-      // If the quota was created after the run started, the role had no limit before that.
-      if (limit === undefined || (index === 0 && fromMs > 0 && fromMs > sinceMs)) return undefined;
-      loosest = {
-        cpuMillis: Math.max(loosest?.cpuMillis ?? 0, limit.cpuMillis ?? Infinity),
-        memBytes: Math.max(loosest?.memBytes ?? 0, limit.memBytes ?? Infinity),
-      };
-    }
-    return loosest;
-  }
-
-  /**
-   * Checks that a kill had a cause: the job was changed or deleted, the node was disrupted, the Pod
-   * was preempted, or its slot had a duplicate.
+   * Checks that a kill had a cause: the job was changed or deleted, the node was disrupted, or the
+   * Pod was preempted.
    */
   #judgeKill(pod: Pod, previous: Pod | undefined, by: string): void {
     if (previous === undefined || previous.metadata.deletionTimestamp !== undefined) return;
     if (pod.metadata.deletionTimestamp === undefined || previous.status?.phase !== 'Running')
       return;
-    const bornMs = this.#origins.get(pod.metadata.uid ?? '')?.atMs ?? 0;
-    if (this.#doubledSlots.has(slotOf(pod) ?? '')) return;
+    const bornMs = this.#createdMs.get(pod.metadata.uid ?? '') ?? 0;
     if ((this.#disruptedMs.get(pod.spec.nodeName ?? '') ?? -1) >= bornMs) return;
     if (!this.#killCauses.isNeedless(pod, this.#clock.monotonicMs() - STALE_VIEW_MS)) return;
     this.fail('needless', `${by} killed ${podKey(pod)}, which was running and wanted`);
@@ -361,9 +238,4 @@ export function cronTargetOf({ metadata }: KubeObject): string | undefined {
   if (owner === undefined) return undefined;
   const at = metadata.annotations?.['mezzo.dev/scheduled-at'];
   return at === undefined ? undefined : `${owner.uid}@${at}`;
-}
-
-function withAncestors(role: string): readonly string[] {
-  const parts = role.split('/');
-  return parts.map((_, index) => parts.slice(0, index + 1).join('/'));
 }

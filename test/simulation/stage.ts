@@ -12,6 +12,7 @@ import { type ConfigChanges, createTestOperator } from '../support/testOperator.
 import { StoryGuests } from './guests/storyGuests.ts';
 import { History } from './history.ts';
 import { Kubelets } from './kubelet.ts';
+import { type Safety, watchSafety } from './safety/safety.ts';
 import { applyChange, type Change } from './untidy/changes.ts';
 import { startDisruptionController } from './untidy/disruptionController.ts';
 import type { Finding } from './untidy/finding.ts';
@@ -34,6 +35,8 @@ const CONFIG: ConfigChanges = { ...leaseOf(7500), expectsReports: false, batchMs
 export class Stage {
   readonly clock = new FakeClock();
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
+  /** The findings of the safety checks. */
+  readonly findings: Finding[] = [];
   readonly history: History;
   readonly guests: StoryGuests | undefined;
   /** Undefined before the first start, and between a kill and the next start. */
@@ -44,6 +47,7 @@ export class Stage {
   readonly #options: StoryOptions;
   readonly #config: ConfigChanges;
   readonly #kubelets: Kubelets;
+  readonly #safety: Safety;
   #stopOperator: () => void = () => undefined;
   #operators = 0;
 
@@ -52,6 +56,7 @@ export class Stage {
     this.#options = options;
     this.#config = { ...CONFIG, ...config };
     this.history = new History(clock, options.keepsHistory === true);
+    this.#safety = watchSafety(api, (finding) => this.findings.push(finding));
     api.onCommit((commit) => {
       const lines = describeCommit(commit);
       if (lines.length > 0 || commit.ref.plural === PODS.plural)
@@ -74,6 +79,11 @@ export class Stage {
     if (this.#operators === 0) this.#startOperator();
   }
 
+  /** Judges the guests, and returns whether they or a safety check still wait for the operator. */
+  isWaiting(): boolean {
+    return this.guests?.judgeState() === true || this.#safety.isWaiting();
+  }
+
   /** Kills the operator. Another one starts soon after, and waits for the lease. */
   killOperator(): void {
     this.history.record('==>', 'the operator is killed');
@@ -89,10 +99,12 @@ export class Stage {
     const { history, clock } = this;
     return {
       seed: this.#options.seed,
-      violations: [...(this.guests?.findings ?? []), ...findings].map((finding) => ({
-        ...finding,
-        atMs: clock.monotonicMs(),
-      })),
+      violations: [...this.findings, ...(this.guests?.findings ?? []), ...findings].map(
+        (finding) => ({
+          ...finding,
+          atMs: clock.monotonicMs(),
+        }),
+      ),
       hash: history.hash(),
       history: history.lines,
       events: history.count,

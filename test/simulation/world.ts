@@ -19,9 +19,10 @@ import { watchGuestWrites } from './guests/guestOracles.ts';
 import { GuestWorkload } from './guests/guestWorkload.ts';
 import { History } from './history.ts';
 import { Kubelets } from './kubelet.ts';
-import { Oracles, type Violation } from './oracles.ts';
+import { Oracles, STALE_VIEW_MS, type Violation } from './oracles.ts';
 import type { LaunchOperator } from './process.ts';
 import { Replica } from './replica.ts';
+import { type Safety, watchSafety } from './safety/safety.ts';
 import { Workload, type WorkloadOptions } from './workload.ts';
 
 export interface RunOptions {
@@ -72,12 +73,17 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   const activeMs = 20_000 + plan.int(45_000);
   const clock = new FakeClock();
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
+  const startedMs = new Map<string, number>();
+  const safety = watchSafety(api, ({ oracle, message }) => oracles.fail(oracle, message), {
+    lagMs: STALE_VIEW_MS,
+    startedMs,
+  });
   const history = new History(clock, keepsHistory);
   api.onCommit((commit) => history.record(commit.by, describeCommit(commit)));
   const kubelets = new Kubelets({ api, clock, rng: stream('kubelets') });
   const { nodes, cpus, foreignShare, isTight } = drawFleet(plan);
   const fleet = new Fleet({ api, clock, rng: stream('fleet'), kubelets, cpus });
-  const oracles = new Oracles(api, clock, fleet.disruptedMs);
+  const oracles = new Oracles(api, clock, { disruptedMs: fleet.disruptedMs, startedMs });
   if (options.hasGuests)
     watchGuestWrites(api, ({ oracle, message }) => oracles.fail(oracle, message));
   const gc = stream('gc');
@@ -127,6 +133,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   const convergedAfterMs = await converge({
     clock,
     oracles,
+    safety,
     missing: () => [...shortfalls(api, only, oracles.cronTargets), ...(guests?.shortfalls() ?? [])],
   });
   for (const replica of replicas) replica.end();
@@ -167,15 +174,16 @@ function drawFleet(rng: Rng): FleetPlan {
 async function converge(run: {
   readonly clock: FakeClock;
   readonly oracles: Oracles;
+  readonly safety: Safety;
   readonly missing: () => ReturnType<typeof shortfalls>;
 }): Promise<number | undefined> {
-  const { clock, oracles, missing } = run;
+  const { clock, oracles, safety, missing } = run;
   const startMs = clock.monotonicMs();
   let isQuiet = false;
   while (oracles.violations.length === 0) {
     const found = missing();
     if (found.length === 0 && isQuiet) return clock.monotonicMs() - startMs;
-    isQuiet = found.length === 0;
+    isQuiet = found.length === 0 && !safety.isWaiting();
     if (clock.monotonicMs() - startMs > CONVERGENCE_LIMIT_MS) {
       for (const { oracle, message } of found) oracles.fail(oracle, message);
     }

@@ -135,6 +135,11 @@ describe('the import rules between layers', () => {
     { rule: 'command-stays-light', from: 'cli/src/a.ts', to: 'common/http/x.ts' },
     { rule: 'pages-know-no-server', from: 'console/web/a.ts', to: 'console/server/x.ts' },
     {
+      rule: 'oracles-import-no-operator',
+      from: 'test/simulation/safety/a.ts',
+      to: 'operator/src/api/x.ts',
+    },
+    {
       rule: 'no-cycles',
       from: 'operator/src/runtime/ring1.ts',
       to: 'operator/src/runtime/ring2.ts',

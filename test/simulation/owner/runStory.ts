@@ -13,6 +13,7 @@ import { FakeClock } from '../../support/fakeClock.ts';
 import { createTestOperator } from '../../support/testOperator.ts';
 import { History } from '../history.ts';
 import type { Violation } from '../oracles.ts';
+import { watchSafety } from '../safety/safety.ts';
 import type { StoryOptions } from '../stage.ts';
 import type { Finding } from '../untidy/finding.ts';
 import type { RunResult } from '../world.ts';
@@ -67,6 +68,7 @@ class StoryRun {
   violations: readonly Violation[] = [];
   readonly #options: StoryOptions;
   readonly #api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
+  readonly #safety = watchSafety(this.#api, (finding) => this.#fail([finding]));
   readonly #observer: Observer;
   readonly #owner: Owner;
   readonly #lease: typeof SHORT_LEASE;
@@ -272,7 +274,7 @@ class StoryRun {
       const findings = outcome.length > 0 ? outcome : judgeFigures(scene, notes);
       const quietMs = scene.nowMs - this.#podsChangedMs;
       if (quietMs > PATIENCE_MS || scene.nowMs - startMs > MAX_REST_MS) this.#fail(findings);
-      if (findings.length > 0 || this.#isTakingOver()) continue;
+      if (findings.length > 0 || this.#isTakingOver() || this.#safety.isWaiting()) continue;
       // A new job is ready before its first watch is over.
       if (scene.isReady && quietMs < (notes.settings.update.watchSeconds + 2) * 1000) continue;
       if (scene.isReady) this.#owner.prove();

@@ -77,7 +77,7 @@ async function play(stage: Stage, referee: Referee, { seconds }: Step): Promise<
       stage.changedMs = clock.monotonicMs();
       continue;
     }
-    const isBusy = [referee.judgeState(), stage.guests?.judgeState()].includes(true);
+    const isBusy = [referee.judgeState(), stage.isWaiting()].includes(true);
     if (seconds !== undefined) {
       if (elapsedMs >= seconds * 1000) return;
     } else if (!isBusy && clock.monotonicMs() - stage.changedMs >= QUIET_MS) {

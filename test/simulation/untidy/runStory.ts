@@ -77,7 +77,7 @@ class StoryRun {
       if (quietMs < QUIET_MS && !isOverdue) continue;
       const cluster = readCluster(this.#stage.api);
       if (isOverdue) return { cluster, findings: [RESTLESS] };
-      if (this.#stage.guests?.judgeState() || isInMotion(cluster)) continue;
+      if (this.#stage.isWaiting() || isInMotion(cluster)) continue;
       const findings = [...judgeWaiting(cluster), ...judgeReasons(cluster), ...unclosed(cluster)];
       const isSlow = this.#stage.killedMs >= startMs;
       if (findings.length === 0 || quietMs >= (isSlow ? LONG_PATIENCE_MS : PATIENCE_MS))

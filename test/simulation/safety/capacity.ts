@@ -1,0 +1,36 @@
+import { podKey } from '../podFacts.ts';
+import { type Books, type Check, isLaunch } from './check.ts';
+import { namesIn, readAmounts, show, sum } from './facts/amounts.ts';
+import { totalOf } from './facts/reservations.ts';
+
+/** No launch takes more than its node has, or room that is reserved for another role. */
+export const capacity = ({ facts, reservations }: Books): Check => ({
+  *onPod(change) {
+    const { after: launched, by } = change;
+    const node = facts.node(launched.node);
+    if (!isLaunch(change) || node === undefined) return;
+    const pods = facts.knownTo(by).filter((record) => record.node === launched.node);
+    const subject = `${by} put ${podKey(launched.pod)} on ${launched.node}`;
+    const slots = Number(node.status?.allocatable?.['pods'] ?? Infinity);
+    if (pods.length > slots)
+      yield {
+        kind: 'a node has too many Pods',
+        message: `${subject}: ${pods.length} of ${slots} Pods`,
+      };
+    for (const name of namesIn(launched.amounts)) {
+      const allocatable = readAmounts(node.status?.allocatable)[name] ?? 0;
+      const used = sum(pods, ({ amounts }) => amounts[name]);
+      const message = `${subject}: ${show(name, used)} of ${show(name, allocatable)}`;
+      const idle =
+        totalOf(reservations.certainOn(launched.node), name) -
+        sum(pods, ({ reserved }) => reserved[name]);
+      const isUnreserved = (launched.reserved[name] ?? 0) < (launched.amounts[name] ?? 0);
+      if (used > allocatable) yield { kind: 'a node is above its capacity', message };
+      else if (isUnreserved && used + idle > allocatable)
+        yield {
+          kind: 'a task takes reserved room',
+          message: `${message}, beside ${show(name, idle)} of unused reservations`,
+        };
+    }
+  },
+});

@@ -1,0 +1,126 @@
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type Amounts, perResource, readAmounts, readRequests } from './amounts.ts';
+import type { Facts } from './facts.ts';
+import { hasFinished, instanceOf, type PodRecord, settingOf, stopIntent } from './podRecord.ts';
+import type { Versions } from './versions.ts';
+
+export interface Rank {
+  readonly role: string;
+  readonly tier: string;
+  readonly priority: number;
+}
+
+/** The instances of one job, or the guests of one owner, that may have waited for room. */
+export interface Waiter {
+  readonly owner: string | undefined;
+  readonly count: number;
+  readonly ranks: readonly Rank[];
+  /** The size of an instance in each revision. */
+  readonly sizes: readonly Amounts[];
+  readonly isUpdating: boolean;
+  /** Whether constraints, affinity, host ports or volumes may keep it from a node that has room. */
+  readonly hasRules: boolean;
+  readonly createdMs: number;
+}
+
+export const largest = ({ sizes }: Waiter): Amounts =>
+  perResource((name) => Math.max(...sizes.map((size) => size[name] ?? 0)));
+
+const jobRank = ({ spec }: JobObject): Rank => ({
+  role: spec.role,
+  tier: spec.tier ?? 'preemptible',
+  priority: spec.priority ?? 0,
+});
+
+/** Returns the ranks that a Pod has had since `sinceMs`. A task has the rank of its job. */
+export function ranksOf(facts: Facts, record: PodRecord, sinceMs: number): readonly Rank[] {
+  const { pod, owner = '', role = '', tier } = record;
+  const ranks = facts.jobs.get(owner)?.since(sinceMs).map(jobRank) ?? [];
+  return ranks.length > 0
+    ? ranks
+    : [{ role, tier, priority: Number(settingOf(pod, 'priority') ?? 0) }];
+}
+
+/** Whether a task may preempt another by tier or priority. Source: docs/concepts/preemption.md. */
+export const outranks = (rank: Rank, other: Rank): boolean =>
+  rank.tier === other.tier
+    ? rank.tier !== 'revocable' && rank.role === other.role && rank.priority > other.priority
+    : rank.tier === 'production';
+
+const RULES =
+  /"(affinity|hostPort|nodeSelector|topologySpreadConstraints|constraints|topologyKey|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims)"/;
+const hasRules = (spec: object): boolean => RULES.test(JSON.stringify(spec));
+
+const sizeOf = ({ spec }: JobObject): Amounts =>
+  spec.podTemplate === undefined
+    ? readAmounts(spec.template?.resources)
+    : readRequests(spec.podTemplate.spec as unknown as Pod['spec']);
+
+/** Returns the parts of a spec whose change begins an update. */
+function revisionOf({ spec }: JobObject): string {
+  const { restart, revision } = ('update' in spec && spec.update) || {};
+  const { template, podTemplate, tier, constraints } = spec;
+  return JSON.stringify([template, podTemplate, tier, constraints, restart, revision]);
+}
+
+/** Counts the instances that have run to their end. */
+export const countFinished = (pods: readonly PodRecord[]): number =>
+  new Set(pods.filter(hasFinished).map((record) => instanceOf(record) ?? record)).size;
+
+function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, sinceMs: number) {
+  const [recent, all] = [versions.since(sinceMs), versions.since(-Infinity)];
+  if (recent.length === 0) return [];
+  const pods = facts.podsOf(owner);
+  const isOutdated = ({ createdMs }: PodRecord): boolean =>
+    new Set(versions.since(createdMs - facts.lagMs).map(revisionOf)).size > 1;
+  const recentPods = pods.filter(({ endedMs = Infinity }) => endedMs >= sinceMs);
+  const replaced = recentPods.filter(
+    (record) => stopIntent(record) === 'restart' || isOutdated(record),
+  );
+  const staying = recentPods.filter(
+    (record) =>
+      record.createdMs < sinceMs &&
+      record.endedMs === undefined &&
+      !facts.isLost(record) &&
+      !replaced.includes(record),
+  );
+  const isAdhoc = recent[0]?.kind === 'AdhocJob';
+  const done = isAdhoc ? countFinished(pods.filter((record) => !recentPods.includes(record))) : 0;
+  const waiter: Waiter = {
+    owner,
+    count: Math.max(...recent.map(({ spec }) => spec.instances ?? 1)) - staying.length - done,
+    ranks: recent.map(jobRank),
+    sizes: all.map(sizeOf),
+    isUpdating: replaced.length > 0 || pods.some((record) => stopIntent(record) === 'restart'),
+    hasRules: all.some(({ spec }) => hasRules(spec)),
+    createdMs: facts.edits.find(({ object }) => object.metadata.uid === owner)?.atMs ?? 0,
+  };
+  return waiter.count > 0 ? [waiter] : [];
+}
+
+function guestWaiters(facts: Facts, sinceMs: number): readonly Waiter[] {
+  const gated = facts.pods.filter(
+    ({ kind, placed, endedMs = Infinity }) =>
+      kind === 'guest' && Math.min(placed?.atMs ?? Infinity, endedMs) >= sinceMs,
+  );
+  return [...Map.groupBy(gated, (record) => record.owner ?? record).values()].map((records) => {
+    const { pod, owner, createdMs } = records[0] as PodRecord;
+    const children = Number(settingOf(pod, 'children') ?? 0);
+    return {
+      owner,
+      count: Math.max(records.length + children, Number(settingOf(pod, 'gang-size') ?? 0)),
+      ranks: records.flatMap((record) => ranksOf(facts, record, sinceMs)),
+      sizes: records.map(({ amounts }) => amounts),
+      isUpdating: false,
+      hasRules: hasRules(pod.spec),
+      createdMs,
+    };
+  });
+}
+
+/** Returns all work that may have waited for room at some time since `sinceMs`. */
+export const waitersSince = (facts: Facts, sinceMs: number): readonly Waiter[] => [
+  ...[...facts.jobs].flatMap(([owner, versions]) => jobWaiter(facts, owner, versions, sinceMs)),
+  ...guestWaiters(facts, sinceMs),
+];

@@ -1,0 +1,190 @@
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { NODES } from '../../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { Commit, FakeApiServer } from '../../../support/fakeApiServer.ts';
+import { isLostGuest } from '../../guests/guestFacts.ts';
+import { isOperator, nextRecord, type PodRecord } from './podRecord.ts';
+import { Versions } from './versions.ts';
+
+export interface Lag {
+  /** The longest time by which an operator's watches or writes may be late. */
+  readonly lagMs?: number;
+  /** When each operator process started. A process lists all objects at its start. */
+  readonly startedMs?: ReadonlyMap<string, number>;
+}
+
+/** A change of what a user wrote, or of a Node. */
+export interface Edit {
+  readonly atMs: number;
+  readonly plural: string;
+  readonly type: Commit['change']['type'];
+  readonly object: KubeObject;
+}
+
+/** A write to a Pod. */
+export interface PodChange {
+  readonly before: PodRecord | undefined;
+  readonly after: PodRecord;
+  readonly by: string;
+}
+
+/** An operator on a perfect network acts on a change within this time. */
+export const REACTION_MS = 1000;
+
+const JOBS = new Set(['servicejobs', 'adhocjobs']);
+const SETTINGS = new Set(['roles', 'quotas', 'reservations', 'poddisruptionbudgets']);
+
+export const isReady = (node: Node | undefined): boolean =>
+  node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+
+/** Whether a node takes new tasks that tolerate no taint. */
+export const isOpen = (node: Node | undefined): boolean =>
+  isReady(node) && node?.spec?.unschedulable !== true && (node?.spec?.taints ?? []).length === 0;
+
+/** The history of the objects that the checks read. It holds no status of a Mezzo object. */
+export class Facts {
+  readonly api: FakeApiServer;
+  readonly lagMs: number;
+  /** The readable specs of each job, by uid. */
+  readonly jobs = new Map<string, Versions<JobObject>>();
+  readonly edits: Edit[] = [];
+  /** The operator that wrote last, and the time of its first write since another one wrote. */
+  leader: { readonly name: string; readonly sinceMs: number } | undefined;
+  /** The periods in which no operator is known to have led. */
+  readonly #outages: { readonly fromMs: number; readonly untilMs: number }[] = [];
+  #leaderWroteMs = 0;
+  readonly #startedMs: ReadonlyMap<string, number> | undefined;
+  readonly #pods = new Map<string | undefined, PodRecord>();
+  readonly #live = new Map<string | undefined, PodRecord>();
+  readonly #byOwner = new Map<string | undefined, Map<string | undefined, PodRecord>>();
+  readonly #nodes = new Map<string, Versions<Node>>();
+
+  constructor(api: FakeApiServer, { lagMs = 0, startedMs }: Lag) {
+    this.api = api;
+    this.lagMs = lagMs;
+    this.#startedMs = startedMs;
+  }
+
+  get nowMs(): number {
+    return this.api.clock.monotonicMs();
+  }
+
+  /** Every Pod that has existed. */
+  get pods(): readonly PodRecord[] {
+    return [...this.#pods.values()];
+  }
+
+  /** The Pods that have a node and have not ended. */
+  get live(): readonly PodRecord[] {
+    return [...this.#live.values()];
+  }
+
+  get nodes(): readonly Node[] {
+    return [...this.api.all(NODES)] as Node[];
+  }
+
+  node(name: string): Node | undefined {
+    return this.#nodes.get(name)?.latest;
+  }
+
+  nodeVersions(name: string, sinceMs: number): readonly Node[] {
+    return this.#nodes.get(name)?.since(sinceMs) ?? [];
+  }
+
+  /** Returns every Pod that the owner has had. */
+  podsOf(owner: string): readonly PodRecord[] {
+    return [...(this.#byOwner.get(owner)?.values() ?? [])];
+  }
+
+  /** Returns the time before which the operator must have seen every write. */
+  seenUntilMs(operator: string): number {
+    return Math.max(this.nowMs - this.lagMs, this.#startedMs?.get(operator) ?? -Infinity);
+  }
+
+  /** Returns the live Pods that the operator placed itself, or must have seen. */
+  knownTo(operator: string): readonly PodRecord[] {
+    const untilMs = this.seenUntilMs(operator);
+    return this.live.filter(
+      ({ placed }) => placed?.by === operator || (placed?.atMs ?? 0) < untilMs,
+    );
+  }
+
+  /** Returns the time since which operators have led for `durationMs`. Outages do not count. */
+  ledSinceMs(durationMs: number): number {
+    let sinceMs = this.nowMs - durationMs;
+    for (const { fromMs, untilMs } of this.#outages.toReversed())
+      if (untilMs >= sinceMs) sinceMs -= untilMs - fromMs;
+    return sinceMs;
+  }
+
+  /** Whether the present leader has had `durationMs` and the lag to act on an event at `sinceMs`. */
+  hasHad(durationMs: number, sinceMs: number): boolean {
+    const startMs = Math.max(sinceMs, this.leader?.sinceMs ?? Infinity);
+    return this.nowMs - startMs > durationMs + this.lagMs;
+  }
+
+  /** Whether a Pod is lost with its node. The mark counts only if the node has really been away. */
+  isLost({ pod, kind, node, createdMs }: PodRecord): boolean {
+    if (kind === 'guest') return isLostGuest(this.api, pod);
+    if (pod.metadata.annotations?.[ANNOTATION.lost] === undefined) return false;
+    const versions = this.nodeVersions(node, createdMs - this.lagMs);
+    return this.node(node) === undefined || !versions.every(isReady);
+  }
+
+  noteWriter(by: string): void {
+    if (!isOperator(by)) return;
+    const { nowMs } = this;
+    if (by !== this.leader?.name) {
+      this.#outages.push({ fromMs: this.#leaderWroteMs, untilMs: nowMs });
+      this.leader = { name: by, sinceMs: nowMs };
+    }
+    this.#leaderWroteMs = nowMs;
+  }
+
+  notePod({ change, by }: Commit): PodChange {
+    const pod = change.object as Pod;
+    const { uid } = pod.metadata;
+    const before = this.#pods.get(uid);
+    const write = { pod, by, atMs: this.nowMs, isRemoved: change.type === 'deleted' };
+    const after = nextRecord(this.api, before, write);
+    this.#pods.set(uid, after);
+    if (after.node !== '' && after.endedMs === undefined) this.#live.set(uid, after);
+    else this.#live.delete(uid);
+    this.#byOwner.set(after.owner, (this.#byOwner.get(after.owner) ?? new Map()).set(uid, after));
+    return { before, after, by };
+  }
+
+  /** Records a write to another kind. Returns undefined unless it changes a spec or a Node. */
+  noteEdit({ ref: { plural }, change, by }: Commit): Edit | undefined {
+    const { type, object, previous } = change;
+    const { name, uid = '', generation, deletionTimestamp } = object.metadata;
+    const isSameSpec =
+      type === 'modified' &&
+      generation === previous?.metadata.generation &&
+      deletionTimestamp === previous?.metadata.deletionTimestamp;
+    const isNode = plural === NODES.plural;
+    if (!isNode && (isSameSpec || !(JOBS.has(plural) || SETTINGS.has(plural)))) return undefined;
+    const isGone = type === 'deleted' || deletionTimestamp !== undefined;
+    const { status: _status, ...written } = object as KubeObject & { readonly status?: unknown };
+    const edit: Edit = {
+      atMs: this.nowMs,
+      plural,
+      type: isGone ? 'deleted' : type,
+      object: written,
+    };
+    if (isNode) this.#addVersion(this.#nodes, name, isGone ? undefined : (object as Node));
+    // The former spec of a job stays in force while the stored one is unreadable.
+    else if (JOBS.has(plural) && typeof ((written as JobObject).spec.instances ?? 1) === 'number')
+      this.#addVersion(this.jobs, uid, isGone ? undefined : (written as JobObject));
+    if (!isOperator(by)) this.edits.push(edit);
+    return edit;
+  }
+
+  #addVersion<T>(objects: Map<string, Versions<T>>, key: string, value: T | undefined): void {
+    const versions = objects.get(key) ?? new Versions<T>();
+    objects.set(key, versions);
+    versions.add(this.nowMs, value);
+  }
+}

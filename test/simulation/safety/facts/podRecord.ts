@@ -1,0 +1,111 @@
+import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { FakeApiServer } from '../../../support/fakeApiServer.ts';
+import {
+  guestRoleOf,
+  isGated,
+  isInAdmittedNamespace,
+  isReleased,
+} from '../../guests/guestFacts.ts';
+import { isMezzo, isTerminal, placeOf, roleOf } from '../../podFacts.ts';
+import { type Amounts, type Quantities, readAmounts, readRequests } from './amounts.ts';
+
+/** A write: when it happened on the monotonic clock, and who sent it. */
+export interface Stamp {
+  readonly atMs: number;
+  readonly by: string;
+}
+
+/** The latest version of a Pod, and when it passed each step of its life. */
+export interface PodRecord {
+  readonly pod: Pod;
+  readonly kind: 'task' | 'guest' | 'foreign';
+  /** The uid of the job or controller, or the name that a guest's gang has. */
+  readonly owner: string | undefined;
+  /** The role that pays. A foreign Pod has none. */
+  readonly role: string | undefined;
+  readonly tier: string;
+  readonly amounts: Amounts;
+  /** The part of `amounts` that the Pod's annotation charges to reservations. */
+  readonly reserved: Amounts;
+  /** The node that the Pod is bound to or was chosen for. It is empty while the Pod is gated. */
+  readonly node: string;
+  readonly createdMs: number;
+  /** The write that gave the Pod its present node. */
+  readonly placed: Stamp | undefined;
+  /** The write that began to stop the Pod while it was alive. */
+  readonly stopped: Stamp | undefined;
+  readonly endedMs: number | undefined;
+}
+
+/** Returns a guest's setting, which may be a label or an annotation. */
+export const settingOf = ({ metadata }: Pod, name: string): string | undefined =>
+  metadata.labels?.[`mezzo.dev/${name}`] ?? metadata.annotations?.[`mezzo.dev/${name}`];
+
+export const isActive = ({ node, stopped, endedMs }: PodRecord): boolean =>
+  node !== '' && stopped === undefined && endedMs === undefined;
+
+/** Whether the task ran to its end without being stopped. */
+export const hasFinished = ({ pod, stopped }: PodRecord): boolean =>
+  pod.status?.phase === 'Succeeded' && stopped === undefined;
+
+export const instanceOf = ({ pod }: PodRecord): string | undefined =>
+  pod.metadata.labels?.[LABEL.instance];
+
+export const isOperator = (by: string): boolean => by.startsWith('operator');
+
+/** Returns why an operator stopped the Pod. Nothing is written to a guest, which is only evicted. */
+export function stopIntent({ pod, kind, stopped }: PodRecord): string | undefined {
+  if (stopped === undefined || !isOperator(stopped.by)) return undefined;
+  return kind === 'guest' ? 'preempt' : pod.metadata.annotations?.[ANNOTATION.intent];
+}
+
+function readTier(api: FakeApiServer, pod: Pod): string {
+  const isCounted =
+    !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && !isInAdmittedNamespace(api, pod);
+  if (isCounted) return 'production';
+  return settingOf(pod, 'tier') ?? (pod.metadata.ownerReferences ? 'preemptible' : 'production');
+}
+
+function readOwner(pod: Pod): string | undefined {
+  const { namespace, labels, ownerReferences } = pod.metadata;
+  if (isMezzo(pod)) return labels?.[LABEL.jobUid];
+  const gang = settingOf(pod, 'gang');
+  return gang === undefined ? ownerReferences?.[0]?.uid : `${namespace}/${gang}`;
+}
+
+interface PodWrite extends Stamp {
+  readonly pod: Pod;
+  readonly isRemoved: boolean;
+}
+
+export function nextRecord(
+  api: FakeApiServer,
+  old: PodRecord | undefined,
+  { pod, isRemoved, ...stamp }: PodWrite,
+): PodRecord {
+  const { annotations = {}, deletionTimestamp } = pod.metadata;
+  const role = isMezzo(pod) ? roleOf(pod) : guestRoleOf(api, pod);
+  const node = isGated(pod) ? '' : placeOf(pod);
+  const hasNewDeadline = pod.spec.activeDeadlineSeconds !== old?.pod.spec.activeDeadlineSeconds;
+  const isStop =
+    old !== undefined &&
+    old.endedMs === undefined &&
+    (isRemoved || deletionTimestamp !== undefined || hasNewDeadline);
+  const kind = role === undefined ? 'foreign' : 'guest';
+  return {
+    pod,
+    kind: isMezzo(pod) ? 'task' : kind,
+    // A task loses its job's label when it leaves the job's Services.
+    owner: readOwner(pod) ?? old?.owner,
+    role,
+    tier: readTier(api, pod),
+    amounts: readRequests(pod.spec),
+    reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Quantities),
+    node,
+    createdMs: old?.createdMs ?? stamp.atMs,
+    placed: node === (old?.node ?? '') ? old?.placed : stamp,
+    stopped: old?.stopped ?? (isStop ? stamp : undefined),
+    endedMs: old?.endedMs ?? (isRemoved || isTerminal(pod) ? stamp.atMs : undefined),
+  };
+}

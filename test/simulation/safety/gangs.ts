@@ -1,0 +1,98 @@
+import { type Books, type Check, isLaunch, isStop } from './check.ts';
+import { REACTION_MS } from './facts/facts.ts';
+import { type Gang, isPartial, readGang } from './facts/gang.ts';
+import { isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
+
+/** The operator launches or evicts all members of a gang within this time. */
+const TOGETHER_MS = 4000;
+/** Time for the operator to notice a time-out and to stop the members. */
+const SLACK_MS = 15_000;
+
+const KINDS = {
+  launch: 'a gang starts only in part',
+  preemption: 'a preemption leaves a part of a gang',
+  loss: 'a gang stays below minCount beyond its timeout',
+} as const;
+
+/** A period in which a gang has members, but too few. */
+interface Shortage {
+  readonly cause: keyof typeof KINDS;
+  readonly sinceMs: number;
+}
+
+/**
+ * A gang starts and is preempted as a whole, in one topology domain. If it loses members in another
+ * way, it is stopped after its time-out.
+ * Source: docs/concepts/gangs.md, and "Gangs" in pods.md.
+ */
+export function gangs({ facts }: Books): Check {
+  const shortages = new Map<string, Shortage>();
+
+  /** Whether a user or a node has changed something, which may keep the other members from following. */
+  const isDisturbed = ({ sinceMs }: Shortage): boolean =>
+    facts.edits.some(
+      ({ atMs, type }) => atMs >= sinceMs - (type === 'added' ? 0 : facts.lagMs + REACTION_MS),
+    );
+
+  function spansDomains({ topologyKey, members }: Gang, launched: PodRecord): boolean {
+    const { owner = '', placed } = launched;
+    const firstMs = Math.min(...members.map(({ createdMs }) => createdMs));
+    // An edit of the key moves no running task.
+    const keys = facts.jobs.get(owner)?.since(firstMs - facts.lagMs) ?? [];
+    if (
+      topologyKey === undefined ||
+      keys.some(({ spec }) => spec.gang?.topologyKey !== topologyKey)
+    )
+      return false;
+    const known = facts.knownTo(placed?.by ?? '');
+    const domains = members
+      .filter((member) => isActive(member) && known.includes(member))
+      .flatMap(({ node }) => facts.node(node)?.metadata.labels?.[topologyKey] ?? []);
+    return new Set(domains).size > 1;
+  }
+
+  return {
+    *onPod(change) {
+      const { owner } = change.after;
+      const gang = owner === undefined ? undefined : readGang(facts, change.after);
+      if (owner === undefined || gang === undefined) return;
+      if (isLaunch(change) && spansDomains(gang, change.after))
+        yield {
+          kind: 'a gang spans several domains',
+          message: `${gang.name} has members with different values of ${gang.topologyKey}`,
+        };
+      const intent = isStop(change) ? stopIntent(change.after) : undefined;
+      const loses =
+        change.before !== undefined && isActive(change.before) && !isActive(change.after);
+      const old = shortages.get(owner);
+      if (!isPartial(gang)) shortages.delete(owner);
+      else if (old !== undefined && loses && intent !== 'preempt')
+        shortages.set(owner, { ...old, cause: 'loss' });
+      else if (old === undefined) {
+        const other = intent === 'preempt' ? 'preemption' : 'loss';
+        shortages.set(owner, { cause: isLaunch(change) ? 'launch' : other, sinceMs: facts.nowMs });
+      }
+    },
+
+    *overdue() {
+      for (const [owner, shortage] of shortages) {
+        if (!facts.hasHad(TOGETHER_MS, shortage.sinceMs)) continue;
+        const gang = readGang(facts, facts.podsOf(owner).at(-1) as PodRecord);
+        if (gang === undefined || !isPartial(gang)) {
+          shortages.delete(owner);
+          continue;
+        }
+        const cause = isDisturbed(shortage) ? 'loss' : shortage.cause;
+        if (cause === 'loss' && !facts.hasHad(gang.timeoutMs + SLACK_MS, shortage.sinceMs))
+          continue;
+        shortages.delete(owner);
+        yield {
+          kind: KINDS[cause],
+          message: `${gang.name} has had ${gang.members.length} of ${gang.quorum} members since ${shortage.sinceMs / 1000} s: ${KINDS[cause]}`,
+        };
+      }
+    },
+
+    isWaiting: () => shortages.size > 0,
+  };
+}

@@ -1,0 +1,241 @@
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { NODES } from '../../../common/schema/kubeKinds.ts';
+import { QUOTAS, RESERVATIONS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import { MadeUpCluster } from './madeUpCluster.ts';
+
+let cluster: MadeUpCluster;
+beforeEach(() => {
+  cluster = new MadeUpCluster();
+});
+
+const ON_NODE_2 = { node: 'node-2' };
+const RESERVED = { annotations: { [ANNOTATION.reserved]: '{"cpus":"2"}' } };
+const reserve = (role: string, cpus: number): void =>
+  cluster.create(RESERVATIONS, 'kept', { role, agent: 'node-1', resources: { cpus } });
+
+describe('capacity', () => {
+  test('counts a terminating task until it has ended', () => {
+    cluster.job('web', { instances: 4 });
+    for (const name of ['web-0', 'web-1']) cluster.launch(name);
+    cluster.end('web-0');
+    cluster.launch('web-2');
+    cluster.stop('web-1', 'kill');
+    expect(cluster.found).toEqual([]);
+    cluster.launch('web-3');
+    expect(cluster.found).toEqual(['a node is above its capacity']);
+  });
+
+  test('counts Pod slots', () => {
+    cluster.setNode('node-1', 'True', '1');
+    cluster.job('web', { instances: 2 });
+    for (const name of ['web-0', 'web-1']) cluster.launch(name);
+    expect(cluster.found).toEqual(['a node has too many Pods']);
+  });
+
+  test("finds a task in another role's reservation", () => {
+    reserve('ops', 3);
+    cluster.job('web');
+    cluster.launch('web-0');
+    expect(cluster.found).toEqual(['a task takes reserved room']);
+  });
+});
+
+describe('limits', () => {
+  const PASSED = ['a role passes its limit'];
+
+  test.each([
+    ['its role', 'eng/web', { limits: { cpus: 2 } }, PASSED],
+    ['an ancestor', 'eng', { limits: { cpus: 2 } }, PASSED],
+    ['another role', 'ops', { limits: { cpus: 2 } }, []],
+    [
+      'its tier',
+      'eng',
+      { tierLimits: [{ tier: 'preemptible', limits: { cpus: 2 } }] },
+      ['a tier passes its limit'],
+    ],
+    ['another tier', 'eng', { tierLimits: [{ tier: 'production', limits: { cpus: 2 } }] }, []],
+  ])('judges a launch by the limit of %s', (_name, role, spec, expected) => {
+    cluster.quota(role, spec);
+    cluster.job('web', { instances: 2 });
+    for (const name of ['web-0', 'web-1']) cluster.launch(name);
+    expect(cluster.found).toEqual(expected);
+  });
+
+  test('a new leader must count the terminating task of the former one', async () => {
+    cluster.quota('eng', { limits: { cpus: 2 } });
+    for (const name of ['old', 'new']) cluster.job(name);
+    cluster.launch('old-0', ON_NODE_2);
+    cluster.stop('old-0', 'kill');
+    await cluster.lead(20);
+    cluster.operator = 'operator-2';
+    cluster.launch('new-0');
+    expect(cluster.found).toEqual(PASSED);
+  });
+
+  test.each([
+    { name: 'binds if it is forced', force: true, lagMs: 0, expected: PASSED },
+    { name: 'is refused otherwise', force: false, lagMs: 0, expected: [] },
+    { name: 'may be unknown while a watch is late', force: true, lagMs: 60_000, expected: [] },
+  ])('a limit that is lowered below consumption $name', async ({ force, lagMs, expected }) => {
+    cluster = new MadeUpCluster({ lagMs });
+    cluster.quota('eng', { limits: { cpus: 4 } });
+    cluster.job('web', { instances: 3 });
+    cluster.launch('web-0');
+    await cluster.lead(1);
+    cluster.edit(QUOTAS, 'eng', { limits: { cpus: 1 }, force });
+    await cluster.lead(30);
+    cluster.launch('web-1');
+    expect(cluster.found).toEqual(expected);
+    cluster.launch('web-2', ON_NODE_2);
+    expect(cluster.found).toEqual([...expected, ...PASSED]);
+  });
+
+  test('an idle reservation is consumed, and a task in it starts above the limit', () => {
+    cluster.quota('eng', { limits: { cpus: 1 }, force: true });
+    reserve('eng', 2);
+    cluster.job('small', { cpus: 1 });
+    cluster.launch('small-0', ON_NODE_2);
+    expect(cluster.found).toEqual(PASSED);
+    cluster.job('web', { instances: 2 });
+    cluster.launch('web-0', RESERVED);
+    expect(cluster.found).toEqual(PASSED);
+    cluster.launch('web-1', RESERVED);
+    expect(cluster.found).toEqual([...PASSED, ...PASSED]);
+  });
+});
+
+describe('instances', () => {
+  test.each([
+    { state: 'terminating', isMarked: false, ready: 'True', expected: ['a task is doubled'] },
+    {
+      state: 'marked as lost on a ready node',
+      isMarked: true,
+      ready: 'True',
+      expected: ['a task is doubled'],
+    },
+    { state: 'lost with its node', isMarked: true, ready: 'Unknown', expected: [] },
+  ])('judges a second Pod while the first is $state', ({ isMarked, ready, expected }) => {
+    cluster.job('web');
+    cluster.launch('web-0');
+    cluster.setNode('node-1', ready);
+    cluster.stop('web-0', 'kill');
+    if (isMarked) cluster.annotate('web-0', { [ANNOTATION.lost]: 'true' });
+    cluster.launch('web-0-b', ON_NODE_2);
+    expect(cluster.found).toEqual(expected);
+  });
+});
+
+describe('successors', () => {
+  const NO_ROOM = ['an update stops an instance whose successor gets no room'];
+  const launchRival = (tier: string) => (): void => {
+    cluster.job('rival', { role: 'ops', tier, cpus: 4 });
+    cluster.launch('rival-0');
+  };
+
+  test.each([
+    ['nothing follows', () => undefined, NO_ROOM],
+    ['work of the same tier takes the room', launchRival('preemptible'), NO_ROOM],
+    ['the leader changes', () => Object.assign(cluster, { operator: 'operator-2' }), NO_ROOM],
+    ['the successor starts', () => cluster.launch('web-0-b'), []],
+    ['production work takes the room', launchRival('production'), []],
+    ['the node is cordoned', () => cluster.edit(NODES, 'node-1', { unschedulable: true }), []],
+    ['the job is scaled down', () => cluster.edit(SERVICE_JOBS, 'web', { instances: 0 }), []],
+  ])('judges a stop after which %s', async (_name, happen, expected) => {
+    cluster.job('web');
+    cluster.launch('web-0');
+    await cluster.lead(10);
+    cluster.edit(SERVICE_JOBS, 'web', { template: { resources: { cpus: 3 } } });
+    cluster.stop('web-0', 'restart');
+    await cluster.lead(60);
+    cluster.end('web-0');
+    await cluster.lead(5);
+    expect([cluster.found, cluster.safety.isWaiting()]).toEqual([[], true]);
+    happen();
+    await cluster.lead(30);
+    expect([cluster.found, cluster.safety.isWaiting()]).toEqual([expected, false]);
+  });
+});
+
+describe('victims', () => {
+  const NOBODY = ['a victim has no beneficiary'];
+  const NEEDLESS = ['a victim was not needed'];
+  const URGENT = { role: 'eng', tier: 'production' };
+
+  test.each([
+    { waits: 'nothing', job: { instances: 0 }, victims: 1, expected: NOBODY },
+    { waits: 'a job of the same rank', job: { role: 'ops' }, victims: 1, expected: NOBODY },
+    { waits: 'a job that fits no node', job: { ...URGENT, cpus: 5 }, victims: 1, expected: NOBODY },
+    {
+      waits: 'a job that has free room',
+      job: { ...URGENT, cpus: 1 },
+      victims: 1,
+      expected: NEEDLESS,
+    },
+    { waits: 'a job that needs one', job: URGENT, victims: 1, expected: [] },
+    { waits: 'a job that needs one', job: URGENT, victims: 2, expected: NEEDLESS },
+    { waits: 'a job that needs two', job: { ...URGENT, cpus: 3 }, victims: 2, expected: [] },
+  ])('judges $victims evictions while $waits waits', async ({ job, victims, expected }) => {
+    cluster.job('batch', { role: 'ops', cpus: 1, instances: 7 });
+    for (let instance = 0; instance < 7; instance += 1)
+      cluster.launch(`batch-${instance}`, instance < 3 ? {} : ON_NODE_2);
+    await cluster.lead(10);
+    cluster.job('web', job);
+    for (let instance = 0; instance < victims; instance += 1)
+      cluster.stop(`batch-${instance}`, 'preempt');
+    expect(cluster.found).toEqual(expected);
+  });
+
+  test('accepts a victim that frees quota', async () => {
+    cluster.quota('eng', { limits: { cpus: 2 } });
+    cluster.job('batch');
+    cluster.launch('batch-0');
+    await cluster.lead(10);
+    cluster.job('web', URGENT);
+    cluster.stop('batch-0', 'preempt');
+    expect(cluster.found).toEqual([]);
+  });
+});
+
+describe('gangs', () => {
+  const submit = async (gang: object = {}): Promise<void> => {
+    cluster.job('train', { instances: 2, gang: { minCount: 2, timeoutSeconds: 30, ...gang } });
+    await cluster.lead(5);
+    cluster.launch('train-0');
+  };
+
+  test('finds a start in part', async () => {
+    await submit();
+    await cluster.lead(5);
+    expect(cluster.found).toEqual(['a gang starts only in part']);
+  });
+
+  test('finds members in two domains', async () => {
+    await submit({ topologyKey: 'zone' });
+    cluster.launch('train-1', ON_NODE_2);
+    expect(cluster.found).toEqual(['a gang spans several domains']);
+  });
+
+  test.each([
+    [['train-0'], ['a preemption leaves a part of a gang']],
+    [['train-0', 'train-1'], []],
+  ])('judges the preemption of %j', async (names, expected) => {
+    await submit();
+    cluster.launch('train-1');
+    cluster.job('web', { tier: 'production', cpus: 4, instances: 2 });
+    await cluster.lead(5);
+    for (const name of names) cluster.stop(name, 'preempt');
+    await cluster.lead(5);
+    expect(cluster.found).toEqual(expected);
+  });
+
+  test('allows the loss of a member until the time-out', async () => {
+    await submit();
+    cluster.launch('train-1');
+    cluster.end('train-0');
+    await cluster.lead(40);
+    expect(cluster.found).toEqual([]);
+    await cluster.lead(10);
+    expect(cluster.found).toEqual(['a gang stays below minCount beyond its timeout']);
+  });
+});

@@ -1,0 +1,129 @@
+import { podKey } from '../podFacts.ts';
+import { type Books, type Check, isStop } from './check.ts';
+import { outranks, ranksOf } from './facts/demand.ts';
+import { type Edit, type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
+import { instanceOf, isActive, isOperator, type PodRecord, stopIntent } from './facts/podRecord.ts';
+
+/** The room of a stopped instance is held for 10 to 15 s after its end. */
+const PATIENCE_MS = 20_000;
+/** A Pod that is still there this long after its grace period counts as stuck. */
+const STUCK_MS = 15_000;
+
+/** A running instance that an update has stopped, and that has no successor yet. */
+interface Gap {
+  readonly job: string;
+  readonly old: PodRecord;
+  readonly stoppedMs: number;
+}
+
+/**
+ * Each instance that an update stops is followed by a new one, of whichever revision, unless a
+ * user's change or a fault took its room in between.
+ * Source: docs/guide/updates.md, "Room and availability".
+ */
+export function successors({ facts }: Books): Check {
+  const gaps = new Set<Gap>();
+  return {
+    onPod(change) {
+      const { before, after } = change;
+      const job = after.owner ?? '';
+      const wasReady = before?.pod.status?.conditions?.some(
+        ({ type, status }) => type === 'Ready' && status === 'True',
+      );
+      if (isStop(change) && stopIntent(after) === 'restart' && wasReady && facts.jobs.has(job))
+        gaps.add({ job, old: after, stoppedMs: facts.nowMs });
+      for (const gap of gaps) if (gap.job === job && isClosed(facts, gap)) gaps.delete(gap);
+      return [];
+    },
+
+    *overdue() {
+      for (const gap of gaps) {
+        const awaited = awaitedPods(facts, gap);
+        const endedMs = Math.max(...awaited.map((record) => record.endedMs ?? Infinity));
+        if (awaited.some((record) => isStuck(facts, record))) gaps.delete(gap);
+        if (!facts.hasHad(PATIENCE_MS, endedMs) || !gaps.delete(gap)) continue;
+        if (isClosed(facts, gap) || EXCUSES.some((excuses) => excuses(facts, gap))) continue;
+        yield {
+          kind: 'an update stops an instance whose successor gets no room',
+          message: `${podKey(gap.old.pod)} was stopped for an update at ${gap.stoppedMs / 1000} s, and has no successor at ${facts.nowMs / 1000} s`,
+        };
+      }
+    },
+
+    isWaiting: () => gaps.size > 0,
+  };
+}
+
+/** Whether the instance has a new Pod, or the job has all its instances without it. */
+function isClosed(facts: Facts, { job, old, stoppedMs }: Gap): boolean {
+  const pods = facts.podsOf(job);
+  const spec = facts.jobs.get(job)?.latest?.spec;
+  const isSuccessor = (record: PodRecord): boolean =>
+    record.createdMs >= stoppedMs && instanceOf(record) === instanceOf(old);
+  return (
+    spec === undefined ||
+    pods.some(isSuccessor) ||
+    pods.filter(isActive).length >= (spec.instances ?? 1)
+  );
+}
+
+/**
+ * Returns the Pods whose room the successor may wait for: the old one, the Pods that were already
+ * terminating, and the victims that were evicted until soon after the old one's end.
+ */
+function awaitedPods(facts: Facts, { old, stoppedMs }: Gap): readonly PodRecord[] {
+  const { pods } = facts;
+  const { endedMs = Infinity } =
+    pods.find(({ pod }) => pod.metadata.uid === old.pod.metadata.uid) ?? {};
+  const ledMs = Math.max(endedMs, facts.leader?.sinceMs ?? 0);
+  return pods.filter((record) => {
+    const atMs = record.stopped?.atMs ?? Infinity;
+    if (atMs > stoppedMs) return stopIntent(record) === 'preempt' && atMs <= ledMs + PATIENCE_MS;
+    return (record.endedMs ?? Infinity) >= stoppedMs && !isStuck(facts, record, stoppedMs);
+  });
+}
+
+function isStuck(facts: Facts, { pod, endedMs }: PodRecord, atMs = facts.nowMs): boolean {
+  const wallMs = facts.api.clock.nowMs() - (facts.nowMs - atMs);
+  return (
+    endedMs === undefined && wallMs > Date.parse(pod.metadata.deletionTimestamp ?? '') + STUCK_MS
+  );
+}
+
+/** Returns the edits that the operator cannot have considered when it stopped the instance. */
+const unseenEdits = (facts: Facts, { stoppedMs }: Gap): readonly Edit[] =>
+  facts.edits.filter(({ atMs }) => atMs > stoppedMs - facts.lagMs - REACTION_MS);
+
+/** The events that may take the room of a successor. */
+const EXCUSES: readonly ((facts: Facts, gap: Gap) => boolean)[] = [
+  // The job was edited again, after the edit that began the update.
+  (facts, gap) => {
+    const own = unseenEdits(facts, gap).filter(
+      ({ type, object }) => type !== 'added' && object.metadata.uid === gap.job,
+    );
+    return own.length > 1 || own.some(({ atMs }) => atMs > gap.stoppedMs);
+  },
+  // A Role, a Quota, a Reservation or a budget changed.
+  (facts, gap) =>
+    unseenEdits(facts, gap).some(({ plural }) => plural !== 'nodes' && !plural.endsWith('jobs')),
+  // A node closed. The successor may have been meant for another node than the old instance's.
+  (facts, gap) =>
+    unseenEdits(facts, gap).some(
+      ({ plural, type, object: { metadata }, atMs }) =>
+        plural === 'nodes' &&
+        (type === 'deleted' ||
+          (type === 'modified' && !facts.nodeVersions(metadata.name, atMs + 1).every(isOpen))),
+    ),
+  // Another scheduler placed a Pod, or work started that could have preempted the successor.
+  (facts, { old, stoppedMs }) =>
+    facts.pods.some((record) => {
+      const { placed } = record;
+      if (placed === undefined || record.owner === old.owner) return false;
+      if (!isOperator(placed.by)) return placed.atMs >= stoppedMs - facts.lagMs;
+      const own = ranksOf(facts, old, stoppedMs);
+      return (
+        placed.atMs >= stoppedMs &&
+        ranksOf(facts, record, stoppedMs).some((rank) => own.some((other) => outranks(rank, other)))
+      );
+    }),
+];

@@ -1,0 +1,171 @@
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { FRAMEWORKS, type FrameworkObject } from '../../../common/schema/mezzoKinds.ts';
+import { podKey } from '../podFacts.ts';
+import { type Books, type Check, isStop } from './check.ts';
+import {
+  type Amounts,
+  isWithin,
+  namesIn,
+  perResource,
+  type Resource,
+  readAmounts,
+  sum,
+} from './facts/amounts.ts';
+import {
+  largest,
+  outranks,
+  type Rank,
+  ranksOf,
+  type Waiter,
+  waitersSince,
+} from './facts/demand.ts';
+import { type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
+import { readGang } from './facts/gang.ts';
+import { type PodRecord, stopIntent } from './facts/podRecord.ts';
+import { totalOf } from './facts/reservations.ts';
+
+/** A preemption whose victims all still run after this time is decided again. */
+const DECISION_MS = 3000;
+/** The operator waits for a terminating Pod whose grace period ends within this time. */
+const LONG_GRACE_MS = 120_000;
+
+/** The fullest state of the cluster in which the operator can have chosen a victim. */
+interface Moment extends Books {
+  readonly sinceMs: number;
+  /** The Pods whose room the operator could not count on. The victim is one of them. */
+  readonly occupants: readonly PodRecord[];
+  readonly waiters: readonly Waiter[];
+}
+
+/**
+ * Each eviction has a beneficiary: waiting work that may take the victim's place, that could run at
+ * all, and that does not fit while the victim stays.
+ * Source: docs/concepts/preemption.md and sharing.md.
+ */
+export const victims = (books: Books): Check => ({
+  *onPod(change) {
+    const { facts } = books;
+    const victim = change.after;
+    if (!isStop(change) || stopIntent(victim) !== 'preempt' || followsItsGang(facts, victim))
+      return;
+    const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS + REACTION_MS);
+    const ranks = ranksOf(facts, victim, sinceMs);
+    const mayTake = (taker: Rank): boolean =>
+      ranks.some((rank) => outranks(taker, rank) || mayReclaim(taker, rank));
+    if (frameworkRanks(facts).some(mayTake)) return;
+    const waiters = waitersSince(facts, sinceMs).filter((waiter) => !isTooLarge(facts, waiter));
+    const takers = waiters.filter(
+      ({ owner, ranks: own }) =>
+        (owner === undefined || owner !== victim.owner) && own.some(mayTake),
+    );
+    const occupants = facts.pods.filter((record) => isOccupant(facts, record, { victim, sinceMs }));
+    const moment = { ...books, sinceMs, occupants, waiters };
+    const subject = `${change.by} evicted ${podKey(victim.pod)} at ${facts.nowMs / 1000} s`;
+    if (takers.length === 0)
+      yield {
+        kind: 'a victim has no beneficiary',
+        message: `${subject}, but nothing waits that may take its place`,
+      };
+    else if (takers.every((taker) => surelyFits(moment, taker)))
+      yield {
+        kind: 'a victim was not needed',
+        message: `${subject}, but all work that may take its place fits beside it`,
+      };
+  },
+});
+
+const mayReclaim = (taker: Rank, rank: Rank): boolean =>
+  taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.role !== rank.role;
+
+/** The API server does not know what a framework waits for, so it may always want to reclaim. */
+const frameworkRanks = ({ api }: Facts): readonly Rank[] =>
+  ([...api.all(FRAMEWORKS)] as FrameworkObject[]).flatMap(({ spec }) =>
+    (spec.roles ?? []).map((role) => ({ role, tier: 'preemptible', priority: 0 })),
+  );
+
+/** Whether the victim's gang was already below its minimum, so that its members must go too. */
+function followsItsGang(facts: Facts, victim: PodRecord): boolean {
+  const gang = readGang(facts, victim);
+  return gang !== undefined && gang.members.length + 1 < gang.quorum;
+}
+
+const isTooLarge = (facts: Facts, { sizes }: Waiter): boolean =>
+  !facts.nodes.some(({ status }) =>
+    sizes.some((size) => copiesIn(readAmounts(status?.allocatable), size) > 0),
+  );
+
+function isOccupant(
+  facts: Facts,
+  record: PodRecord,
+  { victim, sinceMs }: { readonly victim: PodRecord; readonly sinceMs: number },
+): boolean {
+  const { pod, node, stopped, endedMs = Infinity } = record;
+  if (node === '' || endedMs < sinceMs) return false;
+  if (record === victim || stopped === undefined) return true;
+  const graceLeftMs = Date.parse(pod.metadata.deletionTimestamp ?? '') - facts.api.clock.nowMs();
+  const isEnding = graceLeftMs >= 0 && graceLeftMs + facts.nowMs - sinceMs <= LONG_GRACE_MS;
+  const preemption = pod.metadata.annotations?.[ANNOTATION.preemptedBy];
+  const isFellow =
+    preemption !== undefined &&
+    preemption === victim.pod.metadata.annotations?.[ANNOTATION.preemptedBy];
+  return !isFellow && !(isEnding && stopped.atMs < sinceMs);
+}
+
+const copiesIn = (room: Amounts, size: Amounts): number =>
+  Math.max(
+    0,
+    Math.min(...namesIn(size).map((name) => Math.floor((room[name] ?? 0) / (size[name] ?? 1)))),
+  );
+
+/** Whether all instances of the taker fit, even if all rivals and all guarantees are served first. */
+function surelyFits(moment: Moment, taker: Waiter): boolean {
+  const { facts, quotas, reservations, occupants, sinceMs } = moment;
+  if (taker.hasRules || occupants.some(({ pod }) => pod.spec.affinity?.podAntiAffinity))
+    return false;
+  const size = largest(taker);
+  const isProduction = taker.ranks.every(({ tier }) => tier === 'production');
+  // Work of a lower tier has a hold on free room only while an update replaces it.
+  const rivals = moment.waiters.filter(
+    (rival) =>
+      rival !== taker &&
+      (!isProduction || rival.isUpdating || rival.ranks.some(({ tier }) => tier === 'production')),
+  );
+  const displaced = (amounts: Amounts): number =>
+    Math.max(
+      0,
+      ...namesIn(size).map((name) => Math.ceil((amounts[name] ?? 0) / (size[name] ?? 1))),
+    );
+  const needed =
+    taker.count +
+    sum(rivals, (rival) => rival.count * displaced(largest(rival))) +
+    displaced(perResource((name) => quotas.guaranteedBelow(undefined, name)));
+  const reserved = (node: string, name: Resource) => totalOf(reservations.possibleOn(node), name);
+  const onNodes = sum(facts.nodes, ({ metadata: { name: node }, status }) => {
+    const isNew = facts.edits.some(
+      ({ atMs, object }) => atMs >= sinceMs && object.metadata.name === node,
+    );
+    if (isNew || !isOpen(facts.node(node))) return 0;
+    const pods = occupants.filter((record) => record.node === node);
+    const free = (name: Resource): number =>
+      (readAmounts(status?.allocatable)[name] ?? 0) -
+      reserved(node, name) -
+      sum(pods, ({ amounts }) => amounts[name]);
+    const slots = Number(status?.allocatable?.['pods'] ?? Infinity) - pods.length;
+    return Math.min(slots, copiesIn(perResource(free), size));
+  });
+  const underLimits = quotas.possible
+    .filter(({ role }) => taker.ranks.some((rank) => isWithin(rank.role, role)))
+    .flatMap(({ role, limits, tierLimits }) => {
+      const tasks = occupants.filter((record) => isWithin(record.role, role));
+      const used = (name: Resource): number =>
+        sum(tasks, ({ amounts }) => amounts[name]) +
+        sum(facts.nodes, ({ metadata }) => reserved(metadata.name, name));
+      return [limits, ...taker.ranks.map(({ tier }) => tierLimits[tier] ?? {})].map((limit) =>
+        copiesIn(
+          perResource((name) => (limit[name] ?? Infinity) - used(name)),
+          size,
+        ),
+      );
+    });
+  return Math.min(onNodes, ...underLimits) >= needed;
+}
