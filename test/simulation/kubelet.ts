@@ -45,6 +45,8 @@ interface Run {
 interface Script {
   readonly durationMs: number | undefined;
   readonly exitCode: number;
+  /** How long the container needs to stop. By default that is random, and short. */
+  readonly stopMs: number | undefined;
 }
 
 export interface KubeletOptions {
@@ -218,8 +220,8 @@ export class Kubelets {
     if (run.holds !== undefined && pod.metadata.annotations?.[NEVER_STOPS] !== undefined) return;
     const { rng } = this.#options;
     const graceMs = (pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
-    const stopMs = rng.next() < 0.1 ? graceMs : Math.min(graceMs, 100 + rng.int(2000));
-    this.#later(machine, run, stopMs, () => {
+    const stopMs = scriptOf(pod).stopMs ?? (rng.next() < 0.1 ? graceMs : 100 + rng.int(2000));
+    this.#later(machine, run, Math.min(graceMs, stopMs), () => {
       this.#end(machine, run, rng.next() < 0.3 ? 0 : 143);
       this.#later(machine, run, 50 + rng.int(500), () => {
         const by = `kubelet ${machine.name}`;
@@ -267,7 +269,9 @@ function scriptOf(pod: Pod): Script {
   const seconds = env.get('SIM_DURATION_SECONDS');
   const { annotations } = pod.metadata;
   const given = annotations?.['sim.mezzo.dev/duration-seconds'] ?? seconds;
+  const stopSeconds = env.get('SIM_STOP_SECONDS');
   return {
+    stopMs: stopSeconds === undefined ? undefined : Number(stopSeconds) * 1000,
     durationMs: given === undefined ? undefined : Number(given) * 1000,
     exitCode: Number(annotations?.['sim.mezzo.dev/exit-code'] ?? env.get('SIM_EXIT_CODE') ?? 0),
   };

@@ -19,6 +19,7 @@ export const ORACLES = {
   finished: 'a finished instance never runs again',
   unfinished: 'nothing counts as finished that was stopped half-way',
   lifecycle: 'no task is seen to take a way its lifecycle does not know',
+  parents: 'a job starts only after its parents have finished',
   cron: 'at most one run per cron target',
   needless: 'no healthy, wanted Pod is killed',
   lease: 'nothing is written without a valid lease',

@@ -1,4 +1,7 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
+import { drawStory as drawEverythingStory } from './everything/drawStory.ts';
+import { EVERYTHING_PLANTS } from './everything/plants.ts';
+import { runStory as runEverythingStory } from './everything/runStory.ts';
 import { GUEST_PLANTS } from './guests/plants.ts';
 import { withGuests } from './guests/storyGuests.ts';
 import { drawStory as drawOwnerStory } from './owner/drawStory.ts';
@@ -21,8 +24,21 @@ interface Scenario {
 }
 
 export const SCENARIOS = {
-  /** Two operators under faults of the network, the nodes and their own processes. */
-  faults: { plants: PLANTS, run: (options) => runSeed({ ...options, launch: realOperator }) },
+  /** All features meet on a full cluster, while writes fail and leaders change. */
+  everything: {
+    plants: EVERYTHING_PLANTS,
+    run: (options) =>
+      runEverythingStory(drawEverythingStory(createSeededRng(`${options.seed}/story`)), options),
+  },
+  /**
+   * Two operators under faults of the network, the nodes and their own processes. In odd seeds the
+   * Pods of other controllers run beside the jobs.
+   */
+  faults: {
+    plants: { ...PLANTS, ...GUEST_PLANTS },
+    run: (options) =>
+      runSeed({ ...options, launch: realOperator, hasGuests: Number(options.seed) % 2 === 1 }),
+  },
   /** Quotas, reservations and preemption on small, untidy clusters, judged by a reference. */
   untidy: {
     plants: UNTIDY_PLANTS,
@@ -39,11 +55,6 @@ export const SCENARIOS = {
     plants: SHARING_PLANTS,
     run: (options) =>
       runSharingStory(drawSharingStory(createSeededRng(`${options.seed}/story`)), options),
-  },
-  /** The Pods of other controllers run beside the jobs of `faults`. */
-  'faults-guests': {
-    plants: { ...PLANTS, ...GUEST_PLANTS },
-    run: (options) => runSeed({ ...options, launch: realOperator, hasGuests: true }),
   },
   /** The stories of `untidy`, in which most jobs are Deployments and batch Jobs. */
   'untidy-guests': {

@@ -3,7 +3,8 @@ import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
-import { directClient } from '../support/fakeApi/directTransport.ts';
+import { FailingTransport, type WriteFault } from '../support/fakeApi/directTransport.ts';
+import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
@@ -31,7 +32,7 @@ export interface StoryOptions {
 const RESTART_MS = 1000;
 const CONFIG: ConfigChanges = { ...leaseOf(7500), expectsReports: false, batchMs: 200 };
 
-/** One operator on a perfect network, so that its records are decided on the true state. */
+/** One operator whose watches never lag, so that its records are decided on the true state. */
 export class Stage {
   readonly clock = new FakeClock();
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
@@ -44,6 +45,8 @@ export class Stage {
   /** Monotonic time of the last change by the user, of a Pod or of a hold. */
   changedMs = 0;
   killedMs = -Infinity;
+  /** Decides how a write of the operator, such as `create pods web-0`, fails. By default none does. */
+  faultOf: (what: string) => WriteFault | undefined = () => undefined;
   readonly #options: StoryOptions;
   readonly #config: ConfigChanges;
   readonly #kubelets: Kubelets;
@@ -120,8 +123,11 @@ export class Stage {
     const clock = this.clock.forProcess();
     const refusal = (): string | undefined => (clock.state === 'killed' ? 'killed' : undefined);
     this.#stopOperator = () => clock.kill();
+    const transport = new FailingTransport(this.clock, refusal, (what) =>
+      clock.state === 'killed' ? undefined : this.faultOf(what),
+    );
     this.operator = createTestOperator({
-      kube: sabotage(directClient(this.api, identity, refusal), identity),
+      kube: sabotage(new FakeKubeClient(this.api, identity, transport), identity),
       clock,
       rng: createSeededRng(`${seed}/${identity}`),
       config: { identity, ...this.#config },

@@ -13,10 +13,11 @@ export class PretendFramework extends RecordingSink {
   /** True while it answers no offer. */
   isSilent = false;
   call: (body: object) => void = () => undefined;
+  /** The ids of the tasks that it has launched. It never removes one. */
+  protected readonly taskIds = new Set<string>();
   readonly #clock: Clock;
   readonly #role: string;
   #id: { readonly value: string } | undefined;
-  #launched = 0;
 
   constructor(clock: Clock, role: string) {
     super();
@@ -66,9 +67,11 @@ export class PretendFramework extends RecordingSink {
       Math.floor((scalars.find((it) => it.name === name)?.scalar.value ?? 0) / value),
     );
     const resources = needs.map(([name, value]) => ({ name, type: 'SCALAR', scalar: { value } }));
-    const tasks = Array.from({ length: Math.min(this.wanted, ...fitting) }, () =>
-      taskInfo(`task-${this.#launched++}`, { resources }, agent_id.value),
-    );
+    const tasks = Array.from({ length: Math.min(this.wanted, ...fitting) }, () => {
+      const taskId = `task-${this.taskIds.size}`;
+      this.taskIds.add(taskId);
+      return taskInfo(taskId, { resources }, agent_id.value);
+    });
     this.wanted -= tasks.length;
     if (tasks.length > 0) this.call({ type: 'ACCEPT', accept: launchOf([id.value], tasks) });
     else this.call({ type: 'DECLINE', decline: { offer_ids: [id] } });

@@ -7,7 +7,7 @@ const range = (count: number): number[] => [...Array(count).keys()];
 // `npm run sim -- --scenario NAME --seed S --verbose` prints the history of a seed that fails.
 // The single seeds have found faults.
 test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
-  { scenario: 'faults-guests', seeds: range(2) },
+  { scenario: 'faults', seeds: [1, 3] },
   { scenario: 'untidy-guests', seeds: range(8) },
   { scenario: 'sharing-guests', seeds: [...range(8), 17, 40, 265] },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
@@ -22,11 +22,11 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
 const MAX_SEEDS = 30;
 /** The scenario in which each bug is looked for, and the first seed. */
 const SEARCHES = {
-  releasesTwice: ['faults-guests', 0],
-  holdsGuests: ['faults-guests', 0],
-  evictsWaiting: ['faults-guests', 0],
+  releasesTwice: ['faults', 1],
+  holdsGuests: ['faults', 1],
+  evictsWaiting: ['faults', 1],
   deletesVictims: ['sharing-guests', 17],
-  evictsCounted: ['faults-guests', 0],
+  evictsCounted: ['faults', 1],
   saysNothing: ['sharing-guests', 0],
   tearsGangs: ['sharing-guests', 0],
 } as const satisfies Record<keyof typeof GUEST_PLANTS, readonly [ScenarioName, number]>;

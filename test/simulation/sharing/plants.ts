@@ -5,7 +5,7 @@ import { methodsOf, onRead, type Plant } from '../plants.ts';
 type Spec = { readonly [field: string]: unknown };
 
 /** Overwrites fields of the specs that the operator reads, also in the answers to its writes. */
-const misreading =
+export const misreading =
   (refs: readonly ResourceRef[], fields: (spec: Spec) => Spec) =>
   (kube: KubeApi): KubeApi => {
     const change = (object: KubeObject): KubeObject => {

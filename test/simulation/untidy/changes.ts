@@ -41,6 +41,8 @@ export interface PodPlan {
   readonly neverStops?: boolean;
   /** The Pod succeeds after this time. By default it runs until it is stopped. */
   readonly runSeconds?: number;
+  /** The Pod needs this time to stop, and its grace period allows for that. */
+  readonly stopSeconds?: number;
 }
 
 export interface JobPlan extends PodPlan {
@@ -174,10 +176,14 @@ function buildNode({ name, cpus, zone = 'a', gpus, taint }: NodePlan): ReturnTyp
 
 const labelsFor = ({ name, team }: PodPlan): Labels => ({ app: name, ...(team && { team }) });
 const memoryFor = ({ memGi }: PodPlan): string => (memGi === undefined ? '64Mi' : `${memGi}Gi`);
-const scriptFor = ({ runSeconds }: PodPlan): object =>
-  runSeconds === undefined
-    ? {}
-    : { env: [{ name: 'SIM_DURATION_SECONDS', value: String(runSeconds) }] };
+const graceFor = ({ stopSeconds = 0 }: PodPlan): number => stopSeconds + GRACE_SECONDS;
+
+function scriptFor({ runSeconds, stopSeconds }: PodPlan): object {
+  const env = Object.entries({ SIM_DURATION_SECONDS: runSeconds, SIM_STOP_SECONDS: stopSeconds })
+    .filter(([, seconds]) => seconds !== undefined)
+    .map(([name, seconds]) => ({ name, value: String(seconds) }));
+  return env.length === 0 ? {} : { env };
+}
 
 export function buildPodTemplate(plan: PodPlan): PodTemplateSpec {
   const { cpus, gpus, hostPort, near, avoids, tolerates } = plan;
@@ -209,7 +215,7 @@ export function buildPodTemplate(plan: PodPlan): PodTemplateSpec {
     },
     spec: {
       containers: [container],
-      terminationGracePeriodSeconds: GRACE_SECONDS,
+      terminationGracePeriodSeconds: graceFor(plan),
       ...((near ?? avoids) && { affinity }),
       ...(tolerates && { tolerations: tolerates.map((key) => ({ key, operator: 'Exists' })) }),
     },
@@ -224,7 +230,7 @@ function buildJobSpec(plan: JobPlan): object {
     ...scriptFor(plan),
     labels: labelsFor(plan),
     resources: { cpus: `${plan.cpus * 1000}m`, mem: memoryFor(plan) },
-    killGraceSeconds: GRACE_SECONDS,
+    killGraceSeconds: graceFor(plan),
   };
   const needsPodTemplate = [gpus, hostPort, near, avoids, tolerates, neverStops].some(Boolean);
   return {

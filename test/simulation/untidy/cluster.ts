@@ -213,7 +213,7 @@ function readShape(labels: Labels | undefined, spec: Pod['spec'] | undefined): S
 
 function readPod(pod: Pod, api: FakeApiServer): LivePod {
   const { name, uid = '', labels = {}, annotations = {} } = pod.metadata;
-  const job = jobNameOf(pod);
+  const job = jobNameOf(pod) ?? labels[LABEL.framework];
   const role = annotations[ANNOTATION.rolePath] ?? roleOf(pod);
   return {
     ...readShape(labels, pod.spec),

@@ -98,6 +98,37 @@ export class SlowTransport extends DirectTransport {
   }
 }
 
+/**
+ * The ways in which a write fails. The client knows that a `refused` write had no effect. It cannot
+ * tell a `lost` write from an `unanswered` one, which the server has applied.
+ */
+export type WriteFault = 'refused' | 'lost' | 'unanswered';
+
+/** A network without latency on which chosen writes fail. */
+export class FailingTransport extends DirectTransport {
+  readonly #faultOf: (what: string) => WriteFault | undefined;
+
+  constructor(
+    clock: Clock,
+    refusal: Authorizer,
+    faultOf: (what: string) => WriteFault | undefined,
+  ) {
+    super(clock, refusal);
+    this.#faultOf = faultOf;
+  }
+
+  override exchange<T>(exchange: Exchange<T>): Promise<T> {
+    const fault = exchange.kind === 'write' ? this.#faultOf(exchange.what) : undefined;
+    if (fault === undefined) return super.exchange(exchange);
+    const perform = (): never => {
+      if (fault === 'unanswered') exchange.perform();
+      const code = fault === 'refused' ? 'unavailable' : 'unknownOutcome';
+      throw kubeError(code, `${exchange.what}: ${fault}`);
+    };
+    return super.exchange({ ...exchange, perform });
+  }
+}
+
 /** A client without latency or faults. */
 export function directClient(
   api: FakeApiServer,

@@ -1,0 +1,79 @@
+import type { SchedulerEvent } from '../../../common/schema/mesos/event.ts';
+import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
+import type { Operator } from '../../../operator/src/manager/operator.ts';
+import type { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { PretendFramework } from '../../support/pretendFramework.ts';
+import type { FrameworkPlan } from './story.ts';
+
+const ENDED = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN)$/;
+
+/**
+ * A framework that follows docs/guide/frameworks.md. It replaces the tasks that end, subscribes to
+ * each new leader, asks about the tasks it has not heard of, and suppresses when it has enough.
+ */
+export class StoryFramework extends PretendFramework {
+  readonly plan: FrameworkPlan;
+  /** The number of tasks that it wants to run. */
+  instances = 0;
+  readonly #api: FakeApiServer;
+  readonly #ended = new Set<string>();
+  /** The tasks whose state the current leader has reported. */
+  readonly #reported = new Set<string>();
+  #leader: Operator | undefined;
+  #isSubscribing = false;
+  #isSuppressed = false;
+
+  constructor(api: FakeApiServer, plan: FrameworkPlan) {
+    super(api.clock, plan.role);
+    this.#api = api;
+    this.plan = plan;
+    this.cpus = plan.cpus;
+  }
+
+  addTasks(count: number): void {
+    this.instances += count;
+    this.wanted += count;
+  }
+
+  /** Takes the framework's next action. The story calls this every second. */
+  poll(operator: Operator | undefined): void {
+    if (operator?.hub() === undefined || this.#isSubscribing) return;
+    if (operator !== this.#leader || this.state !== 'open') return this.#connect(operator);
+    const unknown = [...this.taskIds].filter(
+      (id) => !this.#ended.has(id) && !this.#reported.has(id),
+    );
+    const tasks = unknown.map((value) => ({ task_id: { value } }));
+    if (tasks.length > 0) this.call({ type: 'RECONCILE', reconcile: { tasks } });
+    if (this.#isSuppressed === (this.wanted === 0)) return;
+    this.#isSuppressed = this.wanted === 0;
+    this.call({ type: this.#isSuppressed ? 'SUPPRESS' : 'REVIVE' });
+  }
+
+  override send(event: SchedulerEvent): void {
+    super.send(event);
+    if (event.type !== 'UPDATE') return;
+    const { task_id, state } = event.update.status;
+    this.#reported.add(task_id.value);
+    if (!ENDED.test(state) || this.#ended.has(task_id.value)) return;
+    this.#ended.add(task_id.value);
+    this.wanted += 1;
+  }
+
+  #connect(operator: Operator): void {
+    const connected = (): void => {
+      this.#leader = operator;
+      this.#isSuppressed = false;
+      this.#reported.clear();
+      const patch = { spec: { tier: this.plan.tier } };
+      for (const { metadata } of this.#api.all(FRAMEWORKS))
+        this.#api.patch(FRAMEWORKS, metadata, 'merge', patch, { by: 'user' });
+    };
+    this.#isSubscribing = true;
+    // A subscription fails if its write does. The next poll tries again.
+    void this.subscribe(operator)
+      .then(connected, () => undefined)
+      .finally(() => {
+        this.#isSubscribing = false;
+      });
+  }
+}
