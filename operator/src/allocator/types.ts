@@ -192,8 +192,8 @@ export interface Allocation {
   readonly kind: 'task' | 'offer' | 'hold';
   /** The key of the job that a hold belongs to. */
   readonly heldFor?: string;
-  /** True for a hold that yields to the successors of running tasks. */
-  readonly isGathered?: boolean;
+  /** True for a hold whose room the successors of running tasks, and all other holds, may take. */
+  readonly yieldsToHolds?: boolean;
   /** The tier of a task. Default: production. */
   readonly tier?: Tier;
 }

@@ -21,7 +21,7 @@ import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { isLeaving, taskViewOf } from '../tasks/taskView.ts';
 import { allocatorAgentOf } from './agents.ts';
-import type { CapacityHold } from './capacityHold.ts';
+import { type Hold, type HoldTarget, holdKey, isUsable, yieldsToHolds } from './hold.ts';
 import { type Ledger, ledgerOf } from './ledger.ts';
 import { roleTableOf } from './roleTable.ts';
 
@@ -30,7 +30,7 @@ export interface SnapshotInput {
   /** Pods being created. */
   readonly assumed: readonly Pod[];
   readonly offers: Iterable<OutstandingOffer>;
-  readonly holds: readonly CapacityHold[];
+  readonly holds: readonly Hold[];
   readonly reservations: ReadonlyMap<string, readonly AgentReservation[]>;
   /** Agents on which maintenance windows block new tasks. */
   readonly inMaintenance: ReadonlySet<string>;
@@ -93,31 +93,32 @@ function agentOf(input: SnapshotInput, node: Node, ledger: Ledger): AllocatorAge
 
 /**
  * Returns the holds whose instance has no task yet. Once the instance has a task, the task's Pod
- * counts instead of the hold. A task that an update is stopping does not use up a hold.
+ * counts instead of the hold. A task that an update is stopping does not end a hold.
  */
-export function openHolds(
-  holds: readonly CapacityHold[],
+export function openHolds<Target extends HoldTarget>(
+  holds: readonly Target[],
   tasks: readonly TaskView[],
-): readonly CapacityHold[] {
+): readonly Target[] {
   if (holds.length === 0) return holds;
-  const staying = tasks.filter((task) => task.state.state !== 'RESTARTING');
+  const current = tasks.filter((task) => task.state.state !== 'RESTARTING');
   const keysOf = (some: readonly TaskView[]) =>
-    new Set(some.map((task) => `${task.jobKey ?? ''}#${task.instance}`));
-  const [running, settled] = [keysOf(staying), keysOf(staying.filter((task) => !isLeaving(task)))];
-  return holds.filter(
-    (hold) => !(hold.isHome ? settled : running).has(`${hold.jobKey}#${hold.instance}`),
-  );
+    new Set(some.map(({ jobKey = '', instance }) => holdKey({ jobKey, instance })));
+  const withTask = {
+    anyTask: keysOf(current),
+    stayingTask: keysOf(current.filter((task) => !isLeaving(task))),
+  };
+  return holds.filter((hold) => !withTask[hold.purpose.endsWith].has(holdKey(hold)));
 }
 
 /**
  * Like `openHolds`, but reads the current Pods of the held instances. `assumed` are Pods
  * being created.
  */
-export function openHoldsNow(
+export function openHoldsNow<Target extends HoldTarget>(
   world: Pick<World, 'pods'>,
   assumed: Iterable<Pod>,
-  holds: readonly CapacityHold[],
-): readonly CapacityHold[] {
+  holds: readonly Target[],
+): readonly Target[] {
   if (holds.length === 0) return holds;
   const pods = [...Map.groupBy(holds, (hold) => hold.jobKey)].flatMap(([job, own]) => {
     const held = new Set(own.map((hold) => hold.instance));
@@ -130,7 +131,7 @@ export function openHoldsNow(
 export function allocationsOn(of: {
   readonly tasks: readonly TaskView[];
   readonly offers: Iterable<OutstandingOffer>;
-  readonly holds: readonly CapacityHold[];
+  readonly holds: readonly Hold[];
   readonly reservations: SnapshotInput['reservations'];
 }): readonly Allocation[] {
   // Sort the tasks so that list order does not affect which task is charged to which reservation.
@@ -189,7 +190,7 @@ export function offerAllocation(
 }
 
 /** A hold as the allocator counts it. Like a task, it uses its role's reservations first. */
-export function holdAllocation(hold: CapacityHold): Allocation {
+export function holdAllocation(hold: Hold): Allocation {
   return {
     agent: agentId(hold.agent),
     framework: holderOf(hold),
@@ -199,12 +200,15 @@ export function holdAllocation(hold: CapacityHold): Allocation {
     reserved: hold.resources,
     kind: 'hold',
     heldFor: hold.jobKey,
-    ...(hold.isGathered && { isGathered: true }),
+    ...(yieldsToHolds(hold) && { yieldsToHolds: true }),
   };
 }
 
-/** A framework would decline a part of its room, so a holder that gets no offers has it until then. */
-function holderOf({ framework, isPremature, jobKey }: CapacityHold): FrameworkId {
-  if (framework === undefined) return JOBS_FRAMEWORK;
-  return isPremature ? frameworkId(jobKey) : framework;
+/**
+ * Returns the framework that is offered the held room. An external framework would decline room
+ * that is not usable yet, so such room belongs to an id that gets no offers.
+ */
+function holderOf(hold: Hold): FrameworkId {
+  if (hold.framework === undefined) return JOBS_FRAMEWORK;
+  return isUsable(hold) ? hold.framework : frameworkId(hold.jobKey);
 }

@@ -17,6 +17,7 @@ import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
 import { SizingBook } from '../jobs/sizing/sizingBook.ts';
+import { VolumeHolds } from '../jobs/state/volumeHolds.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import { whatIf } from '../jobs/whatIf/whatIf.ts';
 import { createNoticeController } from '../notices/noticeController.ts';
@@ -41,6 +42,7 @@ import { Channel, type Controller, watch } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import type { World } from '../runtime/world.ts';
+import { Holds } from '../scheduler/holds/holds.ts';
 import { EvictionWarnings } from '../scheduler/passes/frameworks/evictionWarnings.ts';
 import type { FrameworkParts } from '../scheduler/passes/frameworks/frameworkPasses.ts';
 import { FrameworkWants } from '../scheduler/passes/frameworks/frameworkWants.ts';
@@ -58,7 +60,6 @@ import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { Feed } from '../views/feed/feed.ts';
 import { inViewSlices, roleViewSteps, type ViewInput } from '../views/gatherViews.ts';
-import { createHeldRoom } from './heldRoom.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 
 export interface ControllerSetOptions {
@@ -229,8 +230,8 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
   const allocation = (): AllocationState => loop.state;
   const takers = new FrameworkWorkloads(workloads, { world, kube, clock, allocation });
   const warnings = new EvictionWarnings(options, takers);
-  const held = createHeldRoom(options, takers, allocation);
-  const { transientHolds, keptPlaces, claims, rooms, holds } = held;
+  const sources = { world, clock, workloads: takers, allocation };
+  const holds = new Holds(sources, [new VolumeHolds(sources)]);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop = new AllocationLoop({
     world,
@@ -240,7 +241,7 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
     epoch,
     mayAct: options.mayAct,
     launcher,
-    holds,
+    holds: () => holds.list(),
     frameworkReservations,
     reservations: reservedNow(() => frameworkReservations.current()),
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
@@ -261,9 +262,9 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
     ...options,
     loop,
     workloads,
-    holds,
+    holds: () => holds.list(),
     priorityClasses: config.priorityClasses,
-    onUnusable: (hold) => keptPlaces.release(hold),
+    onUnusable: (hold) => holds.successors.release(hold),
   });
   const preemption = createPreemptionController({
     ...options,
@@ -272,9 +273,7 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
     scheduler,
     workloads: takers,
     frameworks: frameworkParts(options, { loop, launcher }, { workloads: takers, warnings }),
-    claims,
-    rooms,
-    transientHolds,
+    holds,
     watches: [
       ...watchOpenPreemptions(world),
       takers.watch(),
@@ -289,7 +288,7 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
     new PlaceholderController({
       ...options,
       scheduler,
-      claims,
+      holds,
       workloads: takers,
       allocation: loop.state,
       priorityClasses: config.priorityClasses,

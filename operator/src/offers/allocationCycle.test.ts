@@ -5,7 +5,8 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
 import { NO_METRICS, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
+import type { Hold } from '../capacity/hold.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { AllocationLoop } from './allocationLoop.ts';
 
@@ -26,7 +27,7 @@ const LAUNCH = {
 function pausingLoop(
   { world, kube }: OperatorWorld,
   clock: FakeClock,
-  holds: readonly CapacityHold[] = [],
+  holds: readonly Hold[] = [],
   launcher = new HandLauncher(),
 ): AllocationLoop {
   const shared = { world, kube, clock, log: silentLog, signal: new AbortController().signal };
@@ -84,7 +85,7 @@ test('a cycle does not offer held room if the hold has ended in a pause', async 
   const all = new OperatorWorld(clock);
   all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
   const owner = { framework: FRAMEWORK.id, role: rolePath('web'), jobKey: 'f', instance: 0 };
-  const holds = [{ ...owner, agent: agentId('node-1'), resources: { cpus: 1000 } }];
+  const holds = [{ ...USABLE_HOLD, ...owner, agent: agentId('node-1'), resources: { cpus: 1000 } }];
   const loop = pausingLoop(all, clock, holds);
   loop.start();
   loop.scheduling.register(FRAMEWORK, member);
@@ -112,15 +113,20 @@ test('an offer waits for up to 250 ms while Pods are queued in the launcher', as
 
 test.each([
   ['is held for a job', {}, 'refused'],
-  ['is held for a job that may not start yet', { isPremature: true }, 'refused'],
-  ['is still being gathered', { isPremature: true, isGathered: true }, 'launching'],
+  ['is held for a job that may not start yet', { state: 'waiting' as const }, 'refused'],
   ['is held for the framework', { framework: FRAMEWORK.id }, 'launching'],
-  ['a job will get from its old task', { inheritsSlot: true as const }, 'launching'],
+  ['a job will get from its old task', { podSlots: 0 as const }, 'launching'],
 ])('a launch beside a last Pod slot that %s', async (_, more, kind) => {
   const [clock, member] = [new FakeClock(), new Member()];
   const all = new OperatorWorld(clock);
   all.node('node-1', { cpu: '4', memory: '4Gi', pods: '1' });
-  const owner = { role: rolePath('web'), jobKey: 'ServiceJob/apps/shop', instance: 0, ...more };
+  const owner = {
+    ...USABLE_HOLD,
+    role: rolePath('web'),
+    jobKey: 'ServiceJob/apps/shop',
+    instance: 0,
+    ...more,
+  };
   const loop = pausingLoop(all, clock, [
     { ...owner, agent: agentId('node-1'), resources: { cpus: 1000 } },
   ]);

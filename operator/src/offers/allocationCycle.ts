@@ -10,7 +10,7 @@ import type {
   AllocatorSnapshot,
   PlannedOffer,
 } from '../allocator/types.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { Hold } from '../capacity/hold.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
 import { atOnce } from '../runtime/inSlices.ts';
 import type { CycleParts } from './cycleParts.ts';
@@ -237,10 +237,7 @@ export class AllocationCycle {
 }
 
 /** Held room is offered beyond the role's limit, so it must not outlast its hold. */
-function isStillHeld(
-  { agent, role, fromHold }: PlannedOffer,
-  holds: readonly CapacityHold[],
-): boolean {
+function isStillHeld({ agent, role, fromHold }: PlannedOffer, holds: readonly Hold[]): boolean {
   const here = holds.filter((hold) => hold.agent === agent && hold.role === role);
   return fits(fromHold, sumOf(here.map(({ resources }) => resources)));
 }

@@ -18,9 +18,10 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
 import { NO_METRICS, nodeOf, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
+import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
 import type { Unavailability } from '../allocator/offerBook.ts';
 import type { AgentReservation } from '../allocator/types.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { Hold } from '../capacity/hold.ts';
 import { matchesNode } from '../placement/podRules/nodeSelector.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import type { Launch } from '../tasks/launcher.ts';
@@ -39,7 +40,15 @@ let all: OperatorWorld;
 let launcher: HandLauncher;
 let loop: AllocationLoop;
 let mayAct: boolean;
-let holds: CapacityHold[];
+let holds: Hold[];
+const VIP_HOLD: Hold = {
+  ...USABLE_HOLD,
+  agent: agentId('node-1'),
+  role: WEB,
+  jobKey: 'ServiceJob/apps/vip',
+  instance: 0,
+  resources: { cpus: 3000 },
+};
 let maintained: Set<string>;
 let reservations: Map<string, AgentReservation[]>;
 let away: Map<string, Unavailability>;
@@ -694,10 +703,7 @@ describe('accept', () => {
 
 describe('the snapshot', () => {
   test("held resources are offered only to the hold's role, and the hold ends when its instance runs", async () => {
-    const vip = 'ServiceJob/apps/vip';
-    holds = [
-      { agent: 'node-1' as never, role: WEB, jobKey: vip, instance: 0, resources: { cpus: 3000 } },
-    ];
+    holds = [VIP_HOLD];
     const g = join('g', [BATCH]);
     await clock.advance(10);
     expect(g.offers[0]?.resources['cpus']).toBe(1000);
@@ -748,15 +754,8 @@ test('makes no offers after stop', async () => {
 });
 
 describe('held room that was declined', () => {
-  const hold: CapacityHold = {
-    agent: agentId('node-1'),
-    role: WEB,
-    jobKey: 'ServiceJob/apps/vip',
-    instance: 0,
-    resources: { cpus: 3000 },
-    isPremature: true,
-  };
-  const change = (next: readonly CapacityHold[]) => (): void => {
+  const hold: Hold = { ...VIP_HOLD, state: 'waiting' };
+  const change = (next: readonly Hold[]) => (): void => {
     holds = [...next];
     loop.trigger();
   };
@@ -764,7 +763,7 @@ describe('held room that was declined', () => {
   test.each([
     { when: 'a hold appears', first: [], act: change([hold]) },
     { when: 'it grows', act: change([{ ...hold, resources: { cpus: 3500 } }]) },
-    { when: 'it becomes usable', act: change([{ ...hold, isPremature: false }]) },
+    { when: 'it becomes usable', act: change([{ ...hold, state: 'usable' }]) },
     { when: 'the hold ends', act: change([]) },
     { when: 'the hold ends without an event', act: () => holds.pop(), withinMs: 1_010 },
     { when: 'its role is nudged', act: () => loop.offerHolds(WEB) },

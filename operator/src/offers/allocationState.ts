@@ -8,7 +8,7 @@ import type {
   AllocatorFramework,
   RoleSpec,
 } from '../allocator/types.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { HoldTarget } from '../capacity/hold.ts';
 import type { PastUse } from '../capacity/pastUse.ts';
 import { type PodSlots, slotsLeft } from '../capacity/podSlots.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
@@ -108,7 +108,7 @@ export class AllocationState {
   }
 
   /** Returns the holds whose instance is not running yet. */
-  unspent(holds: readonly CapacityHold[]): readonly CapacityHold[] {
+  unspent<Target extends HoldTarget>(holds: readonly Target[]): readonly Target[] {
     const { world, launcher } = this.#parts.options;
     return holds.length === 0 ? holds : openHoldsNow(world, launcher.assumed(), holds);
   }

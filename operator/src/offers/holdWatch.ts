@@ -1,10 +1,10 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import type { RolePath } from '../../../common/model/ids.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { type Hold, isUsable } from '../capacity/hold.ts';
 import type { World } from '../runtime/world.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 
-type HoldsByAgent = ReadonlyMap<string, readonly CapacityHold[]>;
+type HoldsByAgent = ReadonlyMap<string, readonly Hold[]>;
 
 /**
  * Finds the holds whose room must be offered again although the job scheduler has declined it.
@@ -41,7 +41,7 @@ export class HoldWatch {
    * Returns the holds that are due since the last call: those of nudged roles, and all former and
    * present holds of each agent on which a hold or a Pod has changed.
    */
-  takeDue(now: HoldsByAgent): readonly CapacityHold[] {
+  takeDue(now: HoldsByAgent): readonly Hold[] {
     const before = this.#holds;
     const due = [...new Set([...before.keys(), ...now.keys()])].flatMap((agent) => {
       const [former = [], holds = []] = [before.get(agent), now.get(agent)];
@@ -56,7 +56,7 @@ export class HoldWatch {
     // The filters of an external framework yield only to room that is ready for it.
     return due.filter(
       (hold) =>
-        hold.framework === undefined || (!hold.isPremature && now.get(hold.agent)?.includes(hold)),
+        hold.framework === undefined || (isUsable(hold) && now.get(hold.agent)?.includes(hold)),
     );
   }
 }

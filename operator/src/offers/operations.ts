@@ -2,7 +2,7 @@ import { type AgentId, type FrameworkId, JOBS_FRAMEWORK } from '../../../common/
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import { type CapacityHold, needsSlot } from '../capacity/capacityHold.ts';
+import type { Hold } from '../capacity/hold.ts';
 import { PodSlots } from '../capacity/podSlots.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
 import type { TierGate } from '../capacity/tierGate.ts';
@@ -34,7 +34,7 @@ interface OperationsOptions
   readonly tiers: TierGate;
   readonly launcher: Launcher;
   /** The holds on an agent, as of the last cycle. */
-  readonly holdsOn: (agent: AgentId) => readonly CapacityHold[];
+  readonly holdsOn: (agent: AgentId) => readonly Hold[];
   readonly judge: AdmittedFit['judge'];
   readonly frameworkReservations: FrameworkReservations;
   readonly metrics: Pick<Metrics, 'launch'>;
@@ -97,7 +97,7 @@ export class Operations {
     const podSlots = this.podSlots();
     if (framework === JOBS_FRAMEWORK) return podSlots;
     for (const hold of openHoldsNow(world, launcher.assumed(agent), holdsOn(agent)))
-      if (needsSlot(hold) && hold.framework !== framework) podSlots.take(agent);
+      if (hold.podSlots > 0 && hold.framework !== framework) podSlots.take(agent);
     return podSlots;
   }
 

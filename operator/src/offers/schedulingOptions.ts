@@ -6,7 +6,7 @@ import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { InverseRequest } from '../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../allocator/offerBook.ts';
 import type { AgentReservation, AllocateOptions } from '../allocator/types.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { Hold } from '../capacity/hold.ts';
 import type { FrameworkReservations } from '../reservations/frameworkReservations.ts';
 import type { World } from '../runtime/world.ts';
 import type { Launcher } from '../tasks/launcher.ts';
@@ -22,7 +22,7 @@ export interface SchedulingOptions {
   readonly epoch: () => number;
   /** Returns false while this process is not allowed to act. No cycle runs during that time. */
   readonly mayAct: () => boolean;
-  readonly holds: () => readonly CapacityHold[];
+  readonly holds: () => readonly Hold[];
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
   /** Executes the reservation operations of frameworks. */
   readonly frameworkReservations: FrameworkReservations;

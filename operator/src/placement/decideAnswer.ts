@@ -1,5 +1,5 @@
 import type { OfferId } from '../../../common/model/ids.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { Hold } from '../capacity/hold.ts';
 import { decideMatch, type Placement } from './decideMatch.ts';
 import { decideSpreadWaits, type SpreadInput } from './decideSpreadWaits.ts';
 import { decideWithheld, type WithheldInput } from './decideWithheld.ts';
@@ -17,7 +17,7 @@ export interface Answer {
   /** Placements that were not made, because their tasks wait for a better agent. */
   readonly waiting?: readonly Placement[];
   /** Holds whose task was offered the held room and cannot run there. */
-  readonly unusable?: readonly CapacityHold[];
+  readonly unusable?: readonly Hold[];
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { RolePath } from '../../../common/model/ids.ts';
 import { fits, min, subtract, sumOf } from '../../../common/model/resources.ts';
 import type { AgentFacts, AllocatorAgent } from '../allocator/types.ts';
-import { holdKey } from '../capacity/capacityHold.ts';
+import { holdKey } from '../capacity/hold.ts';
 import { roomFor } from '../capacity/roomFor.ts';
 import type { Placement } from './decideMatch.ts';
 import type { SpreadInput } from './decideSpreadWaits.ts';

@@ -3,6 +3,7 @@ import { type AgentId, agentId, offerId, rolePath } from '../../../common/model/
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import type { PodRules } from '../../../common/model/podRules.ts';
 import { handCluster } from '../../../test/support/placement/handCluster.ts';
+import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
 import { TierMeter } from '../allocator/tierCheck.ts';
 import { byUrgency, decideMatch, type MatchInput, type MatchOffer } from './decideMatch.ts';
 import { readPlacement } from './podRules/placementOf.ts';
@@ -69,7 +70,7 @@ describe('a job with spreading enabled', () => {
     const { group } = three[0] as PendingTask;
     const input = {
       pending: three.slice(0, 1),
-      holds: [{ ...group, agent: agentId('a1'), instance: 0 }],
+      holds: [{ ...USABLE_HOLD, ...group, agent: agentId('a1'), instance: 0 }],
       attributesOf: zoned,
       agentsOfJob: () => [agentId('b3')],
     };
@@ -358,6 +359,7 @@ describe('constraints', () => {
 
 describe('capacity held by a preemption', () => {
   const hold = {
+    ...USABLE_HOLD,
     agent: agentId('a1'),
     role: rolePath('web'),
     jobKey: 'Workload/apps/vip',

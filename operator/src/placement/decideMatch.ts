@@ -3,7 +3,7 @@ import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../common/mod
 import { fits, max, type Resources } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
-import { type CapacityHold, holdKey, needsSlot } from '../capacity/capacityHold.ts';
+import { type Hold, holdKey, isUsable, yieldsToHolds } from '../capacity/hold.ts';
 import type { Host } from './fitChecks.ts';
 import { GuaranteeGuard, type GuaranteeInput } from './guaranteeGuard.ts';
 import { inJobOrder, type JobShares } from './jobOrder.ts';
@@ -28,7 +28,7 @@ export interface MatchInput extends Omit<SimulationInput<Host>, 'hosts' | 'quota
   readonly pending: readonly PendingTask[];
   /** Maximum number of tasks to place, most urgent first. If unset, there is no limit. */
   readonly most?: number;
-  readonly holds: readonly CapacityHold[];
+  readonly holds: readonly Hold[];
   /** Usage of limited tiers. Unset while no tier is limited. */
   readonly tiers?: Pick<TierMeter, 'roles' | 'use'> | undefined;
   /** Usage of roles. Unset while no update has set aside headroom for a rollback. */
@@ -67,9 +67,7 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   const nominations = nominationsOf(input);
   const guards = input.holds.filter(({ guard }) => guard !== undefined);
   const guarantees = input.guarantees && new GuaranteeGuard(input.guarantees, input.offers);
-  const usable = new Map(
-    input.holds.filter(({ isPremature }) => !isPremature).map((hold) => [holdKey(hold), hold]),
-  );
+  const usable = new Map(input.holds.filter(isUsable).map((hold) => [holdKey(hold), hold]));
   const withRoom = new Set(served.values());
   for (const [{ group }, agent] of nominations) simulation.nominate(group, agent, 1);
   const queue = inJobOrder(smallEnough(input).sort(byUrgency), input.jobShares);
@@ -102,7 +100,7 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
 /** Returns a test for the agents that a task passes over in favour of its usable hold. */
 function holdPreference(
   places: JobPlaces<Host>,
-  hold: CapacityHold | undefined,
+  hold: Hold | undefined,
   isOffered: boolean,
 ): (agent: AgentId) => boolean {
   const { gang, resources } = places.group;
@@ -137,10 +135,7 @@ export const hostOf = ({ id, agent, role, resources, revocable }: MatchOffer) =>
 /**
  * True if a task of this rank must not start, because it could take the quota that a hold needs.
  */
-export const isGuarded = (
-  { role, tier = 'preemptible', guard }: CapacityHold,
-  group: Rank,
-): boolean =>
+export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Rank): boolean =>
   guard !== undefined &&
   isWithin(group.role, guard.role) &&
   ruleFor({ role, tier, priority: guard.priority }, group) !== undefined;
@@ -168,14 +163,14 @@ function slotsOf({ podSlots, holds, pending }: MatchInput): MatchInput['podSlots
   const keys = new Set(
     pending.map(({ group: { jobKey }, instance }) => holdKey({ jobKey, instance })),
   );
-  const others = holds.filter((hold) => needsSlot(hold) && !keys.has(holdKey(hold)));
+  const others = holds.filter((hold) => hold.podSlots > 0 && !keys.has(holdKey(hold)));
   const heldOn = Map.groupBy(others, ({ agent }) => agent);
   return { left: (agent) => podSlots.left(agent) - (heldOn.get(agent)?.length ?? 0) };
 }
 
 function quotaOf(
   { tiers, kept, holds }: MatchInput,
-  served: ReadonlyMap<CapacityHold, PendingTask>,
+  served: ReadonlyMap<Hold, PendingTask>,
 ): QuotaUse | undefined {
   if (tiers === undefined) return kept;
   const use = { roles: tiers.roles, consumed: new Map(), kept: [], ...kept, tierUse: tiers.use };
@@ -183,7 +178,7 @@ function quotaOf(
   const { tierUse = tiers.use } = holds
     .filter((hold) => !served.has(hold))
     // Gathered room yields to room that is ready, or two holds could wait for each other.
-    .filter(({ isGathered, isPremature }) => !(isGathered && isPremature && served.size > 0))
+    .filter((hold) => isUsable(hold) || !yieldsToHolds(hold) || served.size === 0)
     .reduce<QuotaUse>(
       (sum, { role, tier, resources, revocable = {} }) =>
         tier ? withTask(sum, { role, tier, resources, revocable, jobUid: undefined }, 1) : sum,

@@ -41,7 +41,7 @@ export interface UnplacedSuccessor {
 /**
  * Decides which old tasks may be stopped. A task qualifies if its successor, a task of `group`,
  * fits somewhere, counting the capacity that the old tasks free.
- * Does not: keep this capacity from other jobs; `KeptPlaces` does that.
+ * Does not: keep this capacity from other jobs; `SuccessorHolds` does that.
  */
 export function decideReplaceable<Task extends ExistingTask>(
   simulation: Simulation,

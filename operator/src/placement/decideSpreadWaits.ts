@@ -2,7 +2,7 @@ import { JOBS_FRAMEWORK, type RolePath } from '../../../common/model/ids.ts';
 import type { PendingTask } from '../../../common/model/job.ts';
 import { subtract, sumOf } from '../../../common/model/resources.ts';
 import type { AgentFacts, Allocation } from '../allocator/types.ts';
-import { holdKey } from '../capacity/capacityHold.ts';
+import { holdKey } from '../capacity/hold.ts';
 import { roomFor } from '../capacity/roomFor.ts';
 import { hostOf, type MatchInput, type Placement } from './decideMatch.ts';
 import type { Host } from './fitChecks.ts';

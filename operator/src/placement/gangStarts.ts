@@ -1,9 +1,9 @@
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { type Hold, isUsable } from '../capacity/hold.ts';
 
 export interface GangInput {
   readonly pending: readonly PendingTask[];
-  readonly holds: readonly CapacityHold[];
+  readonly holds: readonly Hold[];
   /** Whether a job has a task that runs or is being created, and is not being stopped. */
   readonly hasStayingTask: (jobUid: string) => boolean;
 }
@@ -21,10 +21,7 @@ export function withoutWaitingGangs({
 }: GangInput): readonly PendingTask[] {
   const members = pending.filter(({ group }) => group.gang !== undefined);
   if (members.length === 0) return pending.filter((task) => !task.isExpected);
-  const usable = Map.groupBy(
-    holds.filter(({ isPremature }) => !isPremature),
-    ({ jobKey }) => jobKey,
-  );
+  const usable = Map.groupBy(holds.filter(isUsable), ({ jobKey }) => jobKey);
   const waiting = new Set<PendingTask>();
   for (const [jobKey, tasks] of Map.groupBy(members, ({ group }) => group.jobKey)) {
     const { group } = tasks[0] as PendingTask;

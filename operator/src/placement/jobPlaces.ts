@@ -1,7 +1,7 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, subtract } from '../../../common/model/resources.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { type Hold, isUsable } from '../capacity/hold.ts';
 import { checksReading, type FitContext, failedCheck, type Host } from './fitChecks.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import type { Simulation } from './simulation.ts';
@@ -19,7 +19,7 @@ const RESOURCES = checksReading('resources');
 
 interface Place<H> {
   readonly host: H;
-  holds: readonly CapacityHold[] | undefined;
+  holds: readonly Hold[] | undefined;
   /**
    * The job's tasks on this agent and in its zone, if the group spreads. Places on the same agent
    * or in the same zone share the counter.
@@ -69,7 +69,7 @@ export class JobPlaces<H extends Host> {
   readonly #places: Place<H>[] = [];
   readonly #countsOn: (agent: AgentId) => Counts;
 
-  constructor(simulation: Simulation<H>, group: TaskGroup, holds: readonly CapacityHold[]) {
+  constructor(simulation: Simulation<H>, group: TaskGroup, holds: readonly Hold[]) {
     this.group = group;
     this.#simulation = simulation;
     this.#context = simulation.contextOf(group);
@@ -165,13 +165,13 @@ export class JobPlaces<H extends Host> {
   }
 }
 
-const isHeldFor = ({ jobKey, instance }: CapacityHold, task: PendingTask): boolean =>
+const isHeldFor = ({ jobKey, instance }: Hold, task: PendingTask): boolean =>
   jobKey === task.group.jobKey && instance === task.instance;
 
 /** Returns the host without the capacity that is held for other tasks, or for later. */
-function withoutHolds(host: Host, holds: readonly CapacityHold[], task: PendingTask): Host {
+function withoutHolds(host: Host, holds: readonly Hold[], task: PendingTask): Host {
   return holds
-    .filter((hold) => hold.isPremature === true || !isHeldFor(hold, task))
+    .filter((hold) => !isUsable(hold) || !isHeldFor(hold, task))
     .reduce(
       (rest, hold) => ({
         ...rest,

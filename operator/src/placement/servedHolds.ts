@@ -1,18 +1,18 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask } from '../../../common/model/job.ts';
 import { fits } from '../../../common/model/resources.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { type Hold, isUsable } from '../capacity/hold.ts';
 import type { Host } from './fitChecks.ts';
 
 interface ServedInput {
   readonly offers: readonly (Omit<Host, 'agent'> & { readonly agent: AgentId })[];
   readonly pending: readonly PendingTask[];
-  readonly holds: readonly CapacityHold[];
+  readonly holds: readonly Hold[];
 }
 
 /** Maps a hold to its task if the task is pending, and is offered enough on the hold's agent. */
 export function servedHolds({ offers, pending, holds }: ServedInput) {
-  const served = new Map<CapacityHold, PendingTask>();
+  const served = new Map<Hold, PendingTask>();
   if (holds.length === 0) return served;
   const byJob = Map.groupBy(holds, ({ jobKey }) => jobKey);
   const byAgent = Map.groupBy(offers, ({ agent }) => agent);
@@ -22,7 +22,7 @@ export function servedHolds({ offers, pending, holds }: ServedInput) {
     const offer = hold && byAgent.get(hold.agent)?.find((offered) => offered.role === role);
     if (
       hold &&
-      !hold.isPremature &&
+      isUsable(hold) &&
       offer &&
       fits(resources, offer.resources) &&
       fits(revocable, offer.revocable)

@@ -8,6 +8,7 @@ import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
+import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
 import { gatherSnapshot } from '../capacity/snapshot.ts';
 import { decidePendingReport, type PreemptionNotes } from './decidePendingReport.ts';
 import { gatherSimulation } from './gather/gatherSimulation.ts';
@@ -55,7 +56,7 @@ function reportOn(cluster: Cluster) {
     frameworks: [],
     filters: [],
     counts: [],
-    holds: heldFor === undefined ? [] : [{ ...hold, jobKey: heldFor }],
+    holds: heldFor === undefined ? [] : [{ ...USABLE_HOLD, ...hold, jobKey: heldFor }],
     reservations: new Map([[agent, [reservation]]]),
     inMaintenance: new Set(),
   });

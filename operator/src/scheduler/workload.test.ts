@@ -1,12 +1,12 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { rolePath } from '../../../common/model/ids.ts';
+import { agentId, rolePath } from '../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import { lazy } from '../../../common/model/memo.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import {
@@ -17,14 +17,14 @@ import {
   RUNNING,
   taskPod,
 } from '../../../test/support/operatorWorld.ts';
+import type { HoldPurpose } from '../capacity/hold.ts';
 import { AllocationLoop } from '../offers/allocationLoop.ts';
+import type { AllocationState } from '../offers/allocationState.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createLauncher } from '../tasks/launcher.ts';
 import { explainWaiting, type WaitingGroup } from './answers/explainWaiting.ts';
-import { holdsOf } from './holds/claims.ts';
-import { GatheredRooms } from './holds/gatheredRooms.ts';
-import { claimsOf } from './holds/preemptionHolds.ts';
-import { TransientHolds } from './holds/transientHolds.ts';
+import type { HoldSource } from './holds/holdBook.ts';
+import { Holds } from './holds/holds.ts';
 import { createPreemptionController } from './passes/preemptionController.ts';
 import { StartTimes } from './queue/startTimes.ts';
 import { createWorkloadScheduler } from './queue/workloadScheduler.ts';
@@ -119,6 +119,25 @@ const workloads: Workloads = {
     [...notebooks.values()].filter(({ records }) => records.preemptions.some(isOpen)),
 };
 
+/** A further source of holds: it keeps node-1 for a notebook that will be opened later. */
+const BOOKING: HoldPurpose = {
+  source: 'booking',
+  covers: 'whole',
+  unchecked: 'waiting',
+  yieldsTo: 'guarantees',
+  endsWith: 'anyTask',
+  hasWaited: false,
+};
+const booked = new Set<string>();
+const bookings: HoldSource = {
+  addTo(book) {
+    const [agent, role] = [agentId('node-1'), rolePath('research')];
+    const target = { purpose: BOOKING, agent, role, instance: 0, victims: [] };
+    const resources = { cpus: 4_000, mem: 2 ** 26 };
+    for (const name of booked) book.add({ ...target, jobKey: `Notebook/apps/${name}`, resources });
+  },
+};
+
 /** Starts the real allocation cycle, scheduler and preemption controller, with empty memory. */
 function startLeader(sliceMs?: number) {
   const { world, kube } = all;
@@ -133,7 +152,8 @@ function startLeader(sliceMs?: number) {
     workloads,
     epoch: () => 1,
   };
-  const holds = () => holdsOf(claimsOf(world, workloads));
+  const allocation = (): AllocationState => loop.state;
+  const holds = new Holds({ ...shared, allocation }, [bookings]);
   const launcher = createLauncher({
     ...shared,
     observe: () => undefined,
@@ -143,7 +163,7 @@ function startLeader(sliceMs?: number) {
   const loop = new AllocationLoop({
     ...shared,
     launcher,
-    holds,
+    holds: () => holds.list(),
     mayAct: () => true,
     reservations: () => new Map(),
     frameworkReservations: createFrameworkReservations(shared),
@@ -163,18 +183,16 @@ function startLeader(sliceMs?: number) {
     shareTree: () => ({ total: {}, nodesOf: () => [] }),
     ...shared,
     scheduling: loop.scheduling,
-    holds,
+    holds: () => holds.list(),
     starts: new StartTimes(shared),
   });
   const preemption = createPreemptionController({
-    rooms: new GatheredRooms({ world, workloads, allocation: () => loop.state }),
     ...shared,
     allocation: loop.state,
     rescind: (offers) => loop.rescind(offers),
     scheduler,
     recorder: events,
-    claims: () => claimsOf(world, workloads),
-    transientHolds: new TransientHolds(clock),
+    holds,
     watches: [],
     delayMs: 0,
     sliceMs,
@@ -198,6 +216,7 @@ beforeEach(() => {
   all = new OperatorWorld(clock);
   events = new EventList();
   notebooks = new Map();
+  booked.clear();
   all.make(ROLES, 'research', { path: 'research' });
   all.node('node-1', { cpu: '4', memory: '8Gi', pods: '20' });
   leader = startLeader();
@@ -269,7 +288,29 @@ test("a new leader resumes a preemption from the workload's records, and holds t
   const rival = await open('rival', 'production');
   leader.scheduler.sync(demo.key);
   await clock.advance(100);
+  expect([rival.pod, demo.pod]).toEqual([undefined, undefined]);
+  await leader.preemption.consider();
+  await clock.advance(100);
   expect([rival.pod, demo.pod?.spec.nodeName]).toEqual([undefined, 'node-1']);
+});
+
+test('a new source of holds needs only a purpose to keep room and to hand it over', async () => {
+  booked.add('lecture');
+  const rival = await open('rival', 'production');
+  const lecture = await open('lecture', 'preemptible');
+  expect([rival.pod, lecture.pod]).toEqual([undefined, undefined]);
+  await leader.preemption.consider();
+  await clock.advance(100);
+  expect([rival.pod, lecture.pod?.spec.nodeName]).toEqual([undefined, 'node-1']);
+});
+
+test('a new source of holds cannot start a task above the limit of its role', async () => {
+  all.make(QUOTAS, 'research', { role: 'research', limits: { cpus: '3' } });
+  booked.add('lecture');
+  const lecture = await open('lecture', 'preemptible');
+  await leader.preemption.consider();
+  await clock.advance(100);
+  expect(lecture.pod).toBeUndefined();
 });
 
 test('a sliced pass stops no task if room comes free after it has read the cluster', async () => {

@@ -78,6 +78,13 @@ export interface Workloads {
   readonly version: number;
 }
 
+/** Returns the task group of an instance, or undefined if the instance is not pending. */
+export const pendingGroupOf = (
+  workloads: Pick<Workloads, 'get'>,
+  { jobKey, instance }: { readonly jobKey: string; readonly instance: number },
+): TaskGroup | undefined =>
+  workloads.get(jobKey)?.pending.find(({ task }) => task.instance === instance)?.task.group;
+
 /** A pending task, and the conditions that decide when its launch is attempted. */
 export interface Demand {
   readonly task: PendingTask;

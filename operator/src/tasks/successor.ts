@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
 import type { TaskView } from './taskView.ts';
 
@@ -11,6 +12,10 @@ export interface Successor {
   readonly resources: Resources;
   readonly revocable: Resources;
 }
+
+/** True if an update or a restart has stopped the Pod in order to replace it. */
+export const isReplaced = ({ metadata }: Pod): boolean =>
+  metadata.annotations?.[ANNOTATION.intent] === 'restart';
 
 const Amounts = z.record(z.string(), z.string());
 const Stored = z.object({ agent: z.string(), resources: Amounts, revocable: Amounts });

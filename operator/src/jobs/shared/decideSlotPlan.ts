@@ -2,6 +2,7 @@ import type { PendingSlot, TaskGroup } from '../../../../common/model/job.ts';
 import { wasNotBound } from '../../tasks/agentOfPod.ts';
 import { graceSecondsOf } from '../../tasks/buildTaskPod.ts';
 import { isLingering } from '../../tasks/program.ts';
+import { isReplaced } from '../../tasks/successor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { otherFinalizersOf } from '../../tasks/terminating.ts';
 import type { SlotPod } from './rules/slots.ts';
@@ -44,6 +45,7 @@ export function slotPodOf(view: TaskView, uidHash: string): SlotPod {
       ? { lingersUntilMs: view.terminalAtMs + graceSecondsOf(view.pod) * 1000 + STOP_REPORT_MS }
       : {}),
     ...(wasNotBound(view.pod) ? { notBound: true } : {}),
+    ...(isReplaced(view.pod) ? { isReplaced: true } : {}),
     ...(view.startedAtMs === undefined ? {} : { startedAtMs: view.startedAtMs }),
     ...(view.terminalAtMs === undefined ? {} : { terminalAtMs: view.terminalAtMs }),
   };

@@ -13,8 +13,7 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { Candidates } from '../../placement/preemption/candidates.ts';
-import { holdsOf } from '../../scheduler/holds/claims.ts';
-import { claimsOf } from '../../scheduler/holds/preemptionHolds.ts';
+import { Holds } from '../../scheduler/holds/holds.ts';
 import { JobWorkloads } from './jobWorkloads.ts';
 
 const VIP = 'ServiceJob/apps/vip';
@@ -50,13 +49,11 @@ const spec = (instances: number, tier: string, cpus: string, more: object = {}) 
 const job = (name: string): ServiceJobObject =>
   all.api.get(SERVICE_JOBS, { name, namespace: 'apps' }) as ServiceJobObject;
 const records = (name = 'vip') => job(name).status?.preemptions ?? [];
-const holds = () =>
-  holdsOf(
-    claimsOf(
-      all.world,
-      new JobWorkloads({ world: all.world, kube: all.kube, enqueue: () => undefined }),
-    ),
-  );
+const holds = () => {
+  const { world, kube } = all;
+  const workloads = new JobWorkloads({ world, kube, enqueue: () => undefined });
+  return new Holds({ world, clock, workloads, allocation: () => operator.set.loop.state }).list();
+};
 const podsOf = (name: string): Pod[] =>
   ([...all.api.all(PODS)] as Pod[])
     .filter((pod) => pod.metadata.labels?.['mezzo.dev/job'] === name)
@@ -503,6 +500,8 @@ describe('(describe) an interrupted preemption', () => {
     await die(victim as Pod);
     operator.kill();
     operator = newOperator();
+    await runAll('batch', 'vip');
+    await operator.set.preemption.consider();
     await runAll('batch', 'vip');
     expect(podsOf('vip')).toHaveLength(1);
     await operator.reconcile('preemption', VIP);

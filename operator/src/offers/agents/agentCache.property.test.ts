@@ -6,9 +6,10 @@ import { AGENTS } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import * as fc from '../../../../test/support/fastCheck.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { USABLE_HOLD } from '../../../../test/support/usableHold.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
-import type { CapacityHold } from '../../capacity/capacityHold.ts';
+import type { Hold } from '../../capacity/hold.ts';
 import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import { gatherSnapshot, offerAllocation } from '../../capacity/snapshot.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
@@ -83,7 +84,7 @@ class ChangingCluster {
   readonly #all = new OperatorWorld(this.#clock);
   readonly #assumed: Pod[] = [];
   readonly #offers: OutstandingOffer[] = [];
-  #holds: CapacityHold[] = [];
+  #holds: Hold[] = [];
   readonly #reservations = new Map<string, AgentReservation[]>();
   readonly #maintained = new Set<string>();
   #snapshots: SnapshotCache | undefined;
@@ -268,7 +269,8 @@ const offerOn = (agent: string, at: number): OutstandingOffer => ({
   issuedAtMs: 0,
 });
 
-const holdOn = (agent: string, name: string): CapacityHold => ({
+const holdOn = (agent: string, name: string): Hold => ({
+  ...USABLE_HOLD,
   agent: agentId(agent),
   role: rolePath('web'),
   jobKey: `ServiceJob/apps/${name}`,

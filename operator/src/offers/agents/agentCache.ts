@@ -11,7 +11,7 @@ import type {
   AllocatorAgent,
 } from '../../allocator/types.ts';
 import { allocatorAgentOf, isRecent, REVOCABLE_MAX_AGE_MS } from '../../capacity/agents.ts';
-import type { CapacityHold } from '../../capacity/capacityHold.ts';
+import type { Hold } from '../../capacity/hold.ts';
 import { hasEnded, isLaunchCached, type Ledger, ledgerOf } from '../../capacity/ledger.ts';
 import { allocationsOn, openHoldsNow } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
@@ -24,7 +24,7 @@ export interface AgentCacheSources {
   readonly world: World;
   readonly launcher: Pick<Launcher, 'assumed'>;
   readonly clock: Pick<Clock, 'nowMs'>;
-  readonly holds: () => readonly CapacityHold[];
+  readonly holds: () => readonly Hold[];
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
   readonly inMaintenance: () => ReadonlySet<string>;
   /** Returns the agents whose nodes may be down. Default: none. */
@@ -59,7 +59,7 @@ export class AgentCache {
   #changed = new Set<AgentId>();
   #assumed = new Set<Pod>();
   readonly #assumedOn = new Map<string, Pod[]>();
-  #holds = new Map<string, readonly CapacityHold[]>();
+  #holds = new Map<string, readonly Hold[]>();
   /** True if a Pod has changed since the holds were computed. */
   #areHoldsOld = false;
   #reservations = new Map<string, readonly AgentReservation[]>();
@@ -97,7 +97,7 @@ export class AgentCache {
   }
 
   /** The open holds by agent, as of the last `detectChanges` or `updateHolds`. */
-  get holds(): ReadonlyMap<string, readonly CapacityHold[]> {
+  get holds(): ReadonlyMap<string, readonly Hold[]> {
     return this.#holds;
   }
 

@@ -10,6 +10,7 @@ import type {
   SnapshotSums,
 } from '../../allocator/types.ts';
 import { AgentSums, isTaken, roomBeside } from '../../capacity/agentSums.ts';
+import { yieldsToHolds } from '../../capacity/hold.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
@@ -52,7 +53,7 @@ export class SnapshotCache {
     const { holds, assumed } = cache;
     const of = {
       promised: () => [
-        ...[...holds.values()].flat().filter(({ isGathered }) => isGathered !== true),
+        ...[...holds.values()].flat().filter((hold) => !yieldsToHolds(hold)),
         ...Array.from(assumed.values(), taskViewOf),
       ],
       ledger: known?.ledger ?? joinLedgers(rows.ledgers),

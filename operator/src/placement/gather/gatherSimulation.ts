@@ -52,8 +52,8 @@ function withoutGathered(
 ): QuotaUse {
   if (gatheredFor === undefined) return use;
   const { roomOn } = clusterFigures(snapshot);
-  const isOwn = ({ isGathered, heldFor }: Allocation) =>
-    isGathered === true && heldFor === gatheredFor;
+  const isOwn = ({ yieldsToHolds, heldFor }: Allocation) =>
+    yieldsToHolds === true && heldFor === gatheredFor;
   const charges = snapshot.agents
     .filter((agent) => roomOn(agent).taken.some(isOwn))
     .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))

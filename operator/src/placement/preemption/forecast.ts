@@ -54,7 +54,7 @@ export interface Placed {
   readonly agent: AllocatorAgent;
   readonly allocation: Allocation;
   /** True if the task cannot start in the room yet, so that it does not count in shares. */
-  readonly isPartial: boolean;
+  readonly isWhole: boolean;
 }
 
 /**
@@ -233,14 +233,14 @@ export class Forecast {
   }
 
   /** Promises room to one task of the group, without checking that it fits. */
-  place(group: TaskGroup, agent: AllocatorAgent, { isPartial = false } = {}): Placed {
+  place(group: TaskGroup, agent: AllocatorAgent, { isWhole = true } = {}): Placed {
     const { role, resources, revocable } = group;
     const reserved = min(resources, this.hostFor(agent, group).reserved ?? NO_RESOURCES);
     const holder = { agent: agent.id, framework: JOBS_FRAMEWORK, role, kind: 'task' } as const;
     const placed = {
       group,
       agent,
-      isPartial,
+      isWhole,
       allocation: { ...holder, resources, revocable, reserved },
     };
     this.#placedOn.set(agent.id, [...(this.#placedOn.get(agent.id) ?? []), placed.allocation]);
@@ -262,7 +262,7 @@ export class Forecast {
       agent: allocation.agent,
       reserved: allocation.reserved ?? NO_RESOURCES,
     };
-    if (!placed.isPartial) this.#book(classOf(group, group), by);
+    if (placed.isWhole) this.#book(classOf(group, group), by);
     this.#quotaNow &&= withTask(this.#quotaNow, task, by);
     if (group.placement?.podAffinity.length) this.#attached[by === 1 ? 'add' : 'delete'](placed);
     this.#simulation.nominate(group, task.agent, by, task);

@@ -143,13 +143,13 @@ function lowerTasks({ world, snapshot, nowMs }: ClusterSources, replacement: Rep
 function simulateWithout(sources: ClusterSources, group: TaskGroup, victims: readonly TaskView[]) {
   const { snapshot, ledger } = sources.snapshot();
   const podSlots = slotsWithout(sources, victims);
-  if (victims.length === 0 && !snapshot.allocations.some(({ isGathered }) => isGathered))
+  if (victims.length === 0 && !snapshot.allocations.some(({ yieldsToHolds }) => yieldsToHolds))
     return simulate(sources, group, snapshot, { podSlots });
   const gone = new Set(victims);
   const tasks = ledger.tasks.filter((task) => !gone.has(task));
   const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
   const holds = snapshot.allocations.filter(
-    ({ kind, isGathered }) => kind === 'hold' && !isGathered,
+    ({ kind, yieldsToHolds }) => kind === 'hold' && !yieldsToHolds,
   );
   return simulate(
     sources,
@@ -168,7 +168,7 @@ function slotsWithout(sources: ClusterSources, victims: readonly TaskView[]) {
     const free = slotsLeft(sources.world, id, ledger) + (victimsOn.get(id)?.length ?? 0);
     if (free <= 0 || agent === undefined) return free;
     const { taken } = clusterFigures(snapshot).roomOn(agent);
-    const held = taken.filter((it) => it.kind === 'hold' && !it.isGathered);
+    const held = taken.filter((it) => it.kind === 'hold' && !it.yieldsToHolds);
     return Math.max(0, free - held.length);
   };
   return { left };

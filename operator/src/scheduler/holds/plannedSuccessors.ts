@@ -13,7 +13,7 @@ interface Planned {
 }
 
 /**
- * The free room that updates count on before `KeptPlaces` holds it, so that two updates do not count
+ * The free room that updates count on before `SuccessorHolds` holds it, so that two updates do not count
  * on the same room. A hold begins when the old task is being stopped or, on another agent, has ended.
  * Does not: keep the room from waiting tasks, or survive a change of leader.
  */

@@ -1,28 +1,38 @@
 import { agentId } from '../../../../common/model/ids.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
+import { PURPOSES } from '../../capacity/hold.ts';
 import type { World } from '../../runtime/world.ts';
 import { isOpen, liveVictims, ranOn } from '../records/preemptionRecords.ts';
-import type { Workloads } from '../workload.ts';
-import type { Claim } from './claims.ts';
+import type { Preemption, Workload, Workloads } from '../workload.ts';
+import type { HoldRequest, HoldSource } from './holdBook.ts';
 
-/** The claims of all open preemptions. They come from stored objects, so they survive a restart. */
-export function claimsOf(world: World, workloads: Workloads): readonly Claim[] {
-  return workloads.preempting().flatMap(({ key, role, tier, priority, framework, records }) =>
-    records.preemptions
-      .filter((record) => isOpen(record) && ranOn(world, record) === undefined)
-      .map((record) => ({
-        hold: {
-          agent: agentId(record.agent),
-          role,
-          tier,
-          jobKey: key,
-          ...(framework && { framework }),
-          instance: record.instance,
-          resources: parseResources(record.resources),
-          guard: record.quotaRole === undefined ? undefined : { role: record.quotaRole, priority },
-        },
-        victims: liveVictims(world, record),
-        hasEvicted: record.phase !== 'Intended',
-      })),
-  );
+interface Options {
+  readonly world: World;
+  readonly workloads: Workloads;
+}
+
+/** Holds room for each open preemption. The records are stored, so a new leader finds them too. */
+export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
+  addTo(book) {
+    for (const workload of workloads.preempting())
+      for (const record of workload.records.preemptions)
+        if (isOpen(record) && ranOn(world, record) === undefined)
+          book.add(requestOf(world, workload, record));
+  },
+});
+
+function requestOf(world: World, workload: Workload, record: Preemption): HoldRequest {
+  const { key, role, tier, priority, framework } = workload;
+  return {
+    purpose: record.phase === 'Intended' ? PURPOSES.plannedPreemption : PURPOSES.preemption,
+    agent: agentId(record.agent),
+    role,
+    tier,
+    jobKey: key,
+    ...(framework && { framework }),
+    instance: record.instance,
+    resources: parseResources(record.resources),
+    guard: record.quotaRole === undefined ? undefined : { role: record.quotaRole, priority },
+    victims: liveVictims(world, record),
+  };
 }

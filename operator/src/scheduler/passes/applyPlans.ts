@@ -4,7 +4,7 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
+import { isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { refusalCause } from '../../placement/preemption/budgets.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import type { Forecast } from '../../placement/preemption/forecast.ts';
@@ -13,7 +13,7 @@ import { type PreemptionState } from '../../placement/preemption/state.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { evictionRefusal } from '../../tasks/taskWrites.ts';
-import type { TransientHolds } from '../holds/transientHolds.ts';
+import type { HoldRequest } from '../holds/holdBook.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import { attemptOf, podNameOf } from '../records/decidePause.ts';
 import { subjectOf } from '../records/decideStep.ts';
@@ -35,7 +35,6 @@ export interface PlanTools extends PreemptionSources, RecordTools {
     WorkloadScheduler,
     'waiting' | 'nudge' | 'admittedCount' | 'rejectionOf'
   >;
-  readonly transientHolds: TransientHolds;
   readonly refusedEvictions: RefusedEvictions;
   readonly pace: ReclaimPace;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
@@ -64,15 +63,19 @@ export async function applyPlans(
   const { agreed, refusal } = evicts ? await askServer(tools, key, planned) : { agreed: planned };
   const workload = tools.workloads.get(key);
   if (workload === undefined || agreed.length === 0) return refusal;
-  const { transientHolds } = tools;
+  const { holds } = tools;
   const evicting = agreed.filter(({ plan }) => plan.victims.length > 0);
   // Other tasks may take quota during the requests, so the next pass checks it again.
   const isUnchecked = evicts && forecast.quota !== undefined;
-  const premature = agreed.filter(({ plan }) => isUnchecked || plan.awaitsQuota).map(holdFor);
-  transientHolds.premature = new Set([...transientHolds.premature, ...premature.map(holdKey)]);
+  holds.expect(
+    agreed.map((entry) => ({
+      target: requestFor(entry),
+      state: isUnchecked || entry.plan.awaitsQuota ? 'waiting' : 'usable',
+    })),
+  );
   if (evicting.length > 0) await record(tools, workload, { planned: evicting }, forecast);
   for (const entry of agreed)
-    if (entry.plan.victims.length === 0) transientHolds.add(holdFor(entry));
+    if (entry.plan.victims.length === 0) holds.comingRoom.add(requestFor(entry));
   tools.rescind(agreed.flatMap(({ plan }) => plan.rescind));
   tools.scheduler.nudge(workload.role);
   return refusal;
@@ -98,12 +101,11 @@ export async function applyWhole(
   );
   if (evicting.length > free)
     return `by its size: the gang needs more than ${free} records of ${MAX_VICTIMS} victims`;
-  const { transientHolds, clock } = tools;
-  const unchecked = evicting.map(holdFor).map(holdKey);
-  transientHolds.premature = new Set([...transientHolds.premature, ...unchecked]);
+  const { holds, clock } = tools;
+  holds.expect(evicting.map((entry) => ({ target: requestFor(entry), state: 'waiting' })));
   const gathering: Gathering = {
     phase: 'Starting',
-    places: encodePlaces(planned.map(holdFor)),
+    places: encodePlaces(planned.map(requestFor)),
     resources: formatResources(resources),
     since: isoTime(clock.nowMs()),
     until: isoTime(clock.nowMs() + PROGRESS_MS),
@@ -113,7 +115,7 @@ export async function applyWhole(
   return undefined;
 }
 
-/** Lets one record evict for several members if there are more than `most`. Places hold the rest. */
+/** Lets one record evict for several members if there are more than `most`. Gathered holds cover the rest. */
 function inFewRecords(planned: readonly PlannedTask[], most: number): readonly PlannedTask[] {
   if (planned.length <= most) return planned;
   const merged: PlannedTask[] = [];
@@ -137,12 +139,10 @@ async function askServer(
 ): Promise<{ readonly agreed: readonly PlannedTask[]; readonly refusal?: string | undefined }> {
   const workload = tools.workloads.get(key);
   if (workload === undefined) return { agreed: [] };
-  const holds = tools.allocation.unspent(
-    tools.claims().flatMap(({ hold, isPartial }) => (isPartial ? [] : hold)),
-  );
-  const promised = holds.filter(({ jobKey }) => jobKey === key).length;
+  const holds = tools.allocation.unspent(tools.holds.requests().filter(isWhole));
+  const held = holds.filter(({ jobKey }) => jobKey === key).length;
   const tasks = planned.map(({ task }) => task);
-  const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, promised));
+  const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, held));
   let count = admitted.length;
   let refusal: string | undefined;
   for (const [at, { plan }] of admitted.entries())
@@ -156,10 +156,12 @@ async function askServer(
   return { agreed: admitted.slice(0, count), refusal };
 }
 
-function holdFor({ task: { group, instance }, plan }: PlannedTask): CapacityHold {
+function requestFor({ task: { group, instance }, plan }: PlannedTask): HoldRequest {
   const { role, tier, priority, jobKey, resources } = group;
   const guard = plan.quotaRole === undefined ? undefined : { role: plan.quotaRole, priority };
-  return { agent: plan.agent.id, role, tier, jobKey, instance, resources, guard };
+  const victims = plan.victims;
+  const purpose = victims.length > 0 ? PURPOSES.plannedPreemption : PURPOSES.comingRoom;
+  return { purpose, agent: plan.agent.id, role, tier, jobKey, instance, resources, guard, victims };
 }
 
 /** Returns when a task will have ended at the latest, if it is evicted now. */
@@ -184,7 +186,7 @@ export async function record(
     ...newRecord(workload, entry, forecast, nowMs),
     shareBefore,
   }));
-  await tools.rooms.save(workload, {
+  await tools.holds.gathered.save(workload, {
     ...(records.length > 0 && { preemptions: withRecords(workload.records.preemptions, records) }),
     ...(gathering && { gathering }),
   });

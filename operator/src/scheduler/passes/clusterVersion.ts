@@ -1,8 +1,10 @@
 import { hasReclaim } from '../../allocator/sharingAt.ts';
+import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { keptForUpdates } from '../../capacity/keptRoom.ts';
 import type { Refusals } from '../../placement/preemption/budgets.ts';
+import { pendingGroupOf } from '../workload.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
-import { leavingTasks, pendingGroupOf } from './gatherPreemption.ts';
+import { leavingTasks } from './gatherPreemption.ts';
 
 /** Numbers that increase when an input of the preemption decisions changes. */
 export interface ClusterVersion {
@@ -27,10 +29,10 @@ export class VersionWatch {
   }
 
   read(refusedEvictions: Refusals): ClusterVersion {
-    const { world, workloads, index, clock, claims, shares } = this.#sources;
+    const { world, workloads, index, clock, holds, shares } = this.#sources;
     const snapshot = shares.refresh();
     const agents = [world.namespaces.list(), snapshot.agents];
-    const promised = claims();
+    const requests = holds.requests();
     const rest = [
       this.#podChanges,
       index.size,
@@ -39,8 +41,13 @@ export class VersionWatch {
       workloads.version,
       JSON.stringify(keptForUpdates(world)),
       leavingTasks(world, clock.nowMs()).length,
-      ...promised.map(({ hold }) => `${hold.jobKey}#${hold.instance}@${hold.agent}`),
-      ...promised.map(({ hold, home }) => home && pendingGroupOf(workloads, hold) === undefined),
+      ...requests.flatMap((request) => [
+        `${holdKey(request)}@${request.agent}`,
+        request.purpose.covers,
+        request.purpose.unchecked,
+        workloads.get(request.jobKey)?.isPendingKnown,
+        !isWhole(request) && pendingGroupOf(workloads, request) === undefined,
+      ]),
       refusedEvictions,
       hasReclaim(snapshot.roles) && shares.now().entitlements,
       ...workloads.gathering().flatMap(({ object, pending }) => [object, pending.length]),

@@ -3,15 +3,14 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { max } from '../../../../common/model/resources.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 
-/** Returns the agents of a workload's staying tasks, and of its instances that have a claim. */
+/** Returns the agents of a workload's staying tasks, and of its instances that have a whole hold. */
 export const membersOf = (
-  { forecast, claims }: GatheredState,
+  { forecast, whole }: GatheredState,
   { jobKey, jobUid }: TaskGroup,
 ): readonly AgentId[] =>
-  [
-    ...forecast.stayingOf(jobUid),
-    ...[...claims.keys()].filter((hold) => hold.jobKey === jobKey),
-  ].map(({ agent }) => agent);
+  [...forecast.stayingOf(jobUid), ...whole.filter((hold) => hold.jobKey === jobKey)].map(
+    ({ agent }) => agent,
+  );
 
 /** Gives the members of a gang one group. During an update it has the size of the larger template. */
 export function inOneGroup(tasks: readonly PendingTask[]): readonly PendingTask[] {

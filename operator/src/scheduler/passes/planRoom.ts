@@ -1,5 +1,5 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { holdKey } from '../../capacity/capacityHold.ts';
+import { holdKey } from '../../capacity/hold.ts';
 import { isPinned } from '../../placement/gangStarts.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import type { Wanted } from '../../placement/preemption/draftRoom.ts';
@@ -12,7 +12,7 @@ import { membersOf } from './gangs.ts';
 import type { JudgedGatherer } from './gathering/gatheredPlaces.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
-import { decideInHomes } from './homes.ts';
+import { decideWithoutYielding } from './yieldingHolds.ts';
 
 /** A group that finds room may go on for longer, so that its instances share a grace period. */
 export const MAX_GROUP_VISITS = 500_000;
@@ -36,7 +36,7 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
   const { group, sinceMs } = contender.tasks[0];
   // An update has waited before it stopped the old task.
   const hasWaited = contender.tasks.some((task) =>
-    state.partial.has(holdKey({ ...group, ...task })),
+    state.hasWaited.has(holdKey({ ...group, ...task })),
   );
   const terms: Terms = {
     stopsNothing: contender.stopsNothing === true,
@@ -60,18 +60,18 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
   );
   const ownRoom = tasks
     .map(({ instance }) => holdKey({ ...group, instance }))
-    .flatMap((key) => state.partial.get(key) ?? state.homes.get(key) ?? []);
+    .flatMap((key) => state.partial.get(key) ?? state.yielding.get(key) ?? []);
   for (const placed of ownRoom) forecast.unplace(placed);
   const decide = () => gathered.beside(kept, () => decidePreemption(state, group, wanted));
   const outside = awaitsOffers ? decidePreemption(state, group, { tasks: 0 }) : decide();
-  const inHomes =
+  const inHeldRoom =
     outside.plans.length > 0 || terms.stopsNothing
       ? undefined
-      : decideInHomes(state, state.homes, group, decide);
-  const { plans, noPlan, changesAtMs } = inHomes ?? outside;
+      : decideWithoutYielding(state, state.yielding, group, decide);
+  const { plans, noPlan, changesAtMs } = inHeldRoom ?? outside;
   const isDue = ({ plan }: PlannedTask): boolean =>
     plan.victims.length > 0 ||
-    inHomes !== undefined ||
+    inHeldRoom !== undefined ||
     (plan.awaitsTasks ? mayHold || isWhole : needsHold || plan.rescind.length > 0);
   // Preemption may still help once further tasks have run long enough.
   const isFinal = !Number.isFinite(changesAtMs) || noPlan?.isBlocked === true;

@@ -1,5 +1,5 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { holdKey } from '../../capacity/capacityHold.ts';
+import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
@@ -13,12 +13,8 @@ import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { inOneGroup } from './gangs.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
-import {
-  type GatheredState,
-  leavingTasks,
-  pendingGroupOf,
-  rescindableOffers,
-} from './gatherPreemption.ts';
+import { type GatheredState, leavingTasks, rescindableOffers } from './gatherPreemption.ts';
+import { HoldChecks } from './holdChecks.ts';
 import { Pass } from './pass.ts';
 import { planRoom, type Turn } from './planRoom.ts';
 
@@ -32,8 +28,6 @@ const LANES = [
   { lane: 'retried', maxVisits: 75_000 },
   { lane: 'preemptible', maxVisits: 25_000 },
 ] as const;
-/** Gathered room is reviewed at this interval while the cluster does not change. */
-const REVIEW_MS = 10_000;
 
 /** The last decision about a group that got no further room. */
 interface Outcome {
@@ -61,14 +55,14 @@ export class PreemptionPasses {
   readonly #whyByJob = new Map<string, string>();
   readonly #errors: unknown[] = [];
   readonly #gathering: GatheringPasses;
-  #reviewed: { readonly version: number; readonly atMs: number } | undefined;
+  readonly #holdChecks: HoldChecks;
   #pass = 0;
-  #claimsCheckedAt: number | undefined;
 
   constructor(tools: PlanTools) {
     this.#tools = tools;
     this.#versions = new VersionWatch(tools);
     this.#gathering = new GatheringPasses(tools);
+    this.#holdChecks = new HoldChecks(tools, this.#gathering);
   }
 
   /** Returns why the last decision found no preemption for the workload, if it found none. */
@@ -78,15 +72,13 @@ export class PreemptionPasses {
 
   /** Errors: the first failed write, after all other workloads have had their turn. */
   async run(): Promise<void> {
-    const { refusedEvictions, scheduler, claims, rooms, shares } = this.#tools;
+    const { refusedEvictions, scheduler, holds, shares } = this.#tools;
     const pass = new Pass(this.#tools, () => this.#contenders(scheduler.waiting()));
     await pass.run(shares.catchUp());
-    if (rooms.isEmpty) rooms.usable = new Set();
-    if (!rooms.isEmpty || claims().length > 0 || scheduler.waiting().length > 0) {
+    if (!holds.gathered.isEmpty || holds.requests().length > 0 || scheduler.waiting().length > 0) {
       const version = this.#versions.read(refusedEvictions.current());
       if (pass.isSliceOver) await pass.yield();
-      await this.#checkClaims(pass, version);
-      await this.#reviewGatherers(pass, version);
+      this.#errors.push(...(await this.#holdChecks.run(pass, version.all)));
       if (pass.isSliceOver) await pass.yield();
       await this.#holdComingRoom(pass, version);
       await this.#decide(pass, version);
@@ -94,7 +86,7 @@ export class PreemptionPasses {
       if (pass.isSliceOver) await pass.yield();
     } else {
       this.#contenders([]);
-      this.#tools.transientHolds.forgetChecks();
+      holds.judge([]);
     }
     this.#publishOutcomes();
     const errors = this.#errors.splice(0);
@@ -106,69 +98,23 @@ export class PreemptionPasses {
     return await write.catch((error: unknown) => void this.#errors.push(error));
   }
 
-  async #reviewGatherers(pass: Pass, { all: version }: ClusterVersion): Promise<void> {
-    const { rooms, clock } = this.#tools;
-    const atMs = clock.monotonicMs();
-    const isRecent = this.#reviewed?.version === version && atMs - this.#reviewed.atMs < REVIEW_MS;
-    if (rooms.isEmpty || isRecent) return;
-    const isCurrent = await this.#tolerate(this.#gathering.review(pass.state()));
-    this.#reviewed = isCurrent === true ? { version, atMs } : undefined;
-    if (isCurrent !== true) pass.dropState();
-  }
-
-  /** Gives up the room that will not come. */
-  async #checkClaims(pass: Pass, version: ClusterVersion): Promise<void> {
-    const { transientHolds, claims, scheduler, allocation, workloads } = this.#tools;
-    const transient = transientHolds.list();
-    const unspent = new Set(allocation.unspent(transient));
-    for (const hold of transient)
-      if (!unspent.has(hold) || pendingGroupOf(workloads, hold) === undefined)
-        transientHolds.delete(hold);
-    if (claims().length === 0) return transientHolds.forgetChecks();
-    if (this.#claimsCheckedAt === version.all) return;
-    const state = pass.state();
-    const [premature, broken] = [new Set<string>(), new Map<string, Map<number, string>>()];
-    for (const [hold, claim] of state.claims) {
-      // A broken claim holds its room until it is abandoned, and must not be used meanwhile.
-      if (claim.kind === 'awaitsQuota' || claim.kind === 'broken') premature.add(holdKey(hold));
-      else if (transientHolds.premature.has(holdKey(hold))) scheduler.nudge(hold.role);
-      if (claim.kind === 'free') transientHolds.noteFree(hold);
-      if (claim.kind !== 'broken') continue;
-      transientHolds.delete(hold);
-      broken.set(
-        hold.jobKey,
-        (broken.get(hold.jobKey) ?? new Map<number, string>()).set(hold.instance, claim.why),
-      );
-    }
-    transientHolds.premature = premature;
-    for (const { hold } of claims())
-      if (state.homeStates.get(holdKey(hold)) !== transientHolds.homeStates.get(holdKey(hold)))
-        scheduler.nudge(hold.role);
-    transientHolds.homeStates = state.homeStates;
-    for (const [jobKey, reasons] of broken)
-      await this.#tolerate(abandon(this.#tools, jobKey, reasons));
-    this.#claimsCheckedAt = this.#errors.length === 0 ? version.all : undefined;
-    if (broken.size > 0) pass.dropState();
-  }
-
   /** Returns the groups with tasks that need room, and forgets all other groups. */
   #contenders(waiting: readonly PendingTask[]): readonly Contender[] {
-    const { world, clock, claims, delayMs } = this.#tools;
+    const { world, clock, holds, delayMs } = this.#tools;
     const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
-    const claimOf = new Map(claims().map((claim) => [holdKey(claim.hold), claim]));
+    const purposes = new Map(
+      holds.requests().map((request) => [holdKey(request), request.purpose]),
+    );
     const nowMs = clock.nowMs();
-    const claimFor = ({ group, instance }: PendingTask) =>
-      claimOf.size === 0 ? undefined : claimOf.get(holdKey({ jobKey: group.jobKey, instance }));
+    const purposeOf = ({ group, instance }: PendingTask) =>
+      purposes.size === 0 ? undefined : purposes.get(holdKey({ jobKey: group.jobKey, instance }));
     const mayPreempt = (task: PendingTask): boolean => {
-      const claim = claimFor(task);
       const fromMs = preemptsFromMs(roleOf.get(task.group.role), task.sinceMs, delayMs);
-      // An update has waited for its role's delay before it stopped the old task.
-      return fromMs !== undefined && (nowMs >= fromMs || (claim !== undefined && !claim.home));
+      return fromMs !== undefined && (nowMs >= fromMs || purposeOf(task)?.hasWaited === true);
     };
-    const needy = waiting.filter((task) => {
-      const claim = claimFor(task);
-      return task.group.tier !== 'revocable' && (claim === undefined || claim.isPartial === true);
-    });
+    const needy = waiting.filter(
+      (task) => task.group.tier !== 'revocable' && purposeOf(task)?.covers !== 'whole',
+    );
     const groups = Map.groupBy(needy, ({ group }) => (group.gang ? group.jobKey : group));
     const contenders = [...groups.values()].flatMap((all): Contender[] => {
       const { group, sinceMs } = all[0] as PendingTask;
@@ -187,12 +133,12 @@ export class PreemptionPasses {
 
   /** Gives tasks the room that other tasks are leaving by themselves. */
   async #holdComingRoom(pass: Pass, version: ClusterVersion): Promise<void> {
-    const { world, clock, claims, workloads, allocation } = this.#tools;
-    const promised = claims();
-    const claimed = new Set(promised.flatMap(({ victims }) => victims));
-    if (leavingTasks(world, clock.nowMs()).every((task) => claimed.has(task))) return;
+    const { world, clock, holds, workloads, allocation } = this.#tools;
+    const requests = holds.requests();
+    const awaited = new Set(requests.flatMap(({ victims }) => victims));
+    if (leavingTasks(world, clock.nowMs()).every((task) => awaited.has(task))) return;
     const hasOwnRoom = new Set([
-      ...promised.flatMap(({ hold, isPartial }) => (isPartial ? hold.jobKey : [])),
+      ...requests.flatMap((request) => (isWhole(request) ? [] : request.jobKey)),
       ...workloads.gathering().map(({ key }) => key),
     ]);
     const rivals = productionRivals(
@@ -255,8 +201,10 @@ export class PreemptionPasses {
   }
 
   /** Returns the open preemptions of a gang that cannot start. */
-  #uselessOf({ tasks }: Contender, { isWhole, noPlan }: Turn) {
-    return isWhole && noPlan ? openPreemptions(this.#tools.workloads, tasks[0].group.jobKey) : [];
+  #uselessOf({ tasks }: Contender, turn: Turn) {
+    return turn.isWhole && turn.noPlan
+      ? openPreemptions(this.#tools.workloads, tasks[0].group.jobKey)
+      : [];
   }
 
   #laneOf({ queues, tasks }: Contender): (typeof LANES)[number]['lane'] {

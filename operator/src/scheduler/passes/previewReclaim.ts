@@ -7,7 +7,7 @@ import type {
   ReclaimVictim,
 } from '../../../../common/schema/http/whatIf.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { holdKey } from '../../capacity/capacityHold.ts';
+import { holdKey } from '../../capacity/hold.ts';
 import { roleTableOf, withTopLevelSharing } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
 import {
@@ -63,17 +63,17 @@ function withPolicy(roles: readonly RoleSpec[], { reclaim, role }: ImaginedPolic
     : roles.map((spec) => (spec.path === role ? { ...spec, sharing } : spec));
 }
 
-/** Returns the tasks that have no room promised and may preempt, by group, the most urgent first. */
-function waitingGroups({ world, scheduler }: PlanTools, { claims }: GatheredState) {
+/** Returns the tasks that have no whole hold and may preempt, by group, the most urgent first. */
+function waitingGroups({ world, scheduler }: PlanTools, { whole }: GatheredState) {
   const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
-  const promised = new Set([...claims.keys()].map(holdKey));
+  const held = new Set(whole.map(holdKey));
   const needy = scheduler
     .waiting()
     .filter(
       ({ group: { role, jobKey }, instance, sinceMs }) =>
         preemptsFromMs(roleOf.get(role), sinceMs) !== undefined &&
         scheduler.rejectionOf(jobKey) === undefined &&
-        !promised.has(holdKey({ jobKey, instance })),
+        !held.has(holdKey({ jobKey, instance })),
     );
   const groups = Map.groupBy(needy.sort(byUrgency), ({ group }) =>
     group.gang ? group.jobKey : group,
@@ -91,7 +91,7 @@ function plansFor(
   const tasks = withoutPlace(waiting, state.gathered.of(group.jobKey));
   for (const { instance } of tasks) {
     const key = holdKey({ ...group, instance });
-    const ownRoom = state.partial.get(key) ?? state.homes.get(key);
+    const ownRoom = state.partial.get(key) ?? state.yielding.get(key);
     if (ownRoom !== undefined) state.forecast.unplace(ownRoom);
   }
   const first = wantedOf(tools, state, group, tasks.length);

@@ -1,7 +1,7 @@
 import { frameworkId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { holdKey } from '../../capacity/capacityHold.ts';
+import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures, keptAt } from '../../placement/clusterFigures.ts';
@@ -11,7 +11,7 @@ import { quotaUseOf, withTask } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
-import type { Claim } from '../holds/claims.ts';
+import type { Holds } from '../holds/holds.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import type { AdmittedCounts } from './admittedCounts.ts';
 import { decideHeldRoom } from './decideHeldRoom.ts';
@@ -23,7 +23,7 @@ export interface DemandSources {
   readonly world: World;
   readonly clock: Clock;
   readonly allocation: Pick<AllocationState, 'snapshot' | 'member' | 'cluster' | 'podSlots'>;
-  readonly claims: () => readonly Claim[];
+  readonly holds: Pick<Holds, 'requests'>;
   readonly requests: FrameworkRequests;
   readonly admitted: AdmittedCounts;
   readonly scheduler: Pick<WorkloadScheduler, 'heldUpdates'>;
@@ -36,12 +36,10 @@ export function gatherNodeDemand(
   waiting: readonly PendingTask[],
   maxPods: number,
 ): readonly NodeDemand[] {
-  const { world, clock, allocation, claims } = sources;
-  const promised = new Set(
-    claims().flatMap(({ hold, isPartial }) => (isPartial ? [] : holdKey(hold))),
-  );
+  const { world, clock, allocation, holds } = sources;
+  const held = new Set(holds.requests().filter(isWhole).map(holdKey));
   const hasRoom = ({ group, instance }: PendingTask) =>
-    promised.has(holdKey({ jobKey: group.jobKey, instance }));
+    held.has(holdKey({ jobKey: group.jobKey, instance }));
   const rankOf = ({ demands }: Applicant) => sources.turns.rankOf(demands[0]?.group.jobKey ?? '');
   const applicants = [
     ...ofWorkloads(

@@ -26,7 +26,7 @@ import {
 import { withScaleDownHints } from './rules/scaleDownHints.ts';
 import { TURN_MINUTES, Turns } from './turns.ts';
 
-interface Options extends Pick<DemandSources, 'world' | 'allocation' | 'claims'>, AdmissionOptions {
+interface Options extends Pick<DemandSources, 'world' | 'allocation' | 'holds'>, AdmissionOptions {
   readonly kube: KubeApi;
   readonly log: Logger;
   readonly recorder: Recorder;

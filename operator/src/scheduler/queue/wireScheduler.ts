@@ -2,7 +2,7 @@ import type { Metrics } from '../../../../common/ports/metrics.ts';
 import { lendsGuarantees } from '../../allocator/keptGuarantees.ts';
 import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
-import type { CapacityHold } from '../../capacity/capacityHold.ts';
+import type { Hold } from '../../capacity/hold.ts';
 import { beyondPromised, keptForUpdates } from '../../capacity/keptRoom.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
@@ -24,7 +24,7 @@ interface Options
 }
 
 /** Room that is held for a framework is in no offer to the scheduler. Only its guard applies. */
-const withoutFrameworkRoom = (hold: CapacityHold): CapacityHold =>
+const withoutFrameworkRoom = (hold: Hold): Hold =>
   hold.framework === undefined ? hold : { ...hold, resources: {} };
 
 /**

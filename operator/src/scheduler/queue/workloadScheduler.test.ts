@@ -10,7 +10,8 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { HandScheduling } from '../../../../test/support/handScheduling.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import type { CapacityHold } from '../../capacity/capacityHold.ts';
+import { USABLE_HOLD } from '../../../../test/support/usableHold.ts';
+import type { Hold } from '../../capacity/hold.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import type { Demand, Workload } from '../workload.ts';
@@ -32,7 +33,7 @@ let scheduling: HandScheduling;
 let scheduler: WorkloadScheduler;
 let workloads: Map<string, Workload>;
 let rejected: string[];
-let holds: CapacityHold[];
+let holds: Hold[];
 let waits: number[];
 let starts: StartTimes;
 
@@ -319,6 +320,7 @@ describe('offers', () => {
   test('does not use capacity that is held for another instance', async () => {
     holds = [
       {
+        ...USABLE_HOLD,
         agent: 'node-1' as never,
         role: WEB,
         jobKey: 'Batch/apps/vip',
@@ -341,7 +343,16 @@ describe('offers', () => {
   });
   test('are not requested for choice in a large cluster while every task has a hold', () => {
     for (let at = 3; at <= 101; at += 1) all.node(`node-${at}`, { cpu: '4' });
-    holds = [{ agent: 'node-1' as never, role: WEB, jobKey: SHOP, instance: 0, resources: SIZE }];
+    holds = [
+      {
+        ...USABLE_HOLD,
+        agent: 'node-1' as never,
+        role: WEB,
+        jobKey: SHOP,
+        instance: 0,
+        resources: SIZE,
+      },
+    ];
     const register = jest.spyOn(scheduling, 'register');
     const requested = [[demand(0)], [demand(0), demand(1)]].map((pending) => {
       setPending(SHOP, pending);

@@ -12,7 +12,7 @@ import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { CancelTimer } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { RoleDemands } from '../../allocator/types.ts';
-import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
+import { type Hold, holdKey } from '../../capacity/hold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../../offers/types.ts';
 import { decideAnswer } from '../../placement/decideAnswer.ts';
 import { byUrgency, type Placement } from '../../placement/decideMatch.ts';
@@ -89,9 +89,9 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions, JobShareSour
   readonly scheduling: Scheduling;
   readonly log: Logger;
   readonly starts: StartTimes;
-  readonly holds: () => readonly CapacityHold[];
+  readonly holds: () => readonly Hold[];
   /** Called with a hold whose task was offered the held room, and cannot run there. */
-  readonly onUnusable?: ((hold: CapacityHold) => void) | undefined;
+  readonly onUnusable?: ((hold: Hold) => void) | undefined;
   /** Requests offers of only the agents on which room is held for the role. */
   readonly offerHolds?: (role: RolePath) => void;
   readonly agents: SpreadInput['agents'];
@@ -401,7 +401,7 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
    * Like `#ready`, but a workload that can use none of the offers is represented by one task. Such
    * workloads are most of a long backlog, and withholding an offer would not help them.
    */
-  #readyFor(offers: readonly Offer[], holds: readonly CapacityHold[]): readonly PendingTask[] {
+  #readyFor(offers: readonly Offer[], holds: readonly Hold[]): readonly PendingTask[] {
     const [isReady, mayUse] = [this.#isReady(), mayUseOffers(offers)];
     const waiting = [...this.#spreadWaits.tasks(), ...this.#deviceWaits.tasks()];
     const tracked = new Set([...holds.map(({ jobKey }) => jobKey), ...waiting.map(workloadOf)]);

@@ -184,7 +184,9 @@ function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot)
   const endedAtMs = Math.min(last.terminalAtMs ?? input.nowMs, input.nowMs);
   const templateHash = input.otherTemplates?.get(instance) ?? input.templateHash;
   const isForgiven =
-    last.templateHash !== templateHash || last.createdAtMs <= (input.restedAtMs ?? -1);
+    last.isReplaced === true ||
+    last.templateHash !== templateHash ||
+    last.createdAtMs <= (input.restedAtMs ?? -1);
   // A node that died before the task started has not rejected it.
   const flapped =
     !isForgiven &&
@@ -199,7 +201,8 @@ function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot)
       input.backoff,
     );
   const flaps = flapped ? last.flaps + 1 : 0;
-  const failures = last.failures + (last.state === 'FAILED' ? 1 : 0);
+  // An update gives the instance a new start, whether or not the old Pod still exists.
+  const failures = last.isReplaced ? 0 : last.failures + (last.state === 'FAILED' ? 1 : 0);
   // A failed attempt of a run-to-completion job is retried with back-off, regardless of how long it
   // ran.
   const isRetry = !isForgiven && input.restart.kind === 'completion' && last.state === 'FAILED';

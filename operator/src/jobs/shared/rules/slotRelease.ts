@@ -19,6 +19,8 @@ import {
  * - A Pod that is being deleted is released immediately, unless a create in flight needs the name
  *   to stay taken. A previous leader's creates are unknown, so after a leader change all names stay
  *   taken until those creates have arrived or timed out.
+ * - A Pod that an update has stopped stays until it has a successor, because its annotations tell a
+ *   new leader which room to hold.
  * - A Pod with another finalizer would not disappear, so its slot cannot wait for that. It stays
  *   until it has a successor or needs none, so that every leader gives the successor the same name.
  * - Sidecars that outlive the program get their grace period.
@@ -36,7 +38,7 @@ export function releaseAtMs(
   const isAwaiting = awaitsSuccessor(input, pod, slot, ended);
   if (isAwaiting && pod.hasOtherFinalizer === true) return undefined;
   const keptUntilMs = isAwaiting ? undefined : afterItsEndMs(input, pod);
-  const times = [keptUntilMs, deletedUntilMs(input, pod, slot)].filter(
+  const times = [keptUntilMs, deletedUntilMs(input, pod, slot, isAwaiting)].filter(
     (atMs) => atMs !== undefined,
   );
   return times.length === 0 ? undefined : Math.max(Math.min(...times), pod.lingersUntilMs ?? 0);
@@ -71,6 +73,7 @@ function deletedUntilMs(
   input: SlotsInput,
   pod: SlotPod,
   slot: Slot | undefined,
+  isAwaiting: boolean,
 ): number | undefined {
   if (!pod.deleting) return undefined;
   const isNameWanted = (input.coming ?? []).some(
@@ -84,7 +87,9 @@ function deletedUntilMs(
     (other) => other !== pod && other.hasOtherFinalizer === true,
   );
   const isNeeded = pod.notBound === true || countsFailures(input, pod) || hidesOlderPod === true;
-  const hasToWait = pod.mayStillRun === true || (isNeeded && !isSuperseded(pod, slot));
+  const recordsHold = isAwaiting && pod.isReplaced === true;
+  const hasToWait =
+    pod.mayStillRun === true || recordsHold || (isNeeded && !isSuperseded(pod, slot));
   const readyMs = hasToWait ? afterItsEndMs(input, pod) : input.nowMs;
   return Math.max(readyMs, input.previousLeaderWritesUntilMs ?? input.nowMs);
 }

@@ -24,6 +24,8 @@ export interface SlotPod {
    * the binding failed.
    */
   readonly notBound?: boolean;
+  /** True if an update stopped the task. The Pod then records the hold of its successor. */
+  readonly isReplaced?: boolean;
   readonly createdAtMs: number;
   readonly startedAtMs?: number;
   /** When the task reached a terminal state; present exactly when the state is terminal. */

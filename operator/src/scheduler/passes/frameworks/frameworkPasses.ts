@@ -2,7 +2,7 @@ import { equalJson } from '../../../../../common/model/hash.ts';
 import { isEmpty } from '../../../../../common/model/resources.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
-import { holdKey } from '../../../capacity/capacityHold.ts';
+import { PURPOSES } from '../../../capacity/hold.ts';
 import { roleTableOf } from '../../../capacity/roleTable.ts';
 import type { OfferAnswers } from '../../../offers/offerAnswers.ts';
 import type { Terms } from '../../../placement/preemption/rights.ts';
@@ -104,9 +104,9 @@ export class FrameworkPasses {
   }
 
   #readOwed(): void {
-    const { rooms, shares, clock } = this.#tools;
+    const { holds, shares, clock } = this.#tools;
     const owed = new Map<string, Owed>();
-    for (const want of this.#parts.wants.refresh(!rooms.isEmpty)) {
+    for (const want of this.#parts.wants.refresh(!holds.gathered.isEmpty)) {
       if (sizesOwed(want, shares.now()).length === 0) continue;
       const key = `${want.id} ${want.role}`;
       owed.set(key, { sinceMs: clock.nowMs(), triedAtMs: 0, ...this.#owed.get(key), want });
@@ -151,7 +151,7 @@ export class FrameworkPasses {
         await pass.yield();
         pass.refresh();
         want = this.#parts.wants
-          .refresh(!tools.rooms.isEmpty)
+          .refresh(!tools.holds.gathered.isEmpty)
           .find(({ id, role }) => id === owed.want.id && role === owed.want.role);
         planned = want && plan(want, at);
       }
@@ -193,11 +193,13 @@ export class FrameworkPasses {
     if (!current || current.metadata.uid !== uid || current.metadata.generation !== generation)
       return;
     answers.expectHold(id, role);
-    const { transientHolds } = tools;
-    if (plan.awaitsQuota)
-      transientHolds.premature = new Set(transientHolds.premature).add(
-        holdKey({ ...task.group, instance: 0 }),
-      );
+    const target = {
+      ...task.group,
+      purpose: PURPOSES.preemption,
+      agent: plan.agent.id,
+      instance: 0,
+    };
+    tools.holds.expect([{ target, state: plan.awaitsQuota ? 'waiting' : 'usable' }]);
     await record(tools, workloads.inRole(current, role), { planned: [planned] }, forecast);
     tools.rescind(plan.rescind);
     trigger();

@@ -10,11 +10,11 @@ const MAX_ROLES = 8;
 
 /** Returns the requests for the oldest waiting task of each role that lacks its guarantee. */
 export function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
-  const { world, scheduler, shares, clock, claims, allocation } = tools;
+  const { world, scheduler, shares, clock, holds, allocation } = tools;
   if (world.frameworks.list().length === 0) return [];
   const waiting = scheduler.waiting();
   if (waiting.length === 0 || !lendsGuarantees(allocation.snapshot().snapshot.roles)) return [];
-  const served = new Set(claims().map(({ hold }) => hold.jobKey));
+  const served = new Set(holds.requests().map(({ jobKey }) => jobKey));
   const owed = [...Map.groupBy(waiting, ({ group }) => group)]
     .filter(([group]) => !served.has(group.jobKey) && !group.gang && group.tier !== 'revocable')
     .filter(

@@ -1,14 +1,14 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { min, type Resources, sumOf } from '../../../../../common/model/resources.ts';
-import type { CapacityHold } from '../../../capacity/capacityHold.ts';
 import { delayOn } from '../../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../../placement/preemption/obstacle.ts';
-import type { Gatherer } from '../../holds/gatheredRooms.ts';
+import type { Gatherer } from '../../holds/gatheredHolds.ts';
+import type { HoldRequest } from '../../holds/holdBook.ts';
 
 /** One place of a gatherer, as a pass sees it. */
 export interface JudgedPlace {
-  readonly hold: CapacityHold;
+  readonly hold: HoldRequest;
   /** Undefined if the instance is not pending. */
   readonly group: TaskGroup | undefined;
   /** `coming`: the instance fits once the tasks that are being stopped have ended. */
@@ -55,7 +55,7 @@ export class GatheredPlaces {
         const agent = forecast.agents.get(hold.agent);
         if (agent === undefined) return [];
         const resources = min(hold.resources, forecast.hostFor(agent, group).resources);
-        return forecast.place({ ...group, resources }, agent, { isPartial: true });
+        return forecast.place({ ...group, resources }, agent, { isWhole: false });
       }),
     );
     forecast.visits += PLACE_VISITS * placed.length;

@@ -8,7 +8,6 @@ import { byUrgency } from '../../../placement/decideMatch.ts';
 import { isOvertaken } from '../../../placement/gathering/rules.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
-import { placeKey } from '../../holds/gatheredRooms.ts';
 import { describeGathering, encodePlaces } from '../../records/gatheringRecords.ts';
 import type { Gathering } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
@@ -43,19 +42,13 @@ export class GatheringPasses {
   }
 
   /**
-   * Opens the places that suffice, and updates the records. Returns false if `state` is outdated.
+   * Updates the records of the gatherers. Returns false if `state` is outdated.
    * Errors: the first failed write, after all others were tried.
    */
   async review(state: GatheredState): Promise<boolean> {
-    const { rooms, scheduler, workloads, clock, recorder } = this.#tools;
+    const { holds, scheduler, workloads, clock, recorder } = this.#tools;
     const nowMs = clock.nowMs();
     const endOf = endsIn(workloads, nowMs);
-    const usable = state.gathered.gatherers.flatMap(({ places, open }) =>
-      open.length === places.length ? [] : places.filter((place) => place.state === 'free'),
-    );
-    const opened = usable.filter(({ hold }) => !rooms.usable.has(placeKey(hold)));
-    rooms.usable = new Set(usable.map(({ hold }) => placeKey(hold)));
-    for (const role of new Set(opened.map(({ hold }) => hold.role))) scheduler.nudge(role);
     const changes = state.gathered.gatherers.flatMap((gatherer) => {
       const { workload, record, places } = gatherer;
       if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return [];
@@ -70,7 +63,9 @@ export class GatheringPasses {
       }
       return equalJson(gathering, record) ? [] : { workload, gathering };
     });
-    await tryEach(changes, ({ workload, gathering }) => rooms.save(workload, { gathering }));
+    await tryEach(changes, ({ workload, gathering }) =>
+      holds.gathered.save(workload, { gathering }),
+    );
     // Instances above a gang's minimum have declined offers while they waited for its start.
     for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
     return changes.length === 0;
@@ -111,12 +106,12 @@ export class GatheringPasses {
 
   /** Returns the contenders whose last search may be outdated, and forgets all other workloads. */
   #due(contenders: readonly Contender[], version: number): Contender[] {
-    const { clock, workloads, claims, shares } = this.#tools;
+    const { clock, workloads, holds, shares } = this.#tools;
     const nowMs = clock.nowMs();
     for (const [key, { untilMs }] of this.#avoided) if (untilMs <= nowMs) this.#avoided.delete(key);
     const served = new Set([
       ...workloads.gathering().map(({ key }) => key),
-      ...claims().map(({ hold }) => hold.jobKey),
+      ...holds.requests().map(({ jobKey }) => jobKey),
     ]);
     const searches = this.#searches;
     this.#searches = new Map();
@@ -152,7 +147,7 @@ export class GatheringPasses {
   }
 
   async #save(state: GatheredState, waiting: Contender['tasks'], places: Choice): Promise<void> {
-    const { workloads, scheduler, rooms, clock, recorder } = this.#tools;
+    const { workloads, scheduler, holds, clock, recorder } = this.#tools;
     const { group } = waiting[0];
     const tasks = waiting.slice(0, places.agents.length);
     const held = Array.from(
@@ -178,9 +173,9 @@ export class GatheringPasses {
       ...(Number.isFinite(startsByMs) && { startsBy: isoTime(startsByMs) }),
     };
     for (const { workload: other } of places.displaced)
-      await rooms.save(workloads.get(other.key) ?? other, { gathering: undefined });
+      await holds.gathered.save(workloads.get(other.key) ?? other, { gathering: undefined });
     const workload = workloads.get(group.jobKey) ?? asked;
-    await rooms.save(workload, { gathering });
+    await holds.gathered.save(workload, { gathering });
     recorder.event(workload.object, 'Normal', 'GatheringRoom', describeGathering(gathering));
   }
 }

@@ -23,9 +23,7 @@ export function reviewGatherer(
   const awaiting = record.phase === 'Starting' ? [] : [...open].filter(isWaiting);
   const agents = awaiting.flatMap(({ hold }) => forecast.agents.get(hold.agent) ?? []);
   // Room that is promised to another task is judged once that task exists, with its run time.
-  const isLent = [...state.claims.keys()].some((hold) =>
-    agents.some(({ id }) => id === hold.agent),
-  );
+  const isLent = state.whole.some((hold) => agents.some(({ id }) => id === hold.agent));
   const checked = isLent
     ? { agents, freeAtMs: 0 }
     : checkPlaces(placesInput(state, group, { nowMs, endOf }), agents);

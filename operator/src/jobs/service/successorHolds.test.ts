@@ -61,13 +61,17 @@ async function update(spec: object = { template: template(2, 'app:2') }): Promis
 const startFiller = (spec: object = {}) =>
   start('filler', { role: 'other', instances: 4, template: template(1), ...spec });
 
-/** Ends and releases the old task. The allocator runs before `shop` asks for the successor. */
-async function endOldTask(): Promise<void> {
+function reportOldTaskEnded(): void {
   const terminated = { exitCode: 143, finishedAt: isoTime(clock.nowMs()) };
   all.report(livePods('shop')[0]?.metadata.name ?? '', {
     phase: 'Failed',
     containerStatuses: [{ name: 'task', state: { terminated } }],
   });
+}
+
+/** Ends the old task, and lets both jobs react. */
+async function endOldTask(): Promise<void> {
+  reportOldTaskEnded();
   await run('shop', 'filler');
 }
 
@@ -195,7 +199,7 @@ test('a successor starts at once while requests for offers are paused', async ()
   expect(agentsOf('shop')).toEqual(['node-1']);
 });
 
-test('a new leader keeps the place', async () => {
+test('a new leader holds the room of a task that is stopping', async () => {
   node('node-1', 2);
   await start('shop');
   await startFiller();
@@ -207,12 +211,42 @@ test('a new leader keeps the place', async () => {
   expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-1'], []]);
 });
 
-test('the place is free again if no successor comes within 15 s', async () => {
+test('a new leader holds the room of a task that had ended under the former leader', async () => {
   node('node-1', 2);
   await start('shop');
   await startFiller();
   await update();
+  reportOldTaskEnded();
+  await operator.reconcile('serviceJob', 'apps/shop');
+  operator.kill();
+  operator = new ControllersByHand(all, clock);
+  await run('filler');
+  await run('shop');
+  expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-1'], []]);
+});
+
+test('a larger successor does not pass a limit that others used up while it had no hold', async () => {
+  node('node-1', 2);
+  all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '4' } });
+  await start('shop');
+  node('node-2', 6);
+  await clock.advance(2_000);
+  await update({ template: template(4, 'app:2') });
+  await startFiller({ role: 'web', instances: 1, template: template(2) });
   await endOldTask();
+  await operator.set.preemption.consider();
+  await run('shop');
+  const cpus = (job: string) => livePods(job).map((pod) => taskViewOf(pod).resources['cpus']);
+  expect([...cpus('shop'), ...cpus('filler')]).toEqual([2_000]);
+});
+
+test('the room is free again if no successor comes within 15 s', async () => {
+  node('node-1', 2);
+  await start('shop');
+  await startFiller();
+  await update();
+  reportOldTaskEnded();
+  await run('filler');
   await clock.advance(9_000);
   expect(agentsOf('filler')).toEqual([]);
   await clock.advance(6_000);

@@ -1,15 +1,16 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
-import { fits, min } from '../../../../common/model/resources.ts';
+import { min } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
-import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
+import { PURPOSES } from '../../capacity/hold.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { holdAllocation, taskAllocation } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
 import { placesOf } from '../records/gatheringRecords.ts';
 import type { Gathering, PreemptionRecords, Workload, Workloads } from '../workload.ts';
+import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 
 interface Options {
   readonly world: World;
@@ -17,29 +18,24 @@ interface Options {
   readonly allocation: () => Pick<AllocationState, 'agent' | 'unspent'>;
 }
 
-/** A workload for which room is gathered. */
+/** A workload for which room is gathered. Each request names the full size of its instance. */
 export interface Gatherer {
   readonly workload: Workload;
   readonly record: Gathering;
-  /** All that each instance needs, for the instances that have no task and no other hold. */
-  readonly places: readonly CapacityHold[];
-  /** The places of the instances that have another hold, such as that of a preemption. */
-  readonly superseded: readonly CapacityHold[];
+  /** The requests of the instances that have no task and no other hold. */
+  readonly places: readonly HoldRequest[];
+  /** The requests of the instances that have another hold, such as the hold of a preemption. */
+  readonly superseded: readonly HoldRequest[];
 }
 
 /**
- * Holds the room of the places that workloads have stored, so a new leader holds it before its
- * first offer. Each hold takes what is free on its agent, up to the instance's size, and yields to
- * all other holds.
+ * Holds room on the agents that `status.gathering` names, so a new leader holds it before its first
+ * offer. Each hold takes the room that tasks and all other holds leave on its agent, up to the size
+ * of its instance.
  */
-export class GatheredRooms {
-  /**
-   * The places, by `placeKey`, in which the last pass saw their instance pass all checks. A task
-   * that starts in held room passes no quota check, so no other place may be used.
-   */
-  usable: ReadonlySet<string> = new Set();
+export class GatheredHolds implements HoldSource {
   readonly #options: Options;
-  /** Records that are being written. Other work would take their room in the meantime. */
+  /** The records that are being written. They count already, or other work would take the room. */
   readonly #assumed = new Map<string, Gathering>();
 
   constructor(options: Options) {
@@ -50,6 +46,7 @@ export class GatheredRooms {
     return this.#assumed.size === 0 && this.#options.workloads.gathering().length === 0;
   }
 
+  /** Stores the records of a workload. The gathered room is held from the start of the write. */
   async save(workload: Workload, records: Partial<PreemptionRecords>): Promise<void> {
     if (records.gathering !== undefined) this.#assumed.set(workload.key, records.gathering);
     try {
@@ -59,29 +56,23 @@ export class GatheredRooms {
     }
   }
 
-  /** Returns the gatherers in the order in which they get room: whole gangs, then the oldest. */
-  gatherers(others: readonly CapacityHold[]): readonly Gatherer[] {
+  /** Returns the gatherers in the order in which they get room: starting gangs, then the oldest. */
+  gatherers(hasOtherHold: (request: HoldRequest) => boolean): readonly Gatherer[] {
     if (this.isEmpty) return [];
     const { workloads, allocation } = this.#options;
-    const claimed = new Set(others.map(holdKey));
     const keys = new Set([...workloads.gathering().map(({ key }) => key), ...this.#assumed.keys()]);
     const gatherers = [...keys].flatMap((jobKey) => {
       const workload = workloads.get(jobKey);
       const record = this.#assumed.get(jobKey) ?? workload?.records.gathering;
       if (workload === undefined || record === undefined) return [];
-      const { role, tier } = workload;
-      const resources = parseResources(record.resources);
-      const places = placesOf(record)
-        .map((place) => ({ ...place, role, tier, jobKey, resources }))
-        .filter((place) => workload.needs(place.instance));
-      return { workload, record, places };
+      return { workload, record, places: requestsOf(workload, record) };
     });
     const unspent = new Set(allocation().unspent(gatherers.flatMap(({ places }) => places)));
     return gatherers
       .map((gatherer) => {
         const { places = [], superseded = [] } = Object.groupBy(
-          gatherer.places.filter((place) => unspent.has(place)),
-          (place) => (claimed.has(holdKey(place)) ? 'superseded' : 'places'),
+          gatherer.places.filter((request) => unspent.has(request)),
+          (request) => (hasOtherHold(request) ? 'superseded' : 'places'),
         );
         return { ...gatherer, places, superseded };
       })
@@ -93,23 +84,22 @@ export class GatheredRooms {
       );
   }
 
-  /** Returns the holds beside `others`. */
-  holds(others: readonly CapacityHold[]): readonly CapacityHold[] {
-    const places = this.gatherers(others).flatMap((gatherer) => gatherer.places);
-    if (places.length === 0) return [];
-    const othersOn = Map.groupBy(this.#options.allocation().unspent(others), ({ agent }) => agent);
-    return [...Map.groupBy(places, ({ agent }) => agent)].flatMap(([id, here]) => {
+  addTo(book: HoldBook): void {
+    const requests = this.gatherers((request) => book.has(request)).flatMap(({ places }) => places);
+    if (requests.length === 0) return;
+    const others = this.#options.allocation().unspent(book.holds);
+    const othersOn = Map.groupBy(others, ({ agent }) => agent);
+    for (const [id, here] of Map.groupBy(requests, ({ agent }) => agent)) {
       const { agent, taken = [] } = this.#read(id) ?? {};
-      if (agent === undefined) return [];
+      if (agent === undefined) continue;
       taken.push(...(othersOn.get(id) ?? []).map(holdAllocation));
-      return here.map((place) => {
-        const resources = min(place.resources, roomFor(agent, place.role, taken).resources);
-        const isUsable = fits(place.resources, resources) && this.usable.has(placeKey(place));
-        const hold = { ...place, resources, isPremature: !isUsable, isGathered: true };
-        taken.push(holdAllocation(hold));
-        return hold;
-      });
-    });
+      for (const request of here) {
+        const needs = request.resources;
+        const resources = min(needs, roomFor(agent, request.role, taken).resources);
+        const hold = book.add({ ...request, resources, needs });
+        if (hold !== undefined) taken.push(holdAllocation(hold));
+      }
+    }
   }
 
   #read(name: AgentId): { agent: AllocatorAgent; taken: Allocation[] } | undefined {
@@ -120,4 +110,11 @@ export class GatheredRooms {
   }
 }
 
-export const placeKey = (place: CapacityHold): string => `${holdKey(place)}@${place.agent}`;
+function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest[] {
+  const { key: jobKey, role, tier } = workload;
+  const resources = parseResources(record.resources);
+  const shared = { purpose: PURPOSES.gathered, role, tier, jobKey, resources, victims: [] };
+  return placesOf(record)
+    .filter(({ instance }) => workload.needs(instance))
+    .map((place) => ({ ...place, ...shared }));
+}

@@ -3,20 +3,19 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { jobKeyOf, TIER_RANK } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { fits, isEmpty, min, type Resources } from '../../../../common/model/resources.ts';
+import { fits, min, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { type CapacityHold, holdKey } from '../../capacity/capacityHold.ts';
+import { type Hold, PURPOSES } from '../../capacity/hold.ts';
 import { ledgerOf } from '../../capacity/ledger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { holdAllocation, taskAllocation } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { isGuarded } from '../../placement/decideMatch.ts';
 import type { World } from '../../runtime/world.ts';
-import { type Claim, type HomeState, holdsOf } from '../../scheduler/holds/claims.ts';
-import { agentTakingSuccessors } from '../../scheduler/holds/keptPlaces.ts';
-import { pendingGroupOf } from '../../scheduler/passes/gatherPreemption.ts';
-import type { Workload, Workloads } from '../../scheduler/workload.ts';
+import type { HoldBook, HoldRequest, HoldSource } from '../../scheduler/holds/holdBook.ts';
+import { agentTakingSuccessors } from '../../scheduler/holds/successorHolds.ts';
+import { pendingGroupOf, type Workload, type Workloads } from '../../scheduler/workload.ts';
 import { jobOfPod } from '../../tasks/jobOfPod.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
@@ -25,8 +24,6 @@ interface Options {
   readonly world: World;
   readonly workloads: Workloads;
   readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
-  /** Results of the last preemption pass, by `holdKey`. */
-  readonly states: () => ReadonlyMap<string, HomeState>;
 }
 
 /** An instance whose volume is on one agent, and whose task has ended or is being stopped. */
@@ -38,12 +35,12 @@ interface Vacancy {
 }
 
 /**
- * Holds room for each instance whose volume is on one agent, its home, until the instance runs
- * there again. The hold takes what is free on the agent, up to the instance's size, and yields to
- * all other claims. Homes are read from `status.localVolumes`, so a new leader knows them before
- * its first offer.
+ * Holds room for each instance whose volume is on one agent, until the instance runs there again.
+ * The hold takes the room that tasks and earlier holds leave on the agent, up to the instance's
+ * size. The agents are read from `status.localVolumes`, so a new leader knows them before its first
+ * offer.
  */
-export class HomeRooms {
+export class VolumeHolds implements HoldSource {
   readonly #options: Options;
   /** The key is the job key. Only jobs with vacancies have an entry. */
   readonly #vacancies = new Map<string, readonly Vacancy[]>();
@@ -64,8 +61,8 @@ export class HomeRooms {
     });
   }
 
-  /** Returns the claims beside `others`. The cost depends only on the instances that wait. */
-  claims(others: readonly Claim[]): readonly Claim[] {
+  /** The cost depends only on the number of instances that wait. */
+  addTo(book: HoldBook): void {
     const { world, workloads } = this.#options;
     for (const key of this.#changed) {
       const vacancies = vacanciesOf(world, key);
@@ -73,39 +70,25 @@ export class HomeRooms {
       else this.#vacancies.set(key, vacancies);
     }
     this.#changed.clear();
-    if (this.#vacancies.size === 0) return [];
-    const claimed = new Set(others.map(({ hold }) => holdKey(hold)));
-    const holds = [...holdsOf(others)];
-    const claims: Claim[] = [];
     const jobs = [...this.#vacancies.keys()].flatMap((key) => workloads.get(key) ?? []);
     for (const workload of jobs.toSorted(byRank))
       for (const vacancy of this.#vacancies.get(workload.key) ?? []) {
-        if (claimed.has(holdKey({ ...vacancy, jobKey: workload.key }))) continue;
-        const claim = this.#claimOf(workload, vacancy, holds);
-        if (claim === undefined) continue;
-        claims.push(claim);
-        holds.push(...holdsOf([claim]));
+        if (book.has({ ...vacancy, jobKey: workload.key })) continue;
+        const request = this.#requestOf(workload, vacancy, book.holds);
+        if (request !== undefined) book.add(request);
       }
-    return claims;
   }
 
-  #claimOf(
+  #requestOf(
     workload: Workload,
     vacancy: Vacancy,
-    holds: readonly CapacityHold[],
-  ): Claim | undefined {
-    const { world, workloads, states, allocation } = this.#options;
+    holds: readonly Hold[],
+  ): HoldRequest | undefined {
+    const { world, workloads, allocation } = this.#options;
     const { key: jobKey, role, tier } = workload;
     const { instance, leaving } = vacancy;
-    const whole = {
-      agent: vacancy.agent,
-      role,
-      tier,
-      jobKey,
-      instance,
-      resources: vacancy.resources,
-    };
-    const needs = pendingGroupOf(workloads, whole)?.resources ?? whole.resources;
+    const target = { purpose: PURPOSES.volume, agent: vacancy.agent, role, tier, jobKey, instance };
+    const needs = pendingGroupOf(workloads, target)?.resources ?? vacancy.resources;
     const node = world.nodes.get({ name: vacancy.agent });
     if (!node || !agentTakingSuccessors(world, allocation(), vacancy.agent)) return undefined;
     // The figures of the last cycle would not show the room that a Pod has just freed.
@@ -118,11 +101,9 @@ export class HomeRooms {
       ...tasks.filter(({ key }) => key !== victims[0]?.key).map(taskAllocation),
       ...holds.filter((hold) => hold.agent === agent.id).map(holdAllocation),
     ];
-    const resources = min(needs, roomFor(agent, role, taken).resources);
-    const isIdle = isEmpty(resources) || holds.some((hold) => isGuarded(hold, workload));
-    const state = isIdle ? 'idle' : (states().get(holdKey(whole)) ?? 'held');
-    const hold = { ...whole, resources, isHome: true };
-    return { hold, victims, isPartial: true, home: { needs, state } };
+    const mayStart = !holds.some((hold) => isGuarded(hold, workload));
+    const resources = mayStart ? min(needs, roomFor(agent, role, taken).resources) : NO_RESOURCES;
+    return { ...target, resources, needs, victims };
   }
 }
 

@@ -1,0 +1,91 @@
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import type { Tier } from '../../../common/model/job.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+
+/**
+ * Room on one agent that only one instance may use. The allocator charges a hold to its role like a
+ * task, so the task that starts in it passes no further quota check. ADR 4 explains the design.
+ */
+export interface Hold extends HoldTarget {
+  readonly state: HoldState;
+  /** The amounts that are held now. They grow as the instance's victims end. */
+  readonly resources: Resources;
+  readonly revocable?: Resources;
+  /** The number of free Pod slots that are held now. It is 0 while a victim occupies the slot. */
+  readonly podSlots: 0 | 1;
+}
+
+/** Says why room is held, where, and for which instance. */
+export interface HoldTarget {
+  readonly purpose: HoldPurpose;
+  readonly agent: AgentId;
+  readonly role: RolePath;
+  readonly jobKey: string;
+  readonly instance: number;
+  /** Set if the room is held for an offer to this external framework. */
+  readonly framework?: FrameworkId;
+  /** If set, the held amounts also count against this tier's limit. */
+  readonly tier?: Tier;
+  /**
+   * Set if the instance needs the rest of the quota of `role`. Until the instance is placed, no task
+   * that it could preempt starts within that role, because such a task could take the quota.
+   */
+  readonly guard?: { readonly role: string; readonly priority: number } | undefined;
+}
+
+/**
+ * An `idle` hold keeps no room. A `waiting` hold keeps its room, but the instance must not start in
+ * it yet. A `usable` hold lets the instance start. `scheduler/holds/holds.ts` draws the transitions.
+ */
+export type HoldState = 'idle' | 'waiting' | 'usable';
+
+/** The rules in which holds differ. Code that reads a hold asks these columns, never its source. */
+export interface HoldPurpose {
+  /** Names the source. A hold keeps its verdict when its source gives it another purpose. */
+  readonly source: string;
+  /**
+   * A `whole` hold covers all that the instance needs. A `part` may cover less, so the instance
+   * still looks for room, and may add other free room to it. A `growing` hold may cover less too,
+   * but it takes no Pod slot and is not usable until it covers everything.
+   */
+  readonly covers: 'whole' | 'part' | 'growing';
+  /** The state until a pass of this leader has checked the instance's quota. */
+  readonly unchecked: 'waiting' | 'usable';
+  /** The work that may take the room. Each value includes the ones before it. */
+  readonly yieldsTo: 'nothing' | 'guarantees' | 'higherRanks' | 'otherHolds';
+  /** A `stayingTask` of the instance ends the hold only if that task is not being stopped. */
+  readonly endsWith: 'anyTask' | 'stayingTask';
+  /** True if the instance has already waited for the delays of preemption and reclaim. */
+  readonly hasWaited: boolean;
+}
+
+// biome-ignore format: one row per purpose
+export const PURPOSES = {
+  /** A preemption is recorded in `status.preemptions`, and has evicted nothing yet. */
+  plannedPreemption: { source: 'preemption', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
+  /** A preemption has begun to evict. Giving up its room would waste the evictions. */
+  preemption:        { source: 'preemption', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'nothing',     endsWith: 'anyTask',     hasWaited: true },
+  /** The room comes from tasks that end by themselves, or from rescinded offers. */
+  comingRoom:        { source: 'comingRoom', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
+  /** An update replaces a task. It checked the quota before it stopped the old task. */
+  successor:         { source: 'successor',  covers: 'whole',   unchecked: 'usable',  yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
+  /** A larger successor was without a hold for a while, so other tasks may have taken its quota. */
+  lateSuccessor:     { source: 'successor',  covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
+  /** A successor keeps the room of the old task while it preempts for the rest. */
+  predecessor:       { source: 'successor',  covers: 'part',    unchecked: 'usable',  yieldsTo: 'nothing',     endsWith: 'anyTask',     hasWaited: true },
+  /** An instance can run only on the agent that has its volume (`status.localVolumes`). */
+  volume:            { source: 'volume',     covers: 'part',    unchecked: 'waiting', yieldsTo: 'higherRanks', endsWith: 'stayingTask', hasWaited: false },
+  /** A large task or a gang collects room as other tasks end (`status.gathering`). */
+  gathered:          { source: 'gathered',   covers: 'growing', unchecked: 'waiting', yieldsTo: 'otherHolds',  endsWith: 'anyTask',     hasWaited: false },
+} as const satisfies Record<string, HoldPurpose>;
+
+/** Identifies the instance for which room is held. */
+export const holdKey = ({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>): string =>
+  `${jobKey}#${instance}`;
+
+export const isUsable = ({ state }: Hold): boolean => state === 'usable';
+
+export const isWhole = ({ purpose }: HoldTarget): boolean => purpose.covers === 'whole';
+
+export const yieldsToHolds = ({ purpose }: HoldTarget): boolean =>
+  purpose.yieldsTo === 'otherHolds';

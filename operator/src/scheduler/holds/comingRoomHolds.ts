@@ -1,0 +1,44 @@
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { type HoldTarget, holdKey } from '../../capacity/hold.ts';
+import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
+
+/** How long the room stays held once it is free. */
+const HOLD_MS = 10_000;
+
+/**
+ * Holds room that becomes free without an eviction: other tasks are terminating, or offers were
+ * rescinded. These holds exist only in memory, and a new leader decides them again.
+ */
+export class ComingRoomHolds implements HoldSource {
+  readonly #clock: Clock;
+  readonly #entries = new Map<string, { readonly request: HoldRequest; untilMs: number }>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** The hold lasts until `noteFree` is called for it, and then for `HOLD_MS`. */
+  add(request: HoldRequest): void {
+    this.#entries.set(holdKey(request), { request, untilMs: Number.POSITIVE_INFINITY });
+  }
+
+  /** Notes that the instance no longer waits for any task to end. */
+  noteFree(target: HoldTarget): void {
+    const entry = this.#entries.get(holdKey(target));
+    if (entry) entry.untilMs = Math.min(entry.untilMs, this.#clock.monotonicMs() + HOLD_MS);
+  }
+
+  release(target: HoldTarget): void {
+    this.#entries.delete(holdKey(target));
+  }
+
+  requests(): readonly HoldRequest[] {
+    const nowMs = this.#clock.monotonicMs();
+    for (const [key, { untilMs }] of this.#entries) if (untilMs <= nowMs) this.#entries.delete(key);
+    return Array.from(this.#entries.values(), ({ request }) => request);
+  }
+
+  addTo(book: HoldBook): void {
+    for (const request of this.requests()) book.add(request);
+  }
+}

@@ -1,0 +1,76 @@
+import { expect, test } from '@jest/globals';
+import { agentId, rolePath } from '../../../../common/model/ids.ts';
+import { taskPod } from '../../../../test/support/operatorWorld.ts';
+import { type HoldState, PURPOSES } from '../../capacity/hold.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import { HoldBook, type HoldRequest } from './holdBook.ts';
+
+const REQUEST: HoldRequest = {
+  purpose: PURPOSES.preemption,
+  agent: agentId('node-1'),
+  role: rolePath('web'),
+  jobKey: 'ServiceJob/apps/shop',
+  instance: 0,
+  resources: { cpus: 3_000 },
+  victims: [],
+};
+const victimOn = (agent: string) => taskViewOf(taskPod({ job: 'batch', cpus: '2', agent }));
+
+interface Row {
+  readonly name: string;
+  readonly request?: Partial<HoldRequest>;
+  readonly verdict?: HoldState;
+  readonly expected: readonly [state: HoldState, cpuMillis: number, podSlots: number];
+}
+
+test.each<Row>([
+  { name: 'is usable if the pass allows it and no victim runs', expected: ['usable', 3_000, 1] },
+  { name: 'keeps its room while it waits', verdict: 'waiting', expected: ['waiting', 3_000, 1] },
+  {
+    name: 'leaves out the resources and the Pod slot of a victim on its agent',
+    request: { victims: [victimOn('node-1')] },
+    expected: ['waiting', 1_000, 0],
+  },
+  {
+    name: 'waits for a victim on another agent, and keeps all its room',
+    request: { victims: [victimOn('node-2')] },
+    expected: ['waiting', 3_000, 1],
+  },
+  {
+    name: 'takes no Pod slot while gathered room is too small',
+    request: { purpose: PURPOSES.gathered, needs: { cpus: 4_000 } },
+    expected: ['waiting', 3_000, 0],
+  },
+  {
+    name: 'takes a Pod slot once gathered room is usable',
+    request: { purpose: PURPOSES.gathered },
+    expected: ['usable', 3_000, 1],
+  },
+  {
+    name: 'is usable in part beside a volume',
+    request: { purpose: PURPOSES.volume, needs: { cpus: 4_000 } },
+    expected: ['usable', 3_000, 1],
+  },
+])('a hold $name', ({ request, verdict = 'usable', expected }) => {
+  const book = new HoldBook(() => verdict);
+  book.add({ ...REQUEST, ...request });
+  const held = book.holds.map(({ state, resources, podSlots }) => [
+    state,
+    resources['cpus'],
+    podSlots,
+  ]);
+  expect(held).toEqual([expected]);
+});
+
+test('a partial request without room is listed, and holds nothing', () => {
+  const book = new HoldBook(() => 'usable');
+  book.add({ ...REQUEST, purpose: PURPOSES.predecessor, resources: {} });
+  expect([book.requests.length, book.holds]).toEqual([1, []]);
+});
+
+test('an instance keeps the hold of the first source that requests one', () => {
+  const book = new HoldBook(() => 'usable');
+  book.add(REQUEST);
+  book.add({ ...REQUEST, purpose: PURPOSES.successor, agent: agentId('node-2') });
+  expect(book.holds.map(({ agent }) => agent)).toEqual(['node-1']);
+});

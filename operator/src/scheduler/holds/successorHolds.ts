@@ -1,0 +1,211 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import { fits, min, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
+import { slotsLeft } from '../../capacity/podSlots.ts';
+import { roomFor } from '../../capacity/roomFor.ts';
+import { type AgentFigures, allocationsOn } from '../../capacity/snapshot.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { POD_LIMIT } from '../../placement/fitChecks.ts';
+import type { World } from '../../runtime/world.ts';
+import { isReplaced, type Successor, successorOf } from '../../tasks/successor.ts';
+import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { Workload, Workloads } from '../workload.ts';
+import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
+
+/** Maximum time for which room is held for the successor after the old task has ended. */
+const MAX_VACANT_MS = 10_000;
+/** Replaces `MAX_VACANT_MS` for the Pod of a StatefulSet, whose controller may be slow. */
+const MAX_GUEST_VACANT_MS = 60_000;
+/**
+ * Maximum time for which room is held beside a task that is slow to stop. After that, the additional
+ * room of a larger successor is free again until the task has ended.
+ */
+const MAX_STOPPING_MS = 60_000;
+const MAX_REPLACEMENTS = 10_000;
+
+/** The successor inherits the old task's Pod slot, and usually its tolerations. */
+const MAY_TAKE_SUCCESSOR: ReadonlySet<string | undefined> = new Set([
+  undefined,
+  'NodeTainted',
+  POD_LIMIT,
+]);
+
+/** Returns the figures of an agent, unless it is closed even for the successors of its tasks. */
+export function agentTakingSuccessors(
+  { nodes }: Pick<World, 'nodes'>,
+  allocation: Pick<AllocationState, 'lastFigures' | 'agent'>,
+  agent: Hold['agent'],
+) {
+  const node = nodes.get({ name: agent });
+  // Before its first cycle, a new leader has no figures.
+  const figures = node && (allocation.lastFigures(agent) ?? allocation.agent(node));
+  return MAY_TAKE_SUCCESSOR.has(figures?.agent.unschedulableReason) ? figures : undefined;
+}
+
+interface Options {
+  readonly world: Pick<World, 'pods' | 'nodes' | 'quotas'>;
+  readonly workloads: Pick<Workloads, 'get'>;
+  readonly clock: Clock;
+  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
+}
+
+/** A task that an update has stopped, and whose successor does not exist yet. */
+interface Replacement {
+  readonly jobKey: string;
+  /** The old task when it was first seen stopping. */
+  readonly old: TaskView;
+  readonly successor: Successor;
+  /** Monotonic times at which the old task was first seen stopping, and first seen ended. */
+  readonly stoppedMs: number;
+  endedMs?: number;
+  /** True if, at some time since the stop, this leader did not hold all room of the successor. */
+  hasGap: boolean;
+  /** The room that the successor last had, and the figures from which it was computed. */
+  room?: Pick<AgentFigures, 'agent' | 'ledger'> & {
+    readonly resources: Resources;
+    readonly slots: number;
+  };
+}
+
+/**
+ * Holds the room and the quota of each task that an update stops for the task's successor.
+ *
+ * The holds are read from the annotations of the old Pods. A job keeps its old Pod until the
+ * successor exists, so a new leader finds the holds too. Mezzo cannot keep the Pod of a StatefulSet,
+ * so the replacements are also remembered here.
+ */
+export class SuccessorHolds implements HoldSource {
+  readonly #options: Options;
+  readonly #replacements = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
+
+  constructor(options: Options) {
+    this.#options = options;
+    const { pods } = options.world;
+    // The old Pods are read first, so that each successor that exists already ends its hold.
+    const { old = [], others = [] } = Object.groupBy(pods.list(), (pod) =>
+      isReplaced(pod) ? 'old' : 'others',
+    );
+    if (old.length > 0) for (const pod of [...old, ...others]) this.#see(pod, { hasGap: true });
+    pods.subscribe((event) => {
+      const isNews =
+        event.kind === 'added' ||
+        (event.kind === 'modified' && event.previous.guest?.isGated === true) ||
+        (event.kind === 'modified' && isReplaced(event.object) && !isReplaced(event.previous));
+      if (isNews) this.#see(event.object, { hasGap: false });
+    });
+  }
+
+  /** The cost depends only on the number of updates in progress. */
+  addTo(book: HoldBook): void {
+    const byJob = Map.groupBy(this.#replacements.values(), ({ jobKey }) => jobKey);
+    for (const [jobKey, replacements] of byJob) {
+      const workload = this.#options.workloads.get(jobKey);
+      const pending = new Map(workload?.pending.map(({ task }) => [task.instance, task.group]));
+      for (const replacement of replacements) {
+        const { old, successor } = replacement;
+        const { instance } = old;
+        const live = this.#liveTask(replacement);
+        if (live === undefined) replacement.endedMs ??= this.#options.clock.monotonicMs();
+        if (this.#isOver(replacement, workload, pending.has(instance))) {
+          this.release({ jobKey, instance });
+          continue;
+        }
+        // The template may have changed again since the task was stopped.
+        const { resources, revocable } = pending.get(instance) ?? successor;
+        const { role, tier } = workload ?? old;
+        const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
+        const victims = live === undefined ? [] : [live];
+        const whole = { ...target, instance, resources, revocable, victims };
+        const request = this.#requestOf(whole, replacement);
+        if (request === undefined || !isWhole(request)) replacement.hasGap = true;
+        if (request !== undefined) book.add(request);
+      }
+    }
+  }
+
+  /** Ends the hold of an instance. */
+  release({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>): void {
+    this.#replacements.delete(holdKey({ jobKey, instance }));
+  }
+
+  /** Returns the request for all room of the successor, or else for the room of the old task. */
+  #requestOf(whole: HoldRequest, replacement: Replacement): HoldRequest | undefined {
+    const { old, hasGap } = replacement;
+    const [live] = whole.victims;
+    const isLarger = !fits(whole.resources, old.resources);
+    // No update has checked the quota for a guest that has grown, so it waits like a new Pod.
+    if (old.pod.guest !== undefined && isLarger) return undefined;
+    if (this.#hasRoom(whole, replacement)) {
+      if (live !== undefined && !this.#mayHoldBeside(live, replacement)) return undefined;
+      const isLate = isLarger && hasGap && this.#options.world.quotas.size > 0;
+      return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
+    }
+    if (whole.tier === 'revocable') return undefined;
+    const resources = min(whole.resources, old.resources);
+    const part = { ...whole, purpose: PURPOSES.predecessor, agent: old.agent, resources };
+    if (this.#hasRoom(part, replacement)) return part;
+    if (live !== undefined || old.pod.guest !== undefined) return undefined;
+    // This hold is idle. It only lets the successor preempt elsewhere without waiting again.
+    return { ...part, resources: NO_RESOURCES };
+  }
+
+  /** Notes a Pod that an update stops. Any other live Pod of the instance is the successor. */
+  #see(pod: Pod, { hasGap }: Pick<Replacement, 'hasGap'>): void {
+    const old = chargedTaskOf(pod);
+    if (old?.jobKey === undefined) return;
+    const { jobKey } = old;
+    const key = holdKey({ jobKey, instance: old.instance });
+    if (isReplaced(pod)) {
+      const stoppedMs = this.#options.clock.monotonicMs();
+      this.#replacements.set(key, { jobKey, old, successor: successorOf(old), stoppedMs, hasGap });
+    } else if (!old.terminal) this.#replacements.delete(key);
+  }
+
+  #liveTask({ old }: Replacement): TaskView | undefined {
+    const pod = this.#options.world.pods.get(old.pod.metadata);
+    if (pod === undefined || pod.metadata.uid !== old.pod.metadata.uid) return undefined;
+    const task = taskViewOf(pod);
+    return task.terminal ? undefined : task;
+  }
+
+  #isOver(
+    { old, endedMs }: Replacement,
+    workload: Workload | undefined,
+    isPending: boolean,
+  ): boolean {
+    const vacantMs = endedMs === undefined ? 0 : this.#options.clock.monotonicMs() - endedMs;
+    if (old.pod.guest !== undefined) {
+      // A successor with another role or tier is in another PodSet, and cannot use the hold.
+      const next = this.#options.world.pods.get(old.pod.metadata) ?? old.pod;
+      return vacantMs >= MAX_GUEST_VACANT_MS || next.guest?.set !== old.pod.guest.set;
+    }
+    if (workload === undefined || workload.uid !== old.jobUid) return true;
+    if (endedMs === undefined) return false;
+    return vacantMs >= MAX_VACANT_MS || !(isPending || workload.needs(old.instance));
+  }
+
+  /** A hold on another agent begins when the old task ends, or the role would be charged twice. */
+  #mayHoldBeside(live: TaskView, { successor, stoppedMs }: Replacement): boolean {
+    const stoppingMs = this.#options.clock.monotonicMs() - stoppedMs;
+    return successor.agent === live.agent && stoppingMs < MAX_STOPPING_MS;
+  }
+
+  /** False if the successor cannot start on the agent. A hold there would only use up its quota. */
+  #hasRoom(request: HoldRequest, replacement: Replacement): boolean {
+    const { agent, role, jobKey, instance, resources } = request;
+    const figures = agentTakingSuccessors(this.#options.world, this.#options.allocation(), agent);
+    if (figures === undefined) return false;
+    if (replacement.room?.agent !== figures.agent || replacement.room.ledger !== figures.ledger) {
+      const tasks = figures.ledger.tasks.filter(
+        (task) => task.jobKey !== jobKey || task.instance !== instance,
+      );
+      const others = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
+      const ownSlots = figures.ledger.tasks.length - tasks.length;
+      const slots = slotsLeft(this.#options.world, agent, figures.ledger) + ownSlots;
+      replacement.room = { ...figures, ...roomFor(figures.agent, role, others), slots };
+    }
+    return replacement.room.slots > 0 && fits(resources, replacement.room.resources);
+  }
+}

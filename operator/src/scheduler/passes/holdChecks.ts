@@ -1,0 +1,68 @@
+import { abandon } from '../records/preemptionRecords.ts';
+import { pendingGroupOf } from '../workload.ts';
+import type { PlanTools } from './applyPlans.ts';
+import type { CheckedHold } from './enterHolds.ts';
+import type { GatheringPasses } from './gathering/gatheringPasses.ts';
+import type { Pass } from './pass.ts';
+
+/** Gathered room has deadlines, so it is checked at this interval even if nothing changes. */
+const REVIEW_MS = 10_000;
+
+/** The first step of each pass. It judges all holds, and gives up the room that will not come. */
+export class HoldChecks {
+  readonly #tools: PlanTools;
+  readonly #gathering: GatheringPasses;
+  /** The last check that ended without a failed or unseen write. */
+  #checked: { readonly version: number; readonly atMs: number } | undefined;
+
+  constructor(tools: PlanTools, gathering: GatheringPasses) {
+    this.#tools = tools;
+    this.#gathering = gathering;
+  }
+
+  /** Returns the errors of failed writes. One workload's failure does not delay the others. */
+  async run(pass: Pass, version: number): Promise<readonly unknown[]> {
+    const { holds, scheduler, clock } = this.#tools;
+    this.#releaseUnneeded();
+    if (holds.gathered.isEmpty && holds.requests().length === 0) {
+      holds.judge([]);
+      return [];
+    }
+    const atMs = clock.monotonicMs();
+    const isSame = this.#checked?.version === version;
+    if (isSame && (holds.gathered.isEmpty || atMs - (this.#checked?.atMs ?? 0) < REVIEW_MS))
+      return [];
+    const { verdicts } = pass.state();
+    for (const role of holds.judge(verdicts)) scheduler.nudge(role);
+    for (const { target, isFree } of verdicts) if (isFree) holds.comingRoom.noteFree(target);
+    const errors: unknown[] = [];
+    const note = (error: unknown) => void errors.push(error);
+    const broken = verdicts.filter(({ whyBroken }) => whyBroken !== undefined);
+    for (const [jobKey, ofJob] of Map.groupBy(broken, ({ target }) => target.jobKey))
+      await this.#giveUp(jobKey, ofJob).catch(note);
+    if (broken.length > 0) pass.dropState();
+    const isCurrent =
+      holds.gathered.isEmpty || (await this.#gathering.review(pass.state()).catch(note)) === true;
+    if (!isCurrent) pass.dropState();
+    this.#checked = isCurrent && errors.length === 0 ? { version, atMs } : undefined;
+    return errors;
+  }
+
+  /** Releases the coming room of each instance that has started or is no longer pending. */
+  #releaseUnneeded(): void {
+    const { holds, allocation, workloads } = this.#tools;
+    const requests = holds.comingRoom.requests();
+    const unspent = new Set(allocation.unspent(requests));
+    for (const request of requests)
+      if (!unspent.has(request) || pendingGroupOf(workloads, request) === undefined)
+        holds.comingRoom.release(request);
+  }
+
+  async #giveUp(jobKey: string, broken: readonly CheckedHold[]): Promise<void> {
+    for (const { target } of broken) this.#tools.holds.comingRoom.release(target);
+    const reasons = broken.map(
+      ({ target, whyBroken = '' }) => [target.instance, whyBroken] as const,
+    );
+    await abandon(this.#tools, jobKey, new Map(reasons));
+  }
+}

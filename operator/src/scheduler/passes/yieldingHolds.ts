@@ -1,0 +1,35 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { precedes } from '../../placement/gathering/rules.ts';
+import type { Decision } from '../../placement/preemption/decidePreemption.ts';
+import type { Placed } from '../../placement/preemption/forecast.ts';
+import { Rights } from '../../placement/preemption/rights.ts';
+import { ruleFor } from '../../placement/preemption/rules.ts';
+import type { PreemptionState } from '../../placement/preemption/state.ts';
+
+/**
+ * Decides again without the yielding holds of the instances that the group could preempt. If that
+ * finds no room either, it puts the holds back into the forecast and returns undefined.
+ */
+export function decideWithoutYielding(
+  state: PreemptionState,
+  yielding: Map<string, Placed>,
+  group: TaskGroup,
+  decide: () => Decision,
+): Decision | undefined {
+  const { forecast } = state;
+  const lower = [...yielding].filter(
+    ([, { group: owner }]) => ruleFor(group, owner) || mayReclaim(state, group, owner),
+  );
+  if (lower.length === 0) return undefined;
+  for (const [, placed] of lower) forecast.unplace(placed);
+  const decision = decide();
+  if (decision.plans.length > 0) return decision;
+  for (const [key, placed] of lower)
+    yielding.set(key, forecast.place(placed.group, placed.agent, placed));
+  return undefined;
+}
+
+function mayReclaim(state: PreemptionState, group: TaskGroup, owner: TaskGroup): boolean {
+  const policy = new Rights(state, group).taker?.levelTo(owner.role).sharing.reclaim ?? 'Never';
+  return owner.tier === 'preemptible' && policy !== 'Never' && precedes(state, group, owner);
+}
