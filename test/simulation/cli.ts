@@ -1,18 +1,16 @@
-import { type ChildProcess, fork } from 'node:child_process';
-import { join } from 'node:path';
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { type CliOptions, parseCliOptions, USAGE } from './cliOptions.ts';
 import { ORACLES } from './oracles.ts';
-import { type RunRequest, runOne } from './runOne.ts';
+import { huntFaults } from './planted/huntFaults.ts';
+import { runOne } from './runOne.ts';
 import type { ScenarioName } from './scenarios.ts';
+import { type RunSeed, withWorker } from './workerProcess.ts';
 import type { RunResult } from './world.ts';
 
 const PROGRESS_EVERY_MS = 5000;
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** A run creates many short-lived objects, so a larger young generation saves collections. */
-const WORKER_FLAGS = [...process.execArgv, '--max-semi-space-size=64'];
 const MAX_EXAMPLES = 5;
 
 interface Run {
@@ -64,8 +62,9 @@ function report(result: RunResult, { scenario }: Run, options: CliOptions, tally
   print(`  replay: ${replayCommand(scenario, result.seed, options)}`);
 }
 
-function replayCommand(scenario: ScenarioName, seed: string, { plant }: CliOptions): string {
-  const which = scenario === 'faults' ? '' : ` --scenario ${scenario}`;
+function replayCommand(scenario: ScenarioName, seed: string, options: CliOptions): string {
+  const plant = options.plant ?? options.fault;
+  const which = scenario === 'faults' && plant === undefined ? '' : ` --scenario ${scenario}`;
   return `npm run sim --${which} --seed ${seed}${plant === undefined ? '' : ` --plant ${plant}`} --verbose`;
 }
 
@@ -83,11 +82,11 @@ function reportKinds({ kinds }: Tally, options: CliOptions): void {
     print(`replay: ${replayCommand(scenario, 'S', options)}`);
 }
 
-/** Runs one seed in this process and prints its history. */
-async function replay(options: CliOptions, tally: Tally): Promise<void> {
+/** Runs one seed and prints its history. */
+async function replay(options: CliOptions, tally: Tally, runSeed: RunSeed): Promise<void> {
   const { plant, checkDeterminism, verbose } = options;
   for (const run of runsOf(options)) {
-    const result = await runOne({ ...run, plant, checkDeterminism, keepsHistory: verbose });
+    const result = await runSeed({ ...run, plant, checkDeterminism, keepsHistory: verbose });
     for (const line of result.history) print(line);
     report(result, run, options, tally);
     const converged =
@@ -125,41 +124,15 @@ async function runAll(options: CliOptions, tally: Tally): Promise<void> {
   );
 }
 
-/**
- * Runs the queued seeds in a child process. If the child dies, that is an error and never a pass.
- */
-function drain(queue: Run[], options: CliOptions, tally: Tally): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = fork(join(import.meta.dirname, 'worker.ts'), { execArgv: WORKER_FLAGS });
-    let current: Run | undefined;
-    child.on('error', reject);
-    child.on('exit', (code, signal) => {
-      if (current === undefined) resolve();
-      else
-        reject(
-          new Error(
-            `the process that ran seed ${current.seed} of ${current.scenario} ended (${signal ?? code})`,
-          ),
-        );
-    });
-    child.on('message', (result: RunResult) => {
-      if (current !== undefined) report(result, current, options, tally);
-      current = send(child, queue, options);
-    });
-    current = send(child, queue, options);
+/** Runs the queued seeds in a child process. */
+const drain = (queue: Run[], options: CliOptions, tally: Tally): Promise<void> =>
+  withWorker(options.fault, async (runSeed) => {
+    const { plant, checkDeterminism } = options;
+    for (let run = queue.shift(); run !== undefined; run = queue.shift()) {
+      const result = await runSeed({ ...run, plant, checkDeterminism, keepsHistory: false });
+      report(result, run, options, tally);
+    }
   });
-}
-
-function send(child: ChildProcess, queue: Run[], options: CliOptions): Run | undefined {
-  const run = queue.shift();
-  if (run === undefined) {
-    child.disconnect();
-    return undefined;
-  }
-  const { plant, checkDeterminism } = options;
-  child.send({ ...run, plant, checkDeterminism, keepsHistory: false } satisfies RunRequest);
-  return run;
-}
 
 /** Parses the options. Returns undefined if help was requested or the arguments are invalid. */
 function readOptions(): CliOptions | undefined {
@@ -178,8 +151,15 @@ async function main(): Promise<void> {
   const options = readOptions();
   if (options === undefined) return;
   const tally: Tally = { passed: 0, failed: 0, simulatedMs: 0, events: 0, kinds: new Map() };
-  if (options.isReplay) await replay(options, tally);
-  else await runAll(options, tally);
+  const { planted: faults, fault, isReplay } = options;
+  if (faults !== undefined) {
+    tally.failed = await huntFaults({ ...options, faults, print });
+    tally.passed = faults.length - tally.failed;
+    print('replay: npm run sim -- --plant NAME --seed S');
+  } else if (!isReplay) await runAll(options, tally);
+  else if (fault === undefined) await replay(options, tally, runOne);
+  // This process has already loaded the operator, so only a new one can have the fault.
+  else await withWorker(fault, (runSeed) => replay(options, tally, runSeed));
   reportKinds(tally, options);
   print(`${tally.passed} passed, ${tally.failed} failed`);
   process.exitCode = tally.failed === 0 ? 0 : 1;

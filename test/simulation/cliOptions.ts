@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { GUEST_PLANTS } from './guests/plants.ts';
+import { FAULTS, type Fault, faultNamed } from './planted/faults.ts';
 import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
 
 export interface CliOptions {
@@ -10,20 +11,28 @@ export interface CliOptions {
   readonly isReplay: boolean;
   readonly verbose: boolean;
   readonly checkDeterminism: boolean;
+  /** The name of a bug between the operator and its API client. */
   readonly plant: string | undefined;
+  /** The name of a fault in the operator's source. */
+  readonly fault: string | undefined;
+  /** The faults that `--planted` must see caught. */
+  readonly planted: readonly Fault[] | undefined;
   readonly workers: number;
 }
 
 export const USAGE = `npm run sim -- [--seeds N] [--from S]   run the seeds S … S+N-1 (default: 1000 from 0)
 npm run sim -- --seed S [--verbose]     replay one seed; --verbose prints its whole history
+npm run sim -- --planted [NAME…]        see each fault of planted/faults.ts caught within 200 seeds
   --scenario NAME                       faults (default); untidy: preemption against a reference;
                                         owner: updates, rollbacks and restarts of one service;
                                         sharing: reclaim, room for big tasks, and gangs;
-                                        faults-guests, untidy-guests, sharing-guests: with Pods of other controllers;
+                                        everything: all features at once, with failed writes and changes of leader;
+                                        untidy-guests, sharing-guests: with Pods of other controllers;
                                         all: each seed in each of them
   --check-determinism                   run each seed twice and compare the histories
   --workers K                           processes at once (default 2)
-  --plant BUG                           put a bug in front of the operator, to see the oracles catch it:
+  --plant BUG                           run with a fault of planted/faults.ts, in its scenario by default,
+                                        or with one of these bugs in front of the operator:
                                         ${Object.keys(SCENARIOS.faults.plants).join(', ')};
                                         in untidy: ${Object.keys(SCENARIOS.untidy.plants).join(', ')};
                                         in owner: ${Object.keys(SCENARIOS.owner.plants).join(', ')};
@@ -38,31 +47,47 @@ function whole(name: string, text: string, least: number): number {
   return value;
 }
 
+function scenariosNamed(choice: string): ScenarioName[] {
+  const names = Object.keys(SCENARIOS) as ScenarioName[];
+  const scenarios = names.filter((name) => [name, 'all'].includes(choice));
+  if (scenarios.length === 0)
+    throw new Error(`--scenario ${choice}: choose one of ${names.join(', ')}, or all`);
+  return scenarios;
+}
+
 /** Parses the command line. Throws an error with a user-facing message if it is invalid. */
 export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
-  const { values } = parseArgs({
+  const { values, positionals } = parseArgs({
     args: [...args],
+    allowPositionals: true,
     options: {
-      scenario: { type: 'string', default: 'faults' },
-      seeds: { type: 'string', default: '1000' },
+      scenario: { type: 'string' },
+      seeds: { type: 'string' },
       from: { type: 'string', default: '0' },
       seed: { type: 'string' },
       workers: { type: 'string', default: '2' },
       plant: { type: 'string' },
+      planted: { type: 'boolean', default: false },
       verbose: { type: 'boolean', default: false },
       'check-determinism': { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   });
   if (values.help) return 'help';
-  const names = Object.keys(SCENARIOS) as ScenarioName[];
-  const scenarios = names.filter((name) => [name, 'all'].includes(values.scenario));
-  if (scenarios.length === 0)
-    throw new Error(`--scenario ${values.scenario}: choose one of ${names.join(', ')}, or all`);
-  if (values.plant !== undefined) for (const name of scenarios) plantNamed(name, values.plant);
+  if (!values.planted && positionals.length > 0)
+    throw new Error(`unexpected argument ${positionals[0]}: only --planted takes names`);
+  if (values.planted && values.plant !== undefined)
+    throw new Error(`--planted takes names without --plant: write --planted ${values.plant}`);
+  const fault = FAULTS.find(({ name }) => name === values.plant);
+  const plant = fault === undefined ? values.plant : undefined;
+  const scenarios = scenariosNamed(values.scenario ?? fault?.scenario ?? 'faults');
+  if (plant !== undefined) for (const name of scenarios) plantNamed(name, plant);
+  const planted = (positionals.length > 0 ? positionals.map(faultNamed) : FAULTS).flatMap((row) =>
+    values.scenario === undefined ? row : scenarios.map((scenario) => ({ ...row, scenario })),
+  );
   const from = whole('from', values.from, 0);
   const singleSeed = values.seed === undefined ? undefined : whole('seed', values.seed, 0);
-  const count = whole('seeds', values.seeds, 1);
+  const count = whole('seeds', values.seeds ?? (values.planted ? '200' : '1000'), 1);
   const seeds =
     singleSeed === undefined
       ? Array.from({ length: count }, (_, index) => from + index)
@@ -74,7 +99,9 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     // The history of a story is short enough to be printed always.
     verbose: values.verbose || !scenarios.some((name) => name.startsWith('faults')),
     checkDeterminism: values['check-determinism'],
-    plant: values.plant,
+    plant,
+    fault: fault?.name,
+    planted: values.planted ? planted : undefined,
     workers: Math.min(whole('workers', values.workers, 1), seeds.length),
   };
 }

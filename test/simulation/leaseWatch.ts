@@ -1,6 +1,6 @@
 import type { Clock } from '../../common/ports/clock.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
+import { LEASES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Oracles } from './oracles.ts';
 
 interface LeaseSpec {
@@ -16,10 +16,43 @@ export interface LeaseWatchOptions {
   readonly onPodWrite: () => void;
 }
 
+const specOf = (lease: KubeObject): LeaseSpec => (lease as { spec?: LeaseSpec }).spec ?? {};
+
+/** The lease of another process, as this process has read it. */
+class RivalLease {
+  readonly #identity: string;
+  readonly #clock: Clock;
+  #spec = '';
+  #validUntilMs = -Infinity;
+
+  constructor(identity: string, clock: Clock) {
+    this.#identity = identity;
+    this.#clock = clock;
+  }
+
+  async see<T extends KubeObject>(read: Promise<T>): Promise<T> {
+    const lease = await read;
+    const spec = specOf(lease);
+    if (JSON.stringify(spec) === this.#spec) return lease;
+    this.#spec = JSON.stringify(spec);
+    this.#validUntilMs = ['', this.#identity].includes(spec.holderIdentity ?? '')
+      ? -Infinity
+      : this.#clock.monotonicMs() + (spec.leaseDurationSeconds ?? 0) * 1000;
+    return lease;
+  }
+
+  /** Returns how long the rival's lease was still valid, if the write names this process as holder. */
+  takenEarlyMs(written: KubeObject): number {
+    if (specOf(written).holderIdentity !== this.#identity) return 0;
+    return Math.max(0, Math.floor(this.#validUntilMs - this.#clock.monotonicMs()));
+  }
+}
+
 /**
  * Wraps a process's client and tracks when the process's lease expires. The lease is timed by the
  * process's own clock, from when it sent its last successful renewal. Any write to Pods or Mezzo
- * objects after the expiry is a violation, even if the server would accept it.
+ * objects after the expiry is a violation, even if the server would accept it. So is taking the lease
+ * from another process before this process has seen it unchanged for its whole duration.
  */
 export function watchLease(
   kube: KubeApi,
@@ -43,14 +76,17 @@ export function watchLease(
     const sentMs = clock.monotonicMs();
     const result = await send();
     if (ref.plural === 'leases') {
-      const { spec } = result as { spec?: LeaseSpec };
-      const isHeld = (spec?.holderIdentity ?? '') !== '';
-      validUntilMs = isHeld ? sentMs + (spec?.leaseDurationSeconds ?? 0) * 1000 : -Infinity;
+      const { holderIdentity = '', leaseDurationSeconds = 0 } = specOf(result);
+      validUntilMs = holderIdentity === '' ? -Infinity : sentMs + leaseDurationSeconds * 1000;
     }
     return result;
   };
+  const rival = new RivalLease(identity, clock);
   return {
-    get: (ref, key, signal) => kube.get(ref, key, signal),
+    get: (ref, key, signal) =>
+      ref.plural === LEASES.plural
+        ? rival.see(kube.get(ref, key, signal))
+        : kube.get(ref, key, signal),
     list: (ref, options, signal) => kube.list(ref, options, signal),
     watch: (ref, options, onEvent, signal) => kube.watch(ref, options, onEvent, signal),
     create: (ref, object, options) => {
@@ -59,6 +95,9 @@ export function watchLease(
     },
     update: (ref, object, options) => {
       judge('update', ref, object.metadata.name);
+      const earlyMs = ref.plural === LEASES.plural ? rival.takenEarlyMs(object) : 0;
+      if (earlyMs > 0)
+        oracles.fail('lease', `${identity} takes the lease ${earlyMs} ms before it ends`);
       return renewed(ref, () => kube.update(ref, object, options));
     },
     patch: (ref, key, type, body, options) => {

@@ -1,6 +1,12 @@
-import { type RunRequest, runOne } from './runOne.ts';
+// The child process of `WorkerProcess`. Its argument names the fault to plant, if any.
+import { plantFault } from './planted/plantFault.ts';
+import type { RunRequest } from './runOne.ts';
 
-/** Worker process of the simulation CLI. Runs the seeds that it receives, one at a time. */
+const [fault] = process.argv.slice(2);
+if (fault !== undefined) plantFault(fault);
+// The operator must be loaded after the fault is planted.
+const { runOne } = await import('./runOne.ts');
+
 process.on('message', (request: RunRequest) => {
   runOne(request).then(
     (result) => process.send?.(result),
