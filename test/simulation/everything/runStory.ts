@@ -4,7 +4,8 @@ import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { parseQuantity } from '../../../common/schema/quantity.ts';
 import type { WriteFault } from '../../support/fakeApi/directTransport.ts';
 import { configFor } from '../sharing/runStory.ts';
-import { ownerOf, readScene, type Scene, type SharedJob } from '../sharing/scene.ts';
+import { ownerOf, type Scene, type SharedJob } from '../sharing/scene.ts';
+import { SceneWatch } from '../sharing/sceneWatch.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { describeCluster } from '../untidy/narrate.ts';
@@ -41,6 +42,7 @@ export async function runStory(story: Story, options: StoryOptions): Promise<Run
 class StoryRun {
   readonly #story: Story;
   readonly #stage: Stage;
+  readonly #watch: SceneWatch;
   readonly #chronicle: Chronicle;
   readonly #framework: StoryFramework;
   readonly #faultRng: Rng;
@@ -50,6 +52,7 @@ class StoryRun {
   constructor(story: Story, options: StoryOptions) {
     this.#story = story;
     this.#stage = new Stage({ ...options, hasGuests: true }, configFor(story.policy));
+    this.#watch = new SceneWatch(this.#stage.api, story.policy);
     this.#chronicle = new Chronicle(this.#stage.api);
     this.#framework = new StoryFramework(this.#stage.api, story.framework);
     this.#faultRng = createSeededRng(`${options.seed}/faults`);
@@ -138,7 +141,7 @@ class StoryRun {
   /** Reads the cluster. The framework counts as a job, and a child asks for nothing before its turn. */
   #scene(): Scene {
     const { api } = this.#stage;
-    const scene = readScene(api, this.#story.policy);
+    const { scene } = this.#watch;
     const jobs = scene.jobs.map((job) =>
       this.#chronicle.awaitedParents(job.name).length > 0 ? { ...job, instances: 0 } : job,
     );
@@ -170,7 +173,9 @@ const asJob = (name: string, { plan, instances }: StoryFramework): SharedJob => 
   status: {},
   isAdhoc: false,
   finished: 0,
-  maxRunSeconds: undefined,
+  runSecondsLeft: Infinity,
+  retryMs: -Infinity,
+  waitsSinceMs: 0,
   gang: undefined,
   places: [],
 });

@@ -46,6 +46,8 @@ const objectName = (path: string): string => path.replaceAll('/', '-');
 class Author {
   readonly #rng: Rng;
   readonly #theme: Theme;
+  /** Whether the big job of a story about gathering has run before it is overtaken. */
+  readonly #isScaledUp: boolean;
   readonly #tree: readonly string[];
   readonly #roles: readonly string[];
   readonly #contendsMemory: boolean;
@@ -55,7 +57,9 @@ class Author {
 
   constructor(rng: Rng) {
     this.#rng = rng;
-    this.#theme = this.#chance(0.12) ? 'gathering' : this.#pick(['reclaim', 'reclaim', 'gangs']);
+    const roll = rng.next();
+    this.#isScaledUp = roll < 0.04;
+    this.#theme = roll < 0.12 ? 'gathering' : this.#pick(['reclaim', 'reclaim', 'gangs']);
     this.#tree = this.#pick(TREES);
     const paths = this.#tree.flatMap((path) =>
       [1, 2, 3].map((depth) => path.split('/', depth).join('/')),
@@ -79,8 +83,14 @@ class Author {
     const kills = this.#some([0, 0, 0, 1, 1, 2], () =>
       this.#pick<Progress>(KILL_POINTS[this.#theme]),
     );
+    // The second break makes the gang time out, and it must try again when its back-off ends.
     if (kills.includes('gangStop') || (this.#theme === 'gangs' && this.#chance(0.15)))
-      steps.push({ changes: [], breaksGang: true });
+      steps.push(
+        { changes: [], breaksGang: 'closingItsNode' },
+        { changes: [], opensNodes: true, seconds: 2 },
+        { changes: [], breaksGang: 'closingAllNodes', seconds: 16 },
+        { changes: [], opensNodes: true },
+      );
     // A last rest lets the minimum run times pass, so that a wrong reclaim has time to happen.
     steps.push({ changes: [], seconds: 4 }, { changes: [] });
     return { policy: this.#policy(), steps, kills };
@@ -136,6 +146,17 @@ class Author {
     const { length } = this.#nodes;
     const long = small(length, this.#pick([44, 52]), this.#pick([48, 60]));
     const stream = small(3 * length + 1, this.#pick([15, 17, 19]), 64);
+    if (this.#isScaledUp) {
+      const forEver = { isAdhoc: false, runSeconds: 3600, spec: {} };
+      const service = this.#job({ ...common, role, cpus: 2, instances: 1, ...forEver });
+      const { name } = service;
+      return [
+        { changes: [this.#node(), service], seconds: 2 },
+        { changes: [long, stream], seconds: 2 },
+        { changes: [{ kind: 'edit', of: 'service', name, spec: { instances: 2 } }], seconds: 34 },
+        { changes: [] },
+      ];
+    }
     const big = this.#chance(0.3)
       ? this.#job({ cpus: 1, instances: 2 * length, spec: { gang: this.#gang(2 * length) } })
       : this.#job({ cpus: 2, instances: 1 });

@@ -1,175 +1,273 @@
 import { isWithin, type LivePod, sum } from '../untidy/cluster.ts';
 import { isHopeless } from './room.ts';
 import {
-  activeTasks,
-  cpus,
   isActive,
+  isBackingOff,
   leafOf,
   ownerOf,
+  quorum,
   ROOT,
   type Scene,
   type SharedJob,
 } from './scene.ts';
+import {
+  type Bound,
+  classOf,
+  copies,
+  fill,
+  merged,
+  SHARED,
+  type Size,
+  sized,
+  type TaskClass,
+  totalOf,
+} from './taskClasses.ts';
 
-// A plain reference for entitlements, in milli-CPUs. It shares no code with the operator.
+// A plain reference for entitlements to CPU and memory. It shares no code with the operator.
+// Source: docs/concepts/sharing.md, "Entitlement".
+//
+// 1. Add up the demand from the jobs to the root (`claimOf`).
+// 2. Divide from the root down, three times: the guarantees, the cluster, and the cluster as if
+//    every role wanted everything (`divide`).
+// 3. Pass on what roles cannot use in whole tasks to their relatives (`inWholeTasks`).
+//
+// Example: `a` is guaranteed 3 CPUs, and a/x and a/y each want four tasks of 1 CPU. Each inherits
+// 1.5 CPUs. The two unused halves go to a/x, so two of its tasks and one of a/y are guaranteed.
 
-/** Milli-CPUs by the path of a role, or of a role's own jobs. */
-export type Entitlements = (path: string) => number;
+/** The bounds of a role, from the inside out. */
+export const COVERS = ['guaranteed', 'base', 'entitled'] as const;
+export type Cover = (typeof COVERS)[number];
 
-/** The operator rounds, so amounts that differ by less count as equal. */
-export const ROUNDING = 5;
+export interface Entitlements {
+  /** The part of a role with its sub-roles, or of a `leafOf`. */
+  readonly ofBranch: (cover: Cover, path: string) => Bound;
+  /** The amounts that the role's own tasks fill. */
+  readonly ofTasks: (cover: Cover, role: string) => Bound;
+}
 
 interface Claim {
   readonly path: string;
   readonly weight: number;
-  /** Running production tasks, and guarantees as far as they are wanted. */
-  readonly floor: number;
-  readonly demand: number;
+  readonly guarantee: Bound;
+  readonly production: Size;
+  /** Production, and the guarantees as far as they are wanted. */
+  readonly floor: Size;
+  readonly demand: Size;
   readonly children: readonly Claim[];
+  /** The demand of a role's own jobs. */
+  readonly classes: readonly TaskClass[];
 }
 
-export const used = ({ pods }: Scene, path: string): number =>
-  sum(pods, (pod) =>
-    isActive(pod) && isWithin(leafOf(pod.task?.role ?? ''), path) ? cpus(pod) : 0,
+type Bounds = ReadonlyMap<string, Bound>;
+
+const sizeOf = (pods: readonly LivePod[]): Size =>
+  sized((name) => sum(pods, ({ amounts }) => amounts[name]));
+
+/** Returns the size of the tasks below a path that are not being stopped. */
+export const used = ({ pods }: Scene, path: string): Size =>
+  sizeOf(pods.filter((pod) => isActive(pod) && pod.task && isWithin(leafOf(pod.task.role), path)));
+
+export const guarantee = ({ quotas }: Scene, path: string): Bound =>
+  quotas.find(({ role }) => role === path)?.guarantees ?? {};
+
+/** A cordoned agent counts with its tasks. */
+export const capacityOf = ({ agents, pods }: Scene): Size =>
+  sized((name) =>
+    sum(agents, (agent) =>
+      agent.isCordoned
+        ? sum(pods, ({ node, amounts }) => (node === agent.name ? amounts[name] : 0))
+        : agent.allocatable[name],
+    ),
   );
 
-export const guarantee = ({ quotas }: Scene, path: string): number =>
-  quotas.find(({ role }) => role === path)?.guarantees.cpus ?? 0;
-
-const capacityOf = ({ agents }: Scene): number =>
-  sum(agents, ({ isCordoned, allocatable }) => (isCordoned ? 0 : allocatable.cpus));
-
-/** The demand of jobs with equal tasks: as many whole tasks as the cluster and the limits allow. */
-function demandOf(scene: Scene, alike: readonly SharedJob[]): number {
-  const [first] = alike;
-  if (first === undefined) return 0;
-  const count = sum(alike, (job) =>
-    Math.max(activeTasks(scene, job).length, isHopeless(scene, job) ? 0 : job.instances),
+/** Counts the job's waiting instances that could run beside its tasks in the empty cluster. */
+function runnable(scene: Scene, job: SharedJob): number {
+  const pods = scene.pods.filter(({ task }) => task?.job === job.name);
+  const waiting = job.instances - pods.filter((pod) => !job.isGuest || isActive(pod)).length;
+  if (waiting <= 0 || isBackingOff(scene, job) || isHopeless(scene, job)) return 0;
+  const places = sum(scene.agents, ({ isCordoned, allocatable }) =>
+    isCordoned ? 0 : copies(job.amounts, allocatable),
   );
-  const bounds = scene.quotas
-    .filter(({ role }) => isWithin(first.role, role))
-    .map(({ limits }) => limits.cpus ?? Infinity);
-  return (
-    cpus(first) * Math.min(count, Math.floor(Math.min(capacityOf(scene), ...bounds) / cpus(first)))
-  );
+  return places < quorum(job) ? 0 : Math.max(0, Math.min(waiting, places - pods.length));
 }
 
 function ownClaim(scene: Scene, role: string): Claim {
-  const jobs = scene.jobs.filter((job) => job.role === role);
-  const classes = Map.groupBy(jobs, (job) =>
-    job.gang ? job.name : `${job.tier} ${job.priority} ${cpus(job)}`,
+  const pods = scene.pods.filter(({ task }) => task?.role === role);
+  const limits = scene.quotas.flatMap((quota) => (isWithin(role, quota.role) ? quota.limits : []));
+  const classes = merged([
+    ...pods.map((pod) => classOf(ownerOf(scene, pod) ?? { ...pod, tier: pod.task?.tier ?? '' }, 1)),
+    ...scene.jobs.flatMap((job) => (job.role === role ? classOf(job, runnable(scene, job)) : [])),
+  ]).map((taskClass) => ({
+    ...taskClass,
+    count: Math.min(
+      taskClass.count,
+      ...[capacityOf(scene), ...limits].map((bound) => copies(taskClass.size, bound)),
+    ),
+  }));
+  const production = sizeOf(pods.filter((pod) => isActive(pod) && pod.task?.tier === 'production'));
+  const demand = sized((name) => Math.max(production[name], totalOf(classes)[name]));
+  const own = { path: leafOf(role), weight: 1, guarantee: {}, children: [] };
+  return { ...own, production, floor: production, demand, classes };
+}
+
+function claimOf(scene: Scene, path: string): Claim {
+  const children = [...scene.roles.keys()]
+    .filter((role) => role !== ROOT && role.split('/').slice(0, -1).join('/') === path)
+    .toSorted()
+    .map((role) => claimOf(scene, role))
+    .concat(ownClaim(scene, path));
+  const total = (field: 'production' | 'floor' | 'demand'): Size =>
+    sized((name) => sum(children, (child) => child[field][name]));
+  const { limits = {}, guarantees = {} } = scene.quotas.find(({ role }) => role === path) ?? {};
+  const production = total('production');
+  const demand = sized((name) =>
+    Math.max(production[name], Math.min(total('demand')[name], limits[name] ?? Infinity)),
   );
+  const floor = sized((name) =>
+    Math.min(demand[name], Math.max(guarantees[name] ?? 0, total('floor')[name])),
+  );
+  const weight = scene.roles.get(path)?.weight ?? 1;
+  return { path, weight, guarantee: guarantees, production, floor, demand, children, classes: [] };
+}
+
+/** How fast a claim's part grows with the common level, and where it stops. */
+type Growth = (claim: Claim) => { readonly rate: Size; readonly upTo: Size };
+
+/** Raises one level for all claims, until one of the named resources is used up. */
+function raise(
+  parts: ReadonlyMap<Claim, Size>,
+  budget: Bound,
+  names: readonly (keyof Size)[],
+  growth: Growth,
+): ReadonlyMap<Claim, Size> {
+  const rows = [...parts].map(([claim, part]) => ({ claim, part, ...growth(claim) }));
+  const at = ({ part, rate, upTo }: (typeof rows)[number], name: keyof Size, level: number) =>
+    Math.max(part[name], names.includes(name) ? Math.min(upTo[name], level * rate[name]) : 0);
+  const fits = (level: number): boolean =>
+    names.every((name) => sum(rows, (row) => at(row, name, level)) <= (budget[name] ?? 0) + 1e-7);
+  let level = 0;
+  for (let step = 2 ** 40; level + step > level && step > 1e-15; step /= 2)
+    if (fits(level + step)) level += step;
+  return new Map(rows.map((row) => [row.claim, sized((name) => at(row, name, level))]));
+}
+
+/** Divides the named resources of a budget in the four steps of the documentation. */
+function divide(budget: Bound, claims: readonly Claim[], capacity?: Size): readonly Bound[] {
+  const names = SHARED.filter((name) => budget[name] !== undefined);
+  let parts: ReadonlyMap<Claim, Size> = new Map(claims.map((claim) => [claim, sized(() => 0)]));
+  const raiseEach = (growth: Growth): void => {
+    for (const name of names) parts = raise(parts, budget, [name], growth);
+  };
+  raiseEach(({ production }) => ({ rate: production, upTo: production }));
+  raiseEach(({ floor }) => ({ rate: floor, upTo: floor }));
+  if (capacity !== undefined)
+    parts = raise(parts, budget, names, ({ demand, weight }) => {
+      const share = Math.max(...names.map((name) => demand[name] / capacity[name]));
+      return { rate: sized((name) => (demand[name] * weight) / share || 0), upTo: demand };
+    });
+  raiseEach(({ demand, weight }) => ({ rate: sized(() => weight), upTo: demand }));
+  return [...parts.values()].map((part) =>
+    Object.fromEntries(names.map((name) => [name, Math.floor(part[name] + 1e-4)])),
+  );
+}
+
+/** Returns the bounds of all paths below the claim. */
+function handDown(
+  { children }: Claim,
+  budget: Bound,
+  among: (budget: Bound, claims: readonly Claim[]) => readonly Bound[],
+): readonly [string, Bound][] {
+  const wanting = children.filter(({ demand }) => demand.cpus > 0);
+  const parts = wanting.length > 0 ? among(budget, wanting) : [];
+  return wanting.flatMap((child, at): [string, Bound][] => [
+    [child.path, parts[at] ?? {}],
+    ...handDown(child, parts[at] ?? {}, among),
+  ]);
+}
+
+const combine = (bound: Bound, other: Bound, pick: (...amounts: number[]) => number): Bound =>
+  Object.fromEntries(
+    SHARED.flatMap((name) => {
+      const amounts = [bound[name], other[name]].filter((amount) => amount !== undefined);
+      return amounts.length === 0 ? [] : [[name, pick(...amounts)]];
+    }),
+  );
+
+const leavesOf = (claim: Claim): readonly Claim[] =>
+  claim.children.length === 0 ? [claim] : claim.children.flatMap(leavesOf);
+
+/**
+ * Offers what the roles of a branch cannot use in whole tasks to each of them in turn, for one more
+ * task or gang. Lower branches come first, and the top-level roles pass nothing on.
+ */
+function inWholeTasks(root: Claim, bounds: Bounds): Bounds {
+  const widened = new Map(bounds);
+  const filled = ({ path, classes }: Claim, bound = widened.get(path) ?? {}): Size =>
+    sized((name) => Math.min(bound[name] ?? 0, totalOf(fill(bound, classes))[name]));
+  const visit = (branch: Claim): void => {
+    branch.children.forEach(visit);
+    if (branch.children.filter(({ demand }) => demand.cpus > 0).length < 2) return;
+    const [leaves, whole] = [leavesOf(branch), bounds.get(branch.path) ?? {}];
+    for (const leaf of leaves) {
+      const own = widened.get(leaf.path) ?? {};
+      const offered = sized((name) => {
+        const rest = (whole[name] ?? 0) - sum(leaves, (other) => filled(other)[name]);
+        const unit = Math.max(
+          0,
+          ...leaf.classes.map(({ size, minCount }) => size[name] * minCount),
+        );
+        return filled(leaf)[name] + Math.max(0, Math.min(unit, rest));
+      });
+      const atLeast = (size: Size): Bound =>
+        Object.fromEntries(
+          SHARED.flatMap((name) =>
+            name in own ? [[name, Math.max(own[name] ?? 0, size[name])]] : [],
+          ),
+        );
+      widened.set(leaf.path, atLeast(filled(leaf, atLeast(offered))));
+    }
+  };
+  root.children.forEach(visit);
+  return widened;
+}
+
+function compute(scene: Scene): Entitlements {
+  const [root, capacity] = [claimOf(scene, ROOT), capacityOf(scene)];
+  const entitled = new Map(
+    handDown(root, capacity, (budget, claims) => divide(budget, claims, capacity)),
+  );
+  const guaranteed = new Map(
+    handDown(root, {}, (budget, claims) =>
+      divide(budget, claims).map((part, at) =>
+        combine(part, claims[at]?.guarantee ?? {}, Math.max),
+      ),
+    ),
+  );
+  const base = new Map(
+    handDown(root, capacity, (budget, claims) =>
+      divide(
+        budget,
+        claims.map((claim) => ({ ...claim, demand: capacity })),
+      ),
+    ).map(([path, part]) => [path, combine(part, entitled.get(path) ?? {}, Math.min)]),
+  );
+  const ofBranch = { guaranteed, base, entitled };
+  const ofTasks = {
+    guaranteed: inWholeTasks(root, guaranteed),
+    base,
+    entitled: inWholeTasks(root, entitled),
+  };
   return {
-    path: leafOf(role),
-    weight: 1,
-    floor: sum(jobs, (job) => (job.tier === 'production' ? sum(activeTasks(scene, job), cpus) : 0)),
-    demand: sum([...classes.values()], (alike) => demandOf(scene, alike)),
-    children: [],
+    ofBranch: (cover, path) => ofBranch[cover].get(path) ?? {},
+    ofTasks: (cover, role) => ofTasks[cover].get(leafOf(role)) ?? {},
   };
 }
 
-function claim(scene: Scene, path: string): Claim {
-  const children = [...scene.roles.keys()]
-    .filter((role) => role !== ROOT && role.split('/').slice(0, -1).join('/') === path)
-    .map((role) => claim(scene, role))
-    .concat(ownClaim(scene, path));
-  const limit = scene.quotas.find(({ role }) => role === path)?.limits.cpus ?? Infinity;
-  const demand = Math.min(
-    limit,
-    sum(children, (child) => child.demand),
-  );
-  const floor = Math.max(
-    sum(children, (child) => child.floor),
-    Math.min(demand, guarantee(scene, path)),
-  );
-  return { path, weight: scene.roles.get(path)?.weight ?? 1, floor, demand, children };
-}
-
-/** Raises one level for all children, by weight, until the amount is used up. */
-function divide({ path, children }: Claim, amount: number): readonly [string, number][] {
-  const part = ({ floor, demand, weight }: Claim, level: number): number =>
-    Math.max(floor, Math.min(demand, level * weight));
-  let level = 0;
-  for (let step = amount; step > 0.001; step /= 2)
-    if (sum(children, (child) => part(child, level + step)) <= amount) level += step;
-  return [
-    [path, Math.round(amount)],
-    ...children.flatMap((child) => divide(child, part(child, level))),
-  ];
-}
-
-const isAboveLimit = ({ floor, demand, children }: Claim): boolean =>
-  floor > demand || children.some(isAboveLimit);
-
-/**
- * Returns undefined where the reference is not exact: if memory is contended too, if tasks run on a
- * cordoned agent, or if production and guarantees together exceed the cluster or a limit.
- * Assumes: weights are at least 1.
- */
-export function entitlements(scene: Scene): Entitlements | undefined {
-  const open = scene.agents.filter(({ isCordoned }) => !isCordoned);
-  if (scene.jobs.some(({ amounts }) => (amounts.mem ?? 0) >= 2 ** 30)) return undefined;
-  if (scene.pods.some(({ node }) => !open.some(({ name }) => name === node))) return undefined;
-  const capacity = capacityOf(scene);
-  const root = claim(scene, ROOT);
-  if (root.floor > capacity || isAboveLimit(root)) return undefined;
-  const amounts = new Map(divide(root, capacity));
-  return (path) => amounts.get(path) ?? 0;
-}
-
-const insatiable = (of: Claim): Claim => ({
-  ...of,
-  demand: of.demand > 0 ? Infinity : 0,
-  children: of.children.map(insatiable),
-});
-const knownBaseShares = new WeakMap<Scene, ReadonlyMap<string, number>>();
-
-/** Returns the parts that the roles would have if all roles with demand wanted everything. */
-export function baseShares(scene: Scene): Entitlements {
-  const amounts =
-    knownBaseShares.get(scene) ??
-    new Map(divide(insatiable(claim(scene, ROOT)), capacityOf(scene)));
-  knownBaseShares.set(scene, amounts);
-  return (path) => amounts.get(path) ?? 0;
-}
-
-/**
- * Fills an amount with the tasks of a role by tier, priority and size, and returns the victims that
- * fit. Equal tasks are interchangeable, so the victims come last among them. The guarantee is
- * filled first, then the base share.
- */
-export function protectedAmong(
-  scene: Scene,
-  victims: readonly LivePod[],
-  role: string,
-  amount: number,
-): readonly LivePod[] {
-  const isProduction = (pod: LivePod): number => Number(pod.task?.tier === 'production');
-  const priority = (pod: LivePod): number => ownerOf(scene, pod)?.priority ?? 0;
-  const tasks = scene.pods
-    .filter((pod) => pod.task?.role === role && isActive(pod))
-    .toSorted(
-      (left, right) =>
-        isProduction(right) - isProduction(left) ||
-        priority(right) - priority(left) ||
-        cpus(right) - cpus(left) ||
-        Number(victims.includes(left)) - Number(victims.includes(right)),
-    );
-  const covered = new Set(tasks.filter(isProduction));
-  for (const bound of [guarantee(scene, role), baseShares(scene)(leafOf(role)), amount])
-    for (const pod of tasks)
-      if (sum([...covered], cpus) + cpus(pod) <= Math.min(bound, amount)) covered.add(pod);
-  return victims.filter((pod) => covered.has(pod));
-}
-
-/**
- * Whether `protectedAmong` cannot tell which tasks of a role are protected. It models neither gangs,
- * nor which of several sizes the role's part of an ancestor's guarantee covers first.
- */
-export function hasUnknownCover(scene: Scene, role: string): boolean {
-  const jobs = scene.jobs.filter((job) => job.role === role && activeTasks(scene, job).length > 0);
-  const inherits = scene.quotas.some(
-    (quota) => quota.role !== role && isWithin(role, quota.role) && quota.guarantees.cpus,
-  );
-  return jobs.some(({ gang }) => gang) || (inherits && new Set(jobs.map(cpus)).size > 1);
+/** Returns the entitlements at the scene's demand. They are computed when they are first read. */
+export function entitlements(scene: Scene): Entitlements {
+  let known: Entitlements | undefined;
+  return {
+    ofBranch: (cover, path) => (known ??= compute(scene)).ofBranch(cover, path),
+    ofTasks: (cover, role) => (known ??= compute(scene)).ofTasks(cover, role),
+  };
 }

@@ -1,16 +1,24 @@
 import { faultsOn } from '../untidy/reference.ts';
-import { used } from './entitlements.ts';
+import { capacityOf, used } from './entitlements.ts';
 import { hasCause } from './judgeHolds.ts';
-import { type Moment, NOTICE_MS, type SharingOracle } from './oracle.ts';
-import { isBackingOff, owedRoom } from './owedRoom.ts';
-import { afterAdhocTasks, hasRoom, seenBy } from './room.ts';
-import { activeTasks, branch, cpus, nextCount, type SharedJob, waitingJobs } from './scene.ts';
+import { type Moment, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
+import { owedRoom } from './owedRoom.ts';
+import { afterAdhocTasks, hasRoom, seenBy, withGatheredRoom } from './room.ts';
+import {
+  activeTasks,
+  branch,
+  cpus,
+  isBackingOff,
+  nextCount,
+  type Scene,
+  type SharedJob,
+  waitingJobs,
+} from './scene.ts';
+import { SHARED } from './taskClasses.ts';
 
 const GATHER_AFTER_MS = 30_000;
 /** Time for the operator to begin gathering. */
 const NOTICE_SECONDS = 8;
-/** A start time counts from the awaited tasks' starts, which may come this long after their Pods. */
-const START_MS = 5000;
 
 export const due: SharingOracle = {
   *onState(moment) {
@@ -25,42 +33,59 @@ export const due: SharingOracle = {
     }
   },
 
+  *onLaunch({ scene, job }) {
+    if (scene.nowMs + NOTICE_MS < job.retryMs) yield 'a gang tries again before its back-off ends';
+  },
+
   *onHoldChange(change) {
-    const { job, before, isAfterRestart } = change;
+    const { job, before } = change;
     const { gathering } = job.status;
-    if (before.startsBy === undefined || gathering?.since !== before.since || isAfterRestart)
-      return;
+    if (before.startsBy === undefined || gathering?.since !== before.since) return;
     const isKept = Date.parse(gathering.startsBy ?? '') <= Date.parse(before.startsBy) + START_MS;
     if (!isKept && !hasCause(change)) yield 'startsBy is postponed without a cause';
   },
 };
 
+/** Returns the dominant share of the role's branch, by weight, where it parts from the other role. */
+function shareOf(scene: Scene, role: string, other: string): number {
+  const [path = ''] = branch(role, other);
+  const shares = SHARED.map((name) => used(scene, path)[name] / capacityOf(scene)[name]);
+  return Math.max(...shares) / (scene.roles.get(path)?.weight ?? 1);
+}
+
 /** Whether smaller tasks overtake a job that lacks only the room of ad-hoc tasks. */
-function mustGather(moment: Moment, job: SharedJob): boolean {
-  const { scene, past } = moment;
-  if (scene.jobs.some(({ places }) => places.length > 0) || isBackingOff(moment, job)) return false;
-  const waitsSinceMs = Math.max(past.submittedMs.get(job.name) ?? 0, past.leaderSinceMs);
-  const hasRun = past.launches.some((launch) => launch.job.name === job.name);
-  if (hasRun || scene.nowMs - waitsSinceMs < GATHER_AFTER_MS) return false;
-  const isOvertaken = past.launches.some(({ job: other, scene: then }) => {
-    const [path = ''] = branch(job.role, other.role);
-    const isBehind =
-      other.role === job.role
-        ? other.priority <= job.priority
-        : used(scene, path) === 0 && used(then, other.role) > 0;
-    return (
-      then.nowMs > waitsSinceMs + NOTICE_MS &&
-      other.name !== job.name &&
-      activeTasks(scene, other).length > 0 &&
-      other.tier === job.tier &&
+function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
+  // A small cluster has room for one gatherer, and for one gang beside it.
+  const isTaken = scene.jobs.some(
+    (other) => other.places.length > 0 && (other === job || !other.gang === !job.gang),
+  );
+  if (isTaken || isBackingOff(scene, job)) return false;
+  // Each start of the job has used up its turn.
+  const started = past.launches.findLast((launch) => launch.job.name === job.name)?.scene.nowMs;
+  const sinceMs = Math.max(job.waitsSinceMs, job.retryMs, past.leaderSinceMs, started ?? 0);
+  if (scene.nowMs - sinceMs < GATHER_AFTER_MS) return false;
+  const isBehind = (other: SharedJob): boolean => {
+    if (other.tier !== job.tier) return job.tier === 'production';
+    return other.role === job.role
+      ? other.priority <= job.priority
+      : shareOf(scene, other.role, job.role) > shareOf(scene, job.role, other.role) + 0.01;
+  };
+  const isOvertaken = scene.jobs.some(
+    (other) =>
+      other !== job &&
       cpus(other) < cpus(job) * nextCount(scene, job) &&
-      isBehind
-    );
-  });
+      activeTasks(scene, other).some(
+        ({ name }) => (scene.createdMs.get(name) ?? 0) > sinceMs + NOTICE_MS,
+      ) &&
+      isBehind(other),
+  );
+  const agents = scene.agents.filter(({ name }) =>
+    scene.jobs.every(({ places }) => !places.includes(name)),
+  );
   return (
     isOvertaken &&
-    hasRoom(afterAdhocTasks(scene), job) &&
-    scene.agents.some((agent) =>
+    hasRoom(withGatheredRoom(afterAdhocTasks(scene), job), job, agents) &&
+    agents.some((agent) =>
       faultsOn(seenBy(scene, job), job, agent).every((code) => code.startsWith('Insufficient')),
     )
   );

@@ -1,8 +1,8 @@
 import { freeOn } from '../untidy/books.ts';
-import { GRACE_SECONDS } from '../untidy/changes.ts';
-import { waitingCount } from '../untidy/cluster.ts';
+import { type Change, GRACE_SECONDS } from '../untidy/changes.ts';
+import { isWithin, waitingCount } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
-import { entitlements, guarantee, ROUNDING, used } from './entitlements.ts';
+import { entitlements, guarantee, used } from './entitlements.ts';
 import { type HoldChange, NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './oracle.ts';
 import { hasRoom, withoutGuarantees } from './room.ts';
 import {
@@ -10,29 +10,39 @@ import {
   branch,
   cpus,
   dropping,
-  lineage,
+  heldPlaces,
+  isBackingOff,
   openRecords,
   ownerOf,
   policyBetween,
   type Scene,
   type SharedJob,
 } from './scene.ts';
+import { staysWithin } from './standings.ts';
+import { roomFor } from './taskClasses.ts';
 
-/** Whether the job may rank above the gatherer. In doubt it does. */
+/**
+ * Whether the job may use the gatherer's room whatever its run time.
+ * Source: docs/concepts/sharing.md, "Room for large tasks".
+ */
 function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boolean {
-  const need = (path: string): number => used(scene, path) + cpus(job) - ROUNDING;
-  if (outranks(job, gatherer) || openRecords(job).length > 0) return true;
-  if (lineage(job.role).some((path) => need(path) <= guarantee(scene, path))) return true;
-  if (policyBetween(scene, job.role, gatherer.role).reclaim === 'Never') return false;
-  const entitled = entitlements(scene);
-  return !entitled || branch(job.role, gatherer.role).some((path) => need(path) <= entitled(path));
+  if (outranks(job, gatherer)) return true;
+  if (job.role === gatherer.role) return false;
+  const isGuaranteed = branch(job.role, gatherer.role).some(
+    (path) => roomFor(job.amounts, guarantee(scene, path), used(scene, path)) > 0,
+  );
+  const view = { scene, entitled: entitlements(scene) };
+  return (
+    isGuaranteed ||
+    (gatherer.tier !== 'production' &&
+      policyBetween(scene, job.role, gatherer.role).reclaim === 'FairShare' &&
+      staysWithin(view, 'entitled', { job, count: 1 }, gatherer.role))
+  );
 }
 
-/** Whether the job's run time ends before the gatherer's start. It counts from the first task. */
+/** Whether the job's run time ends before the gatherer's start. */
 function isBackfill({ nowMs }: Scene, job: SharedJob, gatherer: SharedJob): boolean {
-  const { startedAt } = job.status as { readonly startedAt?: string };
-  const startMs = startedAt === undefined ? nowMs : Date.parse(startedAt);
-  const endMs = startMs + ((job.maxRunSeconds ?? Infinity) + GRACE_SECONDS) * 1000;
+  const endMs = nowMs + (job.runSecondsLeft + GRACE_SECONDS) * 1000;
   return endMs <= Date.parse(gatherer.status.gathering?.startsBy ?? '') + NOTICE_MS;
 }
 
@@ -45,30 +55,53 @@ const afterAwaitedTasks = (scene: Scene, gatherer: SharedJob): Scene =>
     return owner.tier === 'preemptible' && owner.role !== gatherer.role && reclaim !== 'Never';
   });
 
-/** Whether anything has happened since the hold began that may change or end it. */
-export function hasCause({ scene, past, job, before }: HoldChange): boolean {
-  const sinceMs = Date.parse(before.since) - NOTICE_MS;
+/** Whether something has happened since the hold was last written that bears on its room. */
+export function hasCause({ scene, past, job, before, beforeMs }: HoldChange): boolean {
+  const isRecent = (atMs: number): boolean => atMs >= beforeMs - NOTICE_MS;
+  const nodes = before.places.map(({ agent }) => agent);
+  // Work on other agents competes for a common limit, or for the room that a guarantee leaves.
+  const bears = (role: string | undefined, node: string): boolean =>
+    nodes.includes(node) ||
+    scene.quotas.some(
+      (quota) =>
+        quota.guarantees.cpus !== undefined ||
+        [job.role, role ?? ''].every((path) => isWithin(path, quota.role)),
+    );
+  const roleOf = (name: string) => scene.jobs.find((other) => other.name === name)?.role;
+  const isRelevant = (change: Change | undefined): boolean => {
+    if (change === undefined) return true;
+    if (!('of' in change)) return false;
+    if (change.of === 'node') return bears(undefined, change.name);
+    return change.of === 'service' || change.of === 'adhoc' ? change.name === job.name : true;
+  };
   return (
-    past.reconfiguredMs >= sinceMs ||
-    past.evictions.some(({ atMs }) => atMs >= sinceMs) ||
-    scene.jobs.some((other) => openRecords(other).length > 0) ||
-    past.launches
-      .filter((launch) => launch.scene.nowMs >= sinceMs)
-      .some(
-        (launch) => launch.job.name === job.name || mayTakeHeldRoom(launch.scene, launch.job, job),
-      )
+    past.edits.some(({ change, atMs }) => isRecent(atMs) && isRelevant(change)) ||
+    past.evictions.some(
+      (eviction) =>
+        isRecent(eviction.atMs) &&
+        (eviction.job === job.name || bears(roleOf(eviction.job), eviction.node)),
+    ) ||
+    scene.jobs.some((other) =>
+      openRecords(other).some(({ agent }) => other === job || bears(other.role, agent)),
+    ) ||
+    past.launches.some(
+      (launch) =>
+        isRecent(launch.scene.nowMs) &&
+        (launch.job.name === job.name ||
+          (bears(launch.job.role, launch.node) && mayTakeHeldRoom(launch.scene, launch.job, job))),
+    )
   );
 }
 
 export const holds: SharingOracle = {
   *onLaunch({ scene, job, pod }) {
     const agent = scene.agents.find(({ name }) => name === pod.node);
-    if (agent === undefined || job.places.includes(pod.node)) return;
+    if (agent === undefined || heldPlaces(job).includes(pod.node)) return;
     const soon = dropping(scene, ({ state }) => state === 'terminating');
     const left = freeOn(soon, agent, 'cpus').unreserved - cpus(pod);
     for (const gatherer of scene.jobs) {
       // A gang that has timed out gives up its places a second before their record.
-      if ((gatherer.status.gang?.stopping ?? gatherer.status.gang?.retryAt) !== undefined) continue;
+      if (isBackingOff(scene, gatherer)) continue;
       const sinceMs = Date.parse(gatherer.status.gathering?.since ?? '');
       const started = activeTasks(scene, gatherer).filter(({ node }) => node === pod.node).length;
       const places = gatherer.places.filter((name) => name === pod.node).length - started;

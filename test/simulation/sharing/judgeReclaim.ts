@@ -1,39 +1,56 @@
-import { isWithin, type LivePod, sum, waitingCount } from '../untidy/cluster.ts';
+import type { LivePod } from '../untidy/cluster.ts';
 import { faultsOn, outranks } from '../untidy/reference.ts';
+import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
+import { hasRoom, mayBorrow, seenBy } from './room.ts';
 import {
-  baseShares,
-  guarantee,
-  hasUnknownCover,
-  protectedAmong,
-  ROUNDING,
-  used,
-} from './entitlements.ts';
-import { type Decision, NOTICE_MS, type SharingOracle } from './oracle.ts';
-import { mayBorrow, seenBy } from './room.ts';
-import {
+  activeTasks,
   ageSeconds,
-  branch,
-  cpus,
   dropping,
-  heldPlaces,
-  isActive,
-  leafOf,
+  nextCount,
   openRecords,
   ownerOf,
   policyBetween,
+  quorum,
+  type Scene,
+  type SharedJob,
 } from './scene.ts';
+import { findVictims, standingsOf, staysWithin } from './standings.ts';
 
 export const reclaim: SharingOracle = {
   *onDecision(decision) {
-    const { scene, job, records, past } = decision;
-    if (scene.nowMs - past.reconfiguredMs < NOTICE_MS) return;
+    const { scene, job, records } = decision;
+    const victims = records.flatMap(({ tasks }) => tasks);
+    const standings = standingsOf(decision, victims, job, 'may');
+    const after = { ...decision, scene: dropping(scene, (pod) => victims.includes(pod)) };
+    let isLastResort = false;
     for (const { rule, tasks } of records.filter((record) => record.rule.startsWith('Reclaim')))
       for (const pod of tasks) {
         const owner = ownerOf(scene, pod);
         if (owner === undefined || outranks(job, owner)) continue;
         yield* judgePolicy(decision, rule, pod);
-        yield* judgeAmounts(decision, rule, owner.role);
+        const alike = records.filter(
+          (other) =>
+            other.rule === rule && other.tasks.some(({ task }) => task?.role === owner.role),
+        );
+        const need = { job, count: Math.max(alike.length, nextCount(scene, job)) };
+        const standing = standings.get(pod);
+        if (standing === undefined) yield 'a task of the same role is reclaimed';
+        if (standing === 'guaranteed') yield 'a guaranteed task is reclaimed';
+        isLastResort ||= standing === 'entitled' || standing === 'base';
+        const isGuaranteed = staysWithin(after, 'guaranteed', need, owner.role);
+        if (rule === 'ReclaimGuarantee') {
+          if (!isGuaranteed) yield 'the taker ends above its guarantee';
+          continue;
+        }
+        if (!staysWithin(after, 'entitled', need, owner.role))
+          yield 'the taker ends above its entitlement';
+        const mayTakeEntitled =
+          standing === 'entitled' && staysWithin(after, 'base', need, owner.role);
+        if ((standing === 'entitled' && !mayTakeEntitled) || standing === 'base')
+          yield 'an entitled task is reclaimed';
       }
+    if (isLastResort && doBorrowedSuffice(decision))
+      yield 'an entitled task is reclaimed although borrowed tasks would have sufficed';
   },
 
   *onLaunch({ scene, job, pod, past }) {
@@ -61,79 +78,55 @@ export const reclaim: SharingOracle = {
   },
 };
 
-function* judgePolicy({ scene, job, past, records }: Decision, rule: string, victim: LivePod) {
+/** A gang has run as long as `minCount` of its members. */
+function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): boolean {
+  const owner = ownerOf(scene, victim);
+  const { minRunSeconds } = policyBetween(scene, taker.role, owner?.role ?? '');
+  const hasRun = (pod: LivePod): boolean => ageSeconds(scene, pod) >= minRunSeconds;
+  return (
+    hasRun(victim) ||
+    (owner?.gang !== undefined && activeTasks(scene, owner).filter(hasRun).length >= quorum(owner))
+  );
+}
+
+function* judgePolicy({ scene, job }: Decision, rule: string, victim: LivePod) {
   const policy = policyBetween(scene, job.role, victim.task?.role ?? '');
   if (victim.task?.tier === 'production') yield 'a production task is reclaimed';
   if (policy.reclaim !== 'FairShare' && rule !== `Reclaim${policy.reclaim}`)
     yield `${rule} under the policy ${policy.reclaim}`;
-  const hasRun = (pod: LivePod): boolean => ageSeconds(scene, pod) >= policy.minRunSeconds;
-  // A young member goes with its gang if minCount members have run long enough.
-  const members = records
-    .flatMap(({ tasks }) => tasks)
-    .filter(({ task }) => task?.job === victim.task?.job);
-  const { minCount = Infinity } = ownerOf(scene, victim)?.gang ?? {};
-  if (!hasRun(victim) && members.filter(hasRun).length < minCount)
-    yield 'a victim has not run minRunSeconds';
-  if (scene.nowMs - (past.submittedMs.get(job.name) ?? 0) < policy.afterSeconds * 1000)
+  if (!hasRunLongEnough(scene, job, victim)) yield 'a victim has not run minRunSeconds';
+  if (scene.nowMs - (job.waitsSinceMs - (job.waitsSinceMs % 1000)) < policy.afterSeconds * 1000)
     yield 'the taker has not waited afterSeconds';
 }
 
-/** Whether a budget, mixed sizes, or unused or kept room may leave too few borrowed tasks. */
-const mayLackBorrowed = (scene: Decision['scene'], job: Decision['job']): boolean =>
-  scene.budgets.length > 0 ||
-  seenBy(scene, job).quotas.some(
-    ({ role, guarantees }) =>
-      !isWithin(job.role, role) && used(scene, role) < (guarantees.cpus ?? 0),
-  ) ||
-  new Set(scene.jobs.map(cpus)).size > 1 ||
-  sum(scene.pods.filter(isActive), cpus) < sum(scene.agents, ({ allocatable }) => allocatable.cpus);
-
-function* judgeAmounts({ scene, job, records, entitled }: Decision, rule: string, giver: string) {
-  const victims = records.flatMap(({ tasks }) => tasks);
-  const alike = records.filter(
-    (record) => record.rule === rule && record.tasks.some(({ task }) => task?.role === giver),
-  );
-  const after = dropping(scene, (pod) => victims.includes(pod));
-  const staysWithin = (path: string, amount: number): boolean =>
-    used(after, path) + alike.length * cpus(job) <= amount + ROUNDING;
-  const isProtectedBy = (amount: number): boolean =>
-    hasUnknownCover(scene, giver)
-      ? held(leafOf(giver)) <= amount
-      : protectedAmong(
-          scene,
-          alike.flatMap(({ tasks }) => tasks),
-          giver,
-          amount - held(leafOf(giver)) + used(scene, leafOf(giver)),
-        ).length > 0;
-  const [takers, givers] = [branch(job.role, giver), branch(giver, job.role)];
-  // Room that is held for a branch counts as its own.
-  const held = (path: string): number =>
-    used(scene, path) +
-    sum(scene.jobs, (other) =>
-      isWithin(leafOf(other.role), path) && heldPlaces(other).length > 0
-        ? waitingCount(scene, other) * cpus(other)
-        : 0,
+/** Whether borrowed tasks alone could have made room for all instances of the decision. */
+function doBorrowedSuffice(decision: Decision): boolean {
+  const { scene, job, records } = decision;
+  const need = { job, count: Math.max(records.length, nextCount(scene, job)) };
+  const isGiver = (role: string): boolean =>
+    records.some(({ tasks }) => tasks.some(({ task }) => task?.role === role));
+  const isCandidate = (pod: LivePod): boolean => {
+    const { role = job.role, tier } = pod.task ?? {};
+    const policy = policyBetween(scene, job.role, role);
+    const hasRight =
+      (policy.reclaim !== 'Never' && staysWithin(decision, 'guaranteed', need, role)) ||
+      (policy.reclaim === 'FairShare' && staysWithin(decision, 'entitled', need, role));
+    return (
+      tier === 'preemptible' &&
+      role !== job.role &&
+      hasRight &&
+      (isGiver(role) || scene.nowMs - job.waitsSinceMs >= policy.afterSeconds * 1000 + NOTICE_MS) &&
+      (policy.minRunSeconds === 0 ||
+        ageSeconds(scene, pod) * 1000 >= policy.minRunSeconds * 1000 + START_MS)
     );
-  const isAlone = !scene.jobs.some(({ role }) => role !== giver && isWithin(role, giver));
-  if (
-    entitled &&
-    (givers.some((path) => held(path) <= guarantee(scene, path)) ||
-      (isAlone && isProtectedBy(guarantee(scene, giver))))
-  )
-    yield 'a guaranteed task is reclaimed';
-  if (rule === 'ReclaimGuarantee') {
-    if (!takers.some((path) => staysWithin(path, guarantee(scene, path))))
-      yield 'the taker ends above its guarantee';
-    return;
-  }
-  if (entitled === undefined) return;
-  const [[taking = ''], [giving = '']] = [takers, givers];
-  if (!staysWithin(taking, entitled(taking))) yield 'the taker ends above its entitlement';
-  // As a last resort, a taker within its base share may take tasks beyond their base share.
-  const base = baseShares(scene);
-  const isLastResort = staysWithin(taking, base(taking)) && mayLackBorrowed(scene, job);
-  const kept = (path: string): number =>
-    Math.min(entitled(path), isLastResort ? base(path) : Infinity);
-  if (held(giving) <= kept(giving)) yield "the victim's branch is within its entitlement";
-  if (isProtectedBy(kept(leafOf(giver)))) yield 'an entitled task is reclaimed';
+  };
+  const victims = findVictims(scene, {
+    isCandidate,
+    mayGoTogether: (set) =>
+      [...standingsOf(decision, set, job, 'must').values()].every(
+        (standing) => standing === 'borrowed',
+      ),
+    hasRoom: (after) => hasRoom(after, job, after.agents, need.count),
+  });
+  return victims !== undefined;
 }

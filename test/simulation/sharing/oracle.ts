@@ -1,6 +1,7 @@
+import type { Change } from '../untidy/changes.ts';
 import type { LivePod, PreemptionRecord } from '../untidy/cluster.ts';
-import type { Entitlements } from './entitlements.ts';
 import type { Scene, SharedJob } from './scene.ts';
+import type { View } from './standings.ts';
 
 /** Facts about earlier versions of the Kubernetes objects. Times are on the wall clock. */
 export interface Past {
@@ -8,27 +9,30 @@ export interface Past {
   editedMs: number;
   /** When the user last did something other than submit a job. */
   reconfiguredMs: number;
-  /** When the user last changed something, or a task or a job finished. */
-  demandChangedMs: number;
+  /** The user's changes, and the Quotas that took effect later than they were written. */
+  readonly edits: { readonly change: Change | undefined; readonly atMs: number }[];
+  /** When each task finished. */
+  readonly finishedMs: number[];
   /** When the operator was last seen without the lease. */
   leaderSinceMs: number;
-  /** When each job was created. */
-  readonly submittedMs: Map<string, number>;
-  /** When each gang last lost a member other than by preemption. */
-  readonly brokenMs: Map<string, number>;
   /** The created task Pods, each with the scene before it. */
-  readonly launches: { readonly job: SharedJob; readonly scene: Scene }[];
-  readonly evictions: { readonly job: string; readonly atMs: number }[];
+  readonly launches: { readonly job: SharedJob; readonly node: string; readonly scene: Scene }[];
+  readonly evictions: {
+    readonly job: string;
+    readonly node: string;
+    readonly rule: string | undefined;
+    readonly atMs: number;
+  }[];
 }
 
-export interface Moment {
-  readonly scene: Scene;
+export interface Moment extends View {
   readonly past: Readonly<Past>;
-  /** Undefined if the reference is not exact, or the operator may not have seen a change yet. */
-  readonly entitled: Entitlements | undefined;
 }
 
-/** The new preemption records of one status write. The scene lacks the victims of older records. */
+/**
+ * The new preemption records of one status write. In the scene, older records have been carried out
+ * and terminating Pods have ended.
+ */
 export interface Decision extends Moment {
   readonly job: SharedJob;
   readonly records: readonly (PreemptionRecord & { readonly tasks: readonly LivePod[] })[];
@@ -44,6 +48,8 @@ export interface Launch extends Moment {
 export interface HoldChange extends Moment {
   readonly job: SharedJob;
   readonly before: NonNullable<SharedJob['status']['gathering']>;
+  /** When the previous version was written. */
+  readonly beforeMs: number;
   /** Whether another operator wrote the previous version. */
   readonly isAfterRestart: boolean;
 }
@@ -68,3 +74,5 @@ export interface SharingOracle {
 export const SLACK_SECONDS = 15;
 /** Time until a change has reached all of the operator's decisions. */
 export const NOTICE_MS = 1500;
+/** A task's program may start this long after its Pod was created. */
+export const START_MS = 5000;

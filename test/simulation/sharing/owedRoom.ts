@@ -1,20 +1,11 @@
-import { type Agent, type LivePod, matches } from '../untidy/cluster.ts';
-import { outranks, subsets } from '../untidy/reference.ts';
-import {
-  type Entitlements,
-  guarantee,
-  hasUnknownCover,
-  protectedAmong,
-  used,
-} from './entitlements.ts';
+import type { Agent, LivePod } from '../untidy/cluster.ts';
+import { outranks } from '../untidy/reference.ts';
+import { COVERS } from './entitlements.ts';
 import { type Moment, SLACK_SECONDS, type Suspicion } from './oracle.ts';
-import { hasRoom } from './room.ts';
+import { hasRoom, withGatheredRoom } from './room.ts';
 import {
-  branch,
-  cpus,
   dropping,
-  isActive,
-  leafOf,
+  isBackingOff,
   lineage,
   nextCount,
   openRecords,
@@ -23,136 +14,94 @@ import {
   type Scene,
   type SharedJob,
 } from './scene.ts';
+import { exceeds, findVictims, type Standing, standingsOf, staysWithin } from './standings.ts';
 
 /** Reclaim of fair shares may pause after this many victims in a minute. */
 const VICTIMS_PER_MINUTE = 10;
-/** The search tries all sets of at most this many candidates. */
-const MAX_CANDIDATES = 8;
-/** A gang that was stopped may wait this long before it tries again. */
-const BACK_OFF_MS = 120_000;
 
-export const isBackingOff = ({ scene, past }: Moment, job: SharedJob): boolean =>
-  scene.nowMs - (past.brokenMs.get(job.name) ?? -Infinity) < BACK_OFF_MS;
-
-/** Returns the agents on which no room is held against the job. */
+/** Returns the agents on which no preemption holds room for another job. */
 const unheldAgents = (scene: Scene, job: SharedJob): readonly Agent[] =>
   scene.agents.filter(({ name }) =>
     scene.jobs.every(
-      (other) =>
-        other === job ||
-        ((!other.places.includes(name) || outranks(job, other)) &&
-          openRecords(other).every(({ agent }) => agent !== name)),
+      (other) => other === job || openRecords(other).every(({ agent }) => agent !== name),
     ),
   );
 
-/** Whether the job may have to wait for another gatherer: for its quota, or as the next gang. */
-const isQueued = (scene: Scene, job: SharedJob): boolean =>
+/** Only one gang gathers at a time, and no gang starts without gathering its places. */
+const awaitsOtherGang = (scene: Scene, job: SharedJob): boolean =>
+  nextCount(scene, job) > 1 &&
   scene.jobs.some(
-    (other) =>
-      other !== job &&
-      other.places.length > 0 &&
-      ((job.gang && other.gang) ||
-        scene.quotas.some(
-          ({ role, limits, guarantees }) =>
-            used(scene, role) < (guarantees.cpus ?? 0) ||
-            (limits.cpus && lineage(job.role).includes(role) && lineage(other.role).includes(role)),
-        )),
+    (other) => other !== job && other.gang && other.places.length > 0 && !outranks(job, other),
   );
 
-/**
- * Looks for room that a waiting job must get: free room, or the room of victims.
- * Does not: count on victims that have a budget or belong to a gang.
- */
-export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined {
-  const { scene, past, entitled } = moment;
-  if (isBackingOff(moment, job) || isQueued(scene, job)) return undefined;
-  const agents = unheldAgents(scene, job);
-  const who = nextCount(scene, job) > 1 ? 'a gang' : 'an instance';
-  if (hasRoom(scene, job, agents))
-    return { kind: `${who} does not get free room`, job, seconds: SLACK_SECONDS };
-  const fitsWithout = (victims: readonly LivePod[]): boolean =>
-    victims.length > 0 &&
-    hasRoom(
-      dropping(scene, (pod) => victims.includes(pod)),
-      job,
-      agents,
-    );
-  const candidates = scene.pods.filter(
-    (pod) =>
-      isActive(pod) &&
-      pod.task?.tier === 'preemptible' &&
-      !hasUnknownCover(scene, pod.task.role) &&
-      !scene.budgets.some(({ labels }) => matches(labels, pod.labels)),
+/** Returns the standings of the tasks that the job may reclaim from a role, by the right's name. */
+function reclaimable(moment: Moment, job: SharedJob, giver: string) {
+  const { reclaim } = policyBetween(moment.scene, job.role, giver);
+  const need = { job, count: nextCount(moment.scene, job) };
+  const [isGuaranteed, isBase, isEntitled] = COVERS.map(
+    (cover) => reclaim !== 'Never' && staysWithin(moment, cover, need, giver),
   );
-  if (job.tier === 'production')
-    return fitsWithout(candidates)
-      ? { kind: `${who} of production does not preempt`, job, seconds: SLACK_SECONDS }
-      : undefined;
-  if (entitled === undefined) return undefined;
-  const recent = past.evictions.filter(({ atMs }) => scene.nowMs - atMs < 60_000).length;
+  const isOwedShare = reclaim === 'FairShare' && isEntitled;
+  const ofShare: Standing[] = isBase ? ['borrowed', 'entitled'] : ['borrowed'];
+  return {
+    guarantee: isGuaranteed ? ['borrowed', 'entitled', 'base'] : [],
+    'fair share': isOwedShare ? ofShare : [],
+  };
+}
+
+/** Looks for room that a waiting job must get: free room, or the room of victims. */
+export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined {
+  const { scene, past } = moment;
+  if (isBackingOff(scene, job) || awaitsOtherGang(scene, job)) return undefined;
+  const who = nextCount(scene, job) > 1 ? 'a gang' : 'an instance';
+  const agents = unheldAgents(scene, job);
+  const fitsIn = (after: Scene): boolean => hasRoom(withGatheredRoom(after, job), job, agents);
+  if (fitsIn(scene)) return { kind: `${who} does not get free room`, job, seconds: SLACK_SECONDS };
+  const suspect = (kind: string, victims: readonly LivePod[], waitSeconds = 0): Suspicion => ({
+    kind: `${who} ${kind}`,
+    job,
+    seconds: waitSeconds + SLACK_SECONDS,
+    detail: `it fits without ${victims.map(({ name }) => name).join(', ')}`,
+  });
+  const lower = findVictims(scene, {
+    isCandidate: (pod) => outranks(job, ownerOf(scene, pod) ?? job),
+    mayGoTogether: (victims) => job.tier === 'production' || areUnprotected(moment, job, victims),
+    hasRoom: fitsIn,
+  });
+  if (lower !== undefined) return suspect(`of tier ${job.tier} does not preempt`, lower);
+  if (job.tier === 'production') return undefined;
+  const recent = past.evictions.filter(
+    ({ atMs, rule }) => rule === 'ReclaimFairShare' && scene.nowMs - atMs < 60_000,
+  );
+  const roleOf = ({ task }: LivePod): string => task?.role ?? job.role;
   for (const right of ['guarantee', 'fair share'] as const) {
-    const mayGo = (victims: readonly LivePod[]): boolean =>
-      (right === 'guarantee' || recent + victims.length <= VICTIMS_PER_MINUTE) &&
-      areBorrowed(scene, entitled, job, victims);
-    const owed = candidates.filter(
-      (pod) => hasRight(scene, entitled, job, right, pod) && mayGo([pod]),
-    );
-    const victims = subsets(owed.slice(0, MAX_CANDIDATES)).find(
-      (set) => mayGo(set) && fitsWithout(set),
-    );
+    const standings = (pod: LivePod) => reclaimable(moment, job, roleOf(pod))[right];
+    const victims = findVictims(scene, {
+      isCandidate: (pod) =>
+        pod.task?.tier === 'preemptible' && roleOf(pod) !== job.role && standings(pod).length > 0,
+      mayGoTogether: (set) =>
+        (right === 'guarantee' || recent.length < VICTIMS_PER_MINUTE) &&
+        [...standingsOf(moment, set, job, 'must')].every(([pod, standing]) =>
+          standings(pod).includes(standing),
+        ),
+      hasRoom: fitsIn,
+    });
     if (victims === undefined) continue;
     const waits = victims
-      .map(({ task }) => policyBetween(scene, job.role, task?.role ?? ''))
+      .map((pod) => policyBetween(scene, job.role, roleOf(pod)))
       .map(({ afterSeconds, minRunSeconds }) => afterSeconds + minRunSeconds);
-    const detail = `it fits without ${victims.map(({ name }) => name).join(', ')}`;
-    return {
-      kind: `${who} does not get its ${right} back`,
-      job,
-      seconds: Math.max(...waits) + SLACK_SECONDS,
-      detail,
-    };
+    return suspect(`does not get its ${right} back`, victims, Math.max(...waits));
   }
   return undefined;
 }
 
-/** Whether the policy and the taker's amounts allow it to reclaim from the victim's role. */
-function hasRight(
-  scene: Scene,
-  entitled: Entitlements,
-  job: SharedJob,
-  right: 'guarantee' | 'fair share',
-  victim: LivePod,
-): boolean {
-  const giver = ownerOf(scene, victim)?.role ?? job.role;
-  const { reclaim } = policyBetween(scene, job.role, giver);
-  const paths = branch(job.role, giver);
-  const need = (path: string): number => used(scene, path) + nextCount(scene, job) * cpus(job);
-  if (right === 'fair share')
-    return reclaim === 'FairShare' && paths.every((path) => need(path) <= entitled(path));
-  // A guarantee that other roles share is divided among them, which the reference does not model.
-  const isOwn = (path: string): boolean =>
-    scene.jobs.every(({ role }) => role === job.role || !lineage(role).includes(path));
-  return (
-    reclaim !== 'Never' && paths.some((path) => isOwn(path) && need(path) <= guarantee(scene, path))
-  );
-}
-
-/** Whether the victims are borrowed, however their ancestors hand out the fractions of tasks. */
-function areBorrowed(
-  scene: Scene,
-  entitled: Entitlements,
-  job: SharedJob,
-  victims: readonly LivePod[],
-): boolean {
-  const after = dropping(scene, (pod) => victims.includes(pod));
-  return victims.every((pod) => {
-    const role = pod.task?.role ?? '';
-    return branch(role, job.role).every((path) => {
-      const others = used(scene, path) - used(scene, leafOf(role));
-      return (
-        protectedAmong(scene, victims, role, entitled(path)).length === 0 &&
-        (others === 0 || used(after, path) >= entitled(path))
-      );
-    });
+/** Whether no guarantee or entitlement protects these tasks of its own role from the job. */
+function areUnprotected({ scene, entitled }: Moment, job: SharedJob, victims: readonly LivePod[]) {
+  const policies = ['', ...lineage(job.role)].map((path) => scene.roles.get(path)?.policy.reclaim);
+  if (!policies.includes('FairShare') && !policies.includes('Guarantee')) return true;
+  const cover = policies.includes('FairShare') ? 'entitled' : 'guaranteed';
+  return victims.every((pod, at) => {
+    const rest = dropping(scene, (other) => victims.slice(0, at).includes(other));
+    return exceeds({ scene: rest, entitled }, ownerOf(scene, pod) ?? job, cover, 'must');
   });
 }

@@ -1,5 +1,12 @@
-import { type Agent, type Cluster, isWithin } from '../untidy/cluster.ts';
-import { fits, withTask } from '../untidy/reference.ts';
+import { freeOn } from '../untidy/books.ts';
+import {
+  type Agent,
+  type Cluster,
+  isWithin,
+  perResource,
+  waitingCount,
+} from '../untidy/cluster.ts';
+import { fits, outranks, withTask } from '../untidy/reference.ts';
 import {
   activeTasks,
   branch,
@@ -45,17 +52,50 @@ const domainOf = ({ gang }: SharedJob, { labels }: Agent): string =>
   labels[gang?.topologyKey ?? ''] ?? '';
 
 /** Whether the job's next task, or all tasks that its gang lacks, fit on these agents. */
-export function hasRoom(scene: Scene, job: SharedJob, agents = scene.agents): boolean {
+export function hasRoom(
+  scene: Scene,
+  job: SharedJob,
+  agents = scene.agents,
+  count = nextCount(scene, job),
+): boolean {
   const used = activeTasks(scene, job).map(({ node }) => node);
   const domains = domainsOf(scene, job, used.length > 0 ? used : agents.map(({ name }) => name));
   return [...domains].some((domain) => {
     let cluster: Cluster = seenBy(scene, job);
-    let lacking = nextCount(scene, job);
+    let lacking = count;
     for (const agent of agents.filter((candidate) => domainOf(job, candidate) === domain))
       for (; lacking > 0 && fits(cluster, job, agent); lacking -= 1)
         cluster = withTask(cluster, job, agent);
     return lacking === 0;
   });
+}
+
+/** Returns the scene with one more task of the job on the agent, whether or not it fits. */
+export function placing(scene: Scene, job: SharedJob, node: string): Scene {
+  const agent = scene.agents.find(({ name }) => name === node);
+  return agent === undefined ? scene : { ...scene, pods: withTask(scene, job, agent).pods };
+}
+
+/**
+ * Returns the scene with the room that is gathered against the job. A hold is what is free on its
+ * agent, up to the size of the instance, and counts as consumed.
+ */
+export function withGatheredRoom(scene: Scene, job: SharedJob): Scene {
+  let held = scene;
+  for (const other of scene.jobs) {
+    if (other.name === job.name || outranks(job, other) || waitingCount(scene, other) <= 0)
+      continue;
+    for (const agent of other.places.flatMap((place) =>
+      scene.agents.filter(({ name }) => name === place),
+    )) {
+      const before = held;
+      const amounts = perResource((name) =>
+        Math.min(other.amounts[name] ?? 0, freeOn(before, agent, name).unreserved),
+      );
+      held = placing(held, { ...other, amounts }, agent.name);
+    }
+  }
+  return held;
 }
 
 export const withoutGuarantees = (scene: Scene): Scene => ({

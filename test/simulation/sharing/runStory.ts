@@ -5,16 +5,18 @@ import type { Change } from '../untidy/changes.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { describeCluster } from '../untidy/narrate.ts';
 import type { RunResult } from '../world.ts';
-import { entitlements, used } from './entitlements.ts';
+import { COVERS, entitlements, used } from './entitlements.ts';
 import { type Progress, Referee } from './referee.ts';
-import { activeTasks, leafOf, type Policy, ROOT, type Scene } from './scene.ts';
+import { activeTasks, type Policy, quorum, ROOT, type Scene } from './scene.ts';
 
 export interface Step {
   readonly changes: readonly Change[];
   /** If set, the next step follows after this time, and does not wait for rest. */
   readonly seconds?: number;
-  /** If true, a member of a running gang is deleted and its node is cordoned. */
-  readonly breaksGang?: boolean;
+  /** If set, nodes are cordoned, and a running gang loses members until it is below its minimum. */
+  readonly breaksGang?: 'closingItsNode' | 'closingAllNodes';
+  /** If true, all nodes are uncordoned. */
+  readonly opensNodes?: boolean;
 }
 
 export interface Story {
@@ -53,10 +55,13 @@ export async function runStory(story: Story, options: StoryOptions): Promise<Run
   };
   stage.history.record('==>', `top level ${JSON.stringify(story.policy)}`);
   for (const step of story.steps) {
-    const changes = [...step.changes, ...(step.breaksGang ? breakGang(referee.scene) : [])];
+    const changes = [
+      ...step.changes,
+      ...(step.breaksGang ? breakGang(referee.scene, step.breaksGang) : []),
+      ...(step.opensNodes ? openNodes(referee.scene) : []),
+    ];
     stage.apply(changes);
-    if (changes.length > 0)
-      referee.noteEdit({ onlySubmits: changes.every(({ kind }) => kind === 'job') });
+    referee.noteEdits(changes);
     await play(stage, referee, step);
     if (referee.findings.length > 0) break;
   }
@@ -93,22 +98,34 @@ const RESTLESS: Finding = {
   message: `Pods or holds still change ${MAX_STEP_MS / 1000} s after the last step`,
 };
 
-function breakGang(scene: Scene): readonly Change[] {
-  const [member] = scene.jobs.flatMap((job) => (job.gang ? activeTasks(scene, job) : []));
-  if (member === undefined) return [];
+function breakGang(scene: Scene, how: Step['breaksGang']): readonly Change[] {
+  const gang = scene.jobs.find((job) => job.gang && activeTasks(scene, job).length >= quorum(job));
+  const lost = gang === undefined ? [] : activeTasks(scene, gang).slice(quorum(gang) - 1);
+  const closed = scene.agents.filter(({ name }) =>
+    lost.some(({ node }) => how === 'closingAllNodes' || node === name),
+  );
   return [
-    { kind: 'edit', of: 'node', name: member.node, spec: { unschedulable: true } },
-    { kind: 'delete', of: 'pod', name: member.name },
+    ...closed.map(
+      ({ name }): Change => ({ kind: 'edit', of: 'node', name, spec: { unschedulable: true } }),
+    ),
+    ...lost.map(({ name }): Change => ({ kind: 'delete', of: 'pod', name })),
   ];
 }
 
+const openNodes = ({ agents }: Scene): readonly Change[] =>
+  agents
+    .filter(({ isCordoned }) => isCordoned)
+    .map(({ name }) => ({ kind: 'edit', of: 'node', name, spec: { unschedulable: false } }));
+
 function describeScene(scene: Scene): readonly string[] {
-  const entitled = entitlements(scene);
+  const { ofBranch, ofTasks } = entitlements(scene);
+  const ofOwnJobs = (path: string): string =>
+    COVERS.map((cover) => `${cover} ${ofTasks(cover, path).cpus ?? 0}m`).join(', ');
   const roles = [...scene.roles.keys()]
     .filter((path) => path !== ROOT)
     .map(
       (path) =>
-        `role ${path} uses ${used(scene, path)}m${entitled ? `, is entitled to ${entitled(path)}m, its own jobs to ${entitled(leafOf(path))}m` : ''}`,
+        `role ${path} uses ${used(scene, path).cpus}m, is entitled to ${ofBranch('entitled', path).cpus ?? 0}m; its own jobs: ${ofOwnJobs(path)}`,
     );
   return [...describeCluster(scene), ...roles];
 }

@@ -1,16 +1,6 @@
 import { decodeIndexRanges } from '../../../common/model/indexRanges.ts';
-import { LABEL } from '../../../common/model/labels.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import {
-  ADHOC_JOBS,
-  type AdhocJobObject,
-  ROLES,
-  type RoleObject,
-  SERVICE_JOBS,
-} from '../../../common/schema/mezzoKinds.ts';
-import type { FakeApiServer } from '../../support/fakeApiServer.ts';
-import { guestJobs } from '../guests/guestJobs.ts';
+import type { AdhocJobObject } from '../../../common/schema/mezzoKinds.ts';
 import {
   type Amounts,
   type Cluster,
@@ -18,7 +8,6 @@ import {
   isWithin,
   type Job,
   type LivePod,
-  readCluster,
   waitingCount,
 } from '../untidy/cluster.ts';
 
@@ -34,9 +23,14 @@ export interface Policy {
 export interface SharedJob extends Job {
   readonly isAdhoc: boolean;
   readonly finished: number;
-  readonly maxRunSeconds: number | undefined;
+  /** The rest of `maxRunSeconds`, counted from the creation of the first Pod. */
+  readonly runSecondsLeft: number;
+  /** When the back-off of a gang ends. It is infinite while the gang is being stopped. */
+  readonly retryMs: number;
+  /** Since when the job has had a waiting instance without a break. */
+  readonly waitsSinceMs: number;
   readonly gang: AdhocJobObject['spec']['gang'];
-  /** The agent of each instance for which room is gathered. */
+  /** The agent of each instance for which room is gathered, as the operator records it. */
   readonly places: readonly string[];
 }
 
@@ -50,71 +44,14 @@ export interface Scene extends Cluster {
 }
 
 export const ROOT = '';
-const DEFAULT_POLICY: Policy = { reclaim: 'Never', afterSeconds: 30, minRunSeconds: 300 };
+export const DEFAULT_POLICY: Policy = { reclaim: 'Never', afterSeconds: 30, minRunSeconds: 300 };
 
-export function readScene(
-  api: FakeApiServer,
-  topPolicy: Policy,
-  releasedMs?: ReadonlyMap<string, number>,
-): Scene {
-  const cluster = readCluster(api);
-  const pods = [...api.all(PODS)] as Pod[];
-  const objects = [
-    ...api.all(SERVICE_JOBS),
-    ...api.all(ADHOC_JOBS),
-    ...guestJobs(api),
-  ] as AdhocJobObject[];
-  const roles = new Map([[ROOT, { weight: 1, policy: topPolicy }]]);
-  for (const { spec } of [...api.all(ROLES)] as RoleObject[]) {
-    const policy = { ...DEFAULT_POLICY, ...spec.sharing } as Policy;
-    roles.set(spec.path, { weight: spec.weight ?? 1, policy });
-  }
-  return {
-    ...cluster,
-    nowMs: api.clock.nowMs(),
-    roles,
-    jobs: cluster.jobs.flatMap((job) =>
-      objects
-        .filter(({ metadata }) => metadata.name === job.name)
-        .map((object) => readJob(job, object, pods)),
-    ),
-    createdMs: new Map(
-      pods.map(({ metadata }) => [
-        metadata.name,
-        releasedMs?.get(metadata.name) ?? Date.parse(metadata.creationTimestamp ?? ''),
-      ]),
-    ),
-  };
-}
+export const isStopping = ({ metadata, spec }: Pod): boolean =>
+  metadata.deletionTimestamp !== undefined || spec.activeDeadlineSeconds !== undefined;
 
 /** Whether a task has run to its end without being stopped. */
-export const hasFinished = ({ metadata, spec, status }: Pod): boolean =>
-  status?.phase === 'Succeeded' &&
-  metadata.deletionTimestamp === undefined &&
-  spec.activeDeadlineSeconds === undefined;
-
-function readJob(
-  job: Job,
-  { kind, spec, status }: AdhocJobObject,
-  pods: readonly Pod[],
-): SharedJob {
-  const finished = new Set(decodeIndexRanges(status?.finished ?? ''));
-  for (const pod of pods)
-    if (hasFinished(pod) && pod.metadata.labels?.[LABEL.job] === job.name)
-      finished.add(Number(pod.metadata.labels[LABEL.instance]));
-  const ended = finished.size + decodeIndexRanges(status?.failed ?? '').size;
-  return {
-    ...job,
-    instances: status?.result === undefined ? Math.max(0, job.instances - ended) : 0,
-    isAdhoc: kind === ADHOC_JOBS.kind,
-    finished: finished.size,
-    maxRunSeconds: spec.maxRunSeconds,
-    gang: spec.gang,
-    places: (status?.gathering?.places ?? []).flatMap(({ agent, instances }) =>
-      [...decodeIndexRanges(instances)].map(() => agent),
-    ),
-  };
-}
+export const hasFinished = (pod: Pod): boolean =>
+  pod.status?.phase === 'Succeeded' && !isStopping(pod);
 
 export const cpus = ({ amounts }: { readonly amounts: Amounts }): number => amounts.cpus ?? 0;
 
@@ -141,6 +78,8 @@ export function heldPlaces(job: SharedJob): readonly string[] {
   const records = openRecords(job).filter(({ instance }) => !isGathered(instance));
   return [...job.places, ...records.map(({ agent }) => agent)];
 }
+
+export const isBackingOff = ({ nowMs }: Scene, job: SharedJob): boolean => nowMs < job.retryMs;
 
 export const waitingJobs = (scene: Scene): readonly SharedJob[] =>
   scene.jobs.filter((job) => waitingCount(scene, job) > 0);

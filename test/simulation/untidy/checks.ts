@@ -8,8 +8,8 @@ export const isTooSmall = (job: Job, { allocatable }: Agent): boolean =>
 const isShort = (cluster: Cluster, job: Job, agent: Agent): boolean =>
   faultsOn(cluster, job, agent).some((code) => code.startsWith('Insufficient:'));
 
-const holdsRoomOn = ({ status }: Job, { name }: Agent): boolean =>
-  (status.update !== undefined && status.update.finishedAt === undefined) ||
+const holdsRoomOn = ({ status, update }: Job, { name }: Agent): boolean =>
+  update !== undefined ||
   (status.preemptions ?? []).some((record) => isOpen(record) && record.agent === name);
 
 type Test = (cluster: Cluster, job: Job, agent: Agent, detail: string) => boolean;

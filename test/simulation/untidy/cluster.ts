@@ -21,7 +21,8 @@ import { guestJobs, instanceOf, jobNameOf } from '../guests/guestJobs.ts';
 import { isLost, isTerminal, placeOf, roleOf } from '../podFacts.ts';
 import type { BudgetObject } from './disruptionController.ts';
 
-// The cluster as the reference sees it. It is read from Kubernetes objects alone.
+// The cluster as the reference sees it. It is read from specs, Nodes and Pods. The operator's
+// statuses are included only as claims, which the judges check.
 
 export const RESOURCES = ['cpus', 'mem', 'gpus'] as const;
 export type Resource = (typeof RESOURCES)[number];
@@ -57,7 +58,9 @@ export interface Job extends Shape {
   readonly tolerates: readonly string[];
   readonly affinity: readonly Term[];
   readonly maxPerValue: readonly { readonly attribute: string; readonly limit: number }[];
-  readonly status: JobStatus;
+  /** Set while a service is being updated. `held` is the size of its tasks when that began. */
+  readonly update?: { readonly held: Amounts };
+  readonly status: Pick<JobStatus, 'conditions' | 'pending' | 'preemptions' | 'gathering'>;
 }
 
 /** A Pod that has not ended. */
@@ -92,6 +95,17 @@ export interface Quota {
   readonly tierLimits: { readonly [tier: string]: Amounts };
 }
 
+export interface Reservation {
+  readonly name: string;
+  readonly role: string;
+  readonly parent: string | undefined;
+  readonly amounts: Amounts;
+  readonly selector: Labels;
+  readonly count: number;
+  /** The agents that the operator has chosen. `judgeReservations` checks the choice. */
+  readonly nodes: readonly string[];
+}
+
 /** One reservation on one node, less the parts that its refinements take. */
 export interface Pool {
   readonly node: string;
@@ -110,6 +124,7 @@ export interface Cluster {
   readonly pods: readonly LivePod[];
   readonly jobs: readonly Job[];
   readonly quotas: readonly Quota[];
+  readonly reservations: readonly Reservation[];
   readonly pools: readonly Pool[];
   readonly budgets: readonly Budget[];
 }
@@ -141,9 +156,11 @@ export const waitingCount = ({ pods }: Cluster, job: Job): number =>
 export const isOpen = ({ phase }: PreemptionRecord): boolean =>
   phase !== 'Completed' && phase !== 'Abandoned';
 
+/** Takes every Quota as it is written, and knows no updates. `Observer` knows both better. */
 export function readCluster(api: FakeApiServer): Cluster {
   const all = <T extends KubeObject>(ref: ResourceRef): T[] => [...api.all(ref)] as T[];
   const roles = all<RoleObject>(ROLES);
+  const reservations = all<ReservationObject>(RESERVATIONS).map(readReservation);
   return {
     agents: all<Node>(NODES).map(readAgent),
     pods: all<Pod>(PODS)
@@ -153,8 +170,9 @@ export function readCluster(api: FakeApiServer): Cluster {
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
       .map((job) => readJob(job, roles))
       .concat(guestJobs(api).map((job) => ({ ...readJob(job, roles), isGuest: true }))),
-    quotas: all<QuotaObject>(QUOTAS).map(readQuota),
-    pools: readPools(all<ReservationObject>(RESERVATIONS)),
+    quotas: all<QuotaObject>(QUOTAS).map(({ spec }) => readQuota(spec.role, spec)),
+    reservations,
+    pools: readPools(reservations),
     // The budget that a job owns does not protect its tasks from preemption.
     budgets: all<BudgetObject>(DISRUPTION_BUDGETS)
       .filter(({ metadata }) => metadata.ownerReferences === undefined)
@@ -257,26 +275,31 @@ function readJob({ metadata, spec, status }: ServiceJobObject, roles: readonly R
   };
 }
 
-function readQuota({ spec, status }: QuotaObject): Quota {
-  const { guarantees, limits, tierLimits = [] } = status?.inEffect ?? {};
+export function readQuota(
+  role: string,
+  values: Pick<QuotaObject['spec'], 'guarantees' | 'limits' | 'tierLimits'>,
+): Quota {
+  const { guarantees, limits, tierLimits = [] } = values;
   return {
-    role: spec.role,
+    role,
     guarantees: readAmounts(guarantees),
     limits: readAmounts(limits),
     tierLimits: Object.fromEntries(tierLimits.map((row) => [row.tier, readAmounts(row.limits)])),
   };
 }
 
-function readPools(reservations: readonly ReservationObject[]): readonly Pool[] {
-  const bound = reservations.flatMap(({ metadata, spec, status }) =>
-    (status?.agents ?? []).map((node) => ({
-      name: metadata.name,
-      parent: spec.parent,
-      node,
-      role: spec.role,
-      amounts: readAmounts(status?.resources ?? spec.resources),
-    })),
-  );
+const readReservation = ({ metadata, spec, status }: ReservationObject): Reservation => ({
+  name: metadata.name,
+  role: spec.role,
+  parent: spec.parent,
+  amounts: readAmounts(spec.resources),
+  selector: spec.agent === undefined ? (spec.selector ?? {}) : { hostname: spec.agent },
+  count: spec.count ?? 1,
+  nodes: status?.agents ?? [],
+});
+
+function readPools(reservations: readonly Reservation[]): readonly Pool[] {
+  const bound = reservations.flatMap((kept) => kept.nodes.map((node) => ({ ...kept, node })));
   return bound.map(({ name, node, role, amounts }) => {
     const refinements = bound.filter((other) => other.parent === name && other.node === node);
     const rest = (resource: Resource): number =>

@@ -32,7 +32,7 @@ const SAME_PASS_MS = 100;
 /** The maximum number of other waiting tasks that are assumed to take free room first. */
 const MAX_RIVALS = 4;
 
-const victimsIn = ({ pods }: Cluster, { victims }: PreemptionRecord): readonly LivePod[] =>
+export const victimsIn = ({ pods }: Cluster, { victims }: PreemptionRecord): readonly LivePod[] =>
   pods.filter((pod) => victims.some(({ uid }) => uid === pod.uid));
 
 /**
@@ -161,9 +161,7 @@ function* withRivals(cluster: Cluster, job: Job, depth: number): Generator<Clust
   yield cluster;
   if (depth === 0) return;
   for (const rival of cluster.jobs) {
-    const { update } = rival.status;
-    const isUpdating = update !== undefined && update.finishedAt === undefined;
-    if (job.tier === 'production' && rival.tier !== 'production' && !isUpdating) continue;
+    if (job.tier === 'production' && rival.tier !== 'production' && !rival.update) continue;
     if (waitingCount(cluster, rival) <= (rival === job ? 1 : 0)) continue;
     for (const agent of cluster.agents)
       if (fits(cluster, rival, agent))

@@ -6,29 +6,33 @@ import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isEvicted } from '../guests/guestFacts.ts';
 import { isLaunch, jobNameOf, recordedJobOf } from '../guests/guestJobs.ts';
 import { NEVER_STOPS } from '../kubelet.ts';
-import { isLost, isMezzo } from '../podFacts.ts';
+import { isLost, isMezzo, placeOf } from '../podFacts.ts';
 import type { Change } from './changes.ts';
-import { type Cluster, type PreemptionRecord, readCluster, waitingCount } from './cluster.ts';
+import { type Cluster, type PreemptionRecord, waitingCount } from './cluster.ts';
 import type { Finding } from './finding.ts';
-import { type Decision, findingAbout, judgeDecision } from './judgePreemption.ts';
+import { type Decision, findingAbout, judgeDecision, victimsIn } from './judgePreemption.ts';
+import type { Observer } from './observer.ts';
 import { fits, outranks, without } from './reference.ts';
 
 /** Observes the preemptions of one step, and judges them when the cluster has come to rest. */
 export class PreemptionLog {
   readonly #api: FakeApiServer;
+  readonly #observer: Observer;
   /** The latest version of every record, keyed by id and start. */
   readonly #records = new Map<string, PreemptionRecord>();
   #decisions: Decision[] = [];
   #launches: { readonly job: string; readonly atMs: number }[] = [];
   /** The decisions for which a task was evicted. An abandoned one may name the same victim. */
   #evicting = new Set<Decision>();
-  /** Whether something happened after the step's changes that may cost a preemptor its room. */
-  #isDisturbed = false;
+  /** The nodes that were closed or got a stuck Pod after the step's changes. */
+  #disturbed = new Set<string>();
   /** Called when a record is first written, and when a victim is evicted. */
   onProgress: (at: 'record' | 'eviction', record: PreemptionRecord) => void = () => undefined;
 
-  constructor(api: FakeApiServer) {
+  constructor(observer: Observer) {
+    const { api } = observer;
     this.#api = api;
+    this.#observer = observer;
     api.onCommit((commit) => {
       const { plural } = commit.ref;
       if (plural === PODS.plural) this.#podChanged(commit);
@@ -37,8 +41,8 @@ export class PreemptionLog {
     });
   }
 
-  disturb(): void {
-    this.#isDisturbed = true;
+  disturb(node: string): void {
+    this.#disturbed.add(node);
   }
 
   /** Judges the step that began with the cluster `before`, and starts the log of the next step. */
@@ -51,17 +55,15 @@ export class PreemptionLog {
       .toSorted((left, right) => isCompleted(right) - isCompleted(left));
     const findings = [
       ...decisions.flatMap((decision) => judgeDecision(decision, decisions)),
-      ...(this.#isDisturbed
-        ? []
-        : completedFirst.flatMap((decision) => this.#judgeOutcome(decision))),
+      ...completedFirst.flatMap((decision) => this.#judgeOutcome(decision)),
       ...changes.flatMap(({ kind, name }) =>
-        kind === 'restart' && !this.#isDisturbed ? this.#judgeUpdate(name, before, after) : [],
+        kind === 'restart' ? this.#judgeUpdate(name, before, after) : [],
       ),
     ];
     this.#decisions = [];
     this.#launches = [];
     this.#evicting = new Set();
-    this.#isDisturbed = false;
+    this.#disturbed = new Set();
     return findings;
   }
 
@@ -70,7 +72,7 @@ export class PreemptionLog {
       const isNew = !this.#records.has(keyOf(record));
       this.#records.set(keyOf(record), record);
       if (!isNew) continue;
-      const [cluster, atMs] = [readCluster(this.#api), this.#api.clock.monotonicMs()];
+      const [cluster, atMs] = [this.#observer.cluster, this.#api.clock.monotonicMs()];
       this.#decisions.push({ job, record, cluster, atMs });
       this.onProgress('record', record);
     }
@@ -82,10 +84,10 @@ export class PreemptionLog {
     if (isLaunch(change))
       this.#launches.push({ job: jobNameOf(pod) ?? '', atMs: this.#api.clock.monotonicMs() });
     if (previous === undefined) return;
-    if (isLost(pod) && !isLost(previous) && this.#decisions.length > 0) this.disturb();
+    if (isLost(pod) && !isLost(previous) && this.#decisions.length > 0) this.disturb(placeOf(pod));
     if (deletionTimestamp === undefined || previous.metadata.deletionTimestamp !== undefined)
       return;
-    if (annotations?.[NEVER_STOPS] !== undefined) this.disturb();
+    if (annotations?.[NEVER_STOPS] !== undefined) this.disturb(placeOf(pod));
     const decision = this.#decisions.findLast(({ record }) =>
       isMezzo(pod)
         ? record.id === annotations?.[ANNOTATION.preemptedBy]
@@ -110,9 +112,29 @@ export class PreemptionLog {
       this.#launches.splice(index, 1);
       return [];
     }
+    if (this.#isDisturbed(decision)) return [];
     const { phase, message = '' } = this.#records.get(keyOf(record)) ?? record;
     const detail = `no task of the job was placed; the record is ${phase} "${message}"`;
     return [findingAbout(decision, `the preemptor did not get the room (${phase})`, detail)];
+  }
+
+  /**
+   * Whether a disturbance bears on the preemption: it hit the agent or the node of a victim, or the
+   * task would not fit if the disturbed nodes were closed and kept all their Pods.
+   */
+  #isDisturbed({ cluster, job: name, record }: Decision): boolean {
+    const victims = victimsIn(cluster, record);
+    if (
+      [record.agent, ...victims.map(({ node }) => node)].some((node) => this.#disturbed.has(node))
+    )
+      return true;
+    const job = cluster.jobs.find((candidate) => candidate.name === name);
+    const agent = cluster.agents.find((candidate) => candidate.name === record.agent);
+    const agents = cluster.agents.map((other) =>
+      this.#disturbed.has(other.name) ? { ...other, isCordoned: true } : other,
+    );
+    const closed = without({ ...cluster, agents }, victims);
+    return this.#disturbed.size > 0 && !(job && agent && fits(closed, job, agent));
   }
 
   /** If each instance could run again where it ran, a restart must keep these places. */
@@ -123,7 +145,10 @@ export class PreemptionLog {
       .filter((pod) => pod.task?.job === name && pod.state !== 'lost')
       .every((pod) =>
         before.agents.some(
-          (agent) => agent.name === pod.node && fits(without(before, [pod]), job, agent),
+          (agent) =>
+            agent.name === pod.node &&
+            !this.#disturbed.has(pod.node) &&
+            fits(without(before, [pod]), job, agent),
         ),
       );
     // A job that outranks this one may take the place, as it could have by a preemption.

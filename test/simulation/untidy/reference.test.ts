@@ -159,6 +159,7 @@ test.each(CASES)('the reference $name', ({ cluster: differences, waiting, answer
     jobs: [LOW, OPS, urgent],
     pods: [],
     quotas: [],
+    reservations: [],
     pools: [],
     budgets: [],
     ...differences,

@@ -1,4 +1,3 @@
-import { parseResources } from '../../../common/schema/quantity.ts';
 import { childrenOf, consumed, freeOn, heldByTier, spareBeside, unmet } from './books.ts';
 import {
   type Agent,
@@ -99,12 +98,9 @@ const unreservedPart = (cluster: Cluster, job: Job, agent: Agent, name: Resource
 /** What the updates of other jobs keep for a rollback. None is kept from a job that outranks them. */
 const keptFrom = ({ jobs, pods }: Cluster, job: Job, role: string, name: Resource): number =>
   sum(jobs, (other) => {
-    const { held, finishedAt, state } = other.status.update ?? {};
-    const isOver = finishedAt !== undefined || state === 'FAILED' || state === 'ABORTED';
-    if (isOver || other.name === job.name || !isWithin(other.role, role) || outranks(job, other))
-      return 0;
+    if (other.name === job.name || !isWithin(other.role, role) || outranks(job, other)) return 0;
     const has = sum(pods, (pod) => (pod.task?.job === other.name ? pod.amounts[name] : 0));
-    return Math.max(0, (parseResources(held ?? {})[name] ?? 0) - has);
+    return Math.max(0, (other.update?.held[name] ?? 0) - has);
   });
 
 const limitFaults: Rule = (cluster, job, agent) =>

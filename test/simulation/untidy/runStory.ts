@@ -1,11 +1,13 @@
 import { Stage, type StoryOptions } from '../stage.ts';
 import type { RunResult } from '../world.ts';
 import type { Step, Story } from './changes.ts';
-import { type Cluster, isOpen, readCluster } from './cluster.ts';
+import { type Cluster, isOpen } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { judgeReasons } from './judgeReasons.ts';
+import { judgeReservations } from './judgeReservations.ts';
 import { judgeWaiting } from './judgeWaiting.ts';
 import { describeCluster } from './narrate.ts';
+import { Observer } from './observer.ts';
 import { PreemptionLog } from './preemptionLog.ts';
 
 const CHECK_EVERY_MS = 1000;
@@ -31,15 +33,17 @@ export async function runStory(story: Story, options: StoryOptions): Promise<Run
 
 class StoryRun {
   readonly #stage: Stage;
+  readonly #observer: Observer;
   readonly #preemptions: PreemptionLog;
 
   constructor(stage: Stage) {
     this.#stage = stage;
-    this.#preemptions = new PreemptionLog(stage.api);
+    this.#observer = new Observer(stage.api);
+    this.#preemptions = new PreemptionLog(this.#observer);
   }
 
   async play({ changes, interruption }: Step): Promise<readonly Finding[]> {
-    const before = readCluster(this.#stage.api);
+    const before = this.#observer.cluster;
     let pending = interruption;
     this.#preemptions.onProgress = (at, { agent }) => {
       if (pending?.at !== at) return;
@@ -56,7 +60,7 @@ class StoryRun {
 
   #interrupt(kind: NonNullable<Step['interruption']>['kind'], agent: string): void {
     if (kind === 'cordonAgent') {
-      this.#preemptions.disturb();
+      this.#preemptions.disturb(agent);
       const spec = { unschedulable: true };
       this.#stage.clock.setTimer(1, () =>
         this.#stage.apply([{ kind: 'edit', of: 'node', name: agent, spec }]),
@@ -75,10 +79,11 @@ class StoryRun {
       const quietMs = nowMs - this.#stage.changedMs;
       const isOverdue = nowMs - startMs > MAX_STEP_MS;
       if (quietMs < QUIET_MS && !isOverdue) continue;
-      const cluster = readCluster(this.#stage.api);
+      const ofQuotas = this.#observer.judgeQuotas();
+      const { cluster, isQuotaDue } = this.#observer;
       if (isOverdue) return { cluster, findings: [RESTLESS] };
-      if (this.#stage.isWaiting() || isInMotion(cluster)) continue;
-      const findings = [...judgeWaiting(cluster), ...judgeReasons(cluster), ...unclosed(cluster)];
+      if (this.#stage.isWaiting() || isInMotion(cluster) || isQuotaDue) continue;
+      const findings = [...ofQuotas, ...JUDGES.flatMap((judge) => judge(cluster))];
       const isSlow = this.#stage.killedMs >= startMs;
       if (findings.length === 0 || quietMs >= (isSlow ? LONG_PATIENCE_MS : PATIENCE_MS))
         return { cluster, findings };
@@ -108,3 +113,5 @@ const unclosed = ({ jobs }: Cluster): readonly Finding[] =>
       message: `the preemption of ${name} on ${agent} stays ${phase} although nothing changes`,
     })),
   );
+
+const JUDGES = [judgeWaiting, judgeReasons, judgeReservations, unclosed];

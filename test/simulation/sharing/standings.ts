@@ -1,0 +1,161 @@
+import { type LivePod, sum } from '../untidy/cluster.ts';
+import { refusingBudgets, subsets } from '../untidy/reference.ts';
+import { COVERS, type Cover, type Entitlements, guarantee, used } from './entitlements.ts';
+import {
+  activeTasks,
+  branch,
+  cpus,
+  dropping,
+  isActive,
+  leafOf,
+  ownerOf,
+  quorum,
+  type Scene,
+  type SharedJob,
+} from './scene.ts';
+import {
+  type Bound,
+  classOf,
+  countOf,
+  fill,
+  merged,
+  roomFor,
+  SHARED,
+  type TaskClass,
+} from './taskClasses.ts';
+
+// What a taker may claim, and what protects a victim.
+// Source: docs/concepts/sharing.md, "What is reclaimed".
+
+export interface View {
+  /** The tasks that run, or that have been promised room. */
+  readonly scene: Scene;
+  readonly entitled: Entitlements;
+}
+
+/** The innermost bound that protects a task. */
+export type Standing = Cover | 'borrowed';
+
+/**
+ * The documents leave open which of two equal classes is covered first, and in which order victims
+ * are taken. A judge asks what the operator `may` do, or what it `must` do in any order.
+ */
+type Mode = 'may' | 'must';
+
+/** Whether the job's class has more tasks than the bound of its role covers. */
+export function exceeds({ scene, entitled }: View, job: SharedJob, cover: Cover, mode: Mode) {
+  const { key } = classOf(job, 0);
+  const isOwn = (taskClass: TaskClass): number => Number(taskClass.key === key);
+  const classes = merged(
+    scene.jobs.flatMap((other) =>
+      other.role === job.role ? classOf(other, activeTasks(scene, other).length) : [],
+    ),
+  ).toSorted((left, right) => (isOwn(left) - isOwn(right)) * (mode === 'may' ? 1 : -1));
+  let covered: readonly TaskClass[] = [];
+  for (const inner of COVERS.slice(0, COVERS.indexOf(cover) + 1))
+    covered = fill(entitled.ofTasks(inner, job.role), classes, covered);
+  return countOf(classes, key) > countOf(covered, key);
+}
+
+/** Returns the standing of one task of `owner` against a taker of another role. */
+function standingOf(view: View, owner: SharedJob, taker: SharedJob, mode: Mode): Standing {
+  const { scene, entitled } = view;
+  const paths = branch(owner.role, taker.role);
+  // The members of a gang go together, so those that are gone still count.
+  const gone = Math.max(0, quorum(owner) - activeTasks(scene, owner).length);
+  const isAbove = (path: string, bound: Bound): boolean =>
+    SHARED.every((name) => bound[name] === undefined) ||
+    SHARED.some(
+      (name) =>
+        used(scene, path)[name] + gone * (owner.amounts[name] ?? 0) > (bound[name] ?? Infinity),
+    );
+  const [top = ''] = paths;
+  const isBeyond = (cover: Cover): boolean =>
+    exceeds(view, owner, cover, mode) &&
+    (cover === 'guaranteed'
+      ? paths.every((path) => isAbove(path, guarantee(scene, path)))
+      : isAbove(top, entitled.ofBranch(cover, top)));
+  if (!isBeyond('guaranteed')) return 'guaranteed';
+  if (isBeyond('entitled')) return 'borrowed';
+  return isBeyond('base') ? 'entitled' : 'base';
+}
+
+/** Takes the victims one after another, and returns the standing that each has at its turn. */
+export function standingsOf(
+  { scene, entitled }: View,
+  victims: readonly LivePod[],
+  taker: SharedJob,
+  mode: Mode,
+): ReadonlyMap<LivePod, Standing> {
+  // Small victims leave a branch above its bound for longer, so they are the favourable start.
+  const weight = (pod: LivePod): number => {
+    const owner = ownerOf(scene, pod);
+    return cpus(pod) * (owner ? quorum(owner) : 1) * (mode === 'may' ? 1 : -1);
+  };
+  const standings = new Map<LivePod, Standing>();
+  let rest = scene;
+  for (const pod of victims.toSorted((left, right) => weight(left) - weight(right))) {
+    const owner = ownerOf(scene, pod);
+    if (owner !== undefined && owner.role !== taker.role)
+      standings.set(pod, standingOf({ scene: rest, entitled }, owner, taker, mode));
+    rest = dropping(rest, (other) => other === pod);
+  }
+  return standings;
+}
+
+/** Whether `count` more tasks of the job stay within a bound in which the giver has no part. */
+export function staysWithin(
+  { scene, entitled }: View,
+  cover: Cover,
+  { job, count }: { readonly job: SharedJob; readonly count: number },
+  giver: string,
+): boolean {
+  const fitsIn = (path: string, bound: Bound): boolean =>
+    roomFor(job.amounts, bound, used(scene, path)) >= count;
+  const paths = branch(job.role, giver);
+  const [top = ''] = paths;
+  const isBranchWithin =
+    cover === 'guaranteed'
+      ? paths.some((path) => fitsIn(path, guarantee(scene, path)))
+      : fitsIn(top, entitled.ofBranch(cover, top));
+  return isBranchWithin && fitsIn(leafOf(job.role), entitled.ofTasks(cover, job.role));
+}
+
+/** The search tries all sets of at most this many candidates. */
+const MAX_CANDIDATES = 10;
+
+/** Adds the other members of each gang that the victims would take below its minimum. */
+function withWholeGangs(scene: Scene, victims: readonly LivePod[]): readonly LivePod[] {
+  const members = scene.jobs.flatMap((job) => {
+    const tasks = activeTasks(scene, job);
+    const left = tasks.length - sum(tasks, (pod) => Number(victims.includes(pod)));
+    return left < tasks.length && left < quorum(job) ? tasks : [];
+  });
+  return [...new Set([...victims, ...members])];
+}
+
+/** Returns a smallest set of victims that makes room, breaks no gang, and that budgets allow. */
+export function findVictims(
+  scene: Scene,
+  rules: {
+    readonly isCandidate: (pod: LivePod) => boolean;
+    readonly mayGoTogether: (victims: readonly LivePod[]) => boolean;
+    readonly hasRoom: (after: Scene) => boolean;
+  },
+): readonly LivePod[] | undefined {
+  const makesRoom = (victims: readonly LivePod[]): boolean =>
+    rules.hasRoom(dropping(scene, (pod) => victims.includes(pod)));
+  const mayGo = (victims: readonly LivePod[]): boolean =>
+    victims.every((pod) => pod.uid !== undefined && rules.isCandidate(pod)) &&
+    refusingBudgets(scene, victims).length === 0 &&
+    rules.mayGoTogether(victims);
+  const candidates = scene.pods.filter(
+    (pod) => isActive(pod) && mayGo(withWholeGangs(scene, [pod])),
+  );
+  if (candidates.length === 0 || !makesRoom(candidates)) return undefined;
+  for (const set of subsets(candidates.slice(0, MAX_CANDIDATES)).slice(1)) {
+    const victims = withWholeGangs(scene, set);
+    if (makesRoom(victims) && mayGo(victims)) return victims;
+  }
+  return undefined;
+}

@@ -1,0 +1,89 @@
+import { type Amounts, sum } from '../untidy/cluster.ts';
+import { quorum, type SharedJob } from './scene.ts';
+
+// How the tasks of a role fill a guarantee or an entitlement.
+
+/** The resources of which the reference computes shares. */
+export const SHARED = ['cpus', 'mem'] as const;
+export type Size = { readonly [Name in (typeof SHARED)[number]]: number };
+/** Amounts that restrict only the resources that they name. */
+export type Bound = Partial<Size>;
+
+/** Interchangeable tasks. A gang is a class of its own. */
+export interface TaskClass {
+  readonly key: string;
+  readonly isProduction: boolean;
+  readonly priority: number;
+  readonly size: Size;
+  /** The number of tasks that are covered together or not at all. */
+  readonly minCount: number;
+  readonly count: number;
+}
+
+export const sized = (amount: (name: keyof Size) => number): Size => ({
+  cpus: amount('cpus'),
+  mem: amount('mem'),
+});
+
+/** Returns how many tasks fit within the bound: infinitely many if it names nothing. */
+export const copies = (size: Amounts, bound: Bound): number =>
+  Math.max(
+    0,
+    Math.min(...SHARED.map((name) => Math.floor((bound[name] ?? Infinity) / (size[name] ?? 0)))),
+  );
+
+/** Returns how many more tasks the bound covers beside `held`: none if it names nothing. */
+export function roomFor(size: Amounts, bound: Bound, held: Size): number {
+  const left = sized((name) => (bound[name] ?? Infinity) - held[name]);
+  return copies(size, left) < Infinity ? copies(size, left) : 0;
+}
+
+/** The terminating task of a deleted job has only a tier and a size. */
+type Owner = SharedJob | Pick<SharedJob, 'tier' | 'amounts'>;
+
+export function classOf(owner: Owner, count: number): TaskClass {
+  const job = 'priority' in owner ? owner : undefined;
+  const [size, priority] = [sized((name) => owner.amounts[name] ?? 0), job?.priority ?? 0];
+  const key = job?.gang ? job.name : `${owner.tier} ${priority} ${size.cpus} ${size.mem}`;
+  const minCount = job ? quorum(job) : 1;
+  return { key, isProduction: owner.tier === 'production', priority, size, minCount, count };
+}
+
+export const merged = (classes: readonly TaskClass[]): readonly TaskClass[] =>
+  [...Map.groupBy(classes, ({ key }) => key).values()]
+    .map((alike) => ({ ...(alike[0] as TaskClass), count: sum(alike, ({ count }) => count) }))
+    .filter(({ count }) => count > 0);
+
+export const totalOf = (classes: readonly TaskClass[]): Size =>
+  sized((name) => sum(classes, ({ size, count }) => size[name] * count));
+
+export const countOf = (classes: readonly TaskClass[], key: string): number =>
+  classes.find((taskClass) => taskClass.key === key)?.count ?? 0;
+
+/**
+ * Fills a bound by tier, by priority, and from large to small, and returns the covered tasks.
+ * Production and the tasks of `inner` are covered in any case. Equal classes keep their order.
+ */
+export function fill(
+  bound: Bound,
+  classes: readonly TaskClass[],
+  inner: readonly TaskClass[] = [],
+): readonly TaskClass[] {
+  const ordered = classes.toSorted(
+    (left, right) =>
+      right.priority - left.priority ||
+      right.size.cpus * right.minCount - left.size.cpus * left.minCount ||
+      right.size.mem - left.size.mem,
+  );
+  const covered = ordered.map((taskClass) =>
+    taskClass.isProduction ? taskClass : { ...taskClass, count: countOf(inner, taskClass.key) },
+  );
+  for (const [at, taskClass] of ordered.entries()) {
+    const { key, size, count, minCount, isProduction } = taskClass;
+    const fitting = countOf(covered, key) + roomFor(size, bound, totalOf(covered));
+    // A gang that waits for a replacement keeps the room of `minCount` members.
+    if (!isProduction && fitting >= minCount)
+      covered[at] = { ...taskClass, count: Math.min(fitting, Math.max(count, minCount)) };
+  }
+  return covered;
+}

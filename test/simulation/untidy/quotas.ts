@@ -1,0 +1,190 @@
+import type { QuotaObject } from '../../../common/schema/mezzoKinds.ts';
+import { childrenOf, consumed, heldByTier } from './books.ts';
+import {
+  type Amounts,
+  type Cluster,
+  isOpen,
+  isWithin,
+  type Quota,
+  RESOURCES,
+  type Resource,
+  readQuota,
+  sum,
+  waitingCount,
+} from './cluster.ts';
+
+// Decides from the specs which Quotas are in effect.
+// Source: docs/concepts/roles-and-quotas.md, "When a quota is refused".
+
+/** The operator may judge a Quota by figures of this age. */
+const NOTICE_MS = 1500;
+/** A refused Quota is checked again "every few seconds", perhaps by a new leader. */
+const RECHECK_MS = 30_000;
+
+/** The amount that is guaranteed to the roles below `parent`, or to all roles. */
+const guaranteedBelow = (cluster: Cluster, parent: string | undefined, name: Resource): number =>
+  sum(childrenOf(cluster, parent), (child) =>
+    Math.max(
+      cluster.quotas.find(({ role }) => role === child)?.guarantees[name] ?? 0,
+      guaranteedBelow(cluster, child, name),
+    ),
+  );
+
+const withQuota = (cluster: Cluster, quota: Quota): Cluster => ({
+  ...cluster,
+  quotas: [...cluster.quotas.filter(({ role }) => role !== quota.role), quota],
+});
+
+/** Returns the reason for which the Quota is refused. `held` is consumed beside the tasks. */
+function refusal(cluster: Cluster, asked: Quota, held: Amounts = {}): string | undefined {
+  const { role } = asked;
+  const former = cluster.quotas.find((quota) => quota.role === role);
+  const after = withQuota(cluster, asked);
+  const live = cluster.agents.filter(({ isReady, isCordoned }) => isReady && !isCordoned);
+  for (const name of RESOURCES) {
+    const isLoweredBelow = (amount: number, field: (quota: Quota) => Amounts | undefined) =>
+      (field(asked)?.[name] ?? Infinity) <
+      Math.min(amount, (former && field(former)?.[name]) ?? Infinity);
+    const isRaised = (asked.guarantees[name] ?? 0) > (former?.guarantees[name] ?? 0);
+    const below = (parent?: string): number => guaranteedBelow(after, parent, name);
+    const reasons = {
+      LimitBelowConsumption: isLoweredBelow(
+        consumed(cluster, role, name) + (held[name] ?? 0),
+        ({ limits }) => limits,
+      ),
+      TierLimitBelowConsumption: Object.keys(asked.tierLimits).some((tier) =>
+        isLoweredBelow(heldByTier(cluster, role, tier, name), ({ tierLimits }) => tierLimits[tier]),
+      ),
+      GuaranteesAboveParent:
+        isRaised &&
+        cluster.quotas.some(
+          (above) =>
+            role.startsWith(`${above.role}/`) &&
+            below(above.role) > (above.guarantees[name] ?? above.limits[name] ?? Infinity),
+        ),
+      BelowGuaranteesOfChildren:
+        isLoweredBelow(below(role), ({ limits }) => limits) ||
+        isLoweredBelow(below(role), ({ guarantees }) => guarantees),
+      GuaranteesAboveCapacity:
+        isRaised && below() > sum(live, ({ allocatable }) => allocatable[name]),
+    };
+    const [reason] = Object.entries(reasons).find(([, applies]) => applies) ?? [];
+    if (reason !== undefined) return reason;
+  }
+  return undefined;
+}
+
+/** The most that holds, and Reservations that are about to be bound, add to a role's consumption. */
+function mostHeld(cluster: Cluster, role: string, name: Resource): number {
+  const isRoomComing = cluster.pods.some(({ state }) => state === 'terminating');
+  const holders = cluster.jobs.filter(
+    ({ status, update }) =>
+      isRoomComing || update || status.gathering || status.preemptions?.some(isOpen),
+  );
+  return sum(
+    [
+      ...holders.map((job) => ({ ...job, count: Math.max(0, waitingCount(cluster, job)) })),
+      ...cluster.reservations.map((kept) => ({ ...kept, count: kept.count - kept.nodes.length })),
+    ],
+    (holder) => (isWithin(holder.role, role) ? holder.count * (holder.amounts[name] ?? 0) : 0),
+  );
+}
+
+interface Entry {
+  /** The values of the spec that was accepted last. */
+  inEffect?: Quota;
+  acceptedGeneration?: number | undefined;
+  reviewedGeneration?: number | undefined;
+  /** When the present spec last fitted beside the tasks alone. */
+  fittedMs: number;
+  /** Since when it has also fitted beside all holds. */
+  fitsSinceMs?: number | undefined;
+}
+
+const age = ({ metadata }: QuotaObject): string => `${metadata.creationTimestamp} ${metadata.name}`;
+
+/**
+ * Follows the Quotas over time. A spec that fits when it is written takes effect at once. The
+ * documents leave the moment open for a spec that fits only later, or only without the holds. Then
+ * the operator's acceptance is a claim, which counts only if the spec really fitted.
+ */
+export class QuotaLedger {
+  readonly #entries = new Map<string | undefined, Entry>();
+
+  inEffect(objects: readonly QuotaObject[]): readonly Quota[] {
+    return objects.flatMap((object) => this.#entry(object).inEffect ?? []);
+  }
+
+  isAccepted(object: QuotaObject): boolean {
+    return this.#entry(object).acceptedGeneration === object.metadata.generation;
+  }
+
+  /** Whether a refused spec fits now, so that the operator is about to accept it. */
+  isDue(object: QuotaObject): boolean {
+    return !this.isAccepted(object) && this.#entry(object).fitsSinceMs !== undefined;
+  }
+
+  /** Judges the specs that are not in effect, the oldest first. Returns whether any took effect. */
+  review(objects: readonly QuotaObject[], cluster: Cluster, nowMs: number): boolean {
+    const waiting = objects
+      .filter((object) => !this.isAccepted(object))
+      .toSorted((left, right) => (age(left) < age(right) ? -1 : 1));
+    for (const object of waiting) if (object.spec.force) this.#accept(object);
+    let certain: Cluster = { ...cluster, quotas: this.inEffect(objects) };
+    let possible = certain;
+    for (const object of waiting.filter(({ spec }) => !spec.force)) {
+      const { metadata, spec, status } = object;
+      const [entry, asked] = [this.#entry(object), readQuota(spec.role, spec)];
+      const isNew = entry.reviewedGeneration !== metadata.generation;
+      if (isNew) Object.assign(entry, { fittedMs: -Infinity, fitsSinceMs: undefined });
+      entry.reviewedGeneration = metadata.generation;
+      const held = Object.fromEntries(
+        RESOURCES.map((name) => [name, mostHeld(cluster, spec.role, name)]),
+      );
+      const mayFit = [certain, possible].some((state) => refusal(state, asked) === undefined);
+      const fits = [certain, possible].every((state) => refusal(state, asked, held) === undefined);
+      if (mayFit) [entry.fittedMs, possible] = [nowMs, withQuota(possible, asked)];
+      entry.fitsSinceMs = fits ? (entry.fitsSinceMs ?? nowMs) : undefined;
+      const isClaimed = status?.inEffect?.generation === metadata.generation;
+      if (
+        (isNew && fits) ||
+        nowMs - (entry.fitsSinceMs ?? nowMs) > RECHECK_MS ||
+        (isClaimed && nowMs - entry.fittedMs <= NOTICE_MS)
+      ) {
+        this.#accept(object);
+        [certain, possible] = [withQuota(certain, asked), withQuota(possible, asked)];
+      }
+    }
+    return waiting.some((object) => this.isAccepted(object));
+  }
+
+  /** Returns what is wrong with `status.inEffect`, if the status describes the present spec. */
+  judgeStatus(object: QuotaObject): string | undefined {
+    const { metadata, spec, status } = object;
+    if (status === undefined || status.observedGeneration !== metadata.generation) return undefined;
+    const isClaimed = status.inEffect?.generation === metadata.generation;
+    if (isClaimed !== this.isAccepted(object))
+      return isClaimed ? 'a Quota that does not fit is accepted' : 'a Quota that fits is refused';
+    const truth = this.#entry(object).inEffect ?? readQuota(spec.role, {});
+    return amountsIn(truth) === amountsIn(readQuota(spec.role, status.inEffect ?? {}))
+      ? undefined
+      : 'status.inEffect differs from the accepted spec';
+  }
+
+  #accept(object: QuotaObject): void {
+    const entry = this.#entry(object);
+    entry.inEffect = readQuota(object.spec.role, object.spec);
+    entry.acceptedGeneration = object.metadata.generation;
+  }
+
+  #entry({ metadata }: QuotaObject): Entry {
+    const entry = this.#entries.get(metadata.uid) ?? { fittedMs: -Infinity };
+    this.#entries.set(metadata.uid, entry);
+    return entry;
+  }
+}
+
+const amountsIn = ({ guarantees, limits, tierLimits }: Quota): string =>
+  [guarantees, limits, tierLimits['production'], tierLimits['preemptible']]
+    .map((amounts) => RESOURCES.map((name) => amounts?.[name]).join())
+    .join(' ');
