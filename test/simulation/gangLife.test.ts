@@ -1,7 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../common/model/labels.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { KEY, Shop } from './shop.ts';
+import { Stage } from './stage.ts';
+import type { JobPlan } from './untidy/changes.ts';
 
 const reports = (shop: Shop, reason: string): Promise<void> =>
   shop.until(reason, () => shop.report.startsWith(reason));
@@ -63,4 +66,144 @@ test('a gang starts once a domain is large enough, and stays in it', async () =>
   shop.change({ instances: 11 });
   await shop.until('scaled', () => shop.ready().length === 11);
   expect(shop.live.map(({ spec }) => spec.nodeName)).not.toContain('node-3');
+});
+
+const HOST = 'kubernetes.io/hostname';
+const OWN_PODS = { labelSelector: { matchLabels: { app: 'shop' } }, topologyKey: HOST };
+const required = { requiredDuringSchedulingIgnoredDuringExecution: [OWN_PODS] };
+const spread = (more: object = {}) => ({
+  topologySpreadConstraints: [
+    { ...OWN_PODS, maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', ...more },
+  ],
+});
+
+function templateWith(spec: object, container: object = {}) {
+  const resources = { requests: { cpu: '1', memory: '64Mi' } };
+  const containers = [{ name: 'c', image: 'good:1', resources, ...container }];
+  return { metadata: { labels: { app: 'shop' } }, spec: { containers, ...spec } };
+}
+
+/** A gang with a podTemplate, on two nodes of 8 CPUs each. */
+function gangWith(minCount: number, spec: object, container?: object): Shop {
+  const podTemplate = templateWith(spec, container);
+  const shop = new Shop({ instances: minCount, gang: { minCount }, podTemplate });
+  for (const name of ['node-1', 'node-2']) labelHost(shop, name);
+  return shop;
+}
+
+const labelHost = ({ all }: Shop, name: string) =>
+  all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { [HOST]: name } } });
+
+test.each<[string, number, object, object?]>([
+  ['a host port', 2, {}, { ports: [{ containerPort: 80, hostPort: 8080 }] }],
+  ['anti-affinity to itself', 2, { affinity: { podAntiAffinity: required } }],
+  ['affinity to itself', 8, { affinity: { podAffinity: required } }],
+  ['a spread over more domains than exist', 2, spread({ minDomains: 3 })],
+])('a gang with %s is too large with %i + 1 members, and runs with one less', async (...row) => {
+  const [, room, spec, container] = row;
+  const shop = gangWith(room + 1, spec, container);
+  await reports(shop, 'GangTooLarge');
+  expect(shop.report).toContain(`could hold at most ${room} even when empty, given its `);
+  shop.change({ instances: room, gang: { minCount: room } });
+  await reports(shop, 'AllInstancesRunning');
+});
+
+test('a small domain caps a spread gang, until a Pod of another job fills that domain', async () => {
+  const shop = gangWith(4, spread());
+  shop.all.node('node-3', { cpu: '500m', memory: '8Gi', pods: '110' });
+  labelHost(shop, 'node-3');
+  await reports(shop, 'GangTooLarge');
+  const metadata = { name: 'canary', namespace: 'apps', labels: { app: 'shop' } };
+  const spec = { nodeName: 'node-3', containers: [{ name: 'c', image: 'good:1' }] };
+  shop.all.api.create(PODS, { apiVersion: 'v1', kind: 'Pod', metadata, spec } as Pod);
+  await reports(shop, 'AllInstancesRunning');
+});
+
+/** Starts a gang with `minCount` 4, and preempts it. One member takes 15 minutes to end. */
+async function withStuckMember(instances: number, finalizers: readonly string[] = []) {
+  const shop = new Shop({ instances, gang: { minCount: 4 } });
+  await reports(shop, 'AllInstancesRunning');
+  const [stuck, ...others] = shop.live as [Pod, ...Pod[]];
+  const key = { ...KEY, name: stuck.metadata.name };
+  const preempt = ({ metadata }: Pod): void => {
+    const annotations = { [ANNOTATION.intent]: 'preempt' };
+    shop.all.api.patch(PODS, { ...KEY, name: metadata.name }, 'merge', {
+      metadata: { annotations },
+    });
+    shop.all.api.delete(PODS, { ...KEY, name: metadata.name });
+  };
+  for (const value of finalizers)
+    shop.all.api.patch(PODS, key, 'json', [{ op: 'add', path: '/metadata/finalizers/-', value }]);
+  shop.stopMs.set('good:1', 900_000);
+  preempt(stuck);
+  shop.stopMs.clear();
+  for (const pod of others.slice(0, instances - 4)) preempt(pod);
+  await reports(shop, 'GangStopping');
+  return { shop, stuck, key };
+}
+
+test.each([[[]], [['x.io/y']]])(
+  'a gang names the stuck member that it waits for, and starts once it has ended (finalizers: %j)',
+  async (finalizers) => {
+    const { shop, stuck, key } = await withStuckMember(4, finalizers);
+    await shop.clock.advance(600_000);
+    expect(shop.live.map(({ metadata }) => metadata.name)).toEqual([key.name]);
+    expect(shop.report).toContain(`Pod ${key.name} on ${stuck.spec.nodeName} is stuck`);
+    await shop.clock.advance(300_000);
+    await reports(shop, 'AllInstancesRunning');
+  },
+);
+
+test('a gang starts again without a stuck member if enough other instances exist', async () => {
+  const { shop, stuck } = await withStuckMember(5);
+  await shop.until('four run', () => shop.ready().length === 4);
+  const uids = shop.ready().map(({ metadata }) => metadata.uid);
+  await shop.clock.advance(600_000);
+  expect(shop.ready().map(({ metadata }) => metadata.uid)).toEqual(uids);
+  const instanceOf = ({ metadata }: Pod) => metadata.labels?.['mezzo.dev/instance'];
+  expect(shop.live.filter((pod) => instanceOf(pod) === instanceOf(stuck))).toHaveLength(1);
+});
+
+test('a gang starts again once its member on a dead node is declared lost', async () => {
+  const { shop, stuck } = await withStuckMember(4);
+  const lastTransitionTime = new Date(shop.clock.nowMs()).toISOString();
+  const status = { conditions: [{ type: 'Ready', status: 'Unknown', lastTransitionTime }] };
+  const node = { name: stuck.spec.nodeName ?? '' };
+  shop.all.api.patch(NODES, node, 'merge', { status }, { subresource: 'status' });
+  await shop.clock.advance(200_000);
+  expect(shop.ready()).toEqual([]);
+  await shop.until('four run', () => shop.ready().length === 4, 200_000);
+});
+
+test.each<[string, Partial<JobPlan>, number]>([
+  ['free room', { instances: 0 }, 0],
+  ['room that it preempts on one node', {}, 2],
+  [
+    'room that it gathers',
+    { tier: 'production', isAdhoc: true, runSeconds: 90, spec: { maxRunSeconds: 100 } },
+    0,
+  ],
+])('a gang that spreads two members to each node starts in %s', async (_, filler, victims) => {
+  const stage = new Stage({ seed: 'spread', keepsHistory: true });
+  const job = { kind: 'job', role: 'shop', cpus: 1 } as const;
+  stage.apply([
+    { kind: 'node', name: 'n1', cpus: 2 },
+    { kind: 'create', of: 'role', name: 'shop', spec: { path: 'shop' } },
+    { ...job, name: 'filler', instances: 2, ...filler },
+  ]);
+  await stage.clock.advance(5_000);
+  const spec = { gang: { minCount: 4 }, template: undefined, podTemplate: templateWith(spread()) };
+  stage.apply([
+    { kind: 'node', name: 'n2', cpus: 2 },
+    { ...job, name: 'ring', tier: 'production', instances: 4, spec },
+  ]);
+  await stage.clock.advance(150_000);
+  const { history } = stage.close([]);
+  const counts = [/Pod ring-.* is placed/, /Pod filler-.*preempt/, /is Abandoned/].map(
+    (pattern) => history.filter((line) => pattern.test(line)).length,
+  );
+  expect(counts).toEqual([4, victims, 0]);
+  expect(history.some((line) => /ring gathers phase:Gathering/.test(line))).toBe(
+    'isAdhoc' in filler,
+  );
 });

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { QUOTAS, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { KEY, Shop } from './shop.ts';
+import { Stage } from './stage.ts';
 
 test.each([
   ['spares the victim if room has come free', '5', 4, ['Abandoned']],
@@ -26,4 +27,36 @@ test.each([
   expect(shop.live.filter(({ metadata }) => uids.has(metadata.uid))).toHaveLength(survivors);
   expect(shop.images).toContain('good:2');
   expect(phases()).toEqual(expected);
+});
+
+test.each([
+  ['a ServiceJob', false],
+  ['a Deployment', true],
+])('a new leader continues the intended preemptions of the gang of %s', async (_, isGuest) => {
+  const stage = new Stage({ seed: 'gang', hasGuests: true, keepsHistory: true });
+  stage.apply([
+    ...['n1', 'n2', 'n3'].map((name) => ({ kind: 'node', name, cpus: 2 }) as const),
+    ...['batch', 'shop'].map(
+      (path) => ({ kind: 'create', of: 'role', name: path, spec: { path } }) as const,
+    ),
+    { kind: 'job', name: 'filler', role: 'batch', instances: 3, cpus: 2 },
+  ]);
+  await stage.clock.advance(5_000);
+  stage.api.onCommit(({ change }) => {
+    const { status } = change.object as ServiceJobObject;
+    if (stage.killedMs < 0 && status?.preemptions?.length) stage.killOperator();
+  });
+  const gang = {
+    instances: 3,
+    cpus: 2,
+    isGuest,
+    spec: { gang: { minCount: 3, timeoutSeconds: 60 } },
+  };
+  stage.apply([{ kind: 'job', name: 'trio', role: 'shop', tier: 'production', ...gang }]);
+  await stage.clock.advance(60_000);
+  const { history } = stage.close([]);
+  const counts = [/operator is killed/, /Pod trio-.* is placed/, /is Abandoned/].map(
+    (pattern) => history.filter((line) => pattern.test(line)).length,
+  );
+  expect(counts).toEqual([1, 3, 0]);
 });

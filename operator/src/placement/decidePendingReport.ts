@@ -3,9 +3,15 @@ import { amountOf, fits, isEmpty, type Resources } from '../../../common/model/r
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
-import { brokenConstraint } from './constraints.ts';
-import { type AgentHost, countedSentence, failedCheck, sentenceOf } from './fitChecks.ts';
+import {
+  type AgentHost,
+  countedSentence,
+  failedCheck,
+  NODE_RULES,
+  sentenceOf,
+} from './fitChecks.ts';
 import { describeLimits, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
+import { fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -276,13 +282,10 @@ function largerThanAgents(simulation: Simulation, group: TaskGroup): string | un
  * of them even if all of Mezzo's tasks were stopped.
  */
 export function exceedsAllowedAgents(simulation: Simulation, group: TaskGroup): boolean {
-  const { rules } = simulation.contextOf(group);
-  const isAllowed = ({ agent }: AgentHost): boolean =>
-    brokenConstraint(group.constraints, agent.attributes, () => 0) === undefined &&
-    rules?.nodeFault(agent.id) === undefined;
+  const context = simulation.contextOf(group);
   const { hosts } = simulation;
   return (
-    !hosts.some((host) => fits(group.resources, host.agent.total) && isAllowed(host)) &&
-    hosts.some(isAllowed)
+    !hosts.some(({ agent }) => fitsWhenEmpty(agent, context, NODE_RULES)) &&
+    hosts.some(({ agent }) => isAllowedWhenEmpty(agent, context, NODE_RULES))
   );
 }

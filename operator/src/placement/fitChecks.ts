@@ -175,6 +175,9 @@ const FIT_CHECKS: readonly FitCheck[] = [
   },
 ];
 
+/** The check of a node's taints and labels. It ignores whether the node is open at present. */
+export const NODE_RULES = FIT_CHECKS.filter(({ name }) => name === 'NodeRules');
+
 export const POD_LIMIT = 'PodLimitReached';
 
 /**

@@ -1,58 +1,229 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { fits } from '../../../common/model/resources.ts';
+import { lazy } from '../../../common/model/memo.ts';
+import type { PodPlacement, SpreadRule } from '../../../common/model/podPlacement.ts';
+import { amountOf, fits, type Resources } from '../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
-import { countWithin } from '../sharing/taskClasses.ts';
 import { brokenConstraint } from './constraints.ts';
 import { checksReading, type FitContext, failedCheck } from './fitChecks.ts';
+import { groupPlacement } from './groupPlacement.ts';
+import { selects, selectsAll } from './podRules/labelSelector.ts';
+import { selectsNode } from './podRules/nodeSelector.ts';
 import { termMatchesPod } from './podRules/podAffinity.ts';
+import type { SeenCluster } from './podRules/seen.ts';
 
 const OF_AGENT = checksReading('agent');
 
-/** Whether the agent could run a task of the context's group if it had no other tasks. */
-export function fitsWhenEmpty(agent: AllocatorAgent, context: FitContext): boolean {
-  const { role, resources, constraints } = context.group;
+/** Whether the group's constraints and the given checks allow the agent, whatever its size. */
+export function isAllowedWhenEmpty(
+  agent: AllocatorAgent,
+  context: FitContext,
+  checks = OF_AGENT,
+): boolean {
+  const { role, constraints } = context.group;
   return (
-    fits(resources, agent.total) &&
     !brokenConstraint(constraints, agent.attributes, () => 0) &&
-    !failedCheck({ agent, role, resources: agent.total, revocable: {} }, context, OF_AGENT)
+    !failedCheck({ agent, role, resources: agent.total, revocable: {} }, context, checks)
   );
 }
 
-/**
- * Returns how many tasks of the context's group the agents could run if they had no other tasks.
- * Counting stops at `enough`.
- * Does not: apply topology spread, or affinities to other jobs.
- */
-export function roomWhenEmpty(
-  agents: readonly AllocatorAgent[],
+/** Whether the agent could run a task of the context's group if it had no other tasks. */
+export const fitsWhenEmpty = (
+  agent: AllocatorAgent,
   context: FitContext,
-  enough: number,
-): number {
-  const { group } = context;
-  const limits = limitsPerValue(group).map((it) => ({ ...it, used: new Map<unknown, number>() }));
-  let count = 0;
-  for (const agent of agents) {
-    if (count >= enough) break;
-    if (!fitsWhenEmpty(agent, context)) continue;
-    let here = Math.min(enough, countWithin(group.resources, agent.total));
-    for (const { attribute, limit, used } of limits)
-      if (attribute in agent.attributes)
-        here = Math.min(here, limit - (used.get(agent.attributes[attribute]) ?? 0));
-    for (const { attribute, used } of limits)
-      used.set(agent.attributes[attribute], (used.get(agent.attributes[attribute]) ?? 0) + here);
-    count += here;
-  }
-  return count;
+  checks = OF_AGENT,
+): boolean =>
+  fits(context.group.resources, agent.total) && isAllowedWhenEmpty(agent, context, checks);
+
+/** Returns how often `size` fits into `room`. */
+export const copiesIn = (room: Resources, size: Resources): number =>
+  Math.min(
+    ...Object.entries(size)
+      .filter(([, amount]) => amount > 0)
+      .map(([name, amount]) => Math.floor(amountOf(room, name) / amount)),
+  );
+
+export type EmptyAgent = Pick<AllocatorAgent, 'id' | 'total' | 'attributes'>;
+
+interface CountOptions {
+  /** If unset, the attributes of an agent stand for the labels of its node. */
+  readonly cluster: SeenCluster | undefined;
+  /** Counting stops at this number. */
+  readonly enough: number;
+  /**
+   * Affinity and spread rules allow more tasks if other Pods match their selectors. If true, the
+   * count reads the Pods to find that out. Otherwise it assumes that such Pods exist.
+   */
+  readonly readsPods?: boolean;
 }
 
-const limitsPerValue = ({ constraints, placement }: TaskGroup) => [
-  ...constraints.flatMap(({ attribute, limit }) =>
-    limit === undefined ? [] : { attribute, limit },
-  ),
-  ...(placement?.podAntiAffinity ?? [])
-    .filter(
-      (term) => placement && termMatchesPod(term, placement, { labelsOfNamespace: () => ({}) }),
-    )
-    .map(({ topologyKey }) => ({ attribute: topologyKey, limit: 1 })),
-  ...(placement?.hostPorts.length ? [{ attribute: 'hostname', limit: 1 }] : []),
-];
+/** An empty agent, and the number of tasks that it could run by itself. */
+interface AgentRoom {
+  readonly attributes: EmptyAgent['attributes'];
+  readonly labels: EmptyAgent['attributes'];
+  readonly tasks: number;
+}
+
+/** A maximum number of tasks in each topology domain. It does not apply to agents without a domain. */
+interface DomainLimit {
+  readonly domainOf: (room: AgentRoom) => string | undefined;
+  readonly tasks: number;
+}
+
+const NO_NAMESPACES = { labelsOfNamespace: () => ({}) };
+
+/**
+ * Returns how many tasks of a group the agents could run together if they had no other tasks.
+ *
+ * 1. Each agent takes as many tasks as its resources and its Pod limit allow, and only one task if
+ *    the group has a host port.
+ * 2. `MaxPerValue` constraints, anti-affinity between the tasks, and topology spread each limit the
+ *    number of tasks in a domain.
+ * 3. If a gang's `topologyKey` or an affinity between the tasks keeps them in one domain, only the
+ *    best domain counts.
+ *
+ * Assumes: the caller passes only agents that the group may use, for example by `fitsWhenEmpty`.
+ * Guarantees: the result is never too low. It can be too high if the domains of two limits overlap
+ * without being nested, or if the tasks have rules about the Pods of other jobs.
+ */
+export function roomWhenEmpty(
+  agents: Iterable<EmptyAgent>,
+  group: TaskGroup,
+  { cluster, enough, readsPods = false }: CountOptions,
+): number {
+  const placement = groupPlacement(group);
+  const countOn = counterFor(group, cluster);
+  const neededLabels = [...placement.spread, ...placement.podAffinity];
+  const perAgent = placement.hostPorts.length > 0 ? 1 : enough;
+  const rooms: AgentRoom[] = [];
+  let [sum, nextCount] = [0, 1];
+  for (const { id, total, attributes } of agents) {
+    const { labels = attributes, podLimit = enough } = cluster?.node(id) ?? {};
+    if (neededLabels.some(({ topologyKey }) => labels[topologyKey] === undefined)) continue;
+    const tasks = Math.min(perAgent, podLimit, copiesIn(total, group.resources));
+    rooms.push({ attributes, labels, tasks });
+    sum += tasks;
+    // A few agents usually suffice. Counting only when their number has doubled keeps the cost linear.
+    if (sum < enough || rooms.length < nextCount) continue;
+    if (countOn(rooms, readsPods) >= enough) return enough;
+    nextCount = 2 * rooms.length;
+  }
+  const isAlone = readsPods && cluster !== undefined && !hasMatchingPod(placement, cluster);
+  return Math.min(enough, countOn(rooms, isAlone));
+}
+
+/** Whether an existing Pod counts for one of the affinity or spread rules. */
+const hasMatchingPod = ({ namespace, podAffinity, spread }: PodPlacement, cluster: SeenCluster) =>
+  podAffinity.length + spread.length > 0 &&
+  cluster
+    .pods()
+    .some(
+      ({ placement: pod }) =>
+        podAffinity.some((term) => termMatchesPod(term, pod, cluster)) ||
+        (pod.namespace === namespace && spread.some((rule) => selects(rule.selector, pod.labels))),
+    );
+
+/**
+ * Returns a function that applies steps 2 and 3 of `roomWhenEmpty` to some agents. Its parameter
+ * `isAlone` is true if no other Pod counts for the group's affinity and spread rules.
+ */
+function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
+  const placement = groupPlacement(group);
+  const selectsItself = (term: PodPlacement['podAffinity'][number]): boolean =>
+    termMatchesPod(term, placement, cluster ?? NO_NAMESPACES);
+  const fixed: DomainLimit[] = [
+    ...group.constraints
+      .filter(({ operator }) => operator === 'MaxPerValue')
+      .map(({ attribute, limit = 1 }) => ({
+        domainOf: ({ attributes }: AgentRoom) => attributes[attribute],
+        tasks: limit,
+      })),
+    ...placement.podAntiAffinity
+      .filter(selectsItself)
+      .map(({ topologyKey }) => ({ domainOf: labelOf(topologyKey), tasks: 1 })),
+  ];
+  const spreads = placement.spread
+    .filter(({ selector }) => selector && !selectsAll(selector))
+    .filter(({ selector }) => selects(selector, placement.labels))
+    .map((rule) => ({ rule, domains: lazy(() => domainsOf(rule, placement, cluster)) }));
+  const affinity = placement.podAffinity.every(selectsItself) ? placement.podAffinity : [];
+  const gangKey = group.gang?.topologyKey;
+
+  const countInDomain = (rooms: readonly AgentRoom[], isAlone: boolean): number => {
+    const ofSpread = spreads.map((spread) => spreadLimit(spread, { rooms, fixed, isAlone }));
+    return countWithinLimits(rooms, [...fixed, ...ofSpread]);
+  };
+  return (rooms: readonly AgentRoom[], isAlone: boolean): number => {
+    const shared = isAlone ? affinity : [];
+    if (gangKey === undefined && shared.length === 0) return countInDomain(rooms, isAlone);
+    const domains = Map.groupBy(rooms, ({ attributes, labels }) =>
+      JSON.stringify([
+        gangKey && attributes[gangKey],
+        shared.map(({ topologyKey }) => labels[topologyKey]),
+      ]),
+    );
+    return [...domains.values()].reduce(
+      (best, inDomain) => Math.max(best, countInDomain(inDomain, isAlone)),
+      0,
+    );
+  };
+}
+
+const labelOf = (topologyKey: string) => (room: AgentRoom) => room.labels[topologyKey];
+
+/** Returns the domains that a spread rule compares, if no node is tainted. */
+function domainsOf(rule: SpreadRule, placement: PodPlacement, cluster?: SeenCluster) {
+  const nodes = (cluster?.nodes() ?? []).filter(
+    (node) =>
+      placement.spread.every(({ topologyKey }) => node.labels[topologyKey] !== undefined) &&
+      (!rule.honorsAffinity || selectsNode(placement, node)),
+  );
+  return new Set(nodes.map(({ labels }) => labels[rule.topologyKey]));
+}
+
+interface SpreadInput {
+  readonly rooms: readonly AgentRoom[];
+  readonly fixed: readonly DomainLimit[];
+  readonly isAlone: boolean;
+}
+
+/** A spread rule lets each domain have `maxSkew` more tasks than the smallest domain can hold. */
+function spreadLimit(
+  { rule, domains }: { readonly rule: SpreadRule; readonly domains: () => ReadonlySet<unknown> },
+  { rooms, fixed, isAlone }: SpreadInput,
+): DomainLimit {
+  const domainOf = labelOf(rule.topologyKey);
+  if (rule.minDomains > 1 && domains().size < rule.minDomains)
+    return { domainOf, tasks: rule.maxSkew };
+  // Other Pods may fill the smallest domain, and a taint may take it out of the comparison.
+  if (!isAlone || rule.honorsTaints) return { domainOf, tasks: Number.POSITIVE_INFINITY };
+  const usable = [...Map.groupBy(rooms, domainOf).values()];
+  const smallest = usable.reduce(
+    (least, inDomain) => Math.min(least, countWithinLimits(inDomain, fixed)),
+    usable.length < domains().size ? 0 : Number.POSITIVE_INFINITY,
+  );
+  return { domainOf, tasks: smallest + rule.maxSkew };
+}
+
+/** The count is exact if the domains of the limits are nested, as hosts are within zones. */
+function countWithinLimits(rooms: readonly AgentRoom[], limits: readonly DomainLimit[]): number {
+  if (limits.length < 2) return countNested(rooms, limits);
+  const outermostFirst = limits
+    .map((limit) => ({ limit, domains: new Set(rooms.map(limit.domainOf)).size }))
+    .sort((left, right) => left.domains - right.domains)
+    .map(({ limit }) => limit);
+  return Math.min(
+    countNested(rooms, outermostFirst),
+    ...limits.map((limit) => countNested(rooms, [limit])),
+  );
+}
+
+function countNested(rooms: readonly AgentRoom[], limits: readonly DomainLimit[]): number {
+  const [outer, ...inner] = limits;
+  if (outer === undefined) return rooms.reduce((sum, { tasks }) => sum + tasks, 0);
+  let sum = 0;
+  for (const [domain, inDomain] of Map.groupBy(rooms, outer.domainOf)) {
+    const tasks = countNested(inDomain, inner);
+    sum += domain === undefined ? tasks : Math.min(outer.tasks, tasks);
+  }
+  return sum;
+}

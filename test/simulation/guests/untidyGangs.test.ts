@@ -99,3 +99,21 @@ test.each([
     await world.until(() => train.running.length === count, 15);
   },
 );
+
+test('a gang whose members need more nodes than exist is told so, and a smaller one runs', async () => {
+  const world = await GuestWorld.start({ nodes: [4, 4] });
+  const term = {
+    labelSelector: { matchLabels: { app: 'train' } },
+    topologyKey: 'kubernetes.io/hostname',
+  };
+  const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+  const plan = (size: number) => ({
+    ...memberOf(size),
+    podSpec: { affinity: { podAntiAffinity } },
+  });
+  const large = world.run(Deployment, 'batch/train', 3, plan(3));
+  await world.untilEvent(() => large.gated[0], /GangTooLarge: .* at most 2 /, 10);
+  const small = world.run(Deployment, 'web/train', 2, plan(2));
+  await world.until(() => small.running.length === 2, 15);
+  expect(large.gated).toHaveLength(3);
+});

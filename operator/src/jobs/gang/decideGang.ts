@@ -7,6 +7,7 @@ import { DEFAULT_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
+import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { describeUnready } from '../shared/describeTask.ts';
 
 type Status = NonNullable<JobObject['status']>;
@@ -45,7 +46,8 @@ const KILL_SENTENCES = {
 
 /**
  * Decides whether a gang keeps its tasks, is stopped, or backs off.
- * Guarantees: a stop that the status records continues until no task is live.
+ * Guarantees: a stop that the status records continues until every task has ended. The exception is
+ * a Pod that is stuck in Terminating, if the gang can reach its minimum without that instance.
  */
 export function decideGang(facts: GangFacts): GangPlan {
   const { spec, status, tasks, nowMs } = facts;
@@ -53,15 +55,17 @@ export function decideGang(facts: GangFacts): GangPlan {
   const { minCount, timeoutSeconds = DEFAULT_GANG_TIMEOUT_SECONDS } = spec.gang;
   const { incompleteSince = isoTime(nowMs), retryAt: _retryAt, ...kept } = status.gang ?? {};
   const live = tasks.filter((task) => !task.terminal);
-  if (live.length === 0) return withoutTasks(facts);
-  if (kept.stopping !== undefined) return stop(kept.stopping, kept, nowMs);
+  const stuck = live.filter(({ pod }) => isStuckTerminating(pod, nowMs));
+  const awaited = canStartWithout(facts, stuck) ? [] : stuck;
+  if (live.length === stuck.length && awaited.length === 0) return withoutTasks(facts);
+  if (kept.stopping !== undefined) return stop(kept.stopping, kept, nowMs, awaited);
   const staying = live.filter((task) => !isLeaving(task));
   const running = countMembers(
     facts,
     staying.filter(({ state }) => state.state === 'RUNNING'),
   );
   if (running >= minCount) return {};
-  const victim = countMembers(facts, staying) < minCount ? findVictim(tasks, staying) : undefined;
+  const victim = countMembers(facts, staying) < minCount ? findVictim(facts, staying) : undefined;
   if (victim !== undefined) {
     const message = `instance ${victim.instance} was preempted, which left fewer than spec.gang.minCount (${minCount}) members`;
     return stop('Preempted', { ...kept, message }, nowMs);
@@ -78,15 +82,37 @@ const stop = (
   stopping: keyof typeof KILL_SENTENCES,
   status: GangStatus,
   nowMs: number,
+  stuck: readonly TaskView[] = [],
 ): GangPlan => ({
   status: { ...status, stopping },
   fault: {
     reason: 'GangStopping',
-    message: `all tasks are being stopped, and the gang then waits again: ${status.message}`,
+    message: `all tasks are being stopped, and the gang then waits again: ${status.message}${describeStuck(stuck)}`,
   },
   stop: KILL_SENTENCES[stopping],
   wakeAtMs: nowMs + STOP_CHECK_MS,
 });
+
+/** Names a stuck Pod that keeps the gang from starting again, and the remedy. */
+function describeStuck(stuck: readonly TaskView[]): string {
+  const [first] = stuck.toSorted((left, right) => left.instance - right.instance);
+  if (first === undefined) return '';
+  const { pod, agent, instance } = first;
+  const more = stuck.length > 1 ? ` (and ${stuck.length - 1} more)` : '';
+  return `; Pod ${pod.metadata.name} on ${agent} is stuck in Terminating${more}, and instance ${instance} cannot start again while it may still run; the gang waits until the node reports the end of the Pod or is declared lost, so repair the node or shut it down`;
+}
+
+/** Whether `minCount` instances could run or have finished while the stuck Pods keep their instances. */
+function canStartWithout({ spec, status }: GangFacts, stuck: readonly TaskView[]): boolean {
+  if (stuck.length === 0) return true;
+  const { instances = 1, gang } = spec;
+  const finished = decodeIndexRanges(('finished' in status && status.finished) || '').size;
+  const failed = decodeIndexRanges(('failed' in status && status.failed) || '').size;
+  const parallelism = ('parallelism' in spec && spec.parallelism) || instances;
+  const blocked = stuck.filter(({ instance }) => instance < instances).length;
+  const free = Math.min(instances - finished - failed, parallelism) - blocked;
+  return free + finished >= (gang?.minCount ?? 0);
+}
 
 /** The back-off begins when the last task has ended. An edit of the spec ends it. */
 function withoutTasks({ status, generation, nowMs }: GangFacts): GangPlan {
@@ -134,9 +160,12 @@ function updatingIn({ status, tasks }: GangFacts): readonly number[] {
 const isPreempted = ({ state }: TaskView): boolean =>
   state.state === 'PREEMPTING' || state.reason === 'Preempted';
 
-/** Returns a preempted task without a successor. Dead Pods of an earlier start do not count. */
+/**
+ * Returns a preempted task without a successor. Dead or stuck Pods of an earlier start of the gang
+ * do not count.
+ */
 function findVictim(
-  tasks: readonly TaskView[],
+  { tasks, nowMs }: GangFacts,
   staying: readonly TaskView[],
 ): TaskView | undefined {
   const startMs = staying.reduce(
@@ -152,7 +181,7 @@ function findVictim(
     (task) =>
       isPreempted(task) &&
       newest.get(task.instance) === task.generation &&
-      (!task.terminal || stoppedMs(task) > startMs),
+      (!(task.terminal || isStuckTerminating(task.pod, nowMs)) || stoppedMs(task) > startMs),
   );
 }
 

@@ -44,7 +44,7 @@ export const gangExcess = (
   words: Words,
 ): JobFault | undefined =>
   group.gang &&
-  (exceedsLimit(group, policy, words) ?? exceedsCluster(group.gang, policy.gangRoom(group), words));
+  (exceedsLimit(group, policy, words) ?? exceedsCluster(group, policy.gangRoom(group), words));
 
 function exceedsLimit(group: TaskGroup, policy: GangPolicy, words: Words): JobFault | undefined {
   const count = group.gang?.minCount ?? 1;
@@ -72,10 +72,11 @@ function exceedsLimit(group: TaskGroup, policy: GangPolicy, words: Words): JobFa
 }
 
 function exceedsCluster(
-  { minCount, topologyKey }: NonNullable<TaskGroup['gang']>,
+  group: TaskGroup,
   room: number | undefined,
   words: Words,
 ): JobFault | undefined {
+  const { minCount = 0, topologyKey } = group.gang ?? {};
   if (room === undefined)
     return {
       reason: 'TopologyKeyNotFound',
@@ -85,6 +86,27 @@ function exceedsCluster(
   const where = topologyKey === undefined ? '' : ` within one value of \`${topologyKey}\``;
   return {
     reason: 'GangTooLarge',
-    message: `${words.field}: ${minCount} ${words.members} must run together, but the agents that match the job could hold at most ${room}${where} even when empty; lower ${words.count} or the requests, or add nodes`,
+    message: `${words.field}: ${minCount} ${words.members} must run together, but the agents that match the job could hold at most ${room}${where} even when empty${describePodRules(group)}; lower ${words.count} or the requests, or add nodes`,
   };
 }
+
+/** Names the rules of the Pod template that limit how many members can share a node or a domain. */
+function describePodRules({ placement }: TaskGroup): string {
+  const rules = {
+    'host ports': placement?.hostPorts,
+    podAffinity: placement?.podAffinity,
+    podAntiAffinity: placement?.podAntiAffinity,
+    topologySpreadConstraints: placement?.spread,
+  };
+  const names = Object.entries(rules).flatMap(([name, list]) => (list?.length ? name : []));
+  return names.length === 0 ? '' : `, given its ${names.join(' and ')}`;
+}
+
+const RECHECK_MS = 60_000;
+
+/**
+ * Makes a job check `GangTooLarge` again after a minute. The Pods of other jobs can give a gang more
+ * room through its affinity or spread rules, and the job does not watch these Pods.
+ */
+export const withRecheck = (fault: JobFault | undefined, nowMs: number): JobFault | undefined =>
+  fault?.reason === 'GangTooLarge' ? { ...fault, retryAtMs: nowMs + RECHECK_MS } : fault;

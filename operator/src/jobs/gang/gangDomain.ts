@@ -3,19 +3,22 @@ import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { attributesOf } from '../../capacity/agents.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
+import { isStuckTerminating } from '../../tasks/terminating.ts';
 
 /**
  * Returns the constraint that keeps new instances in the topology domain with most of the gang's
  * tasks. Leaving tasks count only if no task stays, as when an update replaces all of them.
+ * Pods that are stuck in Terminating never count, so that the gang can start again elsewhere.
  */
 export function gatherDomain(
   world: Pick<World, 'nodes' | 'agents'>,
   { gang }: JobObject['spec'],
   tasks: readonly TaskView[],
+  nowMs: number,
 ): PlacementConstraint | undefined {
   const attribute = gang?.topologyKey;
   if (attribute === undefined) return undefined;
-  const live = tasks.filter((task) => !task.terminal);
+  const live = tasks.filter((task) => !task.terminal && !isStuckTerminating(task.pod, nowMs));
   const staying = live.filter((task) => !isLeaving(task));
   const counts = new Map<string, number>();
   for (const [name, onAgent] of Map.groupBy(

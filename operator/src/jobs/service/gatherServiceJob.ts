@@ -54,7 +54,7 @@ export function gatherServiceJob(
       const unclaimed = groupOf('ServiceJob', { ...job, spec }, { hash: templateHash, trial });
       const successor = withDomain(
         withFreedClaims(unclaimed, claims),
-        gatherDomain(world, spec, facts.tasks),
+        gatherDomain(world, spec, facts.tasks, nowMs),
       );
       const { startedAt, finishedAt } = facts.status.update ?? {};
       const sinceMs = (finishedAt === undefined ? timeOf(startedAt) : undefined) ?? nowMs;

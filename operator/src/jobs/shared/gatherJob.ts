@@ -22,6 +22,7 @@ import {
   withClaims,
 } from '../claims/decideClaims.ts';
 import { decideGang } from '../gang/decideGang.ts';
+import { withRecheck } from '../gang/decideGangFault.ts';
 import { gatherDomain, withDomain } from '../gang/gangDomain.ts';
 import { decideStartsAllowed } from './decideClosure.ts';
 import { decideJobFault } from './decideJobFault.ts';
@@ -109,7 +110,7 @@ export function gatherJob<T extends JobObject>(
   const status = (object.status ?? {}) as NonNullable<T['status']>;
   const late = comingOf(options.lateCreates, anywhere.jobUid);
   const placed = withComing(tasks, late.coming);
-  const domain = gatherDomain(options.world, object.spec, placed);
+  const domain = gatherDomain(options.world, object.spec, placed, nowMs);
   const group = withDomain(anywhere, domain);
   const closure = gatherClosure(world, { kind, job: stored }, nowMs);
   const allowed = decideStartsAllowed(stored, closure, placed);
@@ -121,7 +122,7 @@ export function gatherJob<T extends JobObject>(
   const { generation = 0 } = object.metadata;
   const gang = decideGang({ spec: object.spec, status, generation, tasks: placed, nowMs });
   const roles = { ...gatherJobPolicy(world), closure };
-  const ownFault = decideJobFault(object, anywhere, roles) ?? refusalBy(trial);
+  const ownFault = withRecheck(decideJobFault(object, anywhere, roles), nowMs) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;

@@ -5,16 +5,8 @@ import { gatherGangRoom } from '../gang/gatherGangRoom.ts';
 import type { JobPolicy } from './decideJobFault.ts';
 
 /** Reads the roles, quotas, reservations and agents that decide whether a job can run. */
-export const gatherJobPolicy = ({
-  roles,
-  quotas,
-  reservations,
-  nodes,
-  agents,
-  canGrow,
-}: World): JobPolicy => ({
-  ...roleTableOf(roles.list(), quotas.list()),
-  gangRoom: (group) =>
-    canGrow ? Number.POSITIVE_INFINITY : gatherGangRoom({ nodes, agents }, group),
-  reserved: () => reservedIn(reservations.list()),
+export const gatherJobPolicy = (world: World): JobPolicy => ({
+  ...roleTableOf(world.roles.list(), world.quotas.list()),
+  gangRoom: (group) => (world.canGrow ? Number.POSITIVE_INFINITY : gatherGangRoom(world, group)),
+  reserved: () => reservedIn(world.reservations.list()),
 });

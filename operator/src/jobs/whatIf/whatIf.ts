@@ -145,7 +145,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   const { gang: _gang, ...single } =
     together > 0
       ? inBestDomain(simulation, group, pending)
-      : withDomain(group, gatherDomain(world, job.spec, tasks));
+      : withDomain(group, gatherDomain(world, job.spec, tasks, nowMs));
   const request = {
     world,
     group: single,

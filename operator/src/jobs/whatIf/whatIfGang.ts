@@ -1,9 +1,9 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
+import { copiesIn } from '../../placement/roomWhenEmpty.ts';
 import type { Simulation } from '../../placement/simulation.ts';
 import { largestDomains, withDomain } from '../gang/gangDomain.ts';
-import { copiesIn } from '../gang/gatherGangRoom.ts';
 import type { WhatIf } from './types.ts';
 
 /** Each trial reads every agent, so only the domains with the most free resources are tried. */

@@ -3,6 +3,7 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded, launchKeyOf } from '../../capacity/ledger.ts';
+import { podLimitOf } from '../../capacity/podSlots.ts';
 import { taintsOf } from '../../capacity/taintsOf.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
@@ -120,7 +121,7 @@ function seenNodeOf(node: Node): SeenNode {
   const known = nodes.get(node);
   if (known !== undefined) return known;
   const { name, labels = {} } = node.metadata;
-  const made = { name, labels, taints: taintsOf(node) };
+  const made = { name, labels, taints: taintsOf(node), podLimit: podLimitOf(node) };
   nodes.set(node, made);
   return made;
 }

@@ -6,6 +6,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { isReachable } from '../preemption/candidates.ts';
 import type { Forecast, Placed } from '../preemption/forecast.ts';
 import { type Obstacle, obstacleOn } from '../preemption/obstacle.ts';
+import { inRounds } from './inRounds.ts';
 
 export interface PlacesInput {
   readonly forecast: Forecast;
@@ -88,15 +89,17 @@ export function checkPlaces(
   const { forecast, group, endOf } = input;
   const placed: Placed[] = [];
   const awaited: TaskView[] = [];
-  const failed = new Set<AllocatorAgent>();
+  // The last round in which each agent failed a check.
+  const failed = new Map<AllocatorAgent, number>();
   const inTheWay = tasksInTheWay(input);
-  for (const agent of places) {
-    if (placed.length === count || failed.size > MAX_FAILURES + placed.length) break;
-    const tasks = failed.has(agent) ? undefined : awaitOn(input, agent, inTheWay);
-    if (tasks === undefined) failed.add(agent);
+  inRounds(group, places, (agent, round) => {
+    if (placed.length === count || failed.size > MAX_FAILURES + placed.length) return false;
+    const tasks = failed.get(agent) === round ? undefined : awaitOn(input, agent, inTheWay);
+    if (tasks === undefined) failed.set(agent, round);
     else placed.push(forecast.place(group, agent));
     awaited.push(...(tasks ?? []));
-  }
+    return tasks !== undefined;
+  });
   for (const one of placed) forecast.unplace(one);
   for (const task of awaited) forecast.toggle(task);
   forecast.forget(group);

@@ -7,6 +7,8 @@ export interface SeenNode {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
+  /** The number of Pods that the kubelet accepts. Default: any number. */
+  readonly podLimit?: number;
 }
 
 /** A Pod on a node, whether Mezzo's or not. */

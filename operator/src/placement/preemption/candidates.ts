@@ -7,6 +7,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { checksReading, type FitContext, failedCheck, sentenceOf } from '../fitChecks.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
+import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
@@ -217,6 +218,11 @@ export class Candidates {
       (task) => task.agent !== agent.id && !this.forecast.isGone(task) && this.#mayStop(task),
     );
     return [...here, ...staying].filter((task) => obstacle.isFutile?.(task) !== true);
+  }
+
+  /** See `obstacleAfterGangs`. */
+  obstacleAfter(victims: readonly TaskView[], agent: AllocatorAgent): Obstacle | undefined {
+    return obstacleAfterGangs(this.#state, victims, { group: this.group, agent });
   }
 
   #victimsOn({ id }: AllocatorAgent): readonly TaskView[] {

@@ -4,6 +4,7 @@ import { hasQuota } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { quotaVeto } from '../quotaChecks.ts';
+import { withBrokenGangs } from './brokenGangs.ts';
 import { type Delay, delayOn, offersUnderQuota } from './delay.ts';
 import { domainsOf, draftGang } from './draftGang.ts';
 import { type Drafted, draftRoom, type Wanted } from './draftRoom.ts';
@@ -12,7 +13,7 @@ import { PREEMPTION_RULES, type PreemptionRule } from './rules.ts';
 import type { NoPlan } from './searchAgents.ts';
 import { MAX_VICTIMS } from './searchVictims.ts';
 import { type Draft, spareVictims } from './spareVictims.ts';
-import { expectEnd, type PreemptionState } from './state.ts';
+import { type PreemptionState } from './state.ts';
 
 /** Where one task can run, and what must happen first. */
 export interface PreemptionPlan extends Delay {
@@ -52,7 +53,7 @@ export function decidePreemption(
       ? draftRoom(state, group, wanted, agents)
       : draftGang(state, group, wanted, domainsOf(forecast, agents, wanted.whole));
   spareVictims(state, group, drafts);
-  for (const draft of drafts) addBrokenGangs(state, draft);
+  for (const draft of drafts) draft.victims = withBrokenGangs(state, draft.victims, MAX_VICTIMS);
   // The delay of a task is judged before it is placed, and after all victims are known.
   for (const { placed } of drafts) forecast.unplace(placed);
   const placed = drafts.map((draft) => planOf(forecast, group, draft, rules));
@@ -60,21 +61,6 @@ export function decidePreemption(
   const plans = placed.map((plan) => ({ ...plan, quotaRole }));
   forecast.forget(group);
   return { plans, noPlan, changesAtMs };
-}
-
-/**
- * Adds the other members of each gang that falls below its minimum. If they are too many for one
- * record, the gang's own controller stops the rest.
- */
-function addBrokenGangs(state: PreemptionState, draft: Draft): void {
-  for (const victim of draft.victims) {
-    const { gang } = state.order.standingOf(victim);
-    const others = gang === undefined ? [] : state.forecast.stayingOf(victim.jobUid);
-    if (others.length >= (gang?.minCount ?? 0)) continue;
-    const added = others.slice(0, Math.max(0, MAX_VICTIMS - draft.victims.length));
-    for (const task of added) expectEnd(state, task);
-    draft.victims = [...draft.victims, ...added];
-  }
 }
 
 function planOf(

@@ -49,9 +49,9 @@ export function draftGang(
       : [agents, ...domainsOf(state.forecast, agents, near)],
   );
   const { waiting = wanted.tasks } = wanted.whole ?? {};
-  const context = state.forecast.contextOf(group);
+  const counting = { cluster: state.forecast.cluster, enough: waiting };
   const tooSmall = new Set(
-    domains.filter((agents) => roomWhenEmpty(agents, context, waiting) < waiting),
+    domains.filter((agents) => roomWhenEmpty(agents, group, counting) < waiting),
   );
   domains.sort((left, right) => Number(tooSmall.has(left)) - Number(tooSmall.has(right)));
   const nothing = { rules: new Map(), noPlan: undefined, changesAtMs: Number.POSITIVE_INFINITY };

@@ -18,11 +18,11 @@ import { classOf, type TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { agentsById } from '../clusterFigures.ts';
 import { type AgentHost, type FitContext, POD_LIMIT } from '../fitChecks.ts';
-import { termMatchesPod } from '../podRules/podAffinity.ts';
+import type { SeenCluster } from '../podRules/seen.ts';
 import { type QuotaUse, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
 import { unusedDevices } from '../scarceDevices.ts';
-import { seenPodOf } from '../seenPod.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
+import { Anchors } from './anchors.ts';
 import { PossibleAgents } from './possibleAgents.ts';
 import type { TaskIndex } from './taskIndex.ts';
 
@@ -65,6 +65,8 @@ export interface Placed {
 export class Forecast {
   readonly agents: ReadonlyMap<AgentId, AllocatorAgent>;
   readonly index: TaskIndex;
+  readonly cluster: SeenCluster | undefined;
+  readonly anchors: Anchors | undefined;
   /** How many agents and tasks the decisions have examined. A pass limits this number. */
   visits: number;
   readonly #input: ForecastInput;
@@ -73,8 +75,6 @@ export class Forecast {
   readonly #changed = new Set<AgentId>();
   #offersOn: ReadonlyMap<AgentId, readonly RescindableOffer[]>;
   readonly #placedOn = new Map<AgentId, readonly Allocation[]>();
-  /** The promised tasks that need other Pods near them. */
-  readonly #attached = new Set<Placed>();
   readonly #gone = new Set<TaskView>();
   readonly #steps: TaskView[] = [];
   /** Counts the promised tasks, and the leaving tasks too. */
@@ -87,6 +87,9 @@ export class Forecast {
     this.agents = agentsById(withoutPodLimits(input.agents));
     this.#input = input;
     this.index = input.index;
+    this.cluster = input.cluster;
+    this.anchors =
+      input.cluster && new Anchors(input.cluster, (group) => this.contextOf(group).rules);
     this.visits = input.agents.length;
     this.#offersOn = Map.groupBy(input.offers, (offer) => offer.agent);
     this.#quotaNow = input.quota;
@@ -151,7 +154,7 @@ export class Forecast {
   }
 
   labelsOf(agent: AgentId): Readonly<Record<string, string>> | undefined {
-    return this.#input.cluster?.node(agent)?.labels;
+    return this.cluster?.node(agent)?.labels;
   }
 
   isRefusedSomewhere({ jobUid }: TaskGroup): boolean {
@@ -264,24 +267,8 @@ export class Forecast {
     };
     if (placed.isWhole) this.#book(classOf(group, group), by);
     this.#quotaNow &&= withTask(this.#quotaNow, task, by);
-    if (group.placement?.podAffinity.length) this.#attached[by === 1 ? 'add' : 'delete'](placed);
+    this.anchors?.change(placed, by);
     this.#simulation.nominate(group, task.agent, by, task);
-  }
-
-  /** Whether a task that is promised room for another group needs this task near it. */
-  isAnchor(task: TaskView, { jobKey }: TaskGroup): boolean {
-    const { cluster } = this.#input;
-    if (this.#attached.size === 0 || cluster === undefined) return false;
-    return [...this.#attached].some(
-      ({ group, agent }) =>
-        group.jobKey !== jobKey &&
-        group.placement?.podAffinity.some(
-          (term) =>
-            termMatchesPod(term, seenPodOf(task.pod).placement, cluster) &&
-            this.labelsOf(agent.id)?.[term.topologyKey] ===
-              this.labelsOf(task.agent)?.[term.topologyKey],
-        ) === true,
-    );
   }
 
   offers(): readonly RescindableOffer[] {

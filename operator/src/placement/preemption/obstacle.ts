@@ -38,12 +38,17 @@ export function obstacleOn(
   forecast: Forecast,
   group: TaskGroup,
   agent: AllocatorAgent,
+  { ignoresSpread = false } = {},
 ): Obstacle | undefined {
   const context = forecast.contextOf(group);
   const host = forecast.hostFor(agent, group);
   const check = failedCheck(host, context, CHECKS);
   const code = check?.veto(host, context);
-  if (check === undefined || code === undefined) {
+  if (
+    check === undefined ||
+    code === undefined ||
+    (ignoresSpread && code.startsWith('TopologySpread'))
+  ) {
     const veto = quotaVeto(forecast.quota, requestOn(host, group));
     if (veto === undefined) return undefined;
     const sentence = 'sentence' in veto ? veto.sentence : atLimit(veto, group);

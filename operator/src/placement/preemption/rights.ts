@@ -159,7 +159,7 @@ export class Rights {
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || task.deleting || task.jobKey === this.#group.jobKey) return undefined;
     if (task.pod.guest?.isEvictable === false) return undefined;
-    if (forecast.isAnchor(task, this.#group)) return undefined;
+    if (!forecast.isGone(task) && forecast.anchors?.has(task, this.#group)) return undefined;
     if (this.taker === undefined) return ruleFor(this.#group, order.standingOf(task));
     const rule = this.#ruleForClass(forecast.index.classOf(task));
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;

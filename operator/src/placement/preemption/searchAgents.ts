@@ -54,6 +54,7 @@ export function searchAgents(candidates: Candidates): Found | Failures {
     const result = searchVictims({
       forecast,
       obstacle: () => obstacleOn(forecast, group, agent),
+      obstacleAfter: (victims) => candidates.obstacleAfter(victims, agent),
       candidates: (obstacle) => candidates.easing(obstacle, agent),
       limitOf: (task) => candidates.limitOf(task),
       damageOf: (victims) => candidates.damageOn(agent, victims),

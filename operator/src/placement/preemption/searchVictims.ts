@@ -17,6 +17,8 @@ const MAX_STEPS = { finding: 1_000, improving: 100 } as const;
 export interface VictimSearch {
   readonly forecast: Forecast;
   readonly obstacle: () => Obstacle | undefined;
+  /** Returns an obstacle that appears only once the gangs of the victims have stopped. */
+  readonly obstacleAfter: (victims: readonly TaskView[]) => Obstacle | undefined;
   /** Returns the tasks that may be preempted and whose end eases the obstacle. */
   readonly candidates: (obstacle: Obstacle) => readonly TaskView[];
   readonly limitOf: (task: TaskView) => EvictionLimit | undefined;
@@ -51,6 +53,9 @@ export function searchVictims(search: VictimSearch): SearchResult {
   };
 
   function accept(chosen: readonly TaskView[]): void {
+    const obstacle = search.obstacleAfter(chosen);
+    deadEnd ??= obstacle;
+    if (obstacle !== undefined) return;
     const victims = reprieve(search, chosen);
     const damage = search.damageOf(victims);
     if (isBetter(damage)) best = { victims, damage };

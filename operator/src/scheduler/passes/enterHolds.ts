@@ -79,7 +79,10 @@ function enterWhole(
     const pending = pendingGroupOf(workloads, request);
     const group = pending ?? standInFor(workloads, request);
     groups.add(group);
-    const verdict = placeWhole(forecast, request, { group, isPending: pending !== undefined });
+    // The members of a gang that need no victims are entered later, and its spread depends on them.
+    const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';
+    const instance = { group, isPending: pending !== undefined, ignoresSpread };
+    const verdict = placeWhole(forecast, request, instance);
     // A new leader cannot check an instance completely before it has read the pending tasks.
     const isUnread = workloads.get(request.jobKey)?.isPendingKnown === false;
     const state =
@@ -90,11 +93,18 @@ function enterWhole(
   return verdicts;
 }
 
+interface HeldInstance {
+  readonly group: TaskGroup;
+  /** False if `group` is only a stand-in. */
+  readonly isPending: boolean;
+  readonly ignoresSpread: boolean;
+}
+
 /** Places the instance like a running task, unless its room will not come. */
 function placeWhole(
   forecast: Forecast,
   request: HoldRequest,
-  { group, isPending }: { readonly group: TaskGroup; readonly isPending: boolean },
+  { group, isPending, ignoresSpread }: HeldInstance,
 ): Omit<CheckedHold, 'target'> {
   // A broken hold keeps its room until its record is abandoned, and must not be used meanwhile.
   const broken = (whyBroken: string) => ({ state: 'waiting', whyBroken }) as const;
@@ -103,7 +113,7 @@ function placeWhole(
     return broken(`cannot start on ${request.agent}, which no longer exists`);
   const staying = request.victims.find((task) => !forecast.isGone(task));
   if (staying !== undefined) return broken(`cannot wait for ${staying.key}, ${STUCK}`);
-  const obstacle = isPending ? obstacleOn(forecast, group, agent) : undefined;
+  const obstacle = isPending ? obstacleOn(forecast, group, agent, { ignoresSpread }) : undefined;
   const isForGuarantee =
     obstacle?.code.startsWith('HeldForGuarantee') === true && obstacle.limitOf === undefined;
   if (obstacle !== undefined && !(isForGuarantee && request.purpose.yieldsTo === 'nothing'))

@@ -125,9 +125,15 @@ function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {
 const recordKey = ({ uid }: Workload, { id, startedAt }: Preemption): string =>
   `${uid} ${id} ${startedAt}`;
 
-/** Leaves out gangs, whose records belong together, and frameworks, which would wait anew. */
+/**
+ * Returns the preemptions that a former leader recorded and that this leader may decide again. It
+ * leaves out frameworks, which would have to wait anew, and the plans for a whole gang, whose records
+ * belong together. It reads only stored records, because a new leader may not know the gangs yet.
+ */
 function intendedIn(workloads: PlanTools['workloads']): ReadonlySet<string> {
-  const single = workloads.preempting().filter(({ gang, framework }) => !gang && !framework);
+  const single = workloads
+    .preempting()
+    .filter(({ records, framework }) => records.gathering?.phase !== 'Starting' && !framework);
   return new Set(
     single.flatMap((workload) =>
       workload.records.preemptions

@@ -2,7 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
+import { fitsWhenEmpty, roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { Simulation } from '../../placement/simulation.ts';
 import { requirementsOf } from './decideTurns.ts';
 
@@ -45,13 +45,17 @@ export class RunnableCounts {
     if (this.#budget.second !== second) this.#budget = { second, visits: 0 };
     if ((covers && known.agents === agents) || this.#budget.visits > MAX_VISITS)
       return covers ? Math.min(wanted, known.count) : wanted;
+    const cluster = this.#allocation.cluster();
     const context = new Simulation({
       hosts: [],
       attributesOf: () => ({}),
       agentsOfJob: () => [],
-      cluster: this.#allocation.cluster(),
+      cluster,
     }).contextOf(group);
-    const count = roomWhenEmpty(agents, context, wanted);
+    function* possibleAgents(): Generator<AllocatorAgent> {
+      for (const agent of agents) if (fitsWhenEmpty(agent, context)) yield agent;
+    }
+    const count = roomWhenEmpty(possibleAgents(), group, { cluster, enough: wanted });
     this.#budget.visits += count < wanted ? agents.length : Math.min(wanted, agents.length);
     if (this.#entries.size >= MAX_ENTRIES) this.#entries.clear();
     this.#entries.set(key, { agents, enough: wanted, count });

@@ -1,3 +1,4 @@
+import { isPodSetKey } from '../../../../common/model/guest.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Standing, TaskIndex } from '../../placement/preemption/taskIndex.ts';
@@ -33,6 +34,8 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
   const ofJob = (jobKey: string, jobUid: string): Standing | undefined => {
     const workload = workloads.get(jobKey);
     if (workload?.uid !== jobUid) return undefined;
+    // A stored PodSet does not show its gang until this leader has read its Pods.
+    if (workload.isPendingKnown === false && isPodSetKey(jobKey)) return undefined;
     const { role, tier, priority, gang, minAvailable = 0 } = workload;
     const serving = () => world.pods.byIndex('jobUid', jobUid).map(taskViewOf).filter(isServing);
     const spare = minAvailable > 0 ? serving().length - minAvailable : Number.POSITIVE_INFINITY;

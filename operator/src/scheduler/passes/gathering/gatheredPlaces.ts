@@ -1,5 +1,6 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { min, type Resources, sumOf } from '../../../../../common/model/resources.ts';
+import { inRounds } from '../../../placement/gathering/inRounds.ts';
 import { delayOn } from '../../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../../placement/preemption/obstacle.ts';
@@ -73,14 +74,17 @@ export class GatheredPlaces {
       workload.pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])),
     );
     const [placed, idle]: [Placed[], Placed[]] = [[], []];
-    const places = holds.map((hold): JudgedPlace => {
+    const places = holds.map(
+      (hold): JudgedPlace => ({ hold, group: groups.get(hold.instance), state: 'short' }),
+    );
+    inRounds(standIn, [...holds.entries()], ([at, hold]) => {
       const [group, agent] = [groups.get(hold.instance), forecast.agents.get(hold.agent)];
-      if (!group || !agent || obstacleOn(forecast, group, agent) !== undefined)
-        return { hold, group, state: 'short' };
+      if (!group || !agent || obstacleOn(forecast, group, agent) !== undefined) return false;
       const { awaitsTasks } = delayOn(forecast, group, agent);
       const isIdle = hasStarted && expected.has(hold.instance);
       (isIdle ? idle : placed).push(forecast.place(group, agent));
-      return { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
+      places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
+      return true;
     });
     // No task could be preempted in an idle place, so more important work must be able to take it.
     for (const one of idle) forecast.unplace(one);

@@ -1,0 +1,102 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { groupPlacement } from '../groupPlacement.ts';
+import { selects } from '../podRules/labelSelector.ts';
+import type { PlacementRules } from '../podRules/placementRules.ts';
+import { termMatchesPod } from '../podRules/podAffinity.ts';
+import type { SeenCluster, SeenPod } from '../podRules/seen.ts';
+import { seenPodOf } from '../seenPod.ts';
+
+/** A task that does not exist yet, and the agent on which it is planned. */
+interface PlannedTask {
+  readonly group: TaskGroup;
+  readonly agent: { readonly id: string };
+}
+
+/**
+ * Finds the running tasks that planned tasks depend on. Such a task is an *anchor*: without it, a
+ * planned task would break its Pod affinity or its topology spread. An anchor is never a victim,
+ * because its eviction would waste the evictions for the planned task.
+ */
+export class Anchors {
+  readonly #cluster: SeenCluster;
+  readonly #rulesOf: (group: TaskGroup) => PlacementRules | undefined;
+  /** The planned tasks that have affinity or spread rules, by job key. */
+  readonly #byJob = new Map<string, Set<PlannedTask>>();
+  readonly #withAffinity = new Set<PlannedTask>();
+
+  /** `rulesOf` returns rules that count the planned tasks, and that do not count the victims. */
+  constructor(cluster: SeenCluster, rulesOf: (group: TaskGroup) => PlacementRules | undefined) {
+    this.#cluster = cluster;
+    this.#rulesOf = rulesOf;
+  }
+
+  /** Adds a planned task (1), or removes it (-1). */
+  change(planned: PlannedTask, by: 1 | -1): void {
+    const { jobKey, placement } = planned.group;
+    if (!dependsOnPods(planned.group)) return;
+    const method = by === 1 ? 'add' : 'delete';
+    const ofJob = this.#byJob.get(jobKey) ?? new Set();
+    this.#byJob.set(jobKey, ofJob);
+    ofJob[method](planned);
+    if (placement?.podAffinity.length) this.#withAffinity[method](planned);
+  }
+
+  /** False if neither the group nor any planned task can depend on a running task. */
+  mayExistFor(group: TaskGroup): boolean {
+    return this.#withAffinity.size > 0 || dependsOnPods(group);
+  }
+
+  /** Whether the affinity or spread rules of the group count the task, wherever it runs. */
+  countsFor(task: TaskView, { placement }: TaskGroup): boolean {
+    if (placement === undefined) return false;
+    const pod = seenPodOf(task.pod).placement;
+    return (
+      placement.podAffinity.some((term) => termMatchesPod(term, pod, this.#cluster)) ||
+      (pod.namespace === placement.namespace &&
+        placement.spread.some(({ selector }) => selects(selector, pod.labels)))
+    );
+  }
+
+  /**
+   * Whether the task is an anchor during the search for victims of `searching`. The answer is exact
+   * for the planned tasks of that job. For other jobs, whose rules are no longer kept up to date,
+   * every task in the domain that matches an affinity term is an anchor.
+   * Assumes: the task has not been chosen as a victim already.
+   */
+  has(task: TaskView, searching: TaskGroup): boolean {
+    for (const planned of this.#withAffinity)
+      if (planned.group.jobKey !== searching.jobKey && this.#matchesAffinity(task, planned))
+        return true;
+    const own = this.#byJob.get(searching.jobKey);
+    const rules = own?.size && this.countsFor(task, searching) && this.#rulesOf(searching);
+    if (!rules) return false;
+    return [...own].some((planned) => breaksWithout(seenPodOf(task.pod), planned, rules));
+  }
+
+  #matchesAffinity(task: TaskView, { group, agent }: PlannedTask): boolean {
+    const cluster = this.#cluster;
+    return (group.placement?.podAffinity ?? []).some(
+      (term) =>
+        termMatchesPod(term, seenPodOf(task.pod).placement, cluster) &&
+        cluster.node(agent.id)?.labels[term.topologyKey] ===
+          cluster.node(task.agent)?.labels[term.topologyKey],
+    );
+  }
+}
+
+const dependsOnPods = ({ placement }: TaskGroup): boolean =>
+  placement !== undefined && placement.podAffinity.length + placement.spread.length > 0;
+
+/** Whether the planned task passes its rules only while the Pod exists. The rules end up unchanged. */
+function breaksWithout(pod: SeenPod, { group, agent }: PlannedTask, rules: PlacementRules) {
+  const placement = groupPlacement(group);
+  const itself = { node: agent.id, leaving: false, isNominated: true, placement };
+  rules.change(itself, -1);
+  const passesNow = rules.podFault(agent.id) === undefined;
+  rules.change(pod, -1);
+  const passesWithout = rules.podFault(agent.id) === undefined;
+  rules.change(pod, 1);
+  rules.change(itself, 1);
+  return passesNow && !passesWithout;
+}

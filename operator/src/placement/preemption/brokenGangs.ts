@@ -1,0 +1,74 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { type Obstacle, obstacleOn } from './obstacle.ts';
+import { expectEnd, type PreemptionState } from './state.ts';
+
+/**
+ * Returns the remaining members of a victim's gang if the gang has fallen below its minimum. These
+ * members will be stopped too.
+ * Assumes: the victim is already removed from the forecast.
+ */
+function strandedBy({ forecast, order }: PreemptionState, victim: TaskView): readonly TaskView[] {
+  const { gang } = order.standingOf(victim);
+  const others = gang === undefined ? [] : forecast.stayingOf(victim.jobUid);
+  return others.length < (gang?.minCount ?? 0) ? others : [];
+}
+
+/**
+ * Returns the victims together with the other members of each gang that they break, and removes
+ * those members from the forecast. The result has at most `maxVictims` tasks; the controller of a
+ * gang stops the members beyond that number.
+ */
+export function withBrokenGangs(
+  state: PreemptionState,
+  victims: readonly TaskView[],
+  maxVictims: number,
+): readonly TaskView[] {
+  const all = [...victims];
+  for (const victim of victims) {
+    const added = strandedBy(state, victim).slice(0, Math.max(0, maxVictims - all.length));
+    for (const task of added) expectEnd(state, task);
+    all.push(...added);
+  }
+  return all;
+}
+
+/**
+ * Returns an obstacle if the victims break a gang whose other members are needed, either by the
+ * waiting task on this agent or as the anchors of tasks that were planned earlier.
+ * Assumes: the victims are already removed from the forecast. The forecast ends up unchanged.
+ */
+export function obstacleAfterGangs(
+  state: PreemptionState,
+  victims: readonly TaskView[],
+  { group, agent }: { readonly group: TaskGroup; readonly agent: AllocatorAgent },
+): Obstacle | undefined {
+  const { forecast } = state;
+  const { anchors } = forecast;
+  if (anchors === undefined || !anchors.mayExistFor(group)) return undefined;
+  const members = [...new Set(victims.flatMap((victim) => strandedBy(state, victim)))].filter(
+    (task) => anchors.countsFor(task, group) || anchors.has(task, group),
+  );
+  if (members.length === 0) return undefined;
+  let losesAnchor = false;
+  for (const task of members) {
+    losesAnchor ||= anchors.has(task, group);
+    forecast.toggle(task);
+  }
+  const obstacle = losesAnchor ? LOSES_ANCHOR : obstacleOn(forecast, group, agent);
+  for (const _task of members) forecast.undo();
+  return obstacle;
+}
+
+const LOSES_ANCHOR: Obstacle = {
+  code: 'BreaksNeededGang',
+  id: 'BreaksNeededGang',
+  sentence: [
+    'has room only if a gang is stopped that another waiting task must run beside',
+    'have room only if a gang is stopped that another waiting task must run beside',
+  ],
+  isEasedBy: () => false,
+  lacks: {},
+  reach: 'agent',
+};
