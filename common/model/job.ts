@@ -61,6 +61,11 @@ export interface TaskGroup {
   readonly needsLinux?: boolean;
   /** True if the group stands for an offer to a framework. It stops no task by tier or priority. */
   readonly onlyReclaims?: boolean;
+  /**
+   * Set for the successor of one task that an update stops: the unreserved resources of that task.
+   * If the successor needs no more, guarantees and the rollback quota of other jobs do not delay it.
+   */
+  readonly replaces?: Resources | undefined;
   /** Set if `minCount` tasks must be live together. Finished instances are already subtracted. */
   readonly gang?: { readonly minCount: number; readonly topologyKey?: string | undefined };
 }

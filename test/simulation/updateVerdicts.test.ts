@@ -159,3 +159,26 @@ test('an update pauses when agents die where it starts, names them, and continue
   shop.change({ update: { approved: shop.job.status?.update?.approval } });
   await shop.untilRolledOut('good:2');
 });
+
+// The first new instance crashes after a second, at about the time when the second old task ends.
+test.each([1_200, 1_300, 1_400])(
+  'no instance starts with a version that has failed, if an old task stops in %i ms',
+  async (stopMs) => {
+    const shop = new Shop({ update: { batchSize: 2 } });
+    await shop.untilRolledOut('good:1');
+    shop.all.api.onCommit(() => {
+      const isFirstStopping = shop.live.some(({ metadata }) => metadata.deletionTimestamp);
+      if (isFirstStopping) shop.stopMs.set('good:1', stopMs);
+    });
+    shop.callMs = 100;
+    shop.change({ image: 'crashes:2' });
+    await shop.until('it fails', shop.state('ROLLING_BACK'));
+    const earlier = new Set(shop.live.map(({ metadata }) => metadata.uid));
+    const later = new Set<string>();
+    shop.all.api.onCommit(() => {
+      for (const pod of shop.live) if (!earlier.has(pod.metadata.uid)) later.add(imageOf(pod));
+    });
+    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    expect([...later]).toEqual(['good:1']);
+  },
+);

@@ -11,7 +11,6 @@ import type {
 import { isTaken, roomBeside } from '../capacity/agentSums.ts';
 import { type KeptRoom, type KeptRoomSources, keptForUpdates } from '../capacity/keptRoom.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
-import type { TaskView } from '../tasks/taskView.ts';
 
 /**
  * Cluster-wide task totals that job decisions need. Computed once per snapshot and shared by all
@@ -62,19 +61,5 @@ export function attributesIn({ agents }: AllocatorSnapshot): ClusterFigures['att
 export function keptAt(reading: GatheredSnapshot, world: KeptRoomSources): readonly KeptRoom[] {
   const known = kept.get(reading) ?? keptForUpdates(world);
   kept.set(reading, known);
-  return known;
-}
-
-/** The properties of a task, besides its job, that decide who may preempt it. */
-export type TaskKind = Pick<TaskView, 'role' | 'tier' | 'priority'>;
-
-const kinds = new WeakMap<readonly TaskView[], readonly TaskKind[]>();
-
-/** Returns the distinct kinds among the tasks. Thousands of tasks have only a few kinds. */
-export function kindsOf(tasks: readonly TaskView[]): readonly TaskKind[] {
-  const known = kinds.get(tasks) ?? [
-    ...new Map(tasks.map((task) => [`${task.role} ${task.tier} ${task.priority}`, task])).values(),
-  ];
-  kinds.set(tasks, known);
   return known;
 }

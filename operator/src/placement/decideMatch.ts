@@ -75,7 +75,11 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   for (const task of new Set([...served.values(), ...queue])) {
     if (placements.length === input.most) break;
     if (withoutRoom.has(task.group)) continue;
-    if (quotaVeto(simulation.quota, task.group, CHECKS_AFTER_OFFER) !== undefined) continue;
+    // A task that starts in its hold adds nothing to its role's consumption.
+    const request = withRoom.has(task)
+      ? { ...task.group, replaces: task.group.resources }
+      : task.group;
+    if (quotaVeto(simulation.quota, request, CHECKS_AFTER_OFFER) !== undefined) continue;
     if (!nominations.has(task) && guards.some((hold) => isGuarded(hold, task.group))) continue;
     // Adjacent tasks of one group share the ranking of the offers.
     if (places?.group !== task.group) places = new JobPlaces(simulation, task.group, input.holds);

@@ -3,7 +3,7 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
 import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
-import { quotaVeto, requestOn } from './quotaChecks.ts';
+import { quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
 
 export interface ReplaceableInput<Task extends ExistingTask> {
@@ -26,6 +26,8 @@ export interface Replaceable<Task> {
   readonly tasks: readonly Task[];
   /** The agent on which the successor of each of `tasks` fits. */
   readonly agents?: ReadonlyMap<Task, AgentId>;
+  /** The tasks of other jobs that these successors must preempt first, if there are any. */
+  readonly victims?: readonly Task[];
   /** Why fewer than `count` tasks were chosen although candidates remain. */
   readonly held?: string;
   /** The successors that would complete `count`, but fit nowhere. */
@@ -78,7 +80,10 @@ export function decideReplaceable<Task extends ExistingTask>(
       if (reasons.onOpenAgent === undefined) {
         const successor = groupOf?.(old) ?? group;
         const place = isOpenTo(simulation, old.agent, successor) ? 'onOpenAgent' : 'onClosedAgent';
-        reasons[place] ??= whyNoRoom(simulation, successor);
+        reasons[place] ??= whyNoRoom(simulation, {
+          ...successor,
+          replaces: replacedBy(successor, old),
+        });
       }
       simulation.undo();
     }
@@ -112,18 +117,19 @@ function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
  */
 function successorPlacer(simulation: Simulation, group: TaskGroup) {
   const context = simulation.contextOf(group);
-  const fits = (host: AgentHost): boolean =>
-    failedCheck(host, context) === undefined &&
-    quotaVeto(simulation.quota, requestOn(host, group)) === undefined;
   const hasMaxPerValue = group.constraints.some(({ operator }) => operator === 'MaxPerValue');
   // Remembers a failed search, so that an update in a full cluster searches only once.
   let isFull = false;
   return (old?: ExistingTask): AgentId | undefined => {
+    const successor = { ...group, replaces: old && replacedBy(group, old) };
+    const fits = (host: AgentHost): boolean =>
+      failedCheck(host, context) === undefined &&
+      quotaVeto(simulation.quota, requestOn(host, successor)) === undefined;
     const own = old && simulation.hostOn(old.agent);
     // If a placement rule counts tasks, removing one task may allow a successor on any agent.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
     const host = own && fits(own) ? own : maySearch ? simulation.hosts.find(fits) : undefined;
-    isFull = host === undefined && quotaVeto(simulation.quota, group) === undefined;
+    isFull = host === undefined && quotaVeto(simulation.quota, successor) === undefined;
     if (host !== undefined) simulation.place(group, host);
     return host?.agent.id;
   };

@@ -1,8 +1,9 @@
 import type { AgentId } from '../../../common/model/ids.ts';
-import type { TaskGroup } from '../../../common/model/job.ts';
+import { type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
 import {
   add,
   amountOf,
+  fits,
   isEmpty,
   min,
   NO_RESOURCES,
@@ -48,7 +49,7 @@ export type QuotaVeto = {
 } & ({ readonly summary: string } | { readonly sentence: Sentence });
 
 interface QuotaRequest
-  extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable'> {
+  extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable' | 'replaces'> {
   readonly priority?: number;
   /** Where the task would run. If unset, only the vetoes that apply on every agent are found. */
   readonly agent?: AllocatorAgent;
@@ -64,16 +65,27 @@ const unreserved = ({
   reserved === undefined ? resources : subtract(resources, reserved);
 
 /**
- * Returns the headroom that a task must leave alone. An update keeps none from a task that may
- * preempt its job, because the quota of each victim would go straight back to that headroom.
+ * Returns the value of `TaskGroup.replaces` for the successor of a task. A successor in a higher
+ * tier replaces nothing, because its room is harder to take back.
  */
-const keptFrom = (
-  { kept }: QuotaUse,
-  { jobUid, priority = 0, ...request }: QuotaRequest,
-): readonly KeptRoom[] =>
-  kept.filter(
-    (room) => room.jobUid !== jobUid && ruleFor({ ...request, priority }, room) === undefined,
-  );
+export const replacedBy = (
+  { tier }: Pick<TaskGroup, 'tier'>,
+  old: ChargedTask,
+): Resources | undefined => (TIER_RANK[tier] > TIER_RANK[old.tier] ? undefined : unreserved(old));
+
+/** True for a successor that adds nothing to the consumption of its role. */
+const needsNoMore = (request: QuotaRequest): boolean =>
+  request.replaces !== undefined && fits(unreserved(request), request.replaces);
+
+/**
+ * Returns the rollback quota of other jobs that a task must not use. The task may use that of a job
+ * which it may preempt: otherwise the quota of each victim would go straight back to that job.
+ */
+function keptFrom({ kept }: QuotaUse, request: QuotaRequest): readonly KeptRoom[] {
+  if (kept.length === 0 || needsNoMore(request)) return [];
+  const rank = { ...request, priority: request.priority ?? 0 };
+  return kept.filter((room) => room.jobUid !== request.jobUid && ruleFor(rank, room) === undefined);
+}
 
 /** The request of one more task of a group on a host. A task uses reserved resources first. */
 export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup): QuotaRequest => ({
@@ -136,6 +148,8 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     name: 'Guarantees',
     isAppliedToOffers: true,
     veto: (use, request) => {
+      // An update that needs no more than it holds never waits for another role's guarantee.
+      if (needsNoMore(request)) return undefined;
       const { free = NO_RESOURCES, tainted, anywhere } = use;
       const consumption = withKeptRoom(use, keptFrom(use, request));
       const room = { consumption, free, tainted, isPreemptible: request.tier === 'preemptible' };

@@ -1,5 +1,6 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
@@ -10,11 +11,12 @@ import {
   gpuConflictMessage,
   hasGpuConflict,
 } from '../../../common/schema/quantity.ts';
+import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { Allocation } from '../allocator/types.ts';
 import { attributesOf, isNodeReady, nodeCapacity, nodeFault } from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
 import type { Ledger } from '../capacity/ledger.ts';
-import { unknownRole } from '../capacity/roleTable.ts';
+import { roleTableOf, unknownRole } from '../capacity/roleTable.ts';
 import { taintsOf } from '../capacity/taintsOf.ts';
 import { type Controller, ownKey, watch } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
@@ -26,6 +28,7 @@ import { timeOf } from '../tasks/podTimes.ts';
 import type { BindAgent, Binding } from './binding.ts';
 import { bindReservations } from './bindReservations.ts';
 import { reservesResources } from './operationRecords.ts';
+import { reservedAboveLimit } from './reservedAboveLimit.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 import { usedByReservation } from './reservedUse.ts';
 import { isVolume, volumeSize } from './volumeObjects.ts';
@@ -200,9 +203,13 @@ async function writeBinding(
     type: 'Ready',
     status: isBound ? 'True' : 'False',
     reason: binding.reason,
-    message: hasGpuConflict(spec.resources)
-      ? `${binding.message}; ${gpuConflictMessage('spec.resources', 'the larger applies')}`
-      : binding.message,
+    message: [
+      binding.message,
+      ...(hasGpuConflict(spec.resources)
+        ? [gpuConflictMessage('spec.resources', 'the larger applies')]
+        : []),
+      ...exceededLimits(world, reservation),
+    ].join('; '),
   };
   await writeStatus<ReservationObject>(kube, RESERVATIONS, reservation, {
     ...(ttlSeconds === undefined ? {} : { expiresAt: isoTime(madeAtMs + ttlSeconds * 1000) }),
@@ -219,6 +226,15 @@ async function writeBinding(
       { kind: 'Reservation', generation, nowIso: isoTime(clock.nowMs()) },
     ),
   });
+}
+
+/** Describes the limits of the reservation's role, and of the roles above, that it helps to exceed. */
+function exceededLimits(world: World, { metadata, spec }: ReservationObject): readonly string[] {
+  const specs = specsByPath(roleTableOf(world.roles.list(), world.quotas.list()).specs);
+  return pathAndAncestors(spec.role)
+    .flatMap((path) => reservedAboveLimit(world, path, specs.get(path)?.limits ?? {}))
+    .filter(({ reservations }) => reservations.includes(metadata.name))
+    .map(({ message }) => message);
 }
 
 const missingIn = ({ missing }: Binding): { name: string; since: string }[] =>

@@ -11,6 +11,8 @@ export interface Successor {
   readonly agent: AgentId;
   readonly resources: Resources;
   readonly revocable: Resources;
+  /** True if the successor has room or quota only after it has preempted other tasks. */
+  readonly needsVictims?: boolean | undefined;
 }
 
 /** True if an update or a restart has stopped the Pod in order to replace it. */
@@ -18,14 +20,20 @@ export const isReplaced = ({ metadata }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.intent] === 'restart';
 
 const Amounts = z.record(z.string(), z.string());
-const Stored = z.object({ agent: z.string(), resources: Amounts, revocable: Amounts });
+const Stored = z.object({
+  agent: z.string(),
+  resources: Amounts,
+  revocable: Amounts,
+  needsVictims: z.boolean().optional(),
+});
 
 /** Returns the annotations that record a successor on the Pod that it replaces. */
-export const successorAnnotations = ({ agent, resources, revocable }: Successor) => ({
+export const successorAnnotations = ({ agent, resources, revocable, needsVictims }: Successor) => ({
   [ANNOTATION.successor]: JSON.stringify({
     agent,
     resources: formatResources(resources),
     revocable: formatResources(revocable),
+    ...(needsVictims === true && { needsVictims }),
   }),
 });
 
@@ -33,11 +41,12 @@ export const successorAnnotations = ({ agent, resources, revocable }: Successor)
 export function successorOf(task: TaskView): Successor {
   try {
     const text = task.pod.metadata.annotations?.[ANNOTATION.successor] ?? '';
-    const { agent, resources, revocable } = Stored.parse(JSON.parse(text));
+    const { agent, resources, revocable, needsVictims } = Stored.parse(JSON.parse(text));
     return {
       agent: agentId(agent),
       resources: parseResources(resources),
       revocable: parseResources(revocable),
+      needsVictims,
     };
   } catch {
     return { agent: task.agent, resources: task.resources, revocable: task.revocable };

@@ -5,7 +5,13 @@ import { heldUpdate, missedPulse, pulseDueMs } from './heldUpdate.ts';
 import { failedUpdate, judgeUpdate } from './judgeUpdate.ts';
 import type { UpdateDecision } from './rules/jobUpdate.ts';
 import { judgeStall, roomStall } from './stalledUpdate.ts';
-import type { ServiceJobFacts, Stall, UpdateStatus } from './types.ts';
+import {
+  NO_SUCCESSORS,
+  type ServiceJobFacts,
+  type Stall,
+  type SuccessorRoom,
+  type UpdateStatus,
+} from './types.ts';
 import { withEvents } from './updateEvents.ts';
 import { type JobInstances, type UpdateProgress, updateProgressOf } from './updateProgress.ts';
 import { absencesStatus, begun, ended, finished, superseded } from './updateStatus.ts';
@@ -13,8 +19,8 @@ import { type StepEnd, stepEnd } from './updateSteps.ts';
 
 export interface RollingPlan {
   readonly restart: readonly TaskView[];
-  /** The agents of the successors. Without an entry, a successor takes its old task's agent. */
-  readonly agents?: UpdateProgress['agents'];
+  /** A successor without an entry in `successors.agents` takes its old task's agent. */
+  readonly successors: SuccessorRoom;
   readonly status: UpdateStatus | undefined;
   readonly nextWakeMs: number | undefined;
   /** The reason why the instances that are next to be replaced are not being stopped. */
@@ -54,6 +60,7 @@ export function decideRolling(facts: ServiceJobFacts, job: JobInstances): Rollin
 
 const idle = (status: UpdateStatus | undefined, more: Partial<RollingPlan> = {}): RollingPlan => ({
   restart: [],
+  successors: NO_SUCCESSORS,
   status,
   nextWakeMs: undefined,
   catchUp: NONE,
@@ -177,7 +184,7 @@ interface UpdateAssessment {
 function proceed(
   facts: ServiceJobFacts,
   { live, behind }: JobInstances,
-  { progress: { decision, held, agents }, end, judged }: UpdateAssessment,
+  { progress: { decision, held, successors }, end, judged }: UpdateAssessment,
 ): RollingPlan {
   const stop = missedPulse(facts, judged) ?? (end?.kind === 'Waits' ? end.status : undefined);
   if (stop !== undefined) return idle({ ...judged, ...stop });
@@ -185,7 +192,7 @@ function proceed(
     return idle({ ...judged, step: (judged.step ?? 0) + 1 }, { nextWakeMs: facts.nowMs });
   const plan = replaceNext(facts, live, { decision, held, behind, judged });
   const dueMs = judged.state === 'ROLLING_FORWARD' ? pulseDueMs(facts, judged.pulsedAt) : undefined;
-  return { ...plan, agents, nextWakeMs: earliest([plan.nextWakeMs, dueMs]) };
+  return { ...plan, successors, nextWakeMs: earliest([plan.nextWakeMs, dueMs]) };
 }
 
 function earliest(times: readonly (number | undefined)[]): number | undefined {
@@ -208,7 +215,7 @@ function replaceNext(
     readonly behind: ReadonlySet<number>;
     readonly judged: UpdateStatus;
   },
-): RollingPlan {
+): Omit<RollingPlan, 'successors'> {
   const chosen = new Set(decision.restart);
   const catchUp = new Set(decision.catchUp);
   const { replaced: _replaced, waiting: _waiting, behind: _behind, ...status } = judged;

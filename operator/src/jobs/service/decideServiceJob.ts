@@ -4,7 +4,7 @@ import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
 import { successorAnnotations } from '../../tasks/successor.ts';
 import { countStates, decideCommon } from '../shared/decideCommon.ts';
-import type { DemandSlot, JobPlan, KillOrder } from '../shared/types.ts';
+import type { DemandSlot, KillOrder } from '../shared/types.ts';
 import { isQueued, type WaitingInstances } from '../shared/whyWaiting.ts';
 import { whyBlocked } from '../state/decideState.ts';
 import { askedHashOf, fallsBackAtMs, isUnderWay, ownUpdate } from './currentUpdate.ts';
@@ -14,18 +14,17 @@ import { extraForDrain } from './extraInstances.ts';
 import { decideJobNumbers } from './jobNumbers.ts';
 import { overdueAtMs } from './progressDeadline.ts';
 import { factsForRolling } from './refusedUpdate.ts';
+import { restoreTimes } from './restoreTimes.ts';
 import { hasFailedBefore } from './rules/readiness.ts';
 import { statusOf } from './serviceJobStatus.ts';
 import { givenUp, nextGivenUpMs } from './slowStops.ts';
-import type { JobNumbers, ServiceJobFacts } from './types.ts';
+import type { JobNumbers, ServiceJobFacts, ServiceJobPlan } from './types.ts';
 import { behindOf } from './updateInstances.ts';
 import { configCause, updateProblem, whyHeld } from './updateMessages.ts';
 import { stepLimit } from './updateSteps.ts';
 
-type Status = ServiceJobFacts['status'];
-
 /** The next steps for one ServiceJob. */
-export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
+export function decideServiceJob(facts: ServiceJobFacts): ServiceJobPlan {
   const desired = facts.spec.instances ?? 1;
   const restedAt = restedAtOf(facts, desired);
   const forDrain = extraForDrain(facts);
@@ -85,25 +84,33 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     update: rolling.status,
     isProven: rolling.isProven,
   });
-  const fallBackMs = fallsBackAtMs(facts) ?? 0;
   const wakes = [
     common.wakeAtMs,
     rolling.nextWakeMs,
-    nextGivenUpMs(facts),
-    fallBackMs > facts.nowMs ? fallBackMs : undefined,
-    facts.budget?.retryAtMs,
     isOverdue ? undefined : overdueMs,
-    facts.config?.nextCheckMs,
+    ...dueTimes(facts),
   ].filter((ms) => ms !== undefined);
   return {
     status,
     kills: [...common.kills, ...restarts].map((kill) => withServiceRemoval(facts, kill)),
     releases: common.releases,
     demand: startable(forRolling, common.demand, { numbers, rolling }),
+    successors: rolling.successors,
     condition,
     isQueued: isQueued(facts, waiting),
     wakeAtMs: wakes.length === 0 ? undefined : Math.min(...wakes),
   };
+}
+
+/** Returns the times at which the facts themselves call for another reconcile. */
+function dueTimes(facts: ServiceJobFacts): readonly (number | undefined)[] {
+  const formerAtMs = [fallsBackAtMs(facts) ?? 0, ...restoreTimes(facts).values()];
+  return [
+    nextGivenUpMs(facts),
+    formerAtMs.filter((ms) => ms > facts.nowMs).toSorted((left, right) => left - right)[0],
+    facts.budget?.retryAtMs,
+    facts.config?.nextCheckMs,
+  ];
 }
 
 const areAllSurge = ({ slots }: WaitingInstances, { own, surge }: JobNumbers): boolean =>
@@ -117,7 +124,7 @@ const isSuspect = ({ status, tasks }: ServiceJobFacts, { isProven }: RollingPlan
 
 function restartsOf(
   { group, templateHash }: ServiceJobFacts,
-  { restart, agents }: RollingPlan,
+  { restart, successors: { agents, victims } }: RollingPlan,
   why = 'its template changed',
 ): readonly KillOrder[] {
   return restart.map((task) => ({
@@ -126,7 +133,11 @@ function restartsOf(
     why: isSameRevision(task.templateHash, templateHash)
       ? 'the job was restarted or its config changed'
       : why,
-    annotations: successorAnnotations({ ...group, agent: agents?.get(task) ?? task.agent }),
+    annotations: successorAnnotations({
+      ...group,
+      agent: agents.get(task) ?? task.agent,
+      needsVictims: victims.length > 0 && agents.has(task),
+    }),
   }));
 }
 
@@ -137,7 +148,8 @@ const withServiceRemoval = (facts: ServiceJobFacts, kill: KillOrder): KillOrder 
     : kill;
 
 /**
- * Holds back the instances whose template must be recorded first. Also holds back extra instances
+ * Holds back the instances whose template must be recorded first. If the update has just failed,
+ * these are all instances that would still get the failed template. Also holds back extra instances
  * while they could take the room of the job's own instances, or would exceed a step.
  */
 function startable(
@@ -145,8 +157,15 @@ function startable(
   demand: readonly DemandSlot[],
   { numbers, rolling }: { readonly numbers: JobNumbers; readonly rolling: RollingPlan },
 ): readonly DemandSlot[] {
-  const recorded = demand.filter(({ task }) => !rolling.catchUp.has(task.instance));
   const { status: update } = rolling;
+  const beginsRollback =
+    update?.state === 'ROLLING_BACK' &&
+    update.backTo !== facts.templateHash &&
+    ownUpdate(facts)?.state !== 'ROLLING_BACK';
+  const recorded = demand.filter(
+    ({ task, former }) =>
+      !rolling.catchUp.has(task.instance) && !(beginsRollback && former === undefined),
+  );
   if (update === undefined || !isUnderWay(update) || givenUp(facts).size > 0) return recorded;
   const { own } = numbers;
   const ownDemand = recorded.filter(({ task }) => own.has(task.instance));

@@ -1,11 +1,12 @@
 import { lazy } from '../../../../common/model/memo.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { decideReplaceable } from '../../placement/decideReplaceable.ts';
 import { type ClusterSources, explainWaiting } from '../../scheduler/answers/explainWaiting.ts';
-import { roomForUpdate } from '../../scheduler/answers/roomForUpdate.ts';
+import { hasRoomOnlyFor, roomForUpdate } from '../../scheduler/answers/roomForUpdate.ts';
 import type { PlannedSuccessors } from '../../scheduler/holds/plannedSuccessors.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { withFreedClaims } from '../claims/decideClaims.ts';
+import { withClaims, withFreedClaims } from '../claims/decideClaims.ts';
 import { gatherDomain, withDomain } from '../gang/gangDomain.ts';
 import { drainingAgentsOf } from '../shared/drainingAgentsOf.ts';
 import type { Prepared } from '../shared/gatherJob.ts';
@@ -14,6 +15,7 @@ import type { JobContext } from '../shared/jobContext.ts';
 import { replaceableWithState } from '../state/replaceableWithState.ts';
 import { fallsBackAtMs, watchMsOf } from './currentUpdate.ts';
 import type { ReadinessWatch } from './readinessWatch.ts';
+import { restoreTimes } from './restoreTimes.ts';
 import type { ServiceJobFacts, ServiceJobReads, SharedFacts } from './types.ts';
 
 interface GatheredJob {
@@ -34,9 +36,11 @@ export function gatherServiceJob(
   const { claims, trial } = reads;
   const { spec, group, templateHash, nowMs } = facts;
   const key = `${facts.namespace}/${facts.name}`;
-  const planned = () => successors.ofOthers(key);
+  const planned = lazy(() => successors.list());
   const queuedSince = lazy(() => scheduler.queuedSince(group.jobKey));
-  const cluster = { world, snapshot, currentSnapshot, planned, nowMs, coming: lateCreates.coming };
+  const queuedForMs = (instance: number): number => nowMs - (queuedSince().get(instance) ?? nowMs);
+  const { coming } = lateCreates;
+  const cluster = { world, snapshot, currentSnapshot, planned, preemption, nowMs, coming };
   return {
     ...reads,
     ...facts,
@@ -47,7 +51,8 @@ export function gatherServiceJob(
       claims?.fault !== undefined ||
       facts.rejection?.templateHash === templateHash ||
       hasRoomOnlyForFormer(cluster, facts),
-    queuedForMs: (instance) => nowMs - (queuedSince().get(instance) ?? nowMs),
+    withoutRoom: successorsWithoutRoom(cluster, { ...facts, queuedForMs }, reads),
+    queuedForMs,
     readinessOf: readiness.forJob(key, facts.tasks, watchMsOf(facts)),
     replaceable: (wish) => {
       if (claims?.fault !== undefined) return { tasks: [], held: claims.fault };
@@ -58,17 +63,36 @@ export function gatherServiceJob(
       );
       const { startedAt, finishedAt } = facts.status.update ?? {};
       const sinceMs = (finishedAt === undefined ? timeOf(startedAt) : undefined) ?? nowMs;
-      const tasks = wish.candidates.slice(0, wish.count);
-      const owesRoom = wish.leaving.length + wish.owed > 0;
-      const replacement = { group, sinceMs, tasks, owesRoom, preemption };
-      const found = roomForUpdate(cluster, replacement, (simulation) =>
-        replaceableWithState(simulation, successor, wish, { spec, state: reads.state }),
+      return replaceableWithState({ group: successor, spec, state: reads.state }, wish, (input) =>
+        roomForUpdate(cluster, { ...input, group: successor, sinceMs }, (simulation) =>
+          decideReplaceable(simulation, successor, input),
+        ),
       );
-      if (found.unplaced !== undefined) scheduler.heldUpdates.set(key, found.unplaced);
-      if (found.agents !== undefined) successors.add(key, successor, found.agents);
-      return found;
     },
   };
+}
+
+/** Returns the stopped instances that get their former template back: see `withoutRoom`. */
+function successorsWithoutRoom(
+  cluster: ClusterSources,
+  facts: SharedFacts & Pick<ServiceJobFacts, 'queuedForMs'>,
+  { state }: ServiceJobReads,
+): ReadonlySet<number> {
+  const { former, group, nowMs } = facts;
+  if (former === undefined) return new Set();
+  const overdue = [...restoreTimes(facts)].flatMap(([instance, atMs]) =>
+    atMs <= nowMs ? instance : [],
+  );
+  const byClaims = Map.groupBy(overdue, (instance) => state?.instances[instance]);
+  return new Set(
+    [...byClaims].flatMap(([claims, instances]) => {
+      const groups = {
+        former: withClaims(former.group, claims),
+        target: withClaims(group, claims),
+      };
+      return hasRoomOnlyFor(cluster, groups) ? instances : [];
+    }),
+  );
 }
 
 /** True if no task of the new template has found room, while one of the former template would. */

@@ -6,6 +6,7 @@ import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { Channel, type Controller, watch } from '../../runtime/controller.ts';
 import { PlannedSuccessors } from '../../scheduler/holds/plannedSuccessors.ts';
+import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { isCordonChange, watchBudgets } from '../budget/budgetWatches.ts';
 import { deleteBudget } from '../budget/deleteBudget.ts';
 import { decideGatedPlan } from '../dependencies/decideGatedPlan.ts';
@@ -26,6 +27,7 @@ import { decideServiceJob } from './decideServiceJob.ts';
 import { gatherServiceJob } from './gatherServiceJob.ts';
 import { type PreparationOptions, prepareServiceJobs } from './prepareServiceJobs.ts';
 import { ReadinessWatch } from './readinessWatch.ts';
+import { NO_SUCCESSORS, type ServiceJobPlan, type SharedFacts } from './types.ts';
 
 /** Keeps the instances of ServiceJobs running, and rolls out their updates. */
 export function createServiceJobController(
@@ -65,18 +67,18 @@ export function createServiceJobController(
     },
     decide: (shared, job, reads) => {
       const facts = gatherPerAgent(shared, matching);
-      const key = `${facts.namespace}/${facts.name}`;
-      // `gatherServiceJob` enters the update again if it still finds no room.
-      context.scheduler.heldUpdates.delete(key);
+      let room = NO_SUCCESSORS;
       const gated = decideGatedPlan(facts, { job, jobs: gatherNeighbours(world, facts) }, () => {
         const plan = decideServiceJob(
           gatherServiceJob(context, { readiness, successors }, { facts, job, reads }),
         );
-        if (facts.spec.perAgent || !plan.status.update?.state.startsWith('ROLLING_'))
-          context.scheduler.heldUpdates.delete(key);
+        room = plan.successors;
         return withPerAgent(withState(plan, facts, reads?.state), facts);
       });
-      successors.review(key, gated.kills);
+      recordSuccessors({ successors, scheduler: context.scheduler }, facts, {
+        ...gated,
+        successors: room,
+      });
       return withDiscoverable(gated, facts, reads?.discoverable);
     },
     orphan: async ({ metadata }) => {
@@ -91,6 +93,31 @@ export function createServiceJobController(
       successors.forget(key);
     },
   });
+}
+
+/** Shows other updates the room that a plan counts on, and placeholders the room that it lacks. */
+function recordSuccessors(
+  {
+    successors,
+    scheduler,
+  }: Pick<JobContext, 'scheduler'> & { readonly successors: PlannedSuccessors },
+  { namespace, name, spec, group }: SharedFacts,
+  { successors: { agents, victims, unplaced }, status, kills, demand }: ServiceJobPlan,
+): void {
+  const key = `${namespace}/${name}`;
+  const waiting = new Set(demand.flatMap(({ task, former }) => (former ? [] : task.instance)));
+  for (const { instance } of status.preemptions?.filter(isOpen) ?? []) waiting.delete(instance);
+  successors.record(key, {
+    group,
+    agents,
+    victims,
+    waiting,
+    stopped: kills.map(({ task }) => task),
+  });
+  const wantsNodes =
+    unplaced.length > 0 && !spec.perAgent && status.update?.state.startsWith('ROLLING_');
+  if (wantsNodes) scheduler.heldUpdates.set(key, unplaced);
+  else scheduler.heldUpdates.delete(key);
 }
 
 /** Returns the agents that a maintenance window has begun to drain or no longer drains. */

@@ -1,12 +1,17 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
+import type {
+  Replaceable,
+  ReplaceableInput,
+  UnplacedSuccessor,
+} from '../../placement/decideReplaceable.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { BudgetOutcome } from '../budget/budgetReconciler.ts';
 import type { PerAgentFacts } from '../perAgent/gatherPerAgent.ts';
 import type { ConfigFacts } from '../shared/followedConfig.ts';
-import type { JobFacts } from '../shared/types.ts';
+import type { JobFacts, JobPlan } from '../shared/types.ts';
 import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import type { JobState } from '../state/decideState.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';
@@ -62,14 +67,35 @@ export interface ServiceJobFacts extends SharedFacts, ServiceJobReads, PerAgentF
    */
   readonly isTargetBlocked?: boolean;
   /**
-   * Returns the working tasks that an update may stop because their successors fit. Evaluates the
-   * whole cluster.
+   * The instances that the update has stopped and whose successors have found no room, although a
+   * task of the former template would fit.
+   */
+  readonly withoutRoom?: ReadonlySet<number>;
+  /**
+   * Returns the working tasks that an update may stop because their successors fit. It evaluates the
+   * whole cluster, and changes nothing.
    */
   readonly replaceable: (wish: ReplaceableInput<TaskView>) => Replaceable<TaskView>;
   /** Returns how long this process has sought room for an instance. It is 0 if it does not. */
   readonly queuedForMs: (instance: number) => number;
   /** Returns what this process has observed of a task's readiness. */
   readonly readinessOf: (task: TaskView) => Readiness;
+}
+
+/** The room that an update has found, or has not found, for the successors of its next tasks. */
+export interface SuccessorRoom {
+  /** The agent on which the successor of each chosen task fits. */
+  readonly agents: ReadonlyMap<TaskView, AgentId>;
+  /** The tasks of other jobs that these successors must preempt first. */
+  readonly victims: readonly TaskView[];
+  /** The successors that are next in turn and fit nowhere. A new node could help them. */
+  readonly unplaced: readonly UnplacedSuccessor[];
+}
+
+export const NO_SUCCESSORS: SuccessorRoom = { agents: new Map(), victims: [], unplaced: [] };
+
+export interface ServiceJobPlan extends JobPlan<ServiceJobFacts['status']> {
+  readonly successors: SuccessorRoom;
 }
 
 export type UpdateStatus = NonNullable<ServiceJobFacts['status']['update']>;

@@ -57,7 +57,7 @@ const hasFormer = (facts: ServiceJobFacts): boolean =>
 /**
  * Returns a test for the instances that start with the new template: those that had it, those that
  * the update stopped, and those whose turn came while they had no task. The last kind falls back to
- * the former template while the new one cannot start.
+ * the former template while the new one cannot start, and the second kind if it finds no room.
  */
 function startsNew(
   facts: ServiceJobFacts,
@@ -71,7 +71,7 @@ function startsNew(
   const fallsBack = (instance: number): boolean =>
     facts.isTargetBlocked === true && own.has(instance);
   return (instance) =>
-    replaced.has(instance) ||
+    (replaced.has(instance) && facts.withoutRoom?.has(instance) !== true) ||
     newest.get(instance)?.templateHash === facts.templateHash ||
     (waiting.has(instance) && !behind.has(instance) && !fallsBack(instance));
 }

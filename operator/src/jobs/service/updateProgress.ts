@@ -1,13 +1,19 @@
-import type { AgentId } from '../../../../common/model/ids.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../../../common/model/job.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
+import type { Replaceable } from '../../placement/decideReplaceable.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareWithState, WAITS_FOR_OTHERS } from '../state/replaceableWithState.ts';
 import { hasWorked, isReturning, isRollback, ownUpdate, watchMsOf } from './currentUpdate.ts';
 import { toleratedFailures } from './judgeUpdate.ts';
 import { type Absences, decideJobUpdate, type UpdateDecision } from './rules/jobUpdate.ts';
-import type { JobNumbers, ServiceJobFacts } from './types.ts';
+import {
+  type JobNumbers,
+  NO_SUCCESSORS,
+  type ServiceJobFacts,
+  type SuccessorRoom,
+} from './types.ts';
 import { isWorking } from './updateAttempts.ts';
 import { isAtStepEnd, stepLimit } from './updateSteps.ts';
 
@@ -23,8 +29,7 @@ export interface UpdateProgress {
   readonly decision: UpdateDecision;
   /** Reason why instances that are next in line are not being replaced. */
   readonly held: string | undefined;
-  /** Where the successors of the tasks that are replaced next have room. */
-  readonly agents: ReadonlyMap<TaskView, AgentId> | undefined;
+  readonly successors: SuccessorRoom;
 }
 
 /** Decides which instances to replace next, and why no more can be replaced. */
@@ -41,7 +46,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
   );
   const disruptionsAllowed = working.length - neededOf(facts, job, lost.length);
   let held: string | undefined;
-  let agents: UpdateProgress['agents'];
+  let successors = NO_SUCCESSORS;
   const decision = decideJobUpdate({
     wanted: instances,
     instances: live.map((task) => ({
@@ -49,6 +54,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       state: task.state.state,
       templateHash: task.templateHash,
       ready: task.readySinceMs !== undefined,
+      isRestored: isRestored(facts, task),
       ...facts.readinessOf(task),
     })),
     targetHash: facts.templateHash,
@@ -83,7 +89,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
         leaving,
         owed,
       });
-      agents = new Map([...(agents ?? []), ...(found.agents ?? [])]);
+      successors = withFound(successors, found);
       held =
         found.held === undefined
           ? undefined
@@ -99,9 +105,21 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     [...decision.waitingFor, ...decision.restart, ...decision.catchUp].length === 0;
   return {
     decision,
-    agents,
+    successors,
     held: held ?? (isBound ? whyBound(facts, working.length, job.surge) : undefined),
   };
+}
+
+const withFound = (earlier: SuccessorRoom, found: Replaceable<TaskView>): SuccessorRoom => ({
+  agents: new Map([...earlier.agents, ...(found.agents ?? [])]),
+  victims: [...earlier.victims, ...(found.victims ?? [])],
+  unplaced: found.unplaced ?? earlier.unplaced,
+});
+
+/** True if the task was started with the former template after the update had begun. */
+function isRestored(facts: ServiceJobFacts, { templateHash, createdAtMs }: TaskView): boolean {
+  const startedAt = templateHash === facts.former?.hash ? ownUpdate(facts)?.startedAt : undefined;
+  return startedAt !== undefined && createdAtMs > parseTime(startedAt);
 }
 
 /** An extra instance that finds no room does not count against the limit of a step. */

@@ -1,33 +1,32 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { hasInstanceClaims } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import {
-  decideReplaceable,
-  type Replaceable,
-  type ReplaceableInput,
-} from '../../placement/decideReplaceable.ts';
-import type { Simulation } from '../../placement/simulation.ts';
+import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { withClaims } from '../claims/decideClaims.ts';
 import type { JobState } from './decideState.ts';
 
 /**
- * Like `decideReplaceable`, but each successor must fit where its own volumes are. No task is
- * stopped whose claim its successor could not use.
+ * Calls `find` with the needs of each instance, because a successor must fit where its own volumes
+ * are. No task is stopped whose claim its successor could not use.
  */
 export function replaceableWithState(
-  simulation: Simulation,
-  group: TaskGroup,
-  wish: ReplaceableInput<TaskView>,
   {
+    group,
     spec,
     state,
-  }: { readonly spec: ServiceJobObject['spec']; readonly state: JobState | undefined },
+  }: {
+    readonly group: TaskGroup;
+    readonly spec: ServiceJobObject['spec'];
+    readonly state: JobState | undefined;
+  },
+  wish: ReplaceableInput<TaskView>,
+  find: (wish: ReplaceableInput<TaskView>) => Replaceable<TaskView>,
 ): Replaceable<TaskView> {
-  if (!hasInstanceClaims(spec)) return decideReplaceable(simulation, group, wish);
+  if (!hasInstanceClaims(spec)) return find(wish);
   if (state === undefined) return { tasks: [], held: 'the claims of the instances cannot be read' };
   const faultOf = ({ instance }: TaskView) => state.instances[instance]?.fault;
-  const found = decideReplaceable(simulation, group, {
+  const found = find({
     ...wish,
     candidates: wish.candidates.filter((task) => faultOf(task) === undefined),
     groupOf: ({ instance }) => withClaims(group, state.instances[instance]),

@@ -18,6 +18,7 @@ import {
   type RoleTable,
   roleNotFound,
 } from '../../capacity/roleTable.ts';
+import type { ReservedExcess } from '../../reservations/reservedAboveLimit.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { GuaranteeTree, type QuotaVerdict } from './judgeQuotas.ts';
@@ -28,6 +29,8 @@ export interface QuotaFigures {
   /** Usage of tasks by tier and role. */
   readonly tierUse?: TierUse;
   readonly capacity: Resources;
+  /** Returns the limits of the Quota's role that Reservations alone exceed. */
+  readonly reservedAbove: (limits: Resources) => readonly ReservedExcess[];
 }
 
 type QuotaStatus = NonNullable<QuotaObject['status']>;
@@ -56,7 +59,7 @@ export function quotaStatus(
   const consumed = figures.consumed.get(quota.spec.role) ?? {};
   const tierUse = figures.tierUse?.get(quota.spec.role) ?? {};
   const tree = treeWith(table, decided);
-  const over = overCommitted(values, { consumed, tierUse }, tree, figures.capacity);
+  const over = overCommitted(values, { consumed, tierUse }, tree, figures);
   const unknown = table.withoutRole.has(quota.spec.role)
     ? roleNotFound(quota.spec.role)
     : undefined;
@@ -164,16 +167,18 @@ const IN_EFFECT: ConditionValue = {
 
 /**
  * Computes the OverCommitted condition. It is True if the cluster cannot meet a quota that is in
- * effect, because the quota was forced or agents are gone or closed.
+ * effect, because the quota was forced, Reservations exceed it, or agents are gone or closed.
  */
 function overCommitted(
   { limits, guarantees, tierLimits }: QuotaValues,
   { consumed, tierUse }: { readonly consumed: Resources; readonly tierUse: TierAmounts },
   tree: GuaranteeTree,
-  capacity: Resources,
+  { capacity, reservedAbove }: QuotaFigures,
 ): ConditionValue {
+  const exceeded = aboveLimits(limits, consumed, '');
   const parts = [
-    ...aboveLimits(limits, consumed, ''),
+    ...exceeded,
+    ...(exceeded.length === 0 ? [] : reservedAbove(limits).map(({ message }) => message)),
     ...TIERS.flatMap((tier) =>
       aboveLimits(tierLimits?.[tier] ?? {}, tierUse[tier] ?? {}, ` of tier ${tier}`),
     ),

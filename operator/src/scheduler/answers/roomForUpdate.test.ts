@@ -20,18 +20,14 @@ test.each([
     gatherSnapshot({ ...none, world, reservations: new Map(), inMaintenance: new Set(), nowMs: 0 });
   const { tasks } = snapshot().ledger;
   const group = { ...tasks[0], resources: { cpus }, constraints: [] } as TaskGroup;
+  const wish = { candidates: tasks, count: 1, leaving: [], owed: 1 };
   const agentsRead: number[] = [];
   const found = roomForUpdate(
     { world, snapshot, currentSnapshot: snapshot, planned: () => [], coming: () => [], nowMs: 0 },
-    { group, tasks, sinceMs: 0, owesRoom: true },
+    { ...wish, group, sinceMs: 0 },
     (simulation) => {
       agentsRead.push(simulation.hosts.length);
-      return decideReplaceable(simulation, group, {
-        candidates: tasks,
-        count: 1,
-        leaving: [],
-        owed: 1,
-      });
+      return decideReplaceable(simulation, group, wish);
     },
   );
   expect([...(found.agents?.values() ?? [])]).toEqual(['a']);

@@ -1,118 +1,114 @@
+/**
+ * Does the successor have room? An update stops an instance only if the answer is yes.
+ *
+ * Each step builds a simulation of the cluster. `decideReplaceable` then removes an old task from
+ * it and tries to place that task's successor. The first step that finds room gives the answer.
+ *
+ * 1. Try the agents of the old tasks only. This is the usual case, and it reads no other agent.
+ * 2. Try all agents.
+ * 3. Ask preemption which tasks the successors may stop (`proposeVictims`), and try all agents
+ *    without these tasks. Preemption applies its own rules, such as those for gangs and budgets.
+ *
+ * The steps read a snapshot that all jobs share, and that may be outdated. So if a successor takes
+ * any room besides that of its old task, the steps are repeated with a current snapshot, and without
+ * the room that the updates of other jobs have planned to use.
+ *
+ * Example: an agent with 4 CPUs runs `shop` (production, 2 CPUs) and two preemptible tasks with
+ * 1 CPU each. A new image for `shop` passes step 1. An update to 3 CPUs fails steps 1 and 2, and
+ * passes step 3 with one victim. If the two tasks are a gang whose budget allows one eviction,
+ * preemption names no victim, so the update is held and `shop` keeps running.
+ *
+ * The answer is a prediction: the API server can still refuse an eviction. The instance then gets
+ * its former template back, if `hasRoomOnlyFor` finds room for it.
+ */
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
-import { isoTime } from '../../../../common/model/timestamps.ts';
-import { hasReclaim } from '../../allocator/sharingAt.ts';
+import type { Allocation } from '../../allocator/types.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
-import { agentsById, clusterFigures, kindsOf } from '../../placement/clusterFigures.ts';
-import type { Replaceable } from '../../placement/decideReplaceable.ts';
-import { Budgets } from '../../placement/preemption/budgets.ts';
-import { ruleFor } from '../../placement/preemption/rules.ts';
-import type { RoomOnAgent, Simulation } from '../../placement/simulation.ts';
+import { agentsById, clusterFigures } from '../../placement/clusterFigures.ts';
+import { decidePendingReport } from '../../placement/decidePendingReport.ts';
+import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
+import type { Simulation } from '../../placement/simulation.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { isStuckTerminating } from '../../tasks/terminating.ts';
+import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
+import type { ProposedVictims } from '../passes/proposeVictims.ts';
 import { type ClusterSources, simulate } from './explainWaiting.ts';
 
 /** The tasks of a workload that an update wants to replace. */
-export interface Replacement {
+export interface Replacement extends ReplaceableInput<TaskView> {
+  /** The needs of the successors. */
   readonly group: TaskGroup;
   /** When the update began. The delays of preemption and reclaim count from then. */
   readonly sinceMs: number;
-  /** The tasks that are next in turn. */
-  readonly tasks: readonly TaskView[];
-  /** True if the successors of tasks that were stopped earlier still need room. */
-  readonly owesRoom: boolean;
-  readonly preemption?: PreemptionAnswers | undefined;
 }
 
 interface UpdateSources extends ClusterSources {
   readonly currentSnapshot: ClusterSources['snapshot'];
-  /** The free room that the updates of other jobs count on. */
-  readonly planned: () => readonly RoomOnAgent[];
+  readonly planned: () => readonly PlannedSuccessor[];
+  readonly preemption?: PreemptionAnswers | undefined;
 }
 
+/** Places the successors in a simulation, as `decideReplaceable` does. */
 type Decide = (simulation: Simulation) => Replaceable<TaskView>;
 
-interface Victims {
-  readonly tasks: readonly TaskView[];
-  /** What protects the other tasks that rank below the group. */
-  readonly whyNotMore?: string | undefined;
-}
-
-/**
- * Calls `decide` with the cluster as it is without the tasks that the successors may stop now.
- * The shared snapshot may lack the latest successors, so free room is confirmed in a current one.
- */
+/** Returns the old tasks whose successors have room. The top of this file lists the steps. */
 export function roomForUpdate(
   sources: UpdateSources,
   replacement: Replacement,
   decide: Decide,
 ): Replaceable<TaskView> {
-  const found = findRoom(sources, replacement, decide);
+  const { group } = replacement;
+  const propose = lazy(() => askPreemption(sources, replacement));
+  const found = findRoom(sources, replacement, { decide, propose });
   const takesFreeRoom = (task: TaskView): boolean =>
-    found.agents?.get(task) !== task.agent || needsMore(replacement.group, task);
-  if (!found.tasks.some(takesFreeRoom)) return found;
+    found.agents?.get(task) !== task.agent || needsMore(group, task);
+  if (found.victims === undefined && !found.tasks.some(takesFreeRoom)) return found;
   const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
-  return findRoom(current, replacement, (simulation) => {
-    for (const room of sources.planned()) simulation.setAside(room);
+  const ofOthers = sources.planned().filter((planned) => planned.group.jobKey !== group.jobKey);
+  const besideOthers: Decide = (simulation) => {
+    for (const { room } of ofOthers) simulation.setAside(room);
     return decide(simulation);
-  });
+  };
+  return findRoom(current, replacement, { decide: besideOthers, propose });
 }
 
+/** Runs steps 1 to 3 on one snapshot. */
 function findRoom(
-  sources: ClusterSources,
+  sources: UpdateSources,
   replacement: Replacement,
-  decide: Decide,
+  { decide, propose }: { readonly decide: Decide; readonly propose: () => ProposedVictims },
 ): Replaceable<TaskView> {
+  const { group } = replacement;
   const inPlace = roomInPlace(sources, replacement, decide);
   if (inPlace !== undefined) return inPlace;
-  const { world, nowMs } = sources;
-  const { group, sinceMs, tasks, preemption } = replacement;
-  const { snapshot, ledger } = sources.snapshot();
-  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
-  const forbidden = whyNotPreempting(role, { sinceMs, nowMs });
-  const without = (victims: Victims): Replaceable<TaskView> => {
-    const found = decide(simulateWithout(sources, group, victims.tasks));
-    const { whyNotMore } = victims;
-    return found.held && whyNotMore ? { ...found, held: `${found.held}; ${whyNotMore}` } : found;
-  };
-  if (preemption === undefined || group.tier !== 'preemptible' || !hasReclaim(snapshot.roles)) {
-    if (!kindsOf(ledger.tasks).some((kind) => ruleFor(group, kind))) return without({ tasks: [] });
-    return without(
-      forbidden ? { tasks: [], whyNotMore: forbidden } : lowerTasks(sources, replacement),
-    );
-  }
-  // Under reclaim each victim changes which others are borrowed, so only a plan can name them.
-  const asItIs = without({ tasks: [] });
-  if (asItIs.held === undefined) return asItIs;
-  const { plans, noPlan, changesAtMs } = preemption.propose(group, [], tasks.length, {
-    tasks,
-    sinceMs,
-  });
-  const victims = plans.flatMap((plan) => plan.victims);
-  if (forbidden && victims.length > 0) return without({ tasks: [], whyNotMore: forbidden });
-  const later = Number.isFinite(changesAtMs)
-    ? `further tasks of other roles cannot be reclaimed before ${isoTime(changesAtMs)}`
-    : undefined;
-  return without({ tasks: victims, whyNotMore: noPlan?.isBlocked ? noPlan.why : later });
+  const withoutPreemption = decide(simulateWithout(sources, group, { victims: [] }));
+  // If only some tasks have room, they go first. The next reconcile asks again for the others.
+  if (withoutPreemption.held === undefined || withoutPreemption.tasks.length > 0)
+    return withoutPreemption;
+  const { victims, whyNotMore } = propose();
+  const ending = [...victims, ...sources.planned().flatMap((planned) => planned.victims)];
+  const found =
+    victims.length === 0
+      ? withoutPreemption
+      : { ...decide(simulateWithout(sources, group, { victims: ending })), victims };
+  return found.held && whyNotMore ? { ...found, held: `${found.held}; ${whyNotMore}` } : found;
 }
 
-/** Tries the usual case, which reads no other agent: each successor fits where its old task runs. */
-function roomInPlace(
-  sources: ClusterSources,
-  { group, tasks, owesRoom }: Replacement,
-  decide: Decide,
-) {
-  // A successor that needs no more than its old task takes nothing from the earlier successors.
-  if (owesRoom && tasks.some((task) => needsMore(group, task))) return undefined;
+/** Step 1. Returns undefined unless every successor fits on the agent of its old task. */
+function roomInPlace(sources: ClusterSources, replacement: Replacement, decide: Decide) {
+  const { group, candidates, count, leaving, owed } = replacement;
+  const tasks = candidates.slice(0, count);
+  // A larger successor could take room that earlier successors need, and they may be on any agent.
+  if (leaving.length + owed > 0 && tasks.some((task) => needsMore(group, task))) return undefined;
   const { snapshot } = sources.snapshot();
   const own = new Set(tasks.flatMap(({ agent }) => agentsById(snapshot.agents).get(agent) ?? []));
-  const podSlots = slotsWithout(sources, []);
+  const podSlots = slotsWithout(sources, { victims: [] });
   const found = decide(simulate(sources, group, snapshot, { agents: [...own], podSlots }));
   return tasks.every((task) => found.agents?.get(task) === task.agent) ? found : undefined;
 }
@@ -120,37 +116,55 @@ function roomInPlace(
 const needsMore = ({ tier, resources, revocable }: TaskGroup, old: TaskView): boolean =>
   tier !== old.tier || !fits(resources, old.resources) || !fits(revocable, old.revocable);
 
-/** Returns the tasks of a lower tier or priority, as far as their budgets allow. */
-function lowerTasks({ world, snapshot, nowMs }: ClusterSources, replacement: Replacement): Victims {
-  const { group } = replacement;
-  const budgets = new Budgets(world.budgets.list(), new Map());
-  const lower = snapshot().ledger.tasks.filter(
-    (task) =>
-      task.jobKey !== group.jobKey && ruleFor(group, task) && !isStuckTerminating(task.pod, nowMs),
-  );
-  // A budget is best spent where the old tasks leave room.
-  const near = replacement.tasks.flatMap((old) => lower.filter(({ agent }) => agent === old.agent));
-  const tasks: TaskView[] = [];
-  let whyNotMore: string | undefined;
-  for (const task of new Set([...near, ...lower])) {
-    const limit = budgets.limitOf(task.pod);
-    if (limit === undefined || limit.left-- > 0) tasks.push(task);
-    else whyNotMore ??= `preemption is limited ${limit.cause}`;
-  }
-  return { tasks, whyNotMore };
+const NO_VICTIMS: ProposedVictims = { victims: [], whyNotMore: undefined };
+
+/** Returns the victims for step 3. There are none while the role's settings forbid preemption. */
+function askPreemption(sources: UpdateSources, replacement: Replacement): ProposedVictims {
+  const { world, nowMs, preemption } = sources;
+  const { group, sinceMs } = replacement;
+  const proposed = preemption?.proposeVictims({ ...replacement, planned: sources.planned() });
+  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+  const forbidden = whyNotPreempting(role, { sinceMs, nowMs });
+  if (forbidden === undefined || !proposed?.victims.length) return proposed ?? NO_VICTIMS;
+  return { victims: [], whyNotMore: forbidden };
 }
 
-function simulateWithout(sources: ClusterSources, group: TaskGroup, victims: readonly TaskView[]) {
+/**
+ * True if a task of `former` fits in the cluster now, and a task of `target` does not. The room that
+ * is held for the job's own successors counts as free.
+ */
+export function hasRoomOnlyFor(
+  sources: ClusterSources,
+  { former, target }: { readonly former: TaskGroup; readonly target: TaskGroup },
+): boolean {
+  const simulation = simulateWithout(sources, target, { victims: [], holdsOf: target.jobKey });
+  const hasRoom = (group: TaskGroup): boolean =>
+    decidePendingReport(simulation, { ...group, replaces: former.resources }).fits;
+  return hasRoom(former) && !hasRoom(target);
+}
+
+/** The allocations that a simulation leaves out, besides gathered room, which yields to updates. */
+interface LeftOut {
+  readonly victims: readonly TaskView[];
+  /** The key of a workload whose holds are left out. */
+  readonly holdsOf?: string;
+}
+
+const isCountedHold = (
+  { kind, yieldsToHolds, heldFor }: Allocation,
+  { holdsOf }: LeftOut,
+): boolean => kind === 'hold' && !yieldsToHolds && (holdsOf === undefined || heldFor !== holdsOf);
+
+function simulateWithout(sources: ClusterSources, group: TaskGroup, leftOut: LeftOut): Simulation {
   const { snapshot, ledger } = sources.snapshot();
-  const podSlots = slotsWithout(sources, victims);
-  if (victims.length === 0 && !snapshot.allocations.some(({ yieldsToHolds }) => yieldsToHolds))
+  const podSlots = slotsWithout(sources, leftOut);
+  const allHolds = snapshot.allocations.filter(({ kind }) => kind === 'hold');
+  const holds = allHolds.filter((hold) => isCountedHold(hold, leftOut));
+  if (leftOut.victims.length === 0 && holds.length === allHolds.length)
     return simulate(sources, group, snapshot, { podSlots });
-  const gone = new Set(victims);
-  const tasks = ledger.tasks.filter((task) => !gone.has(task));
+  const gone = new Set(leftOut.victims.map(({ key }) => key));
+  const tasks = ledger.tasks.filter(({ key }) => !gone.has(key));
   const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
-  const holds = snapshot.allocations.filter(
-    ({ kind, yieldsToHolds }) => kind === 'hold' && !yieldsToHolds,
-  );
   return simulate(
     sources,
     group,
@@ -159,17 +173,17 @@ function simulateWithout(sources: ClusterSources, group: TaskGroup, victims: rea
   );
 }
 
-/** The Pod slots that are free after the victims have ended, unless they are held. */
-function slotsWithout(sources: ClusterSources, victims: readonly TaskView[]) {
+/** Counts the Pod slots of each agent that are free and not held, once the victims have ended. */
+function slotsWithout(sources: ClusterSources, leftOut: LeftOut) {
   const { snapshot, ledger } = sources.snapshot();
-  const victimsOn = Map.groupBy(victims, ({ agent }) => agent);
+  const victims = new Map(leftOut.victims.map((task) => [task.key, task]));
+  const victimsOn = Map.groupBy(victims.values(), ({ agent }) => agent);
   const left = (id: AgentId): number => {
     const agent = agentsById(snapshot.agents).get(id);
     const free = slotsLeft(sources.world, id, ledger) + (victimsOn.get(id)?.length ?? 0);
     if (free <= 0 || agent === undefined) return free;
     const { taken } = clusterFigures(snapshot).roomOn(agent);
-    const held = taken.filter((it) => it.kind === 'hold' && !it.yieldsToHolds);
-    return Math.max(0, free - held.length);
+    return Math.max(0, free - taken.filter((hold) => isCountedHold(hold, leftOut)).length);
   };
   return { left };
 }

@@ -17,6 +17,8 @@ export interface HoldRequest extends HoldTarget {
   readonly needs?: Resources;
   /** The live tasks that must end before the instance can start. */
   readonly victims: readonly TaskView[];
+  /** The resources of the task that the instance succeeds: see `TaskGroup.replaces`. */
+  readonly replaces?: Resources | undefined;
 }
 
 /** Reads one kind of object, and requests the holds that follow from it. */

@@ -6,41 +6,64 @@ import type { RoomOnAgent } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 
-interface Planned {
+/** A successor that an update has planned, and that has no hold yet for all that it needs. */
+export interface PlannedSuccessor {
+  readonly group: TaskGroup;
+  /** The room that the successor needs beyond its old task and its hold. */
+  readonly room: RoomOnAgent;
+  /** The tasks that the successors of its batch will preempt. */
+  readonly victims: readonly TaskView[];
+}
+
+/** The part of a job's plan that concerns its successors. */
+interface UpdateStep {
+  readonly group: TaskGroup;
+  /** The agent on which the successor of each chosen task fits. */
+  readonly agents: ReadonlyMap<TaskView, AgentId>;
+  readonly victims: readonly TaskView[];
+  /** The tasks that the plan stops. */
+  readonly stopped: readonly TaskView[];
+  /** The instances that have no task and have not begun a preemption. */
+  readonly waiting: ReadonlySet<number>;
+}
+
+interface Planned extends Pick<UpdateStep, 'group' | 'victims'> {
   readonly old: TaskView;
   readonly agent: AgentId;
-  readonly group: TaskGroup;
 }
 
 /**
- * The free room that updates count on before `SuccessorHolds` holds it, so that two updates do not count
- * on the same room. A hold begins when the old task is being stopped or, on another agent, has ended.
+ * Remembers the room and the victims that updates count on until a hold protects them, so that two
+ * updates do not count on the same. A hold begins when the old task is being stopped or, on another
+ * agent, has ended. If the successor needs victims, the hold begins with its preemption.
  * Does not: keep the room from waiting tasks, or survive a change of leader.
  */
 export class PlannedSuccessors {
   readonly #pods: World['pods'];
-  /** By `namespace/name` of the job. */
+  /** The keys are the `namespace/name` of the jobs. */
   readonly #byJob = new Map<string, readonly Planned[]>();
 
   constructor(pods: World['pods']) {
     this.#pods = pods;
   }
 
-  /** `agents` has the agent of each old task's successor. */
-  add(job: string, group: TaskGroup, agents: ReadonlyMap<TaskView, AgentId>): void {
-    const added = Array.from(agents, ([old, agent]) => ({ old, agent, group }));
-    const keys = new Set(added.map(({ old }) => old.key));
-    const earlier = this.#byJob.get(job)?.filter(({ old }) => !keys.has(old.key)) ?? [];
-    this.#byJob.set(job, [...earlier, ...added]);
-  }
-
-  /** Call it after each decision about a job. It keeps the plans that are being carried out. */
-  review(job: string, kills: readonly { readonly task: TaskView }[]): void {
-    const keys = new Set(kills.map(({ task }) => task.key));
-    const begun = this.#byJob
-      .get(job)
-      ?.filter(({ old }) => keys.has(old.key) || this.#stateOf(old) === 'stopping');
-    if (begun?.length) this.#byJob.set(job, begun);
+  /** Records the successors of the tasks that a job stops now, and forgets those that are done. */
+  record(job: string, { group, agents, victims, stopped, waiting }: UpdateStep): void {
+    const added = stopped.flatMap((old) => {
+      const agent = agents.get(old);
+      return agent === undefined ? [] : { old, agent, group, victims };
+    });
+    const addedKeys = new Set(added.map(({ old }) => old.key));
+    const stoppedKeys = new Set(stopped.map(({ key }) => key));
+    const isUnderWay = (planned: Planned): boolean => {
+      const { old } = planned;
+      const state = this.#stateOf(old);
+      if (state === 'ended') return planned.victims.length > 0 && waiting.has(old.instance);
+      return state === 'stopping' || stoppedKeys.has(old.key);
+    };
+    const earlier = this.#byJob.get(job)?.filter(({ old }) => !addedKeys.has(old.key)) ?? [];
+    const all = [...earlier.filter(isUnderWay), ...added];
+    if (all.length > 0) this.#byJob.set(job, all);
     else this.forget(job);
   }
 
@@ -48,18 +71,21 @@ export class PlannedSuccessors {
     this.#byJob.delete(job);
   }
 
-  /** Returns the room that the updates of other jobs count on. */
-  ofOthers(job: string): readonly RoomOnAgent[] {
-    return [...this.#byJob]
-      .flatMap(([key, planned]) => (key === job ? [] : planned))
-      .flatMap((planned) => this.#unheld(planned) ?? []);
+  /** Returns the planned successors of all jobs. */
+  list(): readonly PlannedSuccessor[] {
+    return [...this.#byJob.values()].flat().flatMap((planned) => {
+      const room = this.#unheld(planned);
+      return room === undefined ? [] : { group: planned.group, room, victims: planned.victims };
+    });
   }
 
-  #unheld({ old, agent, group: { resources, revocable } }: Planned): RoomOnAgent | undefined {
+  #unheld({ old, agent, victims, group }: Planned): RoomOnAgent | undefined {
+    const { resources, revocable } = group;
     const state = this.#stateOf(old);
-    if (state === 'ended') return undefined;
-    if (agent !== old.agent) return { agent, resources, revocable, pods: 1 };
-    if (state === 'stopping') return undefined;
+    const moves = agent !== old.agent;
+    const isHeld = victims.length === 0 && (state === 'ended' || (state === 'stopping' && !moves));
+    if (isHeld) return undefined;
+    if (moves) return { agent, resources, revocable, pods: 1 };
     return {
       agent,
       resources: subtract(resources, old.resources),

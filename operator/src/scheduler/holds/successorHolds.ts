@@ -1,5 +1,11 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
-import { fits, min, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+import {
+  fits,
+  max,
+  min,
+  NO_RESOURCES,
+  type Resources,
+} from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
@@ -8,6 +14,7 @@ import { roomFor } from '../../capacity/roomFor.ts';
 import { type AgentFigures, allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
+import { replacedBy } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
 import { isReplaced, type Successor, successorOf } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
@@ -117,7 +124,8 @@ export class SuccessorHolds implements HoldSource {
         const { role, tier } = workload ?? old;
         const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
         const victims = live === undefined ? [] : [live];
-        const whole = { ...target, instance, resources, revocable, victims };
+        const replaces = replacedBy({ tier }, old);
+        const whole = { ...target, instance, resources, revocable, victims, replaces };
         const request = this.#requestOf(whole, replacement);
         if (request === undefined || !isWhole(request)) replacement.hasGap = true;
         if (request !== undefined) book.add(request);
@@ -132,12 +140,16 @@ export class SuccessorHolds implements HoldSource {
 
   /** Returns the request for all room of the successor, or else for the room of the old task. */
   #requestOf(whole: HoldRequest, replacement: Replacement): HoldRequest | undefined {
-    const { old, hasGap } = replacement;
+    const { old, successor, hasGap } = replacement;
     const [live] = whole.victims;
     const isLarger = !fits(whole.resources, old.resources);
     // No update has checked the quota for a guest that has grown, so it waits like a new Pod.
     if (old.pod.guest !== undefined && isLarger) return undefined;
-    if (this.#hasRoom(whole, replacement)) {
+    // The update has checked the quota for the size that it noted, and only with its victims gone.
+    const isChecked =
+      successor.needsVictims !== true &&
+      fits(whole.resources, max(successor.resources, old.resources));
+    if (isChecked && this.#hasRoom(whole, replacement)) {
       if (live !== undefined && !this.#mayHoldBeside(live, replacement)) return undefined;
       const isLate = isLarger && hasGap && this.#options.world.quotas.size > 0;
       return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;

@@ -77,7 +77,9 @@ function enterWhole(
   const groups = new Set<TaskGroup>();
   const verdicts = requests.map((request): CheckedHold => {
     const pending = pendingGroupOf(workloads, request);
-    const group = pending ?? standInFor(workloads, request);
+    const { replaces } = request;
+    const needs = pending ?? standInFor(workloads, request);
+    const group = replaces === undefined ? needs : { ...needs, replaces };
     groups.add(group);
     // The members of a gang that need no victims are entered later, and its spread depends on them.
     const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';

@@ -26,7 +26,8 @@ import { decideFirstVictims } from './decideFirstVictims.ts';
 import { type FrameworkParts, FrameworkPasses } from './frameworks/frameworkPasses.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
 import { previewReclaim } from './previewReclaim.ts';
-import { proposeRoom, type Replaced } from './proposeRoom.ts';
+import { proposeRoom } from './proposeRoom.ts';
+import { type ProposedVictims, proposeVictims, type VictimQuestion } from './proposeVictims.ts';
 import { ReclaimPace } from './reclaimPace.ts';
 import { RefusedEvictions } from './refusedEvictions.ts';
 import { Shares } from './shares.ts';
@@ -53,18 +54,18 @@ export interface PreemptionController extends Controller {
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
   /**
    * Returns the decision for tasks of a group, and changes nothing. `besides` are the agents on
-   * which other tasks of the group would start now.
+   * which other tasks of the group would start now. Waiting times and minimum run times do not apply.
    */
-  propose(
-    group: TaskGroup,
-    besides: readonly AgentId[],
-    tasks?: number,
-    replaced?: Replaced,
-  ): Decision;
+  propose(group: TaskGroup, besides: readonly AgentId[], tasks?: number): Decision;
+  /** Returns the tasks that the successors of an update would preempt now, and changes nothing. */
+  proposeVictims(question: VictimQuestion): ProposedVictims;
 }
 
 /** The methods that change nothing. */
-export type PreemptionAnswers = Pick<PreemptionController, 'whyNot' | 'propose' | 'shares'>;
+export type PreemptionAnswers = Pick<
+  PreemptionController,
+  'whyNot' | 'propose' | 'proposeVictims' | 'shares'
+>;
 
 const CHECK_MS = 1_000;
 
@@ -107,8 +108,8 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     shares: () => tools.shares.now(),
     previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
     reconcile: (key) => drive(tools, key, inherited()),
-    propose: (group, besides, tasks = 1, replaced) =>
-      proposeRoom(tools, group, { besides, tasks, replaced }),
+    propose: (group, besides, tasks = 1) => proposeRoom(tools, group, { besides, tasks }),
+    proposeVictims: (question) => proposeVictims(tools, question),
   };
 }
 

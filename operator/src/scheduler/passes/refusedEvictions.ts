@@ -7,11 +7,17 @@ import type { TaskView } from '../../tasks/taskView.ts';
 const REFUSAL_MS = 15_000;
 const MAX_REMEMBERED = 10_000;
 
+interface Refusal {
+  readonly uid: string;
+  readonly answer: string;
+  readonly atMs: number;
+}
+
 /** The evictions that the API server has refused, for example because of a webhook. */
 export class RefusedEvictions {
   readonly #clock: Clock;
   readonly #untilMs = new Map<string, number>();
-  readonly #ever = new BoundedMap<string, true>(MAX_REMEMBERED);
+  readonly #ever = new BoundedMap<string, Refusal>(MAX_REMEMBERED);
   #current: Refusals = { answers: new Map(), wasRefused: (uid) => this.#ever.has(uid) };
 
   constructor(clock: Clock) {
@@ -21,8 +27,16 @@ export class RefusedEvictions {
   add({ pod }: TaskView, answer: string): void {
     const { uid = '' } = pod.metadata;
     this.#untilMs.set(uid, this.#clock.monotonicMs() + REFUSAL_MS);
-    this.#ever.set(uid, true);
+    this.#ever.set(uid, { uid, answer, atMs: this.#clock.nowMs() });
     this.#current = { ...this.#current, answers: new Map(this.#current.answers).set(uid, answer) };
+  }
+
+  /** Like `current`, but also takes every refusal since `sinceMs` as final. */
+  since(sinceMs: number): Refusals {
+    const { answers, wasRefused } = this.current();
+    const later = [...this.#ever.values()].filter(({ atMs }) => atMs >= sinceMs);
+    const entries = later.map(({ uid, answer }) => [uid, answer] as const);
+    return { answers: new Map([...answers, ...entries]), wasRefused };
   }
 
   /** The result is replaced whenever it changes. */

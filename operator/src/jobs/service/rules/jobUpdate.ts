@@ -10,6 +10,8 @@ export interface UpdateInstance {
   readonly sinceMs: number;
   /** True if the instance has been ready for the whole watch before. */
   readonly hasPassed?: boolean;
+  /** True if the instance was started with its old template during this update. */
+  readonly isRestored?: boolean;
 }
 
 export interface UpdateInput {
@@ -147,7 +149,8 @@ type InstanceProgress =
  *    Both also wait while the target template is blocked.
  * 3. At most `disruptionsAllowed` healthy instances are stopped.
  * 4. An instance is not stopped if its successor would not fit, even with the capacity that it
- *    frees.
+ *    frees. If the successor finds no room after all, the caller lists the instance in `behind`,
+ *    and it restarts with its old template.
  * 5. An instance that waits for capacity delays no other, because the update may free that
  *    capacity. If it takes the capacity of a replaced instance, the replaced instance waits
  *    instead.
@@ -223,15 +226,23 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
   };
 }
 
-/** Selects the broken instances to stop. Room is checked only until the target template works. */
+/**
+ * Selects the broken instances to stop. Room is checked only until the target template works, and
+ * for restored instances, which would otherwise be stopped again before they are ready.
+ */
 function stoppable(
   { instances, targetHash, mayRecover, replaceable }: UpdateInput,
   broken: readonly number[],
   stopped: readonly number[],
 ): readonly number[] {
-  const inTurn = broken.filter((instance) => mayRecover?.(instance) === true);
   const works = instances.some((pod) => pod.templateHash === targetHash && isWorking(pod));
-  if (inTurn.length === 0 || works) return broken;
+  const restored = new Set(
+    instances.flatMap((pod) => (pod.isRestored === true ? pod.instance : [])),
+  );
+  const inTurn = broken.filter(
+    (instance) => restored.has(instance) || (!works && mayRecover?.(instance) === true),
+  );
+  if (inTurn.length === 0) return broken;
   const checked = new Set(inTurn);
   const fitting = new Set(replaceable({ inTurn, count: inTurn.length, stopped, areBroken: true }));
   return broken.filter((instance) => !checked.has(instance) || fitting.has(instance));
@@ -267,7 +278,7 @@ function progressOf(
 ): InstanceProgress {
   const isTolerated = input.tolerated?.has(instance) === true;
   if (pod === undefined) {
-    if (input.behind?.has(instance) === true) return 'Behind';
+    if (input.behind?.has(instance) === true) return replaced.has(instance) ? 'Replaced' : 'Behind';
     if (replaced.has(instance) && !input.throttled.has(instance)) return 'Replaced';
     if (isTolerated) return 'Failed';
     return input.throttled.has(instance) ? 'Arriving' : 'Waiting';

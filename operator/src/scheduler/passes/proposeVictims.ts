@@ -1,0 +1,100 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
+import { hasVictims } from '../../placement/preemption/rights.ts';
+import { expectEnd } from '../../placement/preemption/state.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
+import type { PlanTools } from './applyPlans.ts';
+import { splitGatherers } from './gathering/splitGatherers.ts';
+import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import { MAX_GROUP_VISITS } from './planRoom.ts';
+
+/** The tasks that an update wants to replace, and that have no room for their successors. */
+export interface VictimQuestion {
+  /** The needs of the successors. `groupOf` gives them for each task, if they differ. */
+  readonly group: TaskGroup;
+  readonly groupOf?: ((old: TaskView) => TaskGroup) | undefined;
+  /** The old tasks, in the order in which to replace them. At most `count` are replaced. */
+  readonly candidates: readonly TaskView[];
+  readonly count: number;
+  /** When the update began. The delay of reclaim counts from then. */
+  readonly sinceMs: number;
+  /** Successors that updates have planned earlier. They keep their room and their victims. */
+  readonly planned: readonly PlannedSuccessor[];
+}
+
+export interface ProposedVictims {
+  readonly victims: readonly TaskView[];
+  /** Why further tasks cannot be preempted now, if they would make room. */
+  readonly whyNotMore: string | undefined;
+}
+
+/** The search ends after this many old tasks whose successors get no room. */
+const MAX_FAILURES = 64;
+
+/**
+ * Returns the tasks that the successors of an update would preempt, by the rules of a real
+ * preemption. It decides for one old task after the other, and changes nothing.
+ *
+ * A Pod whose eviction was refused since the update began is never a victim. Otherwise the update
+ * would stop its instance again and again for the same Pod.
+ */
+export function proposeVictims(tools: PlanTools, question: VictimQuestion): ProposedVictims {
+  const { group, groupOf, candidates, count, sinceMs, planned } = question;
+  const refusals = tools.refusedEvictions.since(sinceMs);
+  const state = gatherPreemption(tools, refusals, { group, tasks: count });
+  const { forecast } = state;
+  for (const successor of planned) enterPlanned(state, successor);
+  const { usable, kept } = splitGatherers(tools, state, group);
+  const times = { sinceMs, nowMs: tools.clock.nowMs() };
+  const victims: TaskView[] = [];
+  const failures: Decision[] = [];
+  let fairShareVictims = tools.pace.left(forecast.index.size);
+  let replaced = 0;
+  for (const old of candidates) {
+    const isSpent = failures.length === MAX_FAILURES || forecast.visits >= MAX_GROUP_VISITS;
+    if (replaced === count || (isSpent && replaced + failures.length > 0)) break;
+    const successor = groupOf?.(old) ?? group;
+    const terms = { times, fairShareVictims };
+    if (!hasVictims(state, successor, terms).now && usable.length === 0) break;
+    // After one search has failed on all agents, the end of another old task changes only its own.
+    const only = failures.length > 0 && groupOf === undefined && { agents: new Set([old.agent]) };
+    const ending = inForecast(state, [old]);
+    for (const task of ending) expectEnd(state, task);
+    const decision = state.gathered.beside(kept, () =>
+      decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
+    );
+    const [plan] = decision.plans;
+    if (plan === undefined) {
+      failures.push(decision);
+      for (const task of ending) expectEnd(state, task, -1);
+      continue;
+    }
+    replaced += 1;
+    victims.push(...plan.victims);
+    if (plan.rule === 'ReclaimFairShare') fairShareVictims -= plan.victims.length;
+  }
+  return { victims, whyNotMore: whyNotMore(failures) };
+}
+
+/** Finds tasks in the forecast, which may have read another version of their Pods. */
+const inForecast = ({ forecast }: GatheredState, tasks: readonly TaskView[]): readonly TaskView[] =>
+  tasks.flatMap(({ agent, key }) =>
+    forecast.tasksOn(agent).filter((task) => task.key === key && !forecast.isGone(task)),
+  );
+
+function enterPlanned(state: GatheredState, { group, room, victims }: PlannedSuccessor): void {
+  for (const task of inForecast(state, victims)) expectEnd(state, task);
+  const agent = state.forecast.agents.get(room.agent);
+  const { resources, revocable } = room;
+  if (agent !== undefined)
+    state.forecast.place({ ...group, resources, revocable }, agent, { isWhole: false });
+}
+
+function whyNotMore(failures: readonly Decision[]): string | undefined {
+  const blocked = failures.find(({ noPlan }) => noPlan?.isBlocked === true);
+  const changesAtMs = Math.min(...failures.map((decision) => decision.changesAtMs));
+  if (blocked !== undefined || !Number.isFinite(changesAtMs)) return blocked?.noPlan?.why;
+  return `further tasks of other roles cannot be reclaimed before ${isoTime(changesAtMs)}`;
+}

@@ -1,0 +1,90 @@
+import { describe, expect, test } from '@jest/globals';
+import { NODES } from '../../common/schema/kubeKinds.ts';
+import {
+  QUOTAS,
+  type QuotaObject,
+  RESERVATIONS,
+  type ReservationObject,
+  ROLES,
+} from '../../common/schema/mezzoKinds.ts';
+import { Shop } from './shop.ts';
+
+const ABOVE = 'which is above its limit';
+
+/** Role `eng` has a limit of 4 CPUs. Each Reservation is on node-1. */
+async function withReservations(reservations: Readonly<Record<string, object>>): Promise<Shop> {
+  const shop = new Shop({ instances: 0 });
+  for (const name of ['web', 'db']) shop.all.make(ROLES, `eng.${name}`, { path: `eng/${name}` });
+  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+  await shop.clock.advance(10_000);
+  for (const [name, spec] of Object.entries(reservations))
+    shop.all.make(RESERVATIONS, name, { role: 'eng', agent: 'node-1', ...spec });
+  await shop.clock.advance(20_000);
+  return shop;
+}
+
+const ready = (shop: Shop, name: string) =>
+  (shop.all.api.get(RESERVATIONS, { name }) as ReservationObject).status?.conditions?.find(
+    ({ type }) => type === 'Ready',
+  );
+const overCommitted = (shop: Shop) =>
+  (shop.all.api.get(QUOTAS, { name: 'eng' }) as QuotaObject).status?.conditions?.find(
+    ({ type }) => type === 'OverCommitted',
+  );
+const cpus = (amount: number) => ({ resources: { cpus: `${amount}` } });
+
+describe('a Reservation above the limit of its role', () => {
+  test('is bound, and both objects say that it exceeds the limit', async () => {
+    const shop = await withReservations({ large: cpus(6) });
+    const sentence =
+      'Reservations (large) keep 6 cpus for role eng and its sub-roles, which is above its limit of 4: they stay in effect, but the role gets no further cpus outside them until you raise its Quota or shrink them';
+    expect(ready(shop, 'large')).toMatchObject({
+      status: 'True',
+      reason: 'Bound',
+      message: `bound on node-1; ${sentence}`,
+    });
+    expect(overCommitted(shop)).toMatchObject({
+      status: 'True',
+      message: `cpus: consumed 6 is 2 above the limit 4; ${sentence}`,
+    });
+  });
+
+  test.each([
+    {
+      when: 'the limit is raised',
+      change: ({ all }: Shop) =>
+        all.api.patch(QUOTAS, { name: 'eng' }, 'merge', { spec: { limits: { cpus: '6' } } }),
+    },
+    {
+      when: 'it is shrunk',
+      change: ({ all }: Shop) =>
+        all.api.patch(RESERVATIONS, { name: 'large' }, 'merge', { spec: cpus(4) }),
+    },
+    {
+      when: 'its node is not ready',
+      change: ({ all }: Shop) => {
+        const status = { conditions: [{ type: 'Ready', status: 'Unknown' }] };
+        all.api.patch(NODES, { name: 'node-1' }, 'merge', { status }, { subresource: 'status' });
+      },
+    },
+  ])('is no longer reported when $when', async ({ change }) => {
+    const shop = await withReservations({ large: cpus(6) });
+    expect(ready(shop, 'large')?.message).toContain(ABOVE);
+    change(shop);
+    await shop.clock.advance(20_000);
+    expect(ready(shop, 'large')?.message).not.toContain(ABOVE);
+    expect(overCommitted(shop)?.status).toBe('False');
+  });
+});
+
+test('Reservations of sub-roles say that they exceed the limit of their parent together', async () => {
+  const shop = await withReservations({
+    web: { role: 'eng/web', ...cpus(3) },
+    db: { role: 'eng/db', ...cpus(2) },
+    cache: { role: 'eng/db', resources: { mem: '1Gi' } },
+  });
+  const sentence = `Reservations (db, web) keep 5 cpus for role eng and its sub-roles, ${ABOVE} of 4`;
+  for (const condition of [ready(shop, 'web'), ready(shop, 'db'), overCommitted(shop)])
+    expect(condition?.message).toContain(sentence);
+  expect(ready(shop, 'cache')?.message).toBe('bound on node-1');
+});

@@ -1,0 +1,237 @@
+import { describe, expect, test } from '@jest/globals';
+import { LABEL } from '../../common/model/labels.ts';
+import { DISRUPTION_BUDGETS, NODES } from '../../common/schema/kubeKinds.ts';
+import { QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { imageOf, KEY, Shop } from './shop.ts';
+
+/** Tests updates whose successors compete with other jobs for room or quota. */
+
+const template = (cpus: number, image = 'good:1') => ({
+  image,
+  resources: { cpus: `${cpus}`, mem: '64Mi' },
+});
+const on = (...values: readonly string[]) => [{ attribute: 'hostname', operator: 'In', values }];
+
+/** Starts the production job `shop` on one or two nodes with 8 CPUs each. */
+async function productionShop(instances: number, cpus: number, nodes = 1): Promise<Shop> {
+  const update = { watchSeconds: 1 };
+  const shop = new Shop({ tier: 'production', instances, template: template(cpus), update });
+  if (nodes === 1) cordon(shop, 'node-2');
+  shop.all.make(ROLES, 'ml', { path: 'ml' });
+  await shop.untilRolledOut('good:1');
+  return shop;
+}
+
+async function addJob(shop: Shop, name: string, spec: object): Promise<void> {
+  shop.all.make(SERVICE_JOBS, name, { role: 'ml', instances: 1, ...spec });
+  await shop.clock.advance(20_000);
+}
+
+const readyImages = (shop: Shop, job = KEY.name): readonly string[] =>
+  shop
+    .ready()
+    .filter(({ metadata }) => metadata.labels?.[LABEL.job] === job)
+    .map(imageOf)
+    .toSorted();
+
+/** Lets time pass, and returns the number of seconds in which the job lacked a ready instance. */
+async function secondsShort(shop: Shop, seconds: number): Promise<number> {
+  let short = 0;
+  for (let second = 0; second < seconds; second += 1) {
+    await shop.clock.advance(1_000);
+    if (readyImages(shop).length < (shop.job.spec.instances ?? 1)) short += 1;
+  }
+  return short;
+}
+
+const cordon = (shop: Shop, name: string) =>
+  shop.all.api.patch(NODES, { name }, 'merge', { spec: { unschedulable: true } });
+
+function protect(shop: Shop, job: string, maxUnavailable: number): void {
+  shop.all.api.create(DISRUPTION_BUDGETS, {
+    metadata: { name: job, namespace: KEY.namespace },
+    spec: { selector: { matchLabels: { [LABEL.job]: job } }, maxUnavailable },
+  } as never);
+}
+
+const refuseEvictions = (what: string) => (what.startsWith('evict') ? 'not now' : undefined);
+
+describe('an update to a larger size on a full node', () => {
+  /** `shop` has 4 CPUs of node-1, and two tasks of `train` have the rest. */
+  async function besideTraining(spec: object = {}): Promise<Shop> {
+    const shop = await productionShop(1, 4);
+    await addJob(shop, 'train', { instances: 2, template: template(2), ...spec });
+    return shop;
+  }
+
+  test('preempts a task that its budget allows to go', async () => {
+    const shop = await besideTraining();
+    protect(shop, 'train', 1);
+    await shop.clock.advance(5_000);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.clock.advance(30_000);
+    expect([readyImages(shop), readyImages(shop, 'train')]).toEqual([['good:2'], ['good:1']]);
+  });
+
+  test('stops nothing for a gang whose budget allows only one member to go', async () => {
+    const shop = await besideTraining({ gang: { minCount: 2 } });
+    protect(shop, 'train', 1);
+    await shop.clock.advance(5_000);
+    shop.change({ template: template(6, 'good:2') });
+    expect(await secondsShort(shop, 60)).toBe(0);
+    expect(shop.report).toMatch(/^UpdateHeld: .*disruption budgets/);
+  });
+
+  test('restores the former template once if the evictions are refused, and then waits', async () => {
+    const shop = await besideTraining();
+    await addJob(shop, 'waiting', { instances: 4, template: template(1) });
+    shop.refusal = refuseEvictions;
+    shop.change({ template: template(6, 'good:2') });
+    expect(await secondsShort(shop, 15)).toBeGreaterThan(0);
+    expect(readyImages(shop)).toEqual(['good:1']);
+    expect(await secondsShort(shop, 200)).toBe(0);
+    expect(shop.report).toMatch(/^UpdateHeld: .*refused to evict apps\/train/);
+  });
+
+  test('tries refused evictions again after a restart of the job', async () => {
+    const shop = await besideTraining();
+    shop.refusal = refuseEvictions;
+    shop.change({ template: template(6, 'good:2') });
+    await shop.clock.advance(60_000);
+    expect(readyImages(shop)).toEqual(['good:1']);
+    shop.refusal = () => undefined;
+    shop.change({ update: { restart: 'again' } });
+    await shop.clock.advance(30_000);
+    expect(readyImages(shop)).toEqual(['good:2']);
+  });
+
+  test('waits for victims that stop slowly, without the former template', async () => {
+    const shop = await besideTraining({ template: template(2, 'good:slow') });
+    shop.stopMs.set('good:slow', 25_000);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.until('it is stopped', () => readyImages(shop).length === 0);
+    await shop.until('it is back', () => readyImages(shop).length === 1);
+    expect(readyImages(shop)).toEqual(['good:2']);
+  });
+});
+
+describe('an update of two instances to a larger size', () => {
+  /** Each node has one instance of `shop`, and is filled by a job with the node's name. */
+  async function onFullNodes(firstTier: string): Promise<Shop> {
+    const shop = await productionShop(2, 4, 2);
+    await addJob(shop, 'node-1', {
+      tier: firstTier,
+      template: template(4),
+      constraints: on('node-1'),
+    });
+    await addJob(shop, 'node-2', { template: template(4), constraints: on('node-2') });
+    return shop;
+  }
+
+  test('replaces the second instance if only its successor can get room', async () => {
+    const shop = await onFullNodes('production');
+    shop.change({ template: template(6, 'good:2') });
+    await shop.clock.advance(60_000);
+    expect(readyImages(shop)).toEqual(['good:1', 'good:2']);
+  });
+
+  test('restores the former template of one instance while the other is updated', async () => {
+    const shop = await onFullNodes('preemptible');
+    shop.refusal = (what) => (what.includes('node-2') ? refuseEvictions(what) : undefined);
+    shop.change({ template: template(6, 'good:2') });
+    expect(await secondsShort(shop, 200)).toBeLessThanOrEqual(10);
+    expect(readyImages(shop)).toEqual(['good:1', 'good:2']);
+  });
+});
+
+test('two updates do not count on the same victim', async () => {
+  const shop = await productionShop(1, 3);
+  await addJob(shop, 'other', { tier: 'production', template: template(3) });
+  await addJob(shop, 'train', { template: template(2) });
+  const spec = { template: template(5, 'good:2') };
+  const before = new Set(shop.live.map(({ metadata }) => metadata.uid));
+  shop.stopMs.set('good:1', 3_000);
+  shop.change(spec);
+  await shop.clock.advance(1_000);
+  shop.all.api.patch(SERVICE_JOBS, { ...KEY, name: 'other' }, 'merge', { spec });
+  await shop.clock.advance(60_000);
+  const spared = shop.live.filter(({ metadata }) => before.has(metadata.uid));
+  expect(spared.map(({ metadata }) => metadata.labels?.[LABEL.job])).toEqual(['other']);
+  expect(readyImages(shop)).toEqual(['good:2']);
+});
+
+test.each([0, 3_000])(
+  'a larger successor does not pass its limit before its victim has ended (old task stops in %i ms)',
+  async (stopMs) => {
+    const shop = await productionShop(1, 2);
+    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+    await addJob(shop, 'batch', { role: 'eng', template: template(2, 'good:batch') });
+    shop.stopMs.set('good:1', stopMs).set('good:batch', 2_000);
+    shop.change({ template: template(3, 'good:2') });
+    await shop.until('it is updated', () => shop.images.includes('good:2'), 15_000);
+    expect(shop.images).toEqual(['good:2']);
+  },
+);
+
+describe("while another role's guarantee lacks room", () => {
+  async function besideGuarantee(parent = ''): Promise<Shop> {
+    const role = `${parent}web`;
+    const shop = new Shop({ role, instances: 2, template: template(2) });
+    for (const path of [role, `${parent}db`])
+      shop.all.make(ROLES, path.replace('/', '.'), { path });
+    await shop.untilRolledOut('good:1');
+    const guarantees = { cpus: parent === '' ? '16' : '6' };
+    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
+    shop.all.make(QUOTAS, 'db', { role: `${parent}db`, guarantees, force: true });
+    await shop.clock.advance(5_000);
+    return shop;
+  }
+
+  test.each([
+    { what: 'of the same size', cpus: 2 },
+    { what: 'to a smaller size', cpus: 1 },
+    { what: 'whose old tasks stop slowly', cpus: 2, stopMs: 20_000 },
+    { what: 'that must leave a cordoned node', cpus: 2, stopMs: 5_000, cordoned: 'node-1' },
+    { what: 'under a limit that both roles share', cpus: 2, stopMs: 5_000, parent: 'eng/' },
+  ])('an update $what goes on', async ({ cpus, stopMs = 0, cordoned, parent }) => {
+    const shop = await besideGuarantee(parent);
+    if (cordoned !== undefined) cordon(shop, cordoned);
+    shop.stopMs.set('good:1', stopMs);
+    shop.callMs = 300;
+    shop.change({ template: template(cpus, 'good:2') });
+    await shop.untilRolledOut('good:2');
+    expect(readyImages(shop)).toEqual(['good:2', 'good:2']);
+  });
+
+  test('a failed update is rolled back', async () => {
+    const shop = await besideGuarantee();
+    shop.change({ image: 'hangs:2', update: { progressDeadlineSeconds: 20 } });
+    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    expect(readyImages(shop)).toEqual(['good:1', 'good:1']);
+  });
+
+  test.each([
+    { what: 'to a larger size', change: { template: template(3) } },
+    { what: 'to a higher tier', change: { tier: 'production' as const } },
+  ])('an update $what is held', async ({ change }) => {
+    const shop = await besideGuarantee();
+    shop.change(change);
+    await shop.clock.advance(30_000);
+    expect(shop.report).toMatch(/^UpdateHeld: .*guaranteed to role db/);
+    expect(shop.fewestReady).toBe(2);
+  });
+});
+
+test("an update of the same size does not wait for another job's rollback quota", async () => {
+  const shop = await productionShop(1, 2);
+  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
+  const update = { steps: [{ instances: 1, approval: true }] };
+  const other = { role: 'eng', tier: 'production', instances: 2, update };
+  await addJob(shop, 'other', { ...other, template: template(2) });
+  const spec = { template: template(0.5, 'good:small') };
+  shop.all.api.patch(SERVICE_JOBS, { ...KEY, name: 'other' }, 'merge', { spec });
+  await shop.clock.advance(20_000);
+  shop.change({ template: template(1.5, 'good:2') });
+  expect(await secondsShort(shop, 30)).toBeLessThanOrEqual(1);
+  expect(readyImages(shop)).toEqual(['good:2']);
+});
