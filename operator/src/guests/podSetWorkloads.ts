@@ -1,15 +1,15 @@
-import { isPodSetKey, podSetKeyOf } from '../../../common/model/guest.ts';
+import { podSetKeyOf } from '../../../common/model/guest.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
-import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { Channel } from '../runtime/controller.ts';
 import { filterOnce } from '../runtime/filterOnce.ts';
 import type { World } from '../runtime/world.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
-import type { Workload, Workloads } from '../scheduler/workload.ts';
+import type { Workload, WorkloadSource } from '../scheduler/workload.ts';
 import type { GuestDemand } from './decideDemand.ts';
 import { savePodSet } from './podSetObjects.ts';
 import { releasedPod } from './rules/needs.ts';
@@ -38,26 +38,21 @@ export const isPreempting = ({ status }: PodSetObject): boolean =>
 const preemptingAmong = filterOnce(isPreempting);
 const gatheringAmong = filterOnce(({ status }: PodSetObject) => status?.gathering !== undefined);
 
-/** Adds the PodSets to other workloads. */
-export class PodSetWorkloads implements Workloads {
+/** Presents PodSets to the scheduler. */
+export class PodSetWorkloads implements WorkloadSource {
+  readonly kinds = [POD_SETS.kind];
   /** The keys of the PodSets whose reason for waiting may have changed. */
   readonly changes = new Channel();
-  readonly #others: Workloads;
   readonly #options: Options;
   readonly #views = new Map<string, PodSetView>();
-  #version = 0;
+  version = 0;
 
-  constructor(others: Workloads, options: Options) {
-    this.#others = others;
+  constructor(options: Options) {
     this.#options = options;
   }
 
-  get version(): number {
-    return this.#others.version + this.#version;
-  }
-
   set(key: string, view: PodSetView | undefined): void {
-    if (view?.gang?.minCount !== this.#views.get(key)?.gang?.minCount) this.#version += 1;
+    if (view?.gang?.minCount !== this.#views.get(key)?.gang?.minCount) this.version += 1;
     if (view === undefined) this.#views.delete(key);
     else this.#views.set(key, view);
   }
@@ -68,19 +63,18 @@ export class PodSetWorkloads implements Workloads {
   }
 
   get(key: string): Workload | undefined {
-    if (!isPodSetKey(key)) return this.#others.get(key);
     const object = this.objectOf(key);
     return object && this.#workloadOf(object);
   }
 
   preempting(): readonly Workload[] {
-    const own = preemptingAmong(this.#options.world.podSets.list());
-    return [...this.#others.preempting(), ...own.map((podSet) => this.#workloadOf(podSet))];
+    const podSets = preemptingAmong(this.#options.world.podSets.list());
+    return podSets.map((podSet) => this.#workloadOf(podSet));
   }
 
   gathering(): readonly Workload[] {
-    const own = gatheringAmong(this.#options.world.podSets.list());
-    return [...this.#others.gathering(), ...own.map((podSet) => this.#workloadOf(podSet))];
+    const podSets = gatheringAmong(this.#options.world.podSets.list());
+    return podSets.map((podSet) => this.#workloadOf(podSet));
   }
 
   #workloadOf(object: PodSetObject): Workload<GuestDemand> {

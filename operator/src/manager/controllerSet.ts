@@ -42,6 +42,7 @@ import { Channel, type Controller, watch } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import type { World } from '../runtime/world.ts';
+import { combineWorkloads } from '../scheduler/combineWorkloads.ts';
 import { Holds } from '../scheduler/holds/holds.ts';
 import { EvictionWarnings } from '../scheduler/passes/frameworks/evictionWarnings.ts';
 import type { FrameworkParts } from '../scheduler/passes/frameworks/frameworkPasses.ts';
@@ -55,7 +56,7 @@ import { Revoker } from '../scheduler/passes/revoker.ts';
 import { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
 import { wireScheduler } from '../scheduler/queue/wireScheduler.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
-import type { Workloads } from '../scheduler/workload.ts';
+import type { WorkloadSource, Workloads } from '../scheduler/workload.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { Feed } from '../views/feed/feed.ts';
@@ -121,10 +122,11 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const podSettings = { priorityClasses, runner, clusterPicksUser };
   const jobChanges = new Channel();
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
-  const workloads = new PodSetWorkloads(jobs, options);
+  const podSets = new PodSetWorkloads(options);
+  const workloads = combineWorkloads([jobs, podSets]);
   const { loop, launcher, suspects, scheduler, preemption, placeholders } = createAllocation(
     options,
-    workloads,
+    [jobs, podSets],
   );
   const { scheduling, state: allocation } = loop;
   const sizing = new SizingBook({
@@ -171,7 +173,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
         retentionMs: config.retentionMs,
         updateWebhooks: config.updateWebhooks,
       }),
-      ...guestControllers(options, parts, workloads),
+      ...guestControllers(options, parts, podSets, workloads),
       ...platformControllers(options, parts, shares),
       noticeController(options),
       preemption,
@@ -223,12 +225,14 @@ function shownShares(
 }
 
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
-function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
+function createAllocation(options: ControllerSetOptions, ownSources: readonly WorkloadSource[]) {
   const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
   const launcher = wireLauncher(options, () => placeholders);
   const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
   const allocation = (): AllocationState => loop.state;
-  const takers = new FrameworkWorkloads(workloads, { world, kube, clock, allocation });
+  const frameworks = new FrameworkWorkloads({ world, kube, clock, allocation });
+  // Frameworks preempt like other workloads, but the scheduler launches no tasks for them.
+  const takers = combineWorkloads([...ownSources, frameworks]);
   const warnings = new EvictionWarnings(options, takers);
   const sources = { world, clock, workloads: takers, allocation };
   const holds = new Holds(sources, [new VolumeHolds(sources)]);
@@ -261,7 +265,7 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
   const scheduler = wireScheduler({
     ...options,
     loop,
-    workloads,
+    workloads: combineWorkloads(ownSources),
     holds: () => holds.list(),
     priorityClasses: config.priorityClasses,
     onUnusable: (hold) => holds.successors.release(hold),
@@ -272,11 +276,11 @@ function createAllocation(options: ControllerSetOptions, workloads: Workloads) {
     rescind: (offers) => loop.rescind(offers),
     scheduler,
     workloads: takers,
-    frameworks: frameworkParts(options, { loop, launcher }, { workloads: takers, warnings }),
+    frameworks: frameworkParts(options, { loop, launcher }, { workloads: frameworks, warnings }),
     holds,
     watches: [
       ...watchOpenPreemptions(world),
-      takers.watch(),
+      frameworks.watch(),
       watch(world.podSets, ({ object }) => (isPreempting(object) ? [keyOfPodSet(object)] : [])),
     ],
     delayMs: config.preemptionDelayMs,
@@ -339,27 +343,23 @@ const noticeController = ({ config, ...options }: ControllerSetOptions): Control
 
 const guestControllers = (
   options: ControllerSetOptions,
-  {
-    allocation,
-    launcher,
-    scheduler,
-    preemption,
-  }: Pick<ControllerSet, 'allocation' | 'launcher' | 'scheduler' | 'preemption'>,
-  workloads: PodSetWorkloads,
+  parts: Pick<ControllerSet, 'allocation' | 'launcher' | 'scheduler' | 'preemption'>,
+  podSets: PodSetWorkloads,
+  workloads: Workloads,
 ): readonly Controller[] => [
   new PodSetController({
     ...options,
-    workloads,
-    scheduler,
-    preemption,
-    snapshot: () => allocation.snapshot(),
-    coming: () => launcher.assumed(),
+    workloads: podSets,
+    scheduler: parts.scheduler,
+    preemption: parts.preemption,
+    snapshot: () => parts.allocation.snapshot(),
+    coming: () => parts.launcher.assumed(),
   }),
   createSchedulerVictimRecorder({ ...options, workloads }),
   new TakeBackController({
     ...options,
     ownNamespace: options.config.namespace,
-    consumption: () => consumptionWithoutOffers(allocation.snapshot().snapshot),
+    consumption: () => consumptionWithoutOffers(parts.allocation.snapshot().snapshot),
   }),
 ];
 

@@ -16,47 +16,54 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 export interface Workload<Task extends Demand = Demand> {
   /** `kind/namespace/name`. */
   readonly key: string;
-  /** The name in the events of its victims. Default: `key`. */
+  /** The name by which the events on its victims refer to this workload. Default: `key`. */
   readonly title?: string;
-  /** Distinguishes workloads that reuse a key. */
+  /** Tells this workload apart from an earlier workload that had the same key. */
   readonly uid: string;
   readonly createdAtMs?: number | undefined;
-  /** The object that receives events. */
+  /** The Kubernetes object on which events about the workload are recorded. */
   readonly object: KubeObject;
   readonly role: RolePath;
-  /** Set for an external framework, which gets its room as an offer. */
+  /**
+   * Set if the workload represents an external framework. The scheduler launches no task for a
+   * framework, but offers it the freed room.
+   */
   readonly framework?: FrameworkId;
-  /** The current tier and priority. They also apply to tasks that are already running. */
+  /**
+   * The workload's current tier. The tier and the priority also apply to tasks that already run.
+   */
   readonly tier: Tier;
   readonly priority: number;
-  /** Preemption prefers victims that leave the workload this many ready tasks. */
+  /** Preemption tries to leave the workload at least this many ready tasks. */
   readonly minAvailable?: number | undefined;
   readonly gang?: TaskGroup['gang'];
   /**
-   * Returns when its tasks are stopped at the latest, or infinity if they have no time limit. If
-   * none runs, it assumes a start at `startMs`. Absent if the tasks never end by themselves.
+   * Returns the latest time at which the workload's tasks are stopped, or infinity if they have no
+   * time limit. If no task runs yet, the result assumes that the tasks start at `startMs`.
+   * The function is absent if the tasks never end by themselves, as in a service.
    */
   readonly deadlineMs?: ((startMs: number) => number) | undefined;
 
   /** The tasks that need an agent. Call `WorkloadScheduler.sync` after they change. */
   readonly pending: readonly Task[];
-  /** False until a new leader has read the pending tasks. Default: true. */
+  /** False while a new leader has not yet computed `pending` for this workload. Default: true. */
   readonly isPendingKnown?: boolean;
   /**
-   * Builds the Pod that starts a placed task, complete except for its node. For that Pod,
-   * `jobOfPod` must return the workload's key and uid, and the task's instance.
+   * Builds the Pod for a placed task. The Pod is complete except for its node.
+   * Guarantees: `jobOfPod` returns the workload's key and uid, and the task's instance, for this
+   * Pod.
    */
   buildPod(task: Task): Pod;
   /**
-   * Asks the workload to update its report of why its tasks wait. Called when the API server starts
-   * or stops refusing their Pods. The workload gets the reason from `WorkloadScheduler.rejectionOf`
-   * or `explainWaiting`, and writes it where users will see it.
+   * Asks the workload to update its report of why its tasks wait. The scheduler calls this method
+   * when the API server starts or stops refusing the workload's Pods. The workload reads the reason
+   * from `WorkloadScheduler.rejectionOf` or `explainWaiting`, and writes it where users see it.
    */
   requestReport(): void;
 
   /**
-   * False once the workload will not run this instance. The answer must come from stored state,
-   * because a new leader continues preemptions before it knows the pending tasks.
+   * Returns false if the workload no longer wants to run this instance. The answer must come from
+   * stored state, because a new leader resumes preemptions before it knows the pending tasks.
    */
   needs(instance: number): boolean;
   readonly records: PreemptionRecords;
@@ -67,15 +74,30 @@ export interface Workload<Task extends Demand = Demand> {
   saveRecords(records: Partial<PreemptionRecords>): Promise<void>;
 }
 
-/** Finds the current workloads. */
+/** Looks up the current version of workloads. */
 export interface Workloads {
   get(key: string): Workload | undefined;
-  /** Returns the workloads with an open preemption. Every allocation cycle calls it. */
+  /**
+   * Returns the workloads that have an unfinished preemption. Every allocation cycle calls this
+   * method, so it must be cheap.
+   */
   preempting(): readonly Workload[];
-  /** Returns the workloads for which room is gathered. Every allocation cycle calls it. */
+  /**
+   * Returns the workloads for which room is being gathered. Every allocation cycle calls this
+   * method, so it must be cheap.
+   */
   gathering(): readonly Workload[];
-  /** Changes whenever the tier, priority, gang or `minAvailable` of a workload may have changed. */
+  /**
+   * A counter that changes whenever the tier, priority, gang or `minAvailable` of any workload may
+   * have changed.
+   */
   readonly version: number;
+}
+
+/** Provides the workloads of some kinds. `combineWorkloads` joins several sources. */
+export interface WorkloadSource extends Workloads {
+  /** The kinds with which the keys of these workloads begin, such as `ServiceJob`. */
+  readonly kinds: readonly string[];
 }
 
 /** Returns the task group of an instance, or undefined if the instance is not pending. */
@@ -89,7 +111,7 @@ export const pendingGroupOf = (
 export interface Demand {
   readonly task: PendingTask;
   readonly notBeforeMs: number | undefined;
-  /** After a change of the template, a refused task is retried immediately. */
+  /** A hash of the task's Pod template. When it changes, a refused task is retried immediately. */
   readonly templateHash: string;
 }
 
@@ -98,9 +120,12 @@ export type Gathering = z.infer<typeof GatheringRecord>;
 export type Preempted = z.infer<typeof PreemptedRecord>;
 
 export interface PreemptionRecords {
-  /** Preemptions that make room for the workload's tasks. A new leader resumes the open ones. */
+  /**
+   * The preemptions that make room for the workload's tasks. A new leader resumes the unfinished
+   * ones.
+   */
   readonly preemptions: Preemption[];
-  /** Evictions of the workload's own tasks. */
+  /** The preemptions in which the workload's own tasks were the victims. */
   readonly preempted: Preempted[];
   readonly gathering?: Gathering | undefined;
 }

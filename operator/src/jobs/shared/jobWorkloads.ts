@@ -16,7 +16,7 @@ import { filterOnce } from '../../runtime/filterOnce.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
-import type { Demand, Workload, Workloads } from '../../scheduler/workload.ts';
+import type { Demand, Workload, WorkloadSource } from '../../scheduler/workload.ts';
 import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type RunnerSource, withRunnerImage } from '../../tasks/runnerPod.ts';
@@ -68,7 +68,8 @@ export function findJob(world: World, jobKey: string): JobObject | undefined {
  * Presents jobs to the scheduler. Preemption records are stored in a job's status; its pending
  * instances come from its last reconcile.
  */
-export class JobWorkloads implements Workloads {
+export class JobWorkloads implements WorkloadSource {
+  readonly kinds = JOB_KINDS;
   readonly #options: JobWorkloadsOptions;
   readonly #pending = new Map<string, readonly JobDemand[]>();
   /** The existing jobs that this process has reconciled. */

@@ -16,7 +16,7 @@ import { writeStatus } from '../../../runtime/statusWriter.ts';
 import type { World } from '../../../runtime/world.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import { isOpen } from '../../records/preemptionRecords.ts';
-import type { Preemption, Workload, Workloads } from '../../workload.ts';
+import type { Preemption, Workload, WorkloadSource } from '../../workload.ts';
 import { decideBackOff } from './decideBackOff.ts';
 
 interface Options {
@@ -26,20 +26,24 @@ interface Options {
   readonly allocation: () => Pick<AllocationState, 'answers' | 'member'>;
 }
 
-const PREFIX = 'Framework/';
-
-export const frameworkKey = (object: FrameworkObject): string => PREFIX + cacheKey(object.metadata);
+export const frameworkKey = (object: FrameworkObject): string =>
+  `${FRAMEWORKS.kind}/${cacheKey(object.metadata)}`;
 export const tierOf = ({ spec }: FrameworkObject): FrameworkTier => spec.tier ?? 'production';
 const idOf = ({ spec }: FrameworkObject) => frameworkId(spec.frameworkId ?? '');
 const storedRole = ({ status }: FrameworkObject) => rolePath(status?.reclaim?.role ?? '*');
 
-/** A framework has at most one open preemption. */
+/** Returns the framework's unfinished preemption. A framework has at most one. */
 export const openRecordOf = ({ status }: FrameworkObject): Preemption | undefined =>
   status?.reclaim?.preemptions.find(isOpen);
 
-export const reclaimingAmong = filterOnce((it: FrameworkObject) => openRecordOf(it) !== undefined);
+export const reclaimingAmong = filterOnce(
+  (object: FrameworkObject) => openRecordOf(object) !== undefined,
+);
 
-/** Returns the task that stands for an offer of this size in the decisions about preemption. */
+/**
+ * Returns an imaginary pending task that has the size of the wanted offer. Preemption works on
+ * tasks, so this task represents the offer.
+ */
 export function standInOf(
   object: FrameworkObject,
   role: RolePath,
@@ -64,47 +68,49 @@ export function standInOf(
 }
 
 /**
- * Adds the external frameworks to other workloads, so that their preemptions are stored, held and
- * carried out in the same way. The scheduler launches nothing for them.
+ * Presents external frameworks as workloads, so that preemptions for them are stored and carried
+ * out like those for jobs. The scheduler launches no tasks for a framework.
  */
-export class FrameworkWorkloads implements Workloads {
+export class FrameworkWorkloads implements WorkloadSource {
+  readonly kinds = [FRAMEWORKS.kind];
+  readonly version = 0;
   readonly #options: Options;
-  readonly #others: Workloads;
 
-  constructor(others: Workloads, options: Options) {
-    this.#others = others;
+  constructor(options: Options) {
     this.#options = options;
   }
 
-  get version(): number {
-    return this.#others.version;
-  }
-
   get(key: string): Workload | undefined {
-    if (!key.startsWith(PREFIX)) return this.#others.get(key);
     const object = this.#options.world.frameworks.get(parseJobKey(key));
     return object && this.inRole(object, storedRole(object));
   }
 
-  /** Leaves out a framework as soon as it has answered, so that its room is not offered twice. */
+  /**
+   * Omits a framework as soon as it has answered the offer of its held room. Otherwise the hold
+   * would last until the record is updated, and the room would be offered a second time.
+   */
   preempting(): readonly Workload[] {
-    const frameworks = reclaimingAmong(this.#options.world.frameworks.list())
+    return reclaimingAmong(this.#options.world.frameworks.list())
       .filter((object) => this.usedOfHold(object) === undefined && this.#mayWant(object))
       .map((object) => this.inRole(object, storedRole(object)));
-    return [...this.#others.preempting(), ...frameworks];
   }
 
   gathering(): readonly Workload[] {
-    return this.#others.gathering();
+    return [];
   }
 
-  /** Enqueues the frameworks with an open preemption. */
+  /**
+   * Returns a watch that enqueues a framework if it changes while it has an unfinished preemption.
+   */
   watch(): Watch {
     const { frameworks } = this.#options.world;
     return watch(frameworks, ({ object }) => (openRecordOf(object) ? [frameworkKey(object)] : []));
   }
 
-  /** Returns what the framework has used of its held room, once the offer has ended. */
+  /**
+   * Returns the resources that the framework used from the offer of its held room. Returns
+   * undefined until the framework has answered that offer or the offer has timed out.
+   */
   usedOfHold(object: FrameworkObject): Resources | undefined {
     return this.#options.allocation().answers.of(idOf(object), storedRole(object)).usedOfHold;
   }
@@ -133,7 +139,10 @@ export class FrameworkWorkloads implements Workloads {
     };
   }
 
-  /** A framework that is not connected keeps its room, because it may be looking for a new leader. */
+  /**
+   * True unless the framework has completed, has changed its tier, or has left or suppressed the
+   * role. A disconnected framework keeps its hold, because it may be reconnecting to a new leader.
+   */
   #mayWant(object: FrameworkObject): boolean {
     const { completed, reclaim } = object.status ?? {};
     if (completed === true || reclaim?.tier !== tierOf(object)) return false;
@@ -142,13 +151,13 @@ export class FrameworkWorkloads implements Workloads {
     return !member || (member.roles.includes(role) && !member.suppressedRoles.includes(role));
   }
 
-  /** The write that ends a preemption also stores the back-off that follows from it. */
+  /** Stores the preemptions. If that ends a preemption, the same write stores the new back-off. */
   async #save(object: FrameworkObject, role: RolePath, preemptions: Preemption[]): Promise<void> {
     const { kube, clock } = this.#options;
     const { spec, status = {} } = object;
     const record = openRecordOf(object);
     const stored = status.reclaim?.backOffs ?? [];
-    let own = stored.find((it) => it.role === role);
+    let own = stored.find((backOff) => backOff.role === role);
     if (record !== undefined && !preemptions.some(isOpen))
       own = decideBackOff(own, {
         role,
@@ -157,9 +166,9 @@ export class FrameworkWorkloads implements Workloads {
         nowMs: clock.nowMs(),
       });
     const backOffs = stored
-      .filter((it) => it.role !== role)
+      .filter((backOff) => backOff.role !== role)
       .concat(own ?? [])
-      .filter((it) => spec.roles?.includes(it.role) ?? true);
+      .filter((backOff) => spec.roles?.includes(backOff.role) ?? true);
     const tier = (record && status.reclaim?.tier) ?? tierOf(object);
     const reclaim = { role, tier, preemptions, backOffs };
     await writeStatus<FrameworkObject>(kube, FRAMEWORKS, object, { ...status, reclaim });
