@@ -13,8 +13,8 @@ import { type KeptRoom, type KeptRoomSources, keptForUpdates } from '../capacity
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 
 /**
- * Cluster-wide task totals that job decisions need. Computed once per snapshot and shared by all
- * jobs.
+ * The sums and lookups over the whole cluster that decisions about jobs need. They are computed
+ * once per snapshot, and all jobs share them.
  */
 export interface ClusterFigures {
   readonly consumption: RoleConsumption;
@@ -57,7 +57,7 @@ export function attributesIn({ agents }: AllocatorSnapshot): ClusterFigures['att
   return (agent) => byId.get(agent)?.attributes ?? {};
 }
 
-/** Returns the capacity that updates had set aside for rollbacks when the snapshot was taken. */
+/** Returns the quota that updates keep for their rollbacks. It is read once per snapshot. */
 export function keptAt(reading: GatheredSnapshot, world: KeptRoomSources): readonly KeptRoom[] {
   const known = kept.get(reading) ?? keptForUpdates(world);
   kept.set(reading, known);

@@ -3,21 +3,21 @@ import type { PlacementConstraint } from '../../../common/model/job.ts';
 type Attributes = Readonly<Record<string, string>>;
 
 /**
- * Returns the first of `constraints` that an agent with these `attributes` violates; undefined if
- * the agent is allowed.
- * `sameJobPerValue` counts the job's live instances for one value of an attribute (for
- * `MaxPerValue`).
+ * Returns the first constraint that an agent with these `attributes` violates, or undefined if it
+ * violates none.
+ * Input: `sameJobPerValue` counts the job's live tasks on all agents that have a given attribute
+ * value. Only `MaxPerValue` uses it.
  */
 export function brokenConstraint(
   constraints: readonly PlacementConstraint[],
   attributes: Attributes,
   sameJobPerValue: (attribute: string, value: string) => number,
 ): PlacementConstraint | undefined {
-  for (const rule of constraints) if (!holds(rule, attributes, sameJobPerValue)) return rule;
+  for (const rule of constraints) if (!isMet(rule, attributes, sameJobPerValue)) return rule;
   return undefined;
 }
 
-function holds(
+function isMet(
   rule: PlacementConstraint,
   attributes: Attributes,
   sameJobPerValue: (attribute: string, value: string) => number,

@@ -10,21 +10,26 @@ import { JobPlaces } from './jobPlaces.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import { Simulation } from './simulation.ts';
 
-/** Maximum number of agents with room that are compared with the offers. */
+/** Maximum number of agents that are considered as alternatives to the offered agents. */
 const MAX_AGENTS = 1_000;
 
 export interface DeviceWait extends Placement {
-  /** True if the better agent is on offer, so that its room may be gone in a moment. */
+  /**
+   * True if the better agent is part of an outstanding offer, so its room may be taken at any
+   * moment.
+   */
   readonly isUncertain: boolean;
 }
 
 type FreeHost = Host & { readonly isOnOffer: boolean };
 
 /**
- * Decides which placements wait, because their agent has scarce devices that the task does not use
- * while a better agent has room. Offered room counts as free, since most of it is declined.
- * Guarantees: no task waits that has a hold, or whose template prefers the agent it has.
- * Does not: check that the allocator will offer the better agent. `mayWait` ends such a wait.
+ * Returns the placements that should wait. A placement waits if its agent has scarce devices that
+ * the task does not use, and an agent with fewer such devices has room. Room in outstanding offers
+ * counts as free, because most offers are declined.
+ * Guarantees: a task does not wait if it has a hold, or if its template prefers the offered agent.
+ * Does not: check that the allocator will offer the better agent. If it never does, `mayWait` ends
+ * the wait.
  */
 export function decideDeviceWaits(
   input: SpreadInput,
@@ -33,26 +38,26 @@ export function decideDeviceWaits(
   const scarce = input.cluster?.scarceDevices?.();
   if (scarce === undefined || scarce.size === 0) return [];
   const held = new Set(input.holds.map(holdKey));
-  const open = placements.filter(
+  const candidates = placements.filter(
     ({ agent, task }) =>
       unusedDevices(scarce, agent, task.group) > 0 &&
       input.mayWait(task) &&
       !held.has(holdKey({ jobKey: task.group.jobKey, instance: task.instance })),
   );
-  const settled = new Set(placements);
-  for (const placement of open) settled.delete(placement);
-  return [...Map.groupBy(open, ({ task }) => task.group.role)].flatMap(([role, own]) => {
+  const fixed = new Set(placements);
+  for (const placement of candidates) fixed.delete(placement);
+  return [...Map.groupBy(candidates, ({ task }) => task.group.role)].flatMap(([role, own]) => {
     const simulation = new Simulation({ ...input, hosts: hostsFor(input, role, own) });
-    for (const { agent, task } of settled) {
+    for (const { agent, task } of fixed) {
       const host = simulation.hostOn(agent);
       if (host !== undefined) simulation.place(task.group, host);
     }
     return [...Map.groupBy(own, ({ task }) => task.group)].flatMap(([group, ofGroup]) => {
-      // Held capacity does not count as free, so no hold needs to be subtracted.
-      const places = new JobPlaces(simulation, group, []);
+      // The hosts' free room already excludes the holds, so the ranking gets none.
+      const ranking = new JobPlaces(simulation, group, []);
       const unusedOn = (agent: string): number => unusedDevices(scarce, agent, group);
       return ofGroup.flatMap((placement) => {
-        const best = places.take(placement.task);
+        const best = ranking.take(placement.task);
         const isBetter = best !== undefined && unusedOn(best.agent.id) < unusedOn(placement.agent);
         return isBetter ? { ...placement, isUncertain: best.isOnOffer } : [];
       });
@@ -60,13 +65,20 @@ export function decideDeviceWaits(
   });
 }
 
-/** Returns the agents of the placements, and agents with fewer kinds of devices that have room. */
-function hostsFor(input: SpreadInput, role: RolePath, open: readonly Placement[]): FreeHost[] {
+/**
+ * Returns the hosts to compare: the agents of the `candidates`, and the agents that have room and
+ * fewer kinds of scarce devices.
+ */
+function hostsFor(
+  input: SpreadInput,
+  role: RolePath,
+  candidates: readonly Placement[],
+): FreeHost[] {
   const scarce = input.cluster?.scarceDevices?.();
   const kindsOn = (agent: string): number => scarce?.get(agent)?.length ?? 0;
-  const chosen = new Set(open.map(({ agent }) => agent));
+  const chosen = new Set(candidates.map(({ agent }) => agent));
   const maxKinds = Math.max(...Array.from(chosen, kindsOn));
-  const smallest = open.map(({ task }) => task.group.resources).reduce(min);
+  const smallest = candidates.map(({ task }) => task.group.resources).reduce(min);
   const hosts: FreeHost[] = [];
   for (const facts of input.agents()) {
     const { agent } = facts;
@@ -79,7 +91,10 @@ function hostsFor(input: SpreadInput, role: RolePath, open: readonly Placement[]
   return hosts;
 }
 
-/** A full cluster is searched for every offer, and few of its agents change in between. */
+/**
+ * Caches the free room of each agent. In a full cluster, every batch of offers causes a search of
+ * all agents, and few agents change between two batches.
+ */
 const freeHosts = new WeakMap<AgentFacts, FreeHost>();
 
 function freeHostOf(facts: AgentFacts, agent: AllocatorAgent, role: RolePath): FreeHost {

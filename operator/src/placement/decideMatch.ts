@@ -26,16 +26,22 @@ export interface MatchOffer {
 export interface MatchInput extends Omit<SimulationInput<Host>, 'hosts' | 'quota'> {
   readonly offers: readonly MatchOffer[];
   readonly pending: readonly PendingTask[];
-  /** Maximum number of tasks to place, most urgent first. If unset, there is no limit. */
+  /** Maximum number of tasks to place. If unset, there is no limit. */
   readonly most?: number;
   readonly holds: readonly Hold[];
-  /** Usage of limited tiers. Unset while no tier is limited. */
+  /** The resources that each role uses in each tier. Unset if no role has a limit for a tier. */
   readonly tiers?: Pick<TierMeter, 'roles' | 'use'> | undefined;
-  /** Usage of roles. Unset while no update has set aside headroom for a rollback. */
+  /**
+   * The resources that each role uses, and the quota that updates keep for their rollbacks. Unset
+   * if no update keeps any.
+   */
   readonly kept?: QuotaUse | undefined;
-  /** Set only while offers may contain room that a guarantee needs. */
+  /** The input of `GuaranteeGuard`. Unset if no offer can contain room that a guarantee needs. */
   readonly guarantees?: GuaranteeInput | undefined;
-  /** If unset, every role serves its jobs first-come. */
+  /**
+   * The shares that order the jobs in a role. If unset, every role serves its jobs in the order of
+   * arrival.
+   */
   readonly jobShares?: JobShares;
 }
 
@@ -46,12 +52,25 @@ export interface Placement {
 }
 
 /**
- * Places pending tasks on offers: first the tasks whose hold is offered, then the others by priority
- * and their role's job order. Each task prefers the agents where its job has the fewest instances
- * (`TaskGroup.spread`), and among them the offer that it fills best.
- * Guarantees: capacity held for one instance is given to that instance only; no tier exceeds its
- * limit; no task takes capacity that another job's update has set aside for a rollback.
- * Does not: consider agents without an offer; tasks that do not fit wait for further offers.
+ * Matches pending tasks to offers.
+ *
+ * 1. Each offer becomes a host in a `Simulation`. Each pending task that has a hold is *nominated*
+ *    on the hold's agent: it counts there for Pod slots, host ports and affinity before it is
+ *    placed.
+ * 2. The tasks are ordered. Tasks whose held room is on offer go first. The other tasks follow by
+ *    tier and priority, and then in their role's job order.
+ * 3. A task is skipped if it would exceed a tier's limit, or take quota that is kept for a hold or
+ *    for a rollback.
+ * 4. `JobPlaces` ranks the offers for the task, and the task takes the best offer that passes all
+ *    fit checks. The simulation subtracts the task from that offer before the next task is tried.
+ *
+ * Example: agent A offers 4 CPUs, of which 2 are held for task H, and agent B offers 3 CPUs. H
+ * needs 2 CPUs, a production task P needs 3, and a preemptible task Q needs 3. H goes first and
+ * takes its hold on A. P then fits only on B. Q fits nowhere, and waits for further offers.
+ *
+ * Guarantees: room that is held for an instance goes to that instance only. No tier exceeds its
+ * limit. No task takes quota that another job's update keeps for a rollback.
+ * Does not: consider agents that are not on offer.
  */
 export function decideMatch(input: MatchInput): readonly Placement[] {
   const hosts = input.offers.map(hostOf);
@@ -63,7 +82,7 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
     quota: quotaOf(input, served),
   });
   const placements: Placement[] = [];
-  let places: JobPlaces<(typeof hosts)[number]> | undefined;
+  let ranking: JobPlaces<(typeof hosts)[number]> | undefined;
   const nominations = nominationsOf(input);
   const guards = input.holds.filter(({ guard }) => guard !== undefined);
   const guarantees = input.guarantees && new GuaranteeGuard(input.guarantees, input.offers);
@@ -81,42 +100,49 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
       : task.group;
     if (quotaVeto(simulation.quota, request, CHECKS_AFTER_OFFER) !== undefined) continue;
     if (!nominations.has(task) && guards.some((hold) => isGuarded(hold, task.group))) continue;
-    // Adjacent tasks of one group share the ranking of the offers.
-    if (places?.group !== task.group) places = new JobPlaces(simulation, task.group, input.holds);
+    // Consecutive tasks of the same group reuse the ranking of the offers.
+    if (ranking?.group !== task.group) ranking = new JobPlaces(simulation, task.group, input.holds);
     const nominated = nominations.get(task);
-    if (nominated !== undefined) places.nominate(nominated, -1);
+    if (nominated !== undefined) ranking.nominate(nominated, -1);
     const { group } = task;
     const hold = nominated && usable.get(holdKey({ ...group, ...task }));
-    const prefersHold = holdPreference(places, hold, withRoom.has(task));
-    const host = places.take(task, ({ agent, offer }) =>
+    const prefersHold = holdPreference(ranking, hold, withRoom.has(task));
+    const host = ranking.take(task, ({ agent, offer }) =>
       agent.id === nominated && withRoom.has(task)
         ? true
         : !prefersHold(agent.id) && guarantees?.allows(group, offer) !== false,
     );
     if (host !== undefined && !withRoom.has(task)) guarantees?.charge(group, host.offer);
-    if (places.isEmpty) withoutRoom.add(task.group);
-    if (nominated !== undefined && host === undefined) places.nominate(nominated, 1);
+    if (ranking.isEmpty) withoutRoom.add(task.group);
+    if (nominated !== undefined && host === undefined) ranking.nominate(nominated, 1);
     if (host !== undefined) placements.push({ offer: host.offer, agent: host.agent.id, task });
   }
   return placements;
 }
 
-/** Returns a test for the agents that a task passes over in favour of its usable hold. */
+/**
+ * Returns a test that is true for the agents which a task should skip, because it is better to wait
+ * for the offer of its held room.
+ */
 function holdPreference(
-  places: JobPlaces<Host>,
+  ranking: JobPlaces<Host>,
   hold: Hold | undefined,
   isOffered: boolean,
 ): (agent: AgentId) => boolean {
-  const { gang, resources } = places.group;
+  const { gang, resources } = ranking.group;
   if (hold === undefined) return () => false;
-  // A gang's member keeps to its place, which was chosen together with those of the others.
+  // A gang member uses only its held room, because the agents of all members were chosen together.
   if (gang !== undefined) return () => true;
-  // Offers come in batches, and the held room may be in the next one.
+  // The held room may come in the next batch of offers. Until then, the task skips the agents that
+  // would spread its job worse than the hold's agent does.
   const isAwaited = !isOffered && fits(resources, hold.resources);
-  return (agent) => isAwaited && places.spreadsLess(agent, hold.agent);
+  return (agent) => isAwaited && ranking.spreadsLess(agent, hold.agent);
 }
 
-/** Leaves out the tasks that exceed all offers of their role, which are most of a long backlog. */
+/**
+ * Drops the tasks that are larger than every offer for their role. In a long backlog most tasks
+ * are, so this saves most of the work.
+ */
 function smallEnough({ offers, pending }: MatchInput): PendingTask[] {
   const largest = new Map<RolePath, Resources>();
   for (const { role, resources } of offers)
@@ -129,7 +155,8 @@ function smallEnough({ offers, pending }: MatchInput): PendingTask[] {
 
 export const hostOf = ({ id, agent, role, resources, revocable }: MatchOffer) => ({
   offer: id,
-  // The allocator offers only schedulable agents. The node rules check the taints for each task.
+  // The allocator offers only agents that are schedulable apart from their taints. The placement
+  // rules check the taints for each task.
   agent: { id: agent, schedulable: true },
   role,
   resources,
@@ -137,7 +164,8 @@ export const hostOf = ({ id, agent, role, resources, revocable }: MatchOffer) =>
 });
 
 /**
- * True if a task of this rank must not start, because it could take the quota that a hold needs.
+ * True if the hold forbids a task of this group to start, because the task could take the quota
+ * that the hold's instance needs. This applies only to tasks that the instance could preempt.
  */
 export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Rank): boolean =>
   guard !== undefined &&
@@ -145,8 +173,8 @@ export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Ra
   ruleFor({ role, tier, priority: guard.priority }, group) !== undefined;
 
 /**
- * Returns the agent on which room is held for each pending task. No other task may take the host
- * ports, the Pod slot or the neighbourhood that the task needs there.
+ * Maps each pending task that has a hold to the hold's agent. On that agent, no other task may take
+ * the Pod slot or the host ports that the task needs, or block the task through anti-affinity.
  */
 function nominationsOf({ holds, pending }: MatchInput): ReadonlyMap<PendingTask, AgentId> {
   const agents = new Map(holds.map((hold) => [holdKey(hold), hold.agent]));
@@ -159,8 +187,9 @@ function nominationsOf({ holds, pending }: MatchInput): ReadonlyMap<PendingTask,
 }
 
 /**
- * Takes out the Pod slots of the holds without a nomination. Their tasks are not pending yet, as
- * when a job has not seen the end of an old task.
+ * Returns the free Pod slots minus the slots of the holds whose task is not pending yet. That
+ * happens, for example, while a job has not seen its old task end. The holds of pending tasks need
+ * no subtraction, because their nominations take the slots.
  */
 function slotsOf({ podSlots, holds, pending }: MatchInput): MatchInput['podSlots'] {
   if (podSlots === undefined || holds.length === 0) return podSlots;
@@ -178,10 +207,12 @@ function quotaOf(
 ): QuotaUse | undefined {
   if (tiers === undefined) return kept;
   const use = { roles: tiers.roles, consumed: new Map(), kept: [], ...kept, tierUse: tiers.use };
-  // The allocator charges holds to role limits, but not to tier limits.
+  // The allocator counts holds against role limits but not against tier limits, so add them to the
+  // tiers' use here.
   const { tierUse = tiers.use } = holds
     .filter((hold) => !served.has(hold))
-    // Gathered room yields to room that is ready, or two holds could wait for each other.
+    // While a usable hold is on offer, ignore the waiting holds that yield to other holds.
+    // Otherwise two holds could each wait for the tier quota that the other one has.
     .filter((hold) => isUsable(hold) || !yieldsToHolds(hold) || served.size === 0)
     .reduce<QuotaUse>(
       (sum, { role, tier, resources, revocable = {} }) =>
@@ -192,8 +223,8 @@ function quotaOf(
 }
 
 /**
- * Orders tasks by tier (production first), then priority, then waiting time. The name breaks any
- * remaining tie.
+ * Orders tasks by tier (production first), then by priority, then by waiting time (longest first).
+ * The Pod name breaks any remaining tie.
  */
 export function byUrgency(left: PendingTask, right: PendingTask): number {
   return (

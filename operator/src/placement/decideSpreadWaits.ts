@@ -9,56 +9,67 @@ import type { Host } from './fitChecks.ts';
 import { JobPlaces, ZONE } from './jobPlaces.ts';
 import { Simulation } from './simulation.ts';
 
-/** A larger job never waits, because waiting takes one allocation cycle per agent. */
+/**
+ * A job with more instances than this never waits, because waiting takes one allocation cycle per
+ * agent.
+ */
 const MAX_INSTANCES = 20;
-/** Only so many agents are compared with the offers, so that a large cluster costs no more. */
+/**
+ * Maximum number of agents that are compared with the offers. It bounds the cost in a large
+ * cluster.
+ */
 const MAX_AGENTS = 200;
 
 export interface SpreadInput extends MatchInput {
-  /** The agents of the cluster, offered or not. */
+  /** Returns all agents of the cluster, including those that are not on offer. */
   readonly agents: () => Iterable<AgentFacts>;
-  /** True while the cycle may have planned offers that it has not sent yet. */
+  /** True while an allocation cycle is running, and may have more offers to send. */
   readonly isOffering: boolean;
-  /** False for a task that has waited long enough. */
+  /** Returns false for a task that has already waited for the maximum time. */
   readonly mayWait: (task: PendingTask) => boolean;
 }
 
 /**
- * Decides which placements wait for the offer of an agent that spreads their job better. Offers
- * show only a part of the free room: a limit caps them, roles share the agents, and a cycle sends
- * them in batches.
- * Guarantees: no task waits that has a hold, or for room that is offered to a rival.
- * Does not: check that the allocator will offer the better agent. `mayWait` ends such a wait.
+ * Returns the placements that should wait, because an agent that was not offered would spread their
+ * job better. Offers show only a part of the free room: the role's limit caps them, other roles get
+ * some of the agents, and a cycle sends its offers in batches.
+ * Guarantees: a task with a hold never waits. No task waits for room that is offered to another
+ * framework, or to another role that competes for it.
+ * Does not: check that the allocator will offer the better agent. If it never does, `mayWait` ends
+ * the wait.
  */
 export function decideSpreadWaits(
   input: SpreadInput,
   placements: readonly Placement[],
 ): readonly Placement[] {
   const { offers, pending, holds } = input;
-  const hasRivals =
+  const doRolesCompete =
     placements.length < pending.length &&
     pending.some(({ group }) => group.role !== pending[0]?.group.role);
-  if (hasRivals && input.isOffering) return [];
-  const open = new Set(crowdedPlacements(input, placements));
-  if (open.size === 0) return [];
-  const roles = new Set([...open].map(({ task }) => task.group.role));
-  const unoffered = [...roles].flatMap((role) => unofferedHosts(input, role, hasRivals));
+  if (doRolesCompete && input.isOffering) return [];
+  const candidates = new Set(crowdedPlacements(input, placements));
+  if (candidates.size === 0) return [];
+  const roles = new Set([...candidates].map(({ task }) => task.group.role));
+  const unoffered = [...roles].flatMap((role) => unofferedHosts(input, role, doRolesCompete));
   const simulation = new Simulation<Host>({
     ...input,
     hosts: [...offers.map(hostOf), ...unoffered],
   });
   const offered = new Map(offers.map(({ id }, at) => [id, simulation.hosts[at] as Host]));
   for (const placement of placements)
-    if (!open.has(placement))
+    if (!candidates.has(placement))
       simulation.place(placement.task.group, offered.get(placement.offer) as Host);
-  let places: JobPlaces<Host> | undefined;
-  return [...open].filter(({ task }) => {
-    if (places?.group !== task.group) places = new JobPlaces(simulation, task.group, holds);
-    return places.take(task)?.isUnoffered === true;
+  let ranking: JobPlaces<Host> | undefined;
+  return [...candidates].filter(({ task }) => {
+    if (ranking?.group !== task.group) ranking = new JobPlaces(simulation, task.group, holds);
+    return ranking.take(task)?.isUnoffered === true;
   });
 }
 
-/** Returns the placements that may wait, of small jobs whose instances share an agent or a zone. */
+/**
+ * Returns the placements that are candidates for waiting. They belong to small jobs that would have
+ * two instances on the same agent or in the same zone.
+ */
 function crowdedPlacements(input: SpreadInput, placements: readonly Placement[]): Placement[] {
   const held = new Set(input.holds.map(holdKey));
   const mayWait = ({ task }: Placement): boolean =>
@@ -76,11 +87,19 @@ function crowdedPlacements(input: SpreadInput, placements: readonly Placement[])
   });
 }
 
-/** Returns the free room that the role was not offered, and that no rival was offered either. */
-function unofferedHosts(input: SpreadInput, role: RolePath, hasRivals: boolean): readonly Host[] {
-  // Without rivals, the job scheduler is about to decline the rest of its other roles' offers.
+/**
+ * Returns the free room that could still be offered to the role, as hosts. Room that is already
+ * offered to the role, or to a competitor, is left out.
+ */
+function unofferedHosts(
+  input: SpreadInput,
+  role: RolePath,
+  doRolesCompete: boolean,
+): readonly Host[] {
+  // If no roles compete, room in the scheduler's offers for other roles counts as free, because the
+  // scheduler is about to decline it.
   const isTaken = (allocation: Allocation): boolean =>
-    hasRivals ||
+    doRolesCompete ||
     allocation.kind !== 'offer' ||
     allocation.framework !== JOBS_FRAMEWORK ||
     allocation.role === role;

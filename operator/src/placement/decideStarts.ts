@@ -6,8 +6,8 @@ import { quotaVeto, requestOn } from './quotaChecks.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
- * Places tasks of one group as if all free resources were offered to it. Returns the agent of each
- * task, up to the first task that does not fit.
+ * Predicts where the pending tasks of one group would start if all free resources were offered to
+ * them. Returns the agent of each task, and stops at the first task that does not fit.
  * Does not: consider other frameworks that may get the offers first.
  */
 export function decideStarts(
@@ -16,13 +16,13 @@ export function decideStarts(
 ): readonly AgentId[] {
   const group = pending[0]?.group;
   if (group === undefined) return [];
-  // Held capacity does not count as free, so no hold needs to be subtracted.
-  const places = new JobPlaces(simulation, group, []);
+  // The hosts' free room already excludes the holds, so the ranking gets none.
+  const ranking = new JobPlaces(simulation, group, []);
   const isAllowed = (host: AgentHost): boolean =>
     quotaVeto(simulation.quota, requestOn(host, group)) === undefined;
   const agents: AgentId[] = [];
   for (const task of pending) {
-    const host = places.take(task, isAllowed);
+    const host = ranking.take(task, isAllowed);
     if (host === undefined) break;
     agents.push(host.agent.id);
   }

@@ -8,11 +8,17 @@ import type { AllocatorAgent, AllocatorSnapshot, Backing } from '../allocator/ty
 import { freeOn } from '../capacity/agentSums.ts';
 import { clusterFigures } from './clusterFigures.ts';
 
-/** The free resources that can keep guarantees, summed for each group of agents. */
+/**
+ * The free resources from which guarantees can be met. They are summed separately for untainted and
+ * for tainted agents; an agent's `Backing` says in which sum it counts.
+ */
 export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
-  /** The group of each agent. */
+  /** The `Backing` of each agent. */
   readonly backings: ReadonlyMap<AgentId, Backing>;
-  /** The group whose vetoes apply on every agent that can be offered. */
+  /**
+   * The `Backing` that the quota checks assume for a task whose agent is not chosen yet. With this
+   * value, the checks veto a task only if they would veto it on every agent that can be offered.
+   */
   readonly anywhere: Backing;
 }
 
@@ -45,7 +51,10 @@ const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
   } as const;
 });
 
-/** Returns the sums that change when `amounts` are taken (1) or released (-1) on an agent. */
+/**
+ * Returns the updated fields of a `FreeRoom` after `amounts` are taken (`by` = 1) or released (`by`
+ * = -1) on an agent.
+ */
 export function freeAfter(
   { free = NO_RESOURCES, tainted, backings }: Partial<FreeRoom>,
   agent: AgentId | undefined,

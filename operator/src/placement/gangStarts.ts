@@ -4,15 +4,18 @@ import { type Hold, isUsable } from '../capacity/hold.ts';
 export interface GangInput {
   readonly pending: readonly PendingTask[];
   readonly holds: readonly Hold[];
-  /** Whether a job has a task that runs or is being created, and is not being stopped. */
+  /** Returns true if the job has a task that runs or is being created, and is not being stopped. */
   readonly hasStayingTask: (jobUid: string) => boolean;
 }
 
 /**
- * Leaves out the members of gangs that must not start yet, or that do not exist yet.
- * The first members start only in held room,
- * and only when that covers the minimum: offers never suffice, because competing roles each
- * see a part of the free room. Further members start like any task.
+ * Returns the pending tasks without the gang members that must not start yet.
+ * - The first members of a gang start only in held room, and only once at least `minCount` members
+ *   have a usable hold. Offers alone are not enough: competing roles each see a part of the free
+ *   room, so two gangs could each start in part.
+ * - Once a gang has started, further members start like any other task, provided `isPinned` is
+ *   true.
+ * - A member whose Pod another controller has yet to create (`isExpected`) never starts.
  */
 export function withoutWaitingGangs({
   pending,
@@ -36,6 +39,9 @@ export function withoutWaitingGangs({
   return pending.filter((task) => !waiting.has(task) && !task.isExpected);
 }
 
-/** A job constrains its instances to the domain of its first tasks only after it has seen them. */
+/**
+ * True if the gang needs no topology domain, or is already constrained to one. The job controller
+ * adds that constraint only after it has seen in which domain the first members run.
+ */
 export const isPinned = ({ gang, constraints }: TaskGroup): boolean =>
   gang?.topologyKey === undefined || constraints.some(({ ofGang }) => ofGang);

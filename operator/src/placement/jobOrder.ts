@@ -2,25 +2,31 @@ import type { RolePath } from '../../../common/model/ids.ts';
 import { type PendingTask, TIER_RANK } from '../../../common/model/job.ts';
 import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
 
-/** The figures that order the jobs of roles with `jobOrder: fair`. */
+/** The inputs that order the jobs within a role that has `jobOrder: fair`. */
 export interface JobShares {
   /** The cluster's resources that count towards a share. */
   readonly total: Resources;
   isFair(role: RolePath): boolean;
   heldBy(jobUid: string): Resources;
-  /** Returns the decayed average of the resources that the job has held. */
+  /**
+   * Returns the job's past use: a moving average of its resources, in which older use counts less.
+   */
   averageOf(jobUid: string): Resources;
 }
 
-/** A task in its role's queue. Both shares are 0 in a role that serves its jobs first-come. */
+/**
+ * A pending task with the keys that sort it in its role's queue. Both shares are 0 if the role
+ * serves its jobs in the order of arrival.
+ */
 export interface Turn {
   readonly task: PendingTask;
   /** The job's dominant share before the task starts. */
   readonly share: number;
+  /** The dominant share of the job's past use (`JobShares.averageOf`). */
   readonly pastShare: number;
 }
 
-/** Returns the turn of a job's next task. */
+/** Returns the sort keys for the next task of a job. */
 export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   const { role, jobUid } = task.group;
   if (!shares.isFair(role)) return { task, share: 0, pastShare: 0 };
@@ -28,7 +34,10 @@ export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   return { task, share, pastShare: shareOf(shares.averageOf(jobUid), shares) };
 }
 
-/** Orders turns by tier, priority, share and past use. Returns 0 if waiting time must decide. */
+/**
+ * Compares by tier, then priority, then share, then past use. Returns 0 for a tie, which the caller
+ * breaks by waiting time.
+ */
 export const byShare = (left: Turn, right: Turn): number =>
   TIER_RANK[right.task.group.tier] - TIER_RANK[left.task.group.tier] ||
   right.task.group.priority - left.task.group.priority ||
@@ -36,10 +45,11 @@ export const byShare = (left: Turn, right: Turn): number =>
   left.pastShare - right.pastShare;
 
 /**
- * Reorders the tasks of fair roles, so that each next task belongs to the job that holds least once
- * the tasks before it have started.
- * Input: tasks sorted by urgency.
- * Guarantees: every role keeps its positions in the list.
+ * Reorders the tasks of the roles that have `jobOrder: fair`. Within one tier and priority, the
+ * next task always comes from the job with the lowest share, assuming that all earlier tasks in the
+ * list have started. For example, two equal jobs A and B that hold nothing alternate: A, B, A, B.
+ * Input: `tasks` are sorted by urgency.
+ * Guarantees: tasks swap positions only with tasks of the same role.
  */
 export function inJobOrder(
   tasks: readonly PendingTask[],
@@ -62,7 +72,10 @@ export function inJobOrder(
   return tasks.map((task) => byRole.get(task.group.role)?.pop()?.task ?? task);
 }
 
-/** Returns the dominant share. It is not rounded, because a short past use is a tiny fraction. */
+/**
+ * Returns the dominant share of `amounts`. It is not rounded, because brief past use gives a tiny
+ * share that must still break a tie.
+ */
 function shareOf(amounts: Resources, { total }: JobShares): number {
   let share = 0;
   for (const name in total)

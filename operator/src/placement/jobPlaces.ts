@@ -9,31 +9,38 @@ import type { Simulation } from './simulation.ts';
 export const ZONE = 'topology.kubernetes.io/zone';
 
 /**
- * If a host fails one of these checks, it also fails for all further tasks of the group. The
- * cheapest checks come first.
+ * These checks run once per group: a host that fails one of them fails it for every later task of
+ * the group too. The cheapest checks come first.
  */
 const ONCE_PER_GROUP = checksReading('resources', 'agent');
-/** These checks run only for a host that ranks above the best host so far. */
+/**
+ * These checks run for each task, but only on a host that ranks above the best host found so far.
+ */
 const PER_TASK = checksReading('podCount', 'otherPods', 'resources');
 const RESOURCES = checksReading('resources');
 
-interface Place<H> {
+/** A host that may take a task of the group, with the values that rank it. */
+interface Candidate<H> {
   readonly host: H;
   holds: readonly Hold[] | undefined;
   /**
-   * The job's tasks on this agent and in its zone, if the group spreads. Places on the same agent
-   * or in the same zone share the counter.
+   * The number of the job's tasks on this agent, and (`inZone`) in its zone. Candidates on the same
+   * agent or in the same zone share one counter. Both are 0 if the group does not spread.
    */
   readonly onAgent: Count;
   readonly inZone: Count;
-  /** Size of the free resources that the host would have left after one more task. */
+  /**
+   * The best-fit score: how much room the host would have left after one more task. See `leftOver`.
+   */
   left: number;
-  /** True if the agent refused a task of the job some time ago. */
-  readonly isDoubted: boolean;
-  /** Score from node affinity and taints. `points` adds the score from other Pods. */
+  /** True if the agent has refused a task of the job before, which makes it the last choice. */
+  readonly hasRefused: boolean;
+  /**
+   * The score from node affinity and taints. `points` adds the score that depends on other Pods.
+   */
   readonly nodePoints: number;
   points: number;
-  /** Number of kinds of scarce devices on the agent that the group does not use. */
+  /** The number of kinds of scarce devices on the agent that the group does not use. */
   readonly unusedDevices: number;
 }
 
@@ -41,7 +48,7 @@ interface Count {
   instances: number;
 }
 
-type Counts = Pick<Place<unknown>, 'onAgent' | 'inZone'>;
+type Counts = Pick<Candidate<unknown>, 'onAgent' | 'inZone'>;
 
 const bySpread = (left: Counts, right: Counts): number =>
   left.onAgent.instances - right.onAgent.instances ||
@@ -50,23 +57,34 @@ const bySpread = (left: Counts, right: Counts): number =>
 const UNCOUNTED: Count = { instances: 0 };
 
 /**
- * Returns a lookup function with one shared counter per name. Each counter is created on first use.
+ * Returns a function that maps a name to its counter. A counter is created on first use, and starts
+ * at `initialCount(name)`.
  */
-function countsBy<Name>(known: (name: Name) => number): (name: Name) => Count {
+function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => Count {
   const made = new Map<Name, Count>();
   return (name) => {
-    const count = made.get(name) ?? { instances: known(name) };
+    const count = made.get(name) ?? { instances: initialCount(name) };
     made.set(name, count);
     return count;
   };
 }
 
-/** Ranks the hosts on which the tasks of one group may start. */
+/**
+ * Ranks the hosts for the tasks of one group, and places each task on the best host. The first of
+ * these criteria that differs decides:
+ *
+ * 1. The agent has not refused a task of the job.
+ * 2. The agent has the higher score from the template's preferences.
+ * 3. The agent has fewer kinds of scarce devices that the task does not use.
+ * 4. If the group spreads: the agent, and then its zone, has fewer tasks of the job. In a tie, a
+ *    host that is on offer wins.
+ * 5. The host has less room left after the task (best fit).
+ */
 export class JobPlaces<H extends Host> {
   readonly group: TaskGroup;
   readonly #simulation: Simulation<H>;
   readonly #context: FitContext;
-  readonly #places: Place<H>[] = [];
+  readonly #candidates: Candidate<H>[] = [];
   readonly #countsOn: (agent: AgentId) => Counts;
 
   constructor(simulation: Simulation<H>, group: TaskGroup, holds: readonly Hold[]) {
@@ -91,13 +109,13 @@ export class JobPlaces<H extends Host> {
       const agent = host.agent.id;
       const counts = this.#countsOn(agent);
       const nodePoints = rules?.nodePoints(agent) ?? 0;
-      this.#places.push({
+      this.#candidates.push({
         host,
         holds: held.get(agent),
         onAgent: counts.onAgent,
         inZone: counts.inZone,
         left: leftOver(host, group),
-        isDoubted: refusals?.has(agent) === true,
+        hasRefused: refusals?.has(agent) === true,
         nodePoints,
         unusedDevices: unusedDevices(simulation.scarceDevices, agent, group),
         points: nodePoints + (rules?.podPoints(agent) ?? 0),
@@ -107,17 +125,20 @@ export class JobPlaces<H extends Host> {
 
   /** True if no host can take another task of the group. */
   get isEmpty(): boolean {
-    return this.#places.length === 0;
+    return this.#candidates.length === 0;
   }
 
-  /** Like `Simulation.nominate`, and keeps the ranking up to date. */
+  /** Calls `Simulation.nominate` for this group, and updates the counters of the ranking. */
   nominate(agent: AgentId, by: 1 | -1): void {
     for (const count of Object.values(this.#countsOn(agent)))
       if (count !== UNCOUNTED) count.instances += by;
     this.#simulation.nominate(this.group, agent, by);
   }
 
-  /** True if `agent` spreads the job less than `other` does, and the task does not prefer it. */
+  /**
+   * True if `agent` would spread the job worse than `other`, and the template's preferences do not
+   * favour `agent`.
+   */
   spreadsLess(agent: AgentId, other: AgentId): boolean {
     const { rules } = this.#context;
     const pointsOf = (id: AgentId): number =>
@@ -132,14 +153,16 @@ export class JobPlaces<H extends Host> {
   take(task: PendingTask, isAllowed?: (host: H) => boolean): H | undefined {
     const { rules } = this.#context;
     if (rules?.hasMovingPreferences === true)
-      for (const place of this.#places)
-        place.points = place.nodePoints + rules.podPoints(place.host.agent.id);
-    let best: Place<H> | undefined;
-    for (const place of this.#places) {
-      if (best !== undefined && !this.#isBetter(place, best)) continue;
-      const host = place.holds ? withoutHolds(place.host, place.holds, task) : place.host;
+      for (const candidate of this.#candidates)
+        candidate.points = candidate.nodePoints + rules.podPoints(candidate.host.agent.id);
+    let best: Candidate<H> | undefined;
+    for (const candidate of this.#candidates) {
+      if (best !== undefined && !this.#isBetter(candidate, best)) continue;
+      const host = candidate.holds
+        ? withoutHolds(candidate.host, candidate.holds, task)
+        : candidate.host;
       const fits = failedCheck(host, this.#context, PER_TASK) === undefined;
-      if (fits && isAllowed?.(place.host) !== false) best = place;
+      if (fits && isAllowed?.(candidate.host) !== false) best = candidate;
     }
     if (best === undefined) return undefined;
     this.#simulation.place(this.group, best.host);
@@ -147,20 +170,20 @@ export class JobPlaces<H extends Host> {
     best.left = leftOver(best.host, this.group);
     for (const count of [best.onAgent, best.inZone]) if (count !== UNCOUNTED) count.instances++;
     if (failedCheck(best.host, this.#context, RESOURCES))
-      this.#places.splice(this.#places.indexOf(best), 1);
+      this.#candidates.splice(this.#candidates.indexOf(best), 1);
     return best.host;
   }
 
-  #isBetter(place: Place<H>, other: Place<H>): boolean {
-    if (place.isDoubted !== other.isDoubted) return other.isDoubted;
-    if (place.points !== other.points) return place.points > other.points;
-    if (place.unusedDevices !== other.unusedDevices)
-      return place.unusedDevices < other.unusedDevices;
-    if (this.group.spread !== true) return place.left < other.left;
+  #isBetter(candidate: Candidate<H>, other: Candidate<H>): boolean {
+    if (candidate.hasRefused !== other.hasRefused) return other.hasRefused;
+    if (candidate.points !== other.points) return candidate.points > other.points;
+    if (candidate.unusedDevices !== other.unusedDevices)
+      return candidate.unusedDevices < other.unusedDevices;
+    if (this.group.spread !== true) return candidate.left < other.left;
     return (
-      (bySpread(place, other) ||
-        Number(place.host.isUnoffered === true) - Number(other.host.isUnoffered === true) ||
-        place.left - other.left) < 0
+      (bySpread(candidate, other) ||
+        Number(candidate.host.isUnoffered === true) - Number(other.host.isUnoffered === true) ||
+        candidate.left - other.left) < 0
     );
   }
 }
@@ -168,7 +191,10 @@ export class JobPlaces<H extends Host> {
 const isHeldFor = ({ jobKey, instance }: Hold, task: PendingTask): boolean =>
   jobKey === task.group.jobKey && instance === task.instance;
 
-/** Returns the host without the capacity that is held for other tasks, or for later. */
+/**
+ * Returns the host without the room that this task may not use: the holds of other tasks, and the
+ * task's own hold if it is not usable yet.
+ */
 function withoutHolds(host: Host, holds: readonly Hold[], task: PendingTask): Host {
   return holds
     .filter((hold) => !isUsable(hold) || !isHeldFor(hold, task))
@@ -183,8 +209,8 @@ function withoutHolds(host: Host, holds: readonly Hold[], task: PendingTask): Ho
 }
 
 /**
- * Best-fit score: the milli-CPU and MiB left over, weighted to a similar scale for common machines
- * (4 GiB per core).
+ * Returns the best-fit score: the CPU and memory that the host has left after one task of the
+ * group. Lower is better. One core counts about as much as 4 GiB, the ratio of common machines.
  */
 export function leftOver({ resources }: Host, group: TaskGroup): number {
   const cpus = amountOf(resources, 'cpus') - amountOf(group.resources, 'cpus');

@@ -4,18 +4,22 @@ import { wasNotBound } from '../tasks/agentOfPod.ts';
 import { isOfTemplate, podFailureOf } from '../tasks/rules/podFailure.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
+/**
+ * An agent has *refused* a task if its kubelet rejected the Pod or the Pod was never bound there.
+ */
 export interface Refusal {
   /** The reason that the kubelet reported, or `NotBound`. */
   readonly reason: string;
   /**
-   * While true, the agent gets no other task of the job. Afterwards the agent is the last choice.
+   * True for a recent refusal, which excludes the agent for all tasks of the job. After an older
+   * refusal, the agent is used only if no other agent fits.
    */
   readonly isFresh: boolean;
 }
 
 /**
- * How long a refusal stays fresh. This is longer than the back-off after a first refusal, so that
- * the next attempt uses another agent.
+ * How long a refusal stays fresh. The time exceeds the task's back-off after a first refusal, so
+ * that the next attempt uses another agent.
  */
 const FRESH_MS = 45_000;
 /** A task is not started again after this many consecutive refusals caused by its template. */
@@ -38,7 +42,8 @@ export function refusalsOf(
     const isNotBound = wasNotBound(task.pod);
     const reason = isNotBound ? 'NotBound' : reasonOf(task);
     if (reason === undefined) continue;
-    // kube-scheduler tries for minutes; a kubelet refuses immediately.
+    // Find the time of the refusal. A kubelet refuses a Pod right after its creation, whereas an
+    // unbound Pod is given up only minutes later, when it ends.
     const sinceMs = isNotBound ? (task.terminalAtMs ?? nowMs) : task.createdAtMs;
     refusals.set(task.agent, { reason, isFresh: sinceMs + FRESH_MS > nowMs });
   }
@@ -46,8 +51,8 @@ export function refusalsOf(
 }
 
 /**
- * Filters out slots whose task was repeatedly refused because of its template. Such slots stay
- * excluded until the template changes.
+ * Removes the slots whose tasks were refused `MAX_REFUSALS` times in a row because of their
+ * template. Such a slot gets no new task until the template changes.
  */
 export function withoutHopeless(
   slots: readonly PendingSlot[],

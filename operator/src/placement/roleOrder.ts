@@ -4,15 +4,16 @@ import type { ShareNode, ShareTree } from '../allocator/shareTree.ts';
 
 interface RankedNode extends ShareNode {
   allocated: Resources;
-  /** The dominant share, divided by the weight. */
+  /** The role's dominant share, divided by its weight. */
   share: number;
   isBelowGuarantee: boolean;
 }
 
 /**
- * The order in which the allocator would serve roles after some resources were charged to them or
- * credited. Roles are compared where their paths part: a role below its guarantee goes first, then
- * the role with the lower weighted share.
+ * Predicts the order in which the allocator would serve roles if their allocations changed. Two
+ * roles are compared by their ancestors that are siblings in the role tree: `eng/web` and `ops/db`
+ * are compared as `eng` and `ops`. A role below its guarantee goes first. Otherwise the role with
+ * the lower weighted share goes first.
  */
 export class RoleOrder {
   readonly #tree: ShareTree;
@@ -20,7 +21,10 @@ export class RoleOrder {
   readonly #nodes = new Map<number, RankedNode>();
   readonly #paths = new Map<RolePath, readonly RankedNode[]>();
 
-  /** Only guarantees of the resources in `available` count, since no others can be met. */
+  /**
+   * A role counts as below its guarantee only if it lacks a resource that is in `available`,
+   * because no other guarantee can be met from those resources.
+   */
   constructor(tree: ShareTree, available: Resources) {
     this.#tree = tree;
     this.#available = available;
@@ -34,22 +38,25 @@ export class RoleOrder {
     for (const node of this.#pathOf(role)) this.#rank(node, subtract(node.allocated, amounts));
   }
 
-  /** Negative if `left` goes first, and 0 for a tie. */
+  /**
+   * Returns a negative number if `left` goes first, a positive number if `right` does, and 0 for a
+   * tie.
+   */
   compare(left: RolePath, right: RolePath): number {
-    const [first, second] = this.#fork(left, right);
+    const [first, second] = this.#siblingAncestors(left, right);
     if (first === undefined || second === undefined) return 0;
     return (
       Number(second.isBelowGuarantee) - Number(first.isBelowGuarantee) || first.share - second.share
     );
   }
 
-  /** True if chance decides which of the two roles is offered an agent. */
+  /** True if the allocator chooses between the two roles at random instead of by their shares. */
   isDrawn(left: RolePath, right: RolePath): boolean {
-    return this.#fork(left, right)[0]?.isDrawn === true;
+    return this.#siblingAncestors(left, right)[0]?.isDrawn === true;
   }
 
-  /** Returns the two siblings at which the paths of the roles part. */
-  #fork(left: RolePath, right: RolePath): readonly (RankedNode | undefined)[] {
+  /** Returns the ancestors of the two roles that are siblings in the role tree. */
+  #siblingAncestors(left: RolePath, right: RolePath): readonly (RankedNode | undefined)[] {
     const [lefts, rights] = [this.#pathOf(left), this.#pathOf(right)];
     const depth = lefts.findIndex((node, at) => node !== rights[at]);
     return depth < 0 ? [] : [lefts[depth], rights[depth]];

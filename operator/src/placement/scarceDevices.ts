@@ -1,13 +1,14 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, isDevice, type Resources } from '../../../common/model/resources.ts';
 
-/** The names of the scarce resources of each node that has any. */
+/** Maps a node's name to the names of its scarce devices. Nodes without any have no entry. */
 export type ScarceDevices = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Finds the devices whose nodes other work should leave free: GPUs unless every node has some, and
- * other extended resources that at most half of the nodes have. A more common resource, such as a
- * cloud's network interfaces, would crowd all work onto the few nodes without it.
+ * Finds the scarce devices. Tasks that do not need such a device should avoid the nodes that have
+ * it. A GPU is scarce unless every node has one. Any other extended resource is scarce if at most
+ * half of the nodes have it. A more common resource, such as a cloud's network interfaces, must not
+ * count, or all work would crowd onto the few nodes without it.
  */
 export function decideScarceDevices(
   nodes: readonly { readonly name: string; readonly capacity: Resources }[],

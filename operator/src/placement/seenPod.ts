@@ -6,6 +6,9 @@ import type { SeenPod } from './podRules/seen.ts';
 
 const pods = attached<Pod, SeenPod>();
 
+/**
+ * Converts a Pod to the form that the placement rules read. The result is cached per Pod object.
+ */
 export function seenPodOf(pod: Pod): SeenPod {
   const known = pods.get(pod);
   if (known !== undefined) return known;

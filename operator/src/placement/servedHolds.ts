@@ -10,7 +10,10 @@ interface ServedInput {
   readonly holds: readonly Hold[];
 }
 
-/** Maps a hold to its task if the task is pending, and is offered enough on the hold's agent. */
+/**
+ * Returns the *served* holds, each with its task. A hold is served if it is usable now, its task is
+ * pending, and the offer of the hold's agent is large enough for the task.
+ */
 export function servedHolds({ offers, pending, holds }: ServedInput) {
   const served = new Map<Hold, PendingTask>();
   if (holds.length === 0) return served;

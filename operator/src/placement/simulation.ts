@@ -13,7 +13,10 @@ import type { ScarceDevices } from './scarceDevices.ts';
 import { seenPodOf } from './seenPod.ts';
 import type { Occupancy } from './shortages.ts';
 
-/** The state from which a simulation starts. A check is skipped if its input is unset. */
+/**
+ * The state from which a simulation starts. If an optional field is unset, the checks that need it
+ * are skipped.
+ */
 export interface SimulationInput<H extends Host> {
   readonly hosts: readonly H[];
   readonly attributesOf: FitContext['attributesOf'];
@@ -22,10 +25,10 @@ export interface SimulationInput<H extends Host> {
   readonly refusedBy?: (jobUid: string) => ReadonlyMap<AgentId, Refusal>;
   /** The number of further Pods that each agent accepts. */
   readonly podSlots?: { left(agent: AgentId): number } | undefined;
-  /** Nodes and Pods, needed to evaluate the placement rules of Pod templates. */
+  /** The nodes and Pods against which the placement rules of Pod templates are evaluated. */
   readonly cluster?: SeenCluster | undefined;
   readonly quota?: QuotaUse | undefined;
-  /** Lets the pending report name what takes the resources of an agent. */
+  /** Tells what occupies each agent. Only the report that explains a pending task needs it. */
   readonly occupancy?: Occupancy | undefined;
 }
 
@@ -46,15 +49,16 @@ interface Step {
   readonly jobUid: string | undefined;
   readonly pod: SeenPod | undefined;
   /**
-   * Restores the host and the quota. Subtraction stops at zero, so adding the amounts back would
-   * not restore them.
+   * Restores the host and the quota from saved copies. Adding the amounts back would not work,
+   * because subtraction stops at zero.
    */
   readonly restore: () => void;
 }
 
 /**
- * The cluster as it would be after some tasks were placed or removed. The simulation keeps all
- * inputs of the fit and quota checks up to date, and never modifies its own input.
+ * Models the cluster as it would be after some tasks were placed or removed. Each such change is a
+ * *step*, which `undo` can revert. The simulation keeps the inputs of all fit and quota checks up
+ * to date, and never modifies the input that it was given.
  */
 export class Simulation<H extends Host = AgentHost> {
   readonly hosts: readonly H[];
@@ -138,15 +142,16 @@ export class Simulation<H extends Host = AgentHost> {
     this.#apply(task, this.hostOn(agent), { by: -1, agent, pod: pod && seenPodOf(pod) });
   }
 
-  /** Adds a task again that `remove` took out. */
+  /** Adds back a task that `remove` has removed. */
   putBack(task: ExistingTask): void {
     const { agent, pod } = task;
     this.#apply(task, this.hostOn(agent), { by: 1, agent, pod: pod && seenPodOf(pod) });
   }
 
   /**
-   * Adds (1) or removes (-1) a task that room is held for. It changes no host, and the quota only
-   * by `charged`.
+   * Adds (`by` = 1) or removes (`by` = -1) a nomination: a task that has a hold on the agent but is
+   * not placed yet. A nomination counts for Pod slots, spreading and the placement rules. It takes
+   * no resources from the host, and it counts against the quota only if `charged` is given.
    */
   nominate(group: TaskGroup, agent: AgentId, by: 1 | -1, charged?: ChargedTask): void {
     const pod = {
@@ -162,7 +167,10 @@ export class Simulation<H extends Host = AgentHost> {
     });
   }
 
-  /** Takes free room out of the simulation before its first step. No role is charged for it. */
+  /**
+   * Removes free room from an agent without charging any role. Call it before the first step,
+   * because `undo` cannot revert it.
+   */
   setAside({ agent, resources, revocable, pods }: RoomOnAgent): void {
     const host = this.hostOn(agent);
     if (host === undefined) return;
@@ -173,7 +181,7 @@ export class Simulation<H extends Host = AgentHost> {
     });
   }
 
-  /** Stops updating the context of a group. */
+  /** Drops the context of a group, so that later steps no longer spend time on updating it. */
   forget(group: TaskGroup): void {
     this.#contexts.delete(group);
   }
@@ -211,7 +219,7 @@ export class Simulation<H extends Host = AgentHost> {
     if (pod !== undefined) for (const { rules } of this.#contexts.values()) rules?.change(pod, by);
   }
 
-  /** Cached, because every pending job reads the attributes of all agents. */
+  /** Caches the attributes of each agent, because every pending job reads them for all agents. */
   readonly #attributesOf: FitContext['attributesOf'] = (agent) => {
     const known = this.#attributes.get(agent);
     if (known !== undefined) return known;

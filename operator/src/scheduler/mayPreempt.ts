@@ -15,8 +15,8 @@ export function preemptsFromMs(
 }
 
 /**
- * Describes the role setting that currently prevents an instance from preempting other tasks, if
- * any.
+ * Returns a message that names the Role setting which forbids an instance to preempt now. Returns
+ * undefined if the instance may preempt.
  */
 export function whyNotPreempting(
   role: RoleObject | undefined,

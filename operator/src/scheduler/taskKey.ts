@@ -3,11 +3,15 @@ import { parseJobKey } from '../../../common/model/keys.ts';
 import { memoize } from '../../../common/model/memo.ts';
 
 export const namespaceOf = (key: string): string => parseJobKey(key).namespace;
-/** Every answer to offers looks up all pending tasks, so their keys are built once. */
+/**
+ * Returns the task's key and its Pod's key. The result is memoized, because the scheduler looks up
+ * every pending task each time it answers offers.
+ */
 export const keysOf = memoize(({ group: { jobKey }, podName }: PendingTask) => ({
   task: `${jobKey}#${podName}`,
   pod: { name: podName, namespace: namespaceOf(jobKey) },
 }));
+/** Returns the key that identifies a task in the scheduler: `<workload key>#<Pod name>`. */
 export const taskKey = (task: PendingTask): string => keysOf(task).task;
-/** Returns the key of the workload in a `taskKey`. */
+/** Extracts the workload's key from a `taskKey`. */
 export const workloadOf = (task: string): string => task.slice(0, task.indexOf('#'));

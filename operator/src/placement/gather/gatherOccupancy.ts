@@ -27,12 +27,19 @@ export interface OccupancySources {
   readonly nowMs: number;
 }
 
-/** An agent is replaced by another object when its total changes. */
+/**
+ * Caches the requests of the Pods on an agent that are charged to no role. An entry never goes
+ * stale: when those requests change, the agent's total changes and the agent gets a new object.
+ */
 const foreignRequests = new WeakMap<AllocatorAgent, Resources>();
 
 const NOTHING_HELD = { own: NO_RESOURCES, all: NO_RESOURCES };
 
-/** Returns the occupancy of agents as a job of `role` sees it. Everything is read on demand. */
+/**
+ * Returns lookups that tell what occupies each agent from the viewpoint of a job in `role`:
+ * reservations, holds, Pods that are stuck terminating, and Pods that are charged to no role. Each
+ * lookup reads its data only when it is called.
+ */
 export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySources): Occupancy {
   const { roomOn } = clusterFigures(snapshot);
   let stuck: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;
@@ -43,7 +50,8 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       if (agent.reservations.length === 0) return [];
       const { resources: free, taken } = roomOn(agent);
       const used = chargeReservations(agent, taken).flatMap((charged) => charged.reservedParts);
-      // Other Pods may occupy reserved resources, so an unused reservation can exceed what is free.
+      // Pods outside Mezzo may occupy reserved resources, so the unused part of a reservation can
+      // exceed the agent's free room. Report no more than is free.
       let rest = subtract(free, roomFor(agent, role, taken).resources);
       return agent.reservations
         .filter((other) => other.volume !== undefined || !isAllocatableTo(other.role, role))
@@ -62,7 +70,8 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       if (!hasHolds) return NOTHING_HELD;
       const sumWhere = (matches: (allocation: Allocation) => boolean) =>
         sumOf(taken.filter(matches).map((allocation) => allocation.resources));
-      // A hold overlaps with its victims until they have stopped.
+      // Derive the held amount from the total instead of summing the holds, because a hold overlaps
+      // with its victims until they have stopped.
       const used = sumWhere((allocation) => !isHold(allocation));
       const all = subtract(subtract(agent.total, used), free);
       const own = sumWhere((allocation) => allocation.heldFor === jobKey);

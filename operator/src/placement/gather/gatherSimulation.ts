@@ -18,13 +18,19 @@ export interface SimulationSources
   readonly kept: readonly KeptRoom[];
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
-  /** The key of a workload whose gathered room does not count as consumed: its task will use it. */
+  /**
+   * If set, the room that is being gathered for this workload does not count against the role's
+   * quota. The simulated task will use that room, so it would otherwise count twice.
+   */
   readonly gatheredFor?: string | undefined;
   /** The agents on which tasks may be placed. Default: all. */
   readonly agents?: readonly AllocatorAgent[] | undefined;
 }
 
-/** Starts a simulation in which one job may use all free resources, offered or not. */
+/**
+ * Creates a simulation in which one job may use all free resources, whether they are on offer or
+ * not.
+ */
 export function gatherSimulation(sources: SimulationSources): Simulation {
   const { snapshot, kept, role, tasks, nowMs, cluster, podSlots } = sources;
   const { roomOn, attributesOf } = clusterFigures(snapshot);

@@ -12,7 +12,10 @@ import type { SeenCluster, SeenNode, SeenPod } from '../podRules/seen.ts';
 import { decideScarceDevices, type ScarceDevices } from '../scarceDevices.ts';
 import { seenPodOf } from '../seenPod.ts';
 
-/** Name of the index of Pods with required anti-affinity. It is also the only key in that index. */
+/**
+ * The name of the cache index of Pods with required anti-affinity. All of these Pods are stored
+ * under one key, which is the same string.
+ */
 export const AVOIDING = 'avoiding';
 
 /** True for a Pod with required anti-affinity. */
@@ -21,7 +24,7 @@ export const isAvoiding = ({ spec }: Pod): boolean =>
 
 type Caches = Pick<World, 'nodes' | 'pods' | 'namespaces'>;
 
-/** The caches in the form that the placement rules need; each list is created on first use. */
+/** Presents the operator's caches to the placement rules. Each list is built on first use. */
 export class CachedCluster implements SeenCluster {
   readonly #world: Caches;
   readonly #assumed: () => Iterable<Pod>;
@@ -29,7 +32,7 @@ export class CachedCluster implements SeenCluster {
   #pods: readonly SeenPod[] | undefined;
   #avoiding: readonly SeenPod[] | undefined;
 
-  /** `assumed`: Pods being created. */
+  /** `assumed` returns the Pods that are being created and may not be in the cache yet. */
   constructor(world: Caches, assumed: () => Iterable<Pod>) {
     this.#world = world;
     this.#assumed = assumed;
@@ -76,7 +79,10 @@ export class CachedCluster implements SeenCluster {
     return found;
   }
 
-  /** The result always contains `kubernetes.io/metadata.name`, which every namespace has. */
+  /**
+   * Returns the namespace's labels. They always include `kubernetes.io/metadata.name`, which
+   * Kubernetes sets on every namespace.
+   */
   labelsOfNamespace(name: string): Readonly<Record<string, string>> {
     const labels = this.#world.namespaces.get({ name })?.metadata.labels;
     return { ...labels, 'kubernetes.io/metadata.name': name };
@@ -86,7 +92,11 @@ export class CachedCluster implements SeenCluster {
     return pods.filter((pod) => this.#isPresent(pod)).map(seenPodOf);
   }
 
-  /** A lost task must not keep its replacement out. It counts again if its node comes back. */
+  /**
+   * True if the Pod counts for the placement rules. A task that was lost with its node does not
+   * count, because its anti-affinity could block its own replacement. It counts again if the node
+   * recovers.
+   */
   #isPresent(pod: Pod): boolean {
     const name = agentOfPod(pod);
     if (name === undefined || hasEnded(pod)) return false;
@@ -104,7 +114,10 @@ export class CachedCluster implements SeenCluster {
   }
 }
 
-/** The last result for each cache. It outlasts heartbeats, which replace a node every few milliseconds. */
+/**
+ * Caches the scarce devices for each node cache. Heartbeats replace some Node object every few
+ * milliseconds, so the result is kept as long as the nodes' capacities are unchanged.
+ */
 const scarce = new WeakMap<Caches['nodes'], { all: readonly Node[]; found: ScarceDevices }>();
 
 function haveSameCapacity(before: readonly Node[], now: readonly Node[]): boolean {
@@ -114,7 +127,9 @@ function haveSameCapacity(before: readonly Node[], now: readonly Node[]): boolea
   return before === now || (before.length === now.length && now.every(isSame));
 }
 
-/** Objects are immutable, so each is converted once. */
+/**
+ * Caches the conversion of each Node object. Cached objects are immutable, so an entry stays valid.
+ */
 const nodes = attached<Node, SeenNode>();
 
 function seenNodeOf(node: Node): SeenNode {

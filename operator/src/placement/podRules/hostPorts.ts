@@ -25,7 +25,7 @@ export class HostPorts {
     this.#cluster = cluster;
   }
 
-  /** Adds a Pod (1), or removes it (-1). */
+  /** Updates the used ports after a Pod was added (`by` = 1) or removed (`by` = -1). */
   change({ node, placement: { hostPorts } }: SeenPod, by: 1 | -1): void {
     if (hostPorts.length === 0) return;
     const taken = this.#takenOn(node);
@@ -39,7 +39,10 @@ export class HostPorts {
     return placement.hostPorts.some((used) => this.#wanted.some((port) => isSamePort(used, port)));
   }
 
-  /** Why the Pod cannot run on a node; undefined when it can. */
+  /**
+   * Returns the veto for the first wanted port that is in use on the node, or undefined if all are
+   * free.
+   */
   faultOn({ name }: SeenNode): string | undefined {
     const taken = this.#takenOn(name);
     for (const wanted of this.#wanted)

@@ -3,21 +3,21 @@ import type { LabelRequirement, LabelSelector } from '../../../../common/model/p
 type Labels = Readonly<Record<string, string>>;
 
 /**
- * Whether the labels meet all conditions; an absent selector selects nothing. Source: Kubernetes
- * `LabelSelectorAsSelector`.
+ * True if the labels meet all conditions of the selector. An absent selector selects nothing.
+ * Source: Kubernetes `LabelSelectorAsSelector`.
  */
 export function selects(selector: LabelSelector | undefined, labels: Labels): boolean {
   if (selector === undefined) return false;
   const { matchLabels = {}, matchExpressions = [] } = selector;
   for (const key in matchLabels) if (labels[key] !== matchLabels[key]) return false;
-  return matchExpressions.every((requirement) => holds(requirement, labels[requirement.key]));
+  return matchExpressions.every((requirement) => isMet(requirement, labels[requirement.key]));
 }
 
 /** True for a selector without conditions. */
 export const selectsAll = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector): boolean =>
   Object.keys(matchLabels).length + matchExpressions.length === 0;
 
-function holds({ operator, values = [] }: LabelRequirement, value: string | undefined): boolean {
+function isMet({ operator, values = [] }: LabelRequirement, value: string | undefined): boolean {
   switch (operator) {
     case 'In':
       return value !== undefined && values.includes(value);

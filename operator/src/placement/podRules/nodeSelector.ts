@@ -31,7 +31,7 @@ export function matchesNode(
     return (
       ofLabels.length + ofFields.length > 0 &&
       ofLabels.every((requirement) => holds(requirement, labels[requirement.key])) &&
-      // `metadata.name` is the only supported field.
+      // Kubernetes supports only the field `metadata.name` in `matchFields`.
       ofFields.every((requirement) => holds(requirement, name))
     );
   });
@@ -57,7 +57,7 @@ function holds({ operator, values }: NodeRequirement, value: string | undefined)
 
 const WHOLE_NUMBER = /^[+-]?\d+$/;
 
-/** Values that are not integers never match. */
+/** Compares a label's value with a bound as integers. Returns false if either is not an integer. */
 function compare(
   value: string | undefined,
   bound: string | undefined,

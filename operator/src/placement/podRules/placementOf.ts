@@ -16,7 +16,7 @@ import type {
 
 type Labels = Readonly<Record<string, string>>;
 
-/** A Pod or a template, with all labels that the Pod will have. */
+/** A Pod or a Pod template. A template must already have all labels that its Pod will have. */
 export interface PodLike {
   readonly metadata?: { readonly labels?: Labels | undefined } | undefined;
   readonly spec: PodRules;
@@ -31,7 +31,7 @@ export function placementOf(pod: PodLike, namespace: string): PodPlacement | und
   return isEmpty(placement) ? undefined : placement;
 }
 
-/** Like `placementOf`, but never undefined. */
+/** Returns the placement rules of a Pod, even if it has no rules and no labels. */
 export function readPlacement({ metadata, spec }: PodLike, namespace: string): PodPlacement {
   const pod = { namespace, labels: metadata?.labels ?? {} };
   const { nodeAffinity, podAffinity, podAntiAffinity } = spec.affinity ?? {};
@@ -86,7 +86,8 @@ const preferredTerms = (
   }));
 
 /**
- * A term that has neither namespaces nor a namespace selector applies to the Pod's own namespace.
+ * Converts an affinity term. A term that has neither namespaces nor a namespace selector applies to
+ * the Pod's own namespace.
  * Source: Kubernetes `getNamespacesFromPodAffinityTerm`.
  */
 function podTerm(term: PodAffinityTerm, { namespace, labels }: Owner): PodTerm {
@@ -136,8 +137,8 @@ function withKeys(
 }
 
 /**
- * Builds a requirement for each key from the Pod's own label value. Ignores keys that the Pod does
- * not have.
+ * Builds one requirement for each label key, using the Pod's own value of that label. Skips the
+ * keys that the Pod does not have.
  */
 const sameLabels = (
   keys: readonly string[] | undefined,
@@ -150,8 +151,9 @@ const sameLabels = (
   });
 
 /**
- * With hostNetwork, all ports of containers are host ports. Source: Kubernetes `GetHostPorts`,
- * `defaultHostNetworkPorts`.
+ * Returns the host ports of the Pod's containers and sidecars. With `hostNetwork`, every container
+ * port is a host port.
+ * Source: Kubernetes `GetHostPorts`, `defaultHostNetworkPorts`.
  */
 function hostPortsOf({ hostNetwork, containers, initContainers }: PodRules): readonly HostPort[] {
   const sidecars = (initContainers ?? []).filter(

@@ -9,7 +9,10 @@ import { Spreading } from './spreading.ts';
 
 const OS = 'kubernetes.io/os';
 
-/** Returns why a node excludes a Pod, whatever other Pods run. */
+/**
+ * Returns why the node cannot run the Pod because of its taints, labels or operating system.
+ * Returns undefined if it can. Other Pods play no part in this check.
+ */
 export function nodeFaultFor(placement: PodPlacement, node: SeenNode): string | undefined {
   const taint = untolerated(placement.tolerations, node.taints);
   if (taint !== undefined) return `NodeTainted:${taintText(taint)}`;
@@ -48,20 +51,20 @@ export class PlacementRules {
       this.#affinity = new PodAffinity(placement, cluster);
   }
 
-  /** Whether the result depends on other Pods. */
+  /** True if a rule or a preference of the Pod depends on where other Pods run. */
   get dependOnPods(): boolean {
     return (
       (this.#ports ?? this.#spreading ?? this.#affinity) !== undefined ||
-      this.#preferences.areMoving
+      this.#preferences.dependOnPods
     );
   }
 
   /** True if `podPoints` depends on other Pods. */
   get hasMovingPreferences(): boolean {
-    return this.#preferences.areMoving;
+    return this.#preferences.dependOnPods;
   }
 
-  /** Adds a Pod (1), or removes it (-1). */
+  /** Updates all rules after another Pod was added (`by` = 1) or removed (`by` = -1). */
   change(pod: SeenPod, by: 1 | -1): void {
     this.#preferences.change(pod, by);
     this.#ports?.change(pod, by);
@@ -71,13 +74,13 @@ export class PlacementRules {
     this.#affinity?.change(pod, by);
   }
 
-  /** Returns a fault that does not depend on other Pods, if any. */
+  /** Returns why the node itself cannot run the Pod, or undefined if it can. See `nodeFaultFor`. */
   nodeFault(name: string): string | undefined {
     const node = this.#node(name);
     return node === undefined ? undefined : nodeFaultFor(this.#placement, node);
   }
 
-  /** Returns a fault caused by other Pods, if any. */
+  /** Returns why other Pods keep the Pod off the node, or undefined if they do not. */
   podFault(name: string): string | undefined {
     if ((this.#ports ?? this.#spreading ?? this.#affinity) === undefined) return undefined;
     const node = this.#node(name);
@@ -87,7 +90,10 @@ export class PlacementRules {
     );
   }
 
-  /** Whether another Pod causes a fault on the nodes near it. */
+  /**
+   * True if the other Pod can keep this Pod off a node, through a host port, a spread constraint or
+   * anti-affinity.
+   */
   conflictsWith(pod: SeenPod): boolean {
     return [this.#ports, this.#spreading, this.#affinity].some(
       (rule) => rule?.conflictsWith(pod) === true,
@@ -100,9 +106,9 @@ export class PlacementRules {
     return node === undefined ? 0 : this.#preferences.nodePoints(node);
   }
 
-  /** Returns the additional score that depends on other Pods. */
+  /** Returns the part of the node's score that depends on other Pods. Add it to `nodePoints`. */
   podPoints(name: string): number {
-    const node = this.#preferences.areMoving ? this.#node(name) : undefined;
+    const node = this.#preferences.dependOnPods ? this.#node(name) : undefined;
     return node === undefined ? 0 : this.#preferences.podPoints(node);
   }
 

@@ -6,67 +6,75 @@ import { TopologyCounts } from './topologyCounts.ts';
 type Neighbour = Pick<PodPlacement, 'namespace' | 'labels'>;
 type Namespaces = Pick<SeenCluster, 'labelsOfNamespace'>;
 
-/** Whether a term selects this Pod. Source: Kubernetes `AffinityTerm.Matches`. */
+/**
+ * True if the affinity term selects the Pod.
+ * Source: Kubernetes `AffinityTerm.Matches`.
+ */
 export function termMatchesPod(term: PodTerm, pod: Neighbour, cluster: Namespaces): boolean {
-  const isInReach =
+  const isInNamespaces =
     term.namespaces.includes(pod.namespace) ||
     (term.namespaceSelector !== undefined &&
       selects(term.namespaceSelector, cluster.labelsOfNamespace(pod.namespace)));
-  return isInReach && selects(term.selector, pod.labels);
+  return isInNamespaces && selects(term.selector, pod.labels);
 }
 
 /**
- * Required affinity and anti-affinity between a Pod and others, in both directions.
+ * Checks the required Pod affinity and anti-affinity for a Pod that is to be placed. It checks both
+ * the Pod's own terms and the anti-affinity terms of the existing Pods.
  * Source: Kubernetes `plugins/interpodaffinity/filtering.go`.
  */
 export class PodAffinity {
   readonly #placement: PodPlacement;
   readonly #cluster: SeenCluster;
   /** Counts the Pods that match all of this Pod's affinity terms. */
-  readonly #wanted = new TopologyCounts();
+  readonly #affinityCounts = new TopologyCounts();
   /** Counts the Pods that match one of this Pod's anti-affinity terms. */
-  readonly #shunned = new TopologyCounts();
+  readonly #antiAffinityCounts = new TopologyCounts();
   /** Counts the Pods whose anti-affinity excludes this Pod. */
-  readonly #averse = new TopologyCounts();
+  readonly #existingAntiAffinityCounts = new TopologyCounts();
 
   constructor(placement: PodPlacement, cluster: SeenCluster) {
     this.#placement = placement;
     this.#cluster = cluster;
     const hasTerms = placement.podAffinity.length + placement.podAntiAffinity.length > 0;
-    for (const pod of hasTerms ? cluster.pods() : []) this.#changeMeant(pod, 1);
-    for (const pod of cluster.podsThatAvoid()) this.#changeAverse(pod, 1);
+    for (const pod of hasTerms ? cluster.pods() : []) this.#countForOwnTerms(pod, 1);
+    for (const pod of cluster.podsThatAvoid()) this.#countForTheirTerms(pod, 1);
   }
 
-  /** Adds a Pod (1), or removes it (-1). */
+  /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */
   change(pod: SeenPod, by: 1 | -1): void {
-    this.#changeMeant(pod, by);
-    this.#changeAverse(pod, by);
+    this.#countForOwnTerms(pod, by);
+    this.#countForTheirTerms(pod, by);
   }
 
-  #changeMeant({ node: name, placement: pod, isNominated = false }: SeenPod, by: 1 | -1): void {
+  #countForOwnTerms(
+    { node: name, placement: pod, isNominated = false }: SeenPod,
+    by: 1 | -1,
+  ): void {
     const { podAffinity, podAntiAffinity } = this.#placement;
     if (podAffinity.length + podAntiAffinity.length === 0) return;
     const node = this.#cluster.node(name);
     if (node === undefined) return;
-    if ((!isNominated || pod === this.#placement) && this.#meansAll(podAffinity, pod))
-      for (const term of podAffinity) this.#wanted.change(term.topologyKey, node, by);
+    if ((!isNominated || pod === this.#placement) && this.#matchesAll(podAffinity, pod))
+      for (const term of podAffinity) this.#affinityCounts.change(term.topologyKey, node, by);
     for (const term of podAntiAffinity)
-      if (this.#means(term, pod)) this.#shunned.change(term.topologyKey, node, by);
+      if (this.#matches(term, pod)) this.#antiAffinityCounts.change(term.topologyKey, node, by);
   }
 
-  #changeAverse({ node: name, placement: pod }: SeenPod, by: 1 | -1): void {
+  #countForTheirTerms({ node: name, placement: pod }: SeenPod, by: 1 | -1): void {
     if (pod.podAntiAffinity.length === 0) return;
     const node = this.#cluster.node(name);
     if (node === undefined) return;
     for (const term of pod.podAntiAffinity)
-      if (this.#means(term, this.#placement)) this.#averse.change(term.topologyKey, node, by);
+      if (this.#matches(term, this.#placement))
+        this.#existingAntiAffinityCounts.change(term.topologyKey, node, by);
   }
 
-  /** Whether the anti-affinity of either Pod selects the other. */
+  /** True if the anti-affinity of either Pod selects the other Pod. */
   conflictsWith({ placement: other }: SeenPod): boolean {
     return (
-      this.#placement.podAntiAffinity.some((term) => this.#means(term, other)) ||
-      other.podAntiAffinity.some((term) => this.#means(term, this.#placement))
+      this.#placement.podAntiAffinity.some((term) => this.#matches(term, other)) ||
+      other.podAntiAffinity.some((term) => this.#matches(term, this.#placement))
     );
   }
 
@@ -74,29 +82,34 @@ export class PodAffinity {
   faultOn(node: SeenNode): string | undefined {
     const { podAffinity, podAntiAffinity } = this.#placement;
     for (const { topologyKey } of podAffinity)
-      if (this.#wanted.at(topologyKey, node) === 0 && !this.#mayBeFirst(node))
+      if (this.#affinityCounts.at(topologyKey, node) === 0 && !this.#mayBeFirst(node))
         return `PodAffinity:${topologyKey}`;
     for (const { topologyKey } of podAntiAffinity)
-      if (this.#shunned.at(topologyKey, node) > 0) return `PodAntiAffinity:${topologyKey}`;
-    const shared = this.#averse.sharedWith(node);
+      if (this.#antiAffinityCounts.at(topologyKey, node) > 0)
+        return `PodAntiAffinity:${topologyKey}`;
+    const shared = this.#existingAntiAffinityCounts.sharedWith(node);
     return shared === undefined ? undefined : `AvoidedByPods:${shared}`;
   }
 
-  /** If several Pods have affinity to each other, the first of them may run anywhere. */
+  /**
+   * True if the Pod may start although no Pod matches its affinity yet. Kubernetes allows this if
+   * the Pod matches its own terms, so that the first of several Pods with mutual affinity can
+   * start.
+   */
   #mayBeFirst(node: SeenNode): boolean {
     const { podAffinity } = this.#placement;
     return (
       podAffinity.every(({ topologyKey }) => node.labels[topologyKey] !== undefined) &&
-      this.#wanted.isEmpty() &&
-      this.#meansAll(podAffinity, this.#placement)
+      this.#affinityCounts.isEmpty() &&
+      this.#matchesAll(podAffinity, this.#placement)
     );
   }
 
-  #meansAll(terms: readonly PodTerm[], pod: Neighbour): boolean {
-    return terms.length > 0 && terms.every((term) => this.#means(term, pod));
+  #matchesAll(terms: readonly PodTerm[], pod: Neighbour): boolean {
+    return terms.length > 0 && terms.every((term) => this.#matches(term, pod));
   }
 
-  #means(term: PodTerm, pod: Neighbour): boolean {
+  #matches(term: PodTerm, pod: Neighbour): boolean {
     return termMatchesPod(term, pod, this.#cluster);
   }
 }

@@ -7,46 +7,51 @@ import { Spreading } from './spreading.ts';
 import { TopologyCounts } from './topologyCounts.ts';
 
 /**
- * Penalty per untolerated PreferNoSchedule taint. It outweighs a preferred term, whose weight is 1
- * to 100.
+ * The penalty for each PreferNoSchedule taint that the Pod does not tolerate. It outweighs a
+ * preferred term, whose weight is 1 to 100.
  */
 const TAINT_POINTS = 200;
-/** Penalty per matching Pod in the same topology domain. */
+/**
+ * The penalty for each Pod in the node's domain that a `ScheduleAnyway` spread constraint selects.
+ */
 const SPREAD_POINTS = 20;
 
 /**
- * Scores a node for a Pod: the weights of matching preferred terms, minus penalties for taints and
- * for Pods in the same topology domain.
+ * Scores nodes by a Pod's preferences. The score is the sum of the weights of the preferred terms
+ * that match, minus the penalties for taints and for uneven spreading.
  * Does not: consider the preferences of existing Pods.
  */
 export class Preferences {
   readonly #placement: PodPlacement;
   readonly #cluster: SeenCluster;
   readonly #spreading: Spreading | undefined;
-  /** Preferred affinity terms, with the Pods that match them. */
-  readonly #near: readonly (Weighted<PodTerm> & { readonly counts: TopologyCounts })[];
+  /**
+   * The preferred Pod affinity terms, each with the counts of the Pods that match it. An
+   * anti-affinity term has a negative weight.
+   */
+  readonly #podTerms: readonly (Weighted<PodTerm> & { readonly counts: TopologyCounts })[];
 
   constructor(placement: PodPlacement, cluster: SeenCluster) {
     this.#placement = placement;
     this.#cluster = cluster;
     const { pods, spread } = placement.preferred;
     this.#spreading = spread.length === 0 ? undefined : new Spreading(placement, spread, cluster);
-    this.#near = pods.map((weighted) => ({ ...weighted, counts: new TopologyCounts() }));
+    this.#podTerms = pods.map((weighted) => ({ ...weighted, counts: new TopologyCounts() }));
     for (const pod of pods.length === 0 ? [] : cluster.pods()) this.#count(pod, 1);
   }
 
-  /** True if `podPoints` can be non-zero. */
-  get areMoving(): boolean {
-    return this.#near.length > 0 || this.#spreading !== undefined;
+  /** True if the score depends on other Pods, so that `podPoints` can differ from 0. */
+  get dependOnPods(): boolean {
+    return this.#podTerms.length > 0 || this.#spreading !== undefined;
   }
 
-  /** Adds a Pod (1), or removes it (-1). */
+  /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */
   change(pod: SeenPod, by: 1 | -1): void {
     this.#spreading?.change(pod, by);
     this.#count(pod, by);
   }
 
-  /** Points that do not depend on other Pods. */
+  /** Returns the part of the score that comes from node affinity and taints. */
   nodePoints(node: SeenNode): number {
     const { tolerations, preferred } = this.#placement;
     let points = -TAINT_POINTS * countUntoleratedSoftTaints(tolerations, node.taints);
@@ -54,18 +59,18 @@ export class Preferences {
     return points;
   }
 
-  /** Returns the score that depends on other Pods. */
+  /** Returns the part of the score that depends on other Pods. */
   podPoints(node: SeenNode): number {
     let points = 0;
-    for (const { counts, weight, term } of this.#near)
+    for (const { counts, weight, term } of this.#podTerms)
       if (counts.at(term.topologyKey, node) > 0) points += weight;
     return points - SPREAD_POINTS * (this.#spreading?.countAt(node) ?? 0);
   }
 
   #count({ node: name, placement }: SeenPod, by: 1 | -1): void {
-    const node = this.#near.length === 0 ? undefined : this.#cluster.node(name);
+    const node = this.#podTerms.length === 0 ? undefined : this.#cluster.node(name);
     if (node === undefined) return;
-    for (const { counts, term } of this.#near)
+    for (const { counts, term } of this.#podTerms)
       if (termMatchesPod(term, placement, this.#cluster)) counts.change(term.topologyKey, node, by);
   }
 }

@@ -11,12 +11,18 @@ export interface SeenNode {
   readonly podLimit?: number;
 }
 
-/** A Pod on a node, whether Mezzo's or not. */
+/** The fields of a Pod that the placement rules need. The Pod may belong to any controller. */
 export interface SeenPod {
   readonly node: string;
-  /** True if the Pod is being deleted. It still counts until it is gone. */
+  /**
+   * True if the Pod is being deleted. Such a Pod still counts for host ports and affinity, but not
+   * for topology spread.
+   */
   readonly leaving: boolean;
-  /** True if room is only held for the Pod. It then satisfies the affinity only of its own group. */
+  /**
+   * True if the Pod does not exist yet, and only has a hold on the node. Such a Pod satisfies the
+   * required affinity of tasks in its own group, but not of other tasks.
+   */
   readonly isNominated?: boolean;
   readonly placement: PodPlacement;
 }
@@ -25,12 +31,12 @@ export interface SeenPod {
 export interface SeenCluster {
   node(name: string): SeenNode | undefined;
   nodes(): readonly SeenNode[];
-  /** All Pods that are assigned to a node and have not ended. */
+  /** Returns all Pods that are assigned to a node and have not ended. */
   pods(): readonly SeenPod[];
   podsOn(node: string): readonly SeenPod[];
-  /** The Pods that have required anti-affinity. */
+  /** Returns the Pods that have required anti-affinity. */
   podsThatAvoid(): readonly SeenPod[];
-  /** If unset, no device is scarce. */
+  /** Returns the scarce devices of each node. If the method is absent, no device is scarce. */
   scarceDevices?(): ScarceDevices;
   labelsOfNamespace(name: string): Readonly<Record<string, string>>;
 }

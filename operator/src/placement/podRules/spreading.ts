@@ -5,7 +5,7 @@ import { selectsNode } from './nodeSelector.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 
 /**
- * The topology spread constraints of a Pod.
+ * Checks the topology spread constraints of a Pod that is to be placed.
  * Source: Kubernetes `plugins/podtopologyspread/filtering.go`.
  */
 export class Spreading {
@@ -16,20 +16,20 @@ export class Spreading {
     this.#placement = placement;
     this.#rules = rules.map((rule) => new CountedRule(rule, placement));
     for (const node of cluster.nodes()) {
-      // Only nodes with all topology labels count.
+      // A node counts only if it has the topology label of every constraint.
       if (rules.some(({ topologyKey }) => node.labels[topologyKey] === undefined)) continue;
       for (const rule of this.#rules) rule.admit(node);
     }
     for (const pod of cluster.pods()) this.change(pod, 1);
   }
 
-  /** Adds a Pod (1), or removes it (-1). */
+  /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */
   change(pod: SeenPod, by: 1 | -1): void {
     if (pod.leaving || pod.placement.namespace !== this.#placement.namespace) return;
     for (const rule of this.#rules) rule.change(pod, by);
   }
 
-  /** Whether one of the constraints counts the other Pod. */
+  /** True if one of the required spread constraints selects the other Pod. */
   conflictsWith({ placement: { namespace, labels } }: SeenPod): boolean {
     const own = this.#placement;
     return (
@@ -37,7 +37,9 @@ export class Spreading {
     );
   }
 
-  /** Why the Pod cannot run on a node; undefined when it can. */
+  /**
+   * Returns the veto of the first constraint that forbids the node, or undefined if all allow it.
+   */
   faultOn(node: SeenNode): string | undefined {
     for (const rule of this.#rules)
       if (!rule.allows(node)) return `TopologySpread:${rule.topologyKey}`;
@@ -56,7 +58,7 @@ class CountedRule {
   readonly topologyKey: string;
   readonly #rule: SpreadRule;
   readonly #placement: PodPlacement;
-  /** Topology domain of each eligible node. */
+  /** Maps the name of each node that counts for this constraint to its topology domain. */
   readonly #domains = new Map<string, string>();
   readonly #counts = new Map<string, number>();
   #least: number | undefined;
@@ -79,7 +81,7 @@ class CountedRule {
   change({ node, placement: { labels } }: SeenPod, by: 1 | -1): void {
     const { selector } = this.#rule;
     const domain = this.#domains.get(node);
-    // A selector without conditions matches no Pod here.
+    // As in kube-scheduler, an empty selector counts no Pods for spreading.
     if (domain === undefined || selector === undefined || selectsAll(selector)) return;
     if (!selects(selector, labels)) return;
     this.#counts.set(domain, (this.#counts.get(domain) ?? 0) + by);

@@ -1,10 +1,13 @@
 import type { SeenNode } from './seen.ts';
 
-/** Counts Pods in each domain of each topology. */
+/**
+ * Counts Pods per topology domain. A topology key is a node label, such as the zone label, and a
+ * domain is one value of that label.
+ */
 export class TopologyCounts {
   readonly #counts = new Map<string, Map<string, number>>();
 
-  /** Ignores nodes without a domain in the topology. */
+  /** Adds `by` to the count of the node's domain. Does nothing if the node lacks the label. */
   change(topologyKey: string, node: SeenNode, by: number): void {
     const domain = node.labels[topologyKey];
     if (domain === undefined) return;

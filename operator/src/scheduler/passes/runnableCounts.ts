@@ -6,17 +6,24 @@ import { fitsWhenEmpty, roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { Simulation } from '../../placement/simulation.ts';
 import { requirementsOf } from './decideTurns.ts';
 
-/** The number of agents that may be examined per second. Further groups keep their last count. */
+/**
+ * Maximum number of agents that are examined per second. Once the budget is used up, a group gets
+ * its last known count. If it has none, all of its tasks count as runnable.
+ */
 const MAX_VISITS = 100_000;
 const MAX_ENTRIES = 20_000;
 
 interface Entry {
   readonly agents: readonly AllocatorAgent[];
-  readonly enough: number;
+  /** The number of tasks at which counting stopped. A lower `count` is exact. */
+  readonly countedUpTo: number;
   readonly count: number;
 }
 
-/** Caches `roomWhenEmpty` by the requirements of a group, until an agent changes. */
+/**
+ * Caches how many tasks of a group would fit in the empty cluster (`roomWhenEmpty`). Groups with
+ * the same requirements share an entry. An entry is valid until any agent changes.
+ */
 export class RunnableCounts {
   readonly #clock: Clock;
   readonly #allocation: Pick<AllocationState, 'cluster'>;
@@ -35,16 +42,17 @@ export class RunnableCounts {
       this.#agents = agents;
   }
 
-  /** Returns how many of `wanted` tasks the empty cluster could run. */
+  /** Returns how many tasks of the group the empty cluster could run, up to `wanted`. */
   of(group: TaskGroup, wanted: number): number {
     const agents = this.#agents;
     const key = requirementsOf(group);
     const known = this.#entries.get(key);
-    const covers = known !== undefined && (known.count < known.enough || known.enough >= wanted);
+    const isSufficient =
+      known !== undefined && (known.count < known.countedUpTo || known.countedUpTo >= wanted);
     const second = Math.floor(this.#clock.monotonicMs() / 1000);
     if (this.#budget.second !== second) this.#budget = { second, visits: 0 };
-    if ((covers && known.agents === agents) || this.#budget.visits > MAX_VISITS)
-      return covers ? Math.min(wanted, known.count) : wanted;
+    if ((isSufficient && known.agents === agents) || this.#budget.visits > MAX_VISITS)
+      return isSufficient ? Math.min(wanted, known.count) : wanted;
     const cluster = this.#allocation.cluster();
     const context = new Simulation({
       hosts: [],
@@ -58,7 +66,7 @@ export class RunnableCounts {
     const count = roomWhenEmpty(possibleAgents(), group, { cluster, enough: wanted });
     this.#budget.visits += count < wanted ? agents.length : Math.min(wanted, agents.length);
     if (this.#entries.size >= MAX_ENTRIES) this.#entries.clear();
-    this.#entries.set(key, { agents, enough: wanted, count });
+    this.#entries.set(key, { agents, countedUpTo: wanted, count });
     return Math.min(wanted, count);
   }
 }

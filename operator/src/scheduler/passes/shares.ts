@@ -34,7 +34,7 @@ import { type IndexSources, standingsIn } from './standings.ts';
 
 interface Options extends IndexSources {
   readonly waiting: () => readonly PendingTask[];
-  /** The demand of external frameworks beyond their running tasks. */
+  /** Returns the tasks that external frameworks seem to want in addition to their running tasks. */
   readonly ofFrameworks?: () => readonly ClassDemand[];
   readonly fairnessExclude: readonly string[];
 }
@@ -43,15 +43,21 @@ export interface ClassDemand extends CountedClass {
   readonly tolerations: readonly Toleration[];
 }
 
-/** Readers other than the passes get a book of at most this age, which grows with its cost. */
+/**
+ * How long `now` reuses a `ShareBook`. The time grows with the number of task classes, because each
+ * class makes the book more expensive to compute.
+ */
 const MAX_AGE = { shortestMs: 1_000, perClassMs: 2, longestMs: 10_000 } as const;
 const AGENTS_PER_STEP = 25;
 
-/** Reads the running and the waiting tasks, and keeps the entitlements that follow from them. */
+/**
+ * Computes the entitlement of each role from the running and the waiting tasks. The result is a
+ * `ShareBook`, which also tells what each role holds and which tasks are borrowed.
+ */
 export class Shares {
   readonly #options: Options;
   readonly #counts: RunnableCounts;
-  /** The agents whose tasks may differ from those in the index. */
+  /** The agents that have changed since their tasks were last copied into the task index. */
   readonly #outdated = new Set<AgentId>();
   #decided: { readonly input: EntitlementInput; readonly result: Entitlements } | undefined;
   #recent: { readonly book: ShareBook; readonly atMs: number } | undefined;
@@ -62,7 +68,10 @@ export class Shares {
     options.allocation.followAgents((agent) => this.#outdated.add(agent));
   }
 
-  /** Returns a recent book, which its readers share and must not change. */
+  /**
+   * Returns a `ShareBook` that may be a few seconds old. All callers share the same object, so they
+   * must not change it.
+   */
   now(): ShareBook {
     const atMs = this.#options.clock.monotonicMs();
     const costMs = MAX_AGE.perClassMs * (this.#decided?.input.demand.length ?? 0);
@@ -73,8 +82,10 @@ export class Shares {
   }
 
   /**
-   * Returns a new book of the last `refresh`, in which `imagined` tasks wait too. Its entitlements
-   * stay the same object until their input changes. `roles` may differ in reclaim policies only.
+   * Builds a new `ShareBook` from the task index as of the last `refresh`.
+   * Input: `imagined` adds waiting tasks that do not exist, for a what-if question. `roles`
+   * replaces the snapshot's roles, and may differ from them only in the reclaim policies.
+   * Guarantees: `entitlements` is the same object as in the last book if its input is unchanged.
    */
   read(
     snapshot: AllocatorSnapshot,
@@ -83,7 +94,8 @@ export class Shares {
   ): ShareBook {
     const { index, waiting } = this.#options;
     const running: RunningClass[] = [];
-    for (const { classes } of index.kinds()) for (const it of classes.values()) running.push(it);
+    for (const { classes } of index.kinds())
+      for (const taskClass of classes.values()) running.push(taskClass);
     const groups = Map.groupBy(waiting(), ({ group }) => group);
     const wanted = Array.from(groups, ([group, { length }]) => ({ group, tasks: length }));
     if (imagined && wanted.every(({ group }) => group.jobKey !== imagined.group.jobKey))
@@ -93,8 +105,9 @@ export class Shares {
       count: group === imagined?.group ? tasks : this.runnable(group, tasks),
       tolerations: group.placement?.tolerations ?? [],
     }));
-    const staying = running.map((it) => counted(it, it.staying));
-    // An idle reservation takes up its role's share as a task that cannot be reclaimed does.
+    const staying = running.map((taskClass) => counted(taskClass, taskClass.staying));
+    // Reclaim cannot take back the unused part of a reservation, so that part counts in its role's
+    // share like a production task.
     const idle = idleReservations(
       splitAgents(snapshot.agents).reserving,
       (id) => index.stockOn(id).tasks,
@@ -113,7 +126,7 @@ export class Shares {
     return new ShareBook(roles ?? snapshot.roles, this.#decided.result, [...staying, ...idle]);
   }
 
-  /** Brings the task index up to date, and the agents that `runnable` counts with. */
+  /** Updates the task index and the agents that `runnable` uses. Returns the current snapshot. */
   refresh(): AllocatorSnapshot {
     const { snapshot } = this.#options.allocation.snapshot();
     this.#index([...this.#outdated]);
@@ -121,7 +134,10 @@ export class Shares {
     return snapshot;
   }
 
-  /** Does most of the work of the next `refresh`, in short steps. */
+  /**
+   * Updates the task index a few agents at a time, so that the next `refresh` has little left to
+   * do.
+   */
   *catchUp(): Generator<void, void> {
     const agents = [...this.#outdated];
     for (let at = 0; at < agents.length; at += AGENTS_PER_STEP) {
@@ -137,7 +153,10 @@ export class Shares {
     for (const agent of agents) this.#outdated.delete(agent);
   }
 
-  /** Returns how many waiting tasks of a group could run if their workload had the cluster alone. */
+  /**
+   * Returns how many of the group's `waiting` tasks could run if their workload were alone in the
+   * cluster. Tasks that can never run must not increase a role's entitlement.
+   */
   runnable(group: TaskGroup, waiting: number): number {
     const live = this.#options.index
       .tasksOfJob(group.jobUid)
@@ -152,8 +171,11 @@ export class Shares {
     staying: readonly CountedClass[],
   ): EntitlementInput {
     const production = new Map<string, Resources>();
-    for (const it of staying.filter(({ tier }) => tier === 'production'))
-      production.set(it.role, add(production.get(it.role) ?? {}, amountsOf(it)));
+    for (const taskClass of staying.filter(({ tier }) => tier === 'production'))
+      production.set(
+        taskClass.role,
+        add(production.get(taskClass.role) ?? {}, amountsOf(taskClass)),
+      );
     const reserved = new RoleSums();
     for (const { reservations } of splitAgents(agents).reserving)
       for (const { role, resources } of reservations) reserved.add(role, resources);
@@ -167,18 +189,22 @@ export class Shares {
     };
   }
 
-  /** A closed agent counts with its tasks, and tainted ones as far as demand tolerates them. */
+  /**
+   * Returns the capacity that is divided among the roles. A schedulable agent counts in full. An
+   * unschedulable agent counts only with the tasks that already run on it. A tainted agent also
+   * counts with the demand that tolerates its taints.
+   */
   #capacity(agents: readonly AllocatorAgent[], demand: readonly ClassDemand[]): Resources {
     const { index } = this.#options;
     const { closed, openTotal } = splitAgents(agents);
-    const parts = Array.from(closed.values(), (alike) => {
-      const taints = alike[0]?.taints;
-      const tolerant = demand.filter((it) => taints && tolerates(it.tolerations, taints));
-      const stranded = alike
+    const parts = Array.from(closed.values(), (sameTaints) => {
+      const taints = sameTaints[0]?.taints;
+      const tolerant = demand.filter(({ tolerations }) => taints && tolerates(tolerations, taints));
+      const stranded = sameTaints
         .flatMap(({ id }) => index.stockOn(id).tasks)
         .filter(({ pod }) => !taints || !tolerates(pod.spec.tolerations ?? [], taints));
       const wanted = [...tolerant.map(amountsOf), ...stranded.map(({ resources }) => resources)];
-      return min(totalOf(alike), sumOf(wanted));
+      return min(totalOf(sameTaints), sumOf(wanted));
     });
     return sumOf([openTotal, ...parts]);
   }

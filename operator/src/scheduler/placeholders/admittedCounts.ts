@@ -10,11 +10,16 @@ const MAX_CHECKS = 16;
 /** Caches how many more Pods of each workload the API server would admit. */
 export class AdmittedCounts {
   readonly #options: AdmissionOptions;
-  /** Not the scheduler's check, whose refusals pause preemption. */
+  /**
+   * This check is separate from the scheduler's, because a refusal in that check pauses preemption.
+   */
   readonly #check: AdmissionCheck;
   readonly #entries = new Map<string, { count: number; readonly dueMs: number }>();
   readonly #charges = new Map<string, readonly QuotaCharge[]>();
-  /** What is left of each entry of a ResourceQuota: the last reading, less the launches since. */
+  /**
+   * The free amount of each ResourceQuota entry: the last value read, minus the launches since
+   * then.
+   */
   readonly #free = new Map<string, number>();
 
   constructor(options: AdmissionOptions) {
@@ -28,7 +33,7 @@ export class AdmittedCounts {
     });
   }
 
-  /** Returns undefined until the workload has been checked. */
+  /** Returns how many more Pods the workload may create, or undefined if it was not checked yet. */
   of(key: string): number | undefined {
     return this.#entries.get(key)?.count;
   }
@@ -47,7 +52,10 @@ export class AdmittedCounts {
     if (entry !== undefined) entry.count = Math.max(0, entry.count - 1);
   }
 
-  /** Checks the wanted workloads and those checked before, and forgets those that no longer wait. */
+  /**
+   * Repeats the checks that are due, for the `wanted` workloads and for all workloads in the cache.
+   * Removes the workloads that have no waiting tasks from the cache.
+   */
   async refresh(waiting: readonly PendingTask[], wanted: readonly string[]): Promise<void> {
     const { clock, workloads } = this.#options;
     const tasks = Map.groupBy(waiting, ({ group }) => group.jobKey);

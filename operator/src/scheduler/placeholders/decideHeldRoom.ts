@@ -10,21 +10,25 @@ import { HOSTNAME_LABEL, labelFor } from './rules/nodeTerms.ts';
 
 /** Maximum number of demands that are simulated in one pass. */
 const MAX_SIMULATIONS = 32;
-/** The reasons for a closed agent that Kubernetes does not see. */
+/** The reasons for which Mezzo uses no agent although Kubernetes considers its node schedulable. */
 const CLOSED_BY_MEZZO: ReadonlySet<string | undefined> = new Set(['AgentFrozen', 'InMaintenance']);
 const OPEN_CHECKS = checksReading('agent', 'podCount', 'otherPods');
 const CLOSED_CHECKS = OPEN_CHECKS.filter(({ name }) => name !== 'AgentSchedulable');
 
 export interface HeldRoomInput {
-  /** The free resources of each agent, as an autoscaler sees them. */
+  /** The free resources of each agent as an autoscaler sees them, which ignores Mezzo's holds. */
   readonly free: ReadonlyMap<AgentId, Resources>;
   readonly simulate: (group: TaskGroup) => Simulation;
   readonly maxPods: number;
 }
 
 /**
- * An autoscaler adds no node while the placeholders fit on free room, even if Mezzo holds that room
- * for a guarantee, a reservation or maintenance. This adds the placeholders that fill such room.
+ * Adds extra placeholders to fill the room that looks free to an autoscaler but that the tasks may
+ * not use. Mezzo keeps such room for a guarantee, a reservation or maintenance. An autoscaler adds
+ * no node as long as all placeholders would fit in it.
+ *
+ * Example: one task of 1 CPU waits, and the only 3 free CPUs are reserved for another role. The
+ * demand grows to 4 placeholders, so that one of them needs a new node.
  */
 export function decideHeldRoom(
   demands: readonly NodeDemand[],
@@ -50,8 +54,9 @@ export function decideHeldRoom(
 }
 
 /**
- * Takes the room for tasks of the group out of `free`. Returns how many of them are on held room, or
- * undefined if the other room is enough for the demand.
+ * Fills the free room with tasks of the group, and subtracts them from `free`. The room that the
+ * tasks may use is filled first. Returns undefined if that room is enough for the demand. Otherwise
+ * returns how many more tasks fit in the room that they may not use, up to `spare`.
  */
 function fillFreeRoom(
   simulation: Simulation,
@@ -87,7 +92,11 @@ function fillFreeRoom(
   return held;
 }
 
-/** The spreading of placeholders cannot count the running tasks, which are in another namespace. */
+/**
+ * Returns node requirements that exclude the topology domains which have room, but already have too
+ * many tasks of the group. A spread constraint on the placeholders cannot do this, because it does
+ * not count the running tasks, which are in another namespace.
+ */
 function crowdedDomains(simulation: Simulation, group: TaskGroup): readonly NodeRequirement[] {
   const context = simulation.contextOf(group);
   const rules = [

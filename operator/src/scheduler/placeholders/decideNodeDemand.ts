@@ -10,25 +10,31 @@ import { type QuotaUse, quotaVeto, withTask } from '../../placement/quotaChecks.
 import type { QuotaCharge } from '../queue/decideQuotaRoom.ts';
 import { newNodeTerms } from './rules/nodeTerms.ts';
 
-/** A number of tasks with the same requirements, for which nodes are wanted. */
+/** A number of tasks that have the same requirements and need new nodes. */
 export interface NodeDemand {
   readonly group: TaskGroup;
   readonly count: number;
-  /** What each task frees by replacing another. Limits count only the difference. */
+  /**
+   * The resources of the old task that each task replaces. Only the difference counts against
+   * limits.
+   */
   readonly replaced?: Resources;
   readonly hasLiveTasks?: boolean;
-  /** Excludes the domains that have room, but already have too many tasks of the workload. */
+  /** Node requirements that exclude the topology domains with too many tasks of the workload. */
   readonly excluded?: readonly NodeRequirement[];
 }
 
-/** The waiting tasks of one workload or framework. */
+/** An *applicant* is a workload or a framework that asks for nodes for its waiting tasks. */
 export interface Applicant {
   readonly demands: readonly NodeDemand[];
-  /** The number of further Pods that the API server admits. */
+  /** The number of further Pods that the API server would admit for the applicant. */
   readonly admitted: number;
-  /** What each Pod needs of the ResourceQuotas, which it shares with other applicants. */
+  /**
+   * The amounts that each Pod needs from the ResourceQuotas. Applicants in one namespace share
+   * them.
+   */
   readonly charges: readonly QuotaCharge[];
-  /** Fewer tasks than this cannot start: the missing members of a gang, else 1. */
+  /** The smallest number of tasks that can start: the missing members of a gang, or otherwise 1. */
   readonly minimum: number;
 }
 
@@ -39,8 +45,9 @@ const canUseNewNode = ({ group }: NodeDemand): boolean =>
   group.tier !== 'revocable' && group.devices === undefined && newNodeTerms(group).length > 0;
 
 /**
- * Returns the tasks that wait only for room: at most `maxPods`, within the limits of their roles.
- * Input: `applicants` in the order in which they get quota.
+ * Returns the tasks that a new node would let start, at most `maxPods` of them. A task is left out
+ * if a limit of its role or a ResourceQuota would block it anyway.
+ * Input: `applicants` are sorted in the order in which they may use the remaining quota.
  */
 export function decideNodeDemand(
   applicants: readonly Applicant[],
@@ -49,7 +56,8 @@ export function decideNodeDemand(
 ): readonly NodeDemand[] {
   const eligible: Applicant[] = [];
   const taken = new Map<string, number>();
-  // On an agent that keeps no guarantee, only the vetoes of limits remain.
+  // Check only the limits. `anywhere: 'none'` turns off the checks that protect the guarantees of
+  // other roles, because the tasks would run on new nodes.
   let use: QuotaUse = { ...quota, anywhere: 'none' };
   for (const applicant of applicants) {
     if (eligible.length >= maxPods) break;
@@ -57,7 +65,7 @@ export function decideNodeDemand(
     const allowed = applicant.charges.map(({ key, free, needed }) =>
       Math.max(0, Math.floor((free - (taken.get(key) ?? 0)) / needed)),
     );
-    const demands = firstOf(
+    const demands = truncate(
       applicant.demands.filter(canUseNewNode),
       Math.min(applicant.admitted, maxPods, ...allowed),
     ).map((demand) => {
@@ -71,7 +79,7 @@ export function decideNodeDemand(
       taken.set(key, (taken.get(key) ?? 0) + needed * sizeOf(demands));
     eligible.push({ ...applicant, demands });
   }
-  return divided(eligible, maxPods);
+  return divideEvenly(eligible, maxPods);
 }
 
 const multiplied = ({ group, replaced = NO_RESOURCES }: NodeDemand, count: number): TaskGroup => ({
@@ -89,14 +97,17 @@ function countWithinLimits(use: QuotaUse, demand: NodeDemand): number {
   return allowed;
 }
 
-/** Divides the placeholders evenly, so that a large job that no node type fits blocks no other. */
-function divided(applicants: readonly Applicant[], maxPods: number): readonly NodeDemand[] {
+/**
+ * Divides the `maxPods` placeholders evenly among the applicants. Otherwise a large job that fits
+ * on no type of node could take all placeholders and block the other jobs.
+ */
+function divideEvenly(applicants: readonly Applicant[], maxPods: number): readonly NodeDemand[] {
   let left = maxPods;
   return applicants
     .toSorted((first, second) => sizeOf(first.demands) - sizeOf(second.demands))
     .flatMap(({ demands, minimum }, index) => {
       if (minimum > left) return [];
-      const share = firstOf(
+      const share = truncate(
         demands,
         Math.max(minimum, Math.floor(left / (applicants.length - index))),
       );
@@ -105,8 +116,8 @@ function divided(applicants: readonly Applicant[], maxPods: number): readonly No
     });
 }
 
-/** Cuts the demands to `tasks` in total. */
-function firstOf(demands: readonly NodeDemand[], tasks: number): readonly NodeDemand[] {
+/** Truncates the demands so that they have at most `tasks` tasks in total. */
+function truncate(demands: readonly NodeDemand[], tasks: number): readonly NodeDemand[] {
   let left = tasks;
   return demands.flatMap((demand) => {
     const count = Math.min(left, demand.count);

@@ -8,24 +8,25 @@ import type { AllocatorFramework } from '../../allocator/types.ts';
 import { standInOf } from '../passes/frameworks/frameworkWorkloads.ts';
 import type { NodeDemand } from './decideNodeDemand.ts';
 
-/** One task that a framework has announced with REQUEST. */
+/** One task that a framework has announced with the Mesos REQUEST call. */
 export interface RequestedTask {
-  /** Default: the framework's first role. */
+  /** The task's role. Default: the framework's first role. */
   readonly role: string | undefined;
   readonly resources: Resources;
 }
 
 const MAX_FRAMEWORKS = 1_000;
 const MAX_TASKS = 1_000;
-/** A framework that forgets its request must not keep nodes for ever. */
+/** A request expires after this time, so that a forgotten request does not keep nodes for ever. */
 const REQUEST_TTL_MS = 600_000;
 
-/** Returns why no offer to the framework can ever hold the task. */
+/** Returns why the framework can never get an offer for the task, or undefined if it can. */
 export function requestFault(
   { role, resources }: RequestedTask,
   member: AllocatorFramework,
 ): string | undefined {
-  // Such a name would reach the placeholder, but count against no limit.
+  // Limits use the Mesos names of resources. A Kubernetes name, such as `cpu`, would be copied into
+  // the placeholder Pod but would bypass the limits.
   for (const [kube, mesos] of FROM_KUBE)
     if (amountOf(resources, kube) > 0)
       return `it uses a resource name of Kubernetes; write ${mesos} instead of ${kube}`;
@@ -36,7 +37,7 @@ export function requestFault(
   return undefined;
 }
 
-/** The last REQUEST of each framework, without the tasks that it has launched since. */
+/** Stores the tasks of each framework's last REQUEST call, minus the tasks launched since then. */
 export class FrameworkRequests {
   readonly #tasks: ExpiringCache<RequestedTask[]>;
 
@@ -48,7 +49,7 @@ export class FrameworkRequests {
     this.#tasks.set(framework, tasks.slice(0, MAX_TASKS), REQUEST_TTL_MS);
   }
 
-  /** Removes a task of the launched size, or else the first one. */
+  /** Removes one requested task that has the launched size. If none has, removes the first task. */
   noteLaunch(framework: string, launched: Resources): void {
     const tasks = this.#tasks.get(framework) ?? [];
     tasks.splice(
@@ -60,7 +61,10 @@ export class FrameworkRequests {
     );
   }
 
-  /** Returns the requests of a connected framework in the roles in which it takes offers. */
+  /**
+   * Returns the requested tasks of a connected framework. Omits the tasks in roles that the
+   * framework has left or suppressed.
+   */
   demandsOf(
     object: FrameworkObject,
     member: AllocatorFramework | undefined,

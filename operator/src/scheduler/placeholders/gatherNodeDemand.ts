@@ -30,7 +30,10 @@ export interface DemandSources {
   readonly turns: Pick<Turns, 'rankOf'>;
 }
 
-/** Reads the waiting tasks and the requests of frameworks, and returns what needs new nodes. */
+/**
+ * Returns the tasks for which new nodes are needed. They come from three sources: the waiting tasks
+ * of workloads, the successors that updates cannot place, and the requests of frameworks.
+ */
 export function gatherNodeDemand(
   sources: DemandSources,
   waiting: readonly PendingTask[],
@@ -42,16 +45,17 @@ export function gatherNodeDemand(
     held.has(holdKey({ jobKey: group.jobKey, instance }));
   const rankOf = ({ demands }: Applicant) => sources.turns.rankOf(demands[0]?.group.jobKey ?? '');
   const applicants = [
-    ...ofWorkloads(
+    ...workloadApplicants(
       sources,
       waiting.filter((task) => !hasRoom(task)),
     ),
-    ...ofUpdates(sources),
-    ...ofFrameworks(sources),
+    ...updateApplicants(sources),
+    ...frameworkApplicants(sources),
   ].sort((left, right) => rankOf(left) - rankOf(right));
   if (applicants.length === 0) return [];
   const gathered = allocation.snapshot();
-  // Holds are for waiting tasks, which would otherwise count twice against their limits.
+  // Leave out the holds. Each hold is for a waiting task, and that task would otherwise count twice
+  // against its role's limits.
   const snapshot = {
     ...gathered.snapshot,
     allocations: gathered.snapshot.allocations.filter(({ kind }) => kind === 'task'),
@@ -83,7 +87,7 @@ const placedTasks = (world: World, jobUid: string) =>
     .filter((pod) => agentOfPod(pod) !== undefined && !hasEnded(pod))
     .map(taskViewOf);
 
-function ofWorkloads(
+function workloadApplicants(
   { world, admitted }: DemandSources,
   waiting: readonly PendingTask[],
 ): readonly Applicant[] {
@@ -105,8 +109,11 @@ function ofWorkloads(
   );
 }
 
-/** An update stops no task until its successor has room, so that successor is not pending yet. */
-const ofUpdates = ({ scheduler }: DemandSources): readonly Applicant[] =>
+/**
+ * Returns the successors for which updates find no room. They are not among the pending tasks,
+ * because an update does not stop the old task until the successor has room.
+ */
+const updateApplicants = ({ scheduler }: DemandSources): readonly Applicant[] =>
   Array.from(scheduler.heldUpdates.values(), (successors) => ({
     demands: successors.map((successor) => ({ ...successor, count: 1, hasLiveTasks: true })),
     admitted: successors.length,
@@ -114,7 +121,11 @@ const ofUpdates = ({ scheduler }: DemandSources): readonly Applicant[] =>
     minimum: 1,
   }));
 
-const ofFrameworks = ({ world, allocation, requests }: DemandSources): readonly Applicant[] =>
+const frameworkApplicants = ({
+  world,
+  allocation,
+  requests,
+}: DemandSources): readonly Applicant[] =>
   world.frameworks
     .list()
     .map((object) =>

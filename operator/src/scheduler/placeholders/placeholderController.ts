@@ -1,3 +1,24 @@
+/**
+ * Asks node autoscalers for nodes. An autoscaler reacts only to unschedulable Pods, but a waiting
+ * task has no such Pod. This controller therefore creates a *placeholder* for each task: a Pod with
+ * the task's size and placement rules that never runs. Every second, a pass does the following:
+ *
+ * 1. `gatherNodeDemand` collects the waiting tasks that have no hold, the successors that updates
+ *    cannot place, and the requests of frameworks.
+ * 2. `decideNodeDemand` drops the tasks that a new node would not help, such as those above a
+ *    limit.
+ * 3. `decideHeldRoom` adds placeholders to fill the room that only looks free to an autoscaler.
+ * 4. `placeholderPods` builds the wanted Pods. `PlaceholderWriter` deletes the surplus Pods, and
+ *    creates the missing Pods and marks them as unschedulable.
+ * 5. `AdmittedCounts` checks with dry runs that the API server would admit the real Pods. A
+ *    workload gets no placeholder before its first check.
+ *
+ * Between passes, each launch deletes one placeholder of its workload (`prepare`).
+ *
+ * Example: ten tasks of 2 CPUs wait in a full cluster, and their role's limit leaves 12 CPUs. The
+ * controller creates six placeholders. The autoscaler adds nodes for them, the scheduler launches
+ * six tasks on those nodes, and the six placeholders are deleted.
+ */
 import type { FrameworkId } from '../../../../common/model/ids.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
@@ -36,17 +57,20 @@ interface Options extends Pick<DemandSources, 'world' | 'allocation' | 'holds'>,
 }
 
 const PASS_MS = 1_000;
-/** Most tasks get an offer within this time. */
+/**
+ * A task gets a placeholder only after waiting this long, because most tasks get an offer sooner.
+ */
 const GRACE_MS = 1_000;
-/** The pause for a workload whose placeholder could not be written. */
+/** If a placeholder cannot be written, its workload gets no new placeholders for this long. */
 const RETRY_MS = 10_000;
 /** A launch waits at most this long for the deletion of its placeholder. */
 const HAND_OVER_MS = 2_000;
 const CONCURRENT_WRITES = 8;
 
 /**
- * Shows node autoscalers the tasks that wait for room, as unschedulable Pods of the same shape.
- * Guarantees: no placeholder gets a node, so none takes room from a task or counts in a role.
+ * Keeps one placeholder Pod for each task that needs a new node.
+ * Guarantees: no placeholder is ever bound to a node, so a placeholder takes no room from a task
+ * and is not charged to a role.
  */
 export class PlaceholderController implements Controller {
   readonly name = 'placeholder';
@@ -62,7 +86,10 @@ export class PlaceholderController implements Controller {
   readonly #writer: PlaceholderWriter;
   readonly #admitted: AdmittedCounts;
   readonly #paused: ExpiringCache<true>;
-  /** The owners that have launched a task since the running pass decided. */
+  /**
+   * The keys of the workloads and frameworks that have launched a task during the current pass. The
+   * pass creates no placeholders for them, because its counts are out of date.
+   */
   readonly #outdated = new Set<string>();
 
   constructor(options: Options) {
@@ -75,13 +102,17 @@ export class PlaceholderController implements Controller {
 
   async reconcile(): Promise<WorkResult> {
     const { knowsWaiting, log } = this.#options;
-    // The queue's back-off would delay the withdrawal of placeholders.
+    // Log a failure instead of throwing it. The work queue would back off after an error, which
+    // would delay the deletion of surplus placeholders.
     if (knowsWaiting())
       await this.#pass().catch((error: unknown) => log.warn('placeholder pass failed', { error }));
     return { kind: 'requeueAfter', delayMs: PASS_MS };
   }
 
-  /** Takes a framework's REQUEST. The call has no answer, so an event reports a mistake in it. */
+  /**
+   * Handles a framework's REQUEST call. The call has no response, so an invalid entry is reported
+   * in an event on the Framework.
+   */
   request(framework: FrameworkId, tasks: readonly RequestedTask[]): void {
     const { allocation, world, recorder } = this.#options;
     this.#requests.replace(framework, tasks);
@@ -93,7 +124,10 @@ export class PlaceholderController implements Controller {
     if (object !== undefined) recorder.event(object, 'Warning', 'RequestIgnored', note);
   }
 
-  /** Returns the Pod of a placed task as it is to be created, once its placeholder is gone. */
+  /**
+   * Prepares the Pod of a placed task for its creation: deletes one of the workload's placeholders,
+   * and returns the Pod with the annotations for autoscalers.
+   */
   async prepare(task: Pod): Promise<Pod> {
     const workload = this.#options.workloads.get(taskViewOf(task).jobKey ?? '');
     await this.#handOver(task);
@@ -102,7 +136,7 @@ export class PlaceholderController implements Controller {
 
   /**
    * Deletes one placeholder for a task that is about to start. An autoscaler that saw both the task
-   * and its placeholder would add another node. Never rejects.
+   * and its placeholder would add a needless node. The returned promise never rejects.
    */
   async #handOver(task: Pod): Promise<void> {
     const key = this.#noteLaunch(task);
@@ -114,12 +148,12 @@ export class PlaceholderController implements Controller {
     if (last === undefined) return;
     const late = Promise.withResolvers<void>();
     const cancel = this.#options.clock.setTimer(HAND_OVER_MS, late.resolve);
-    // The next pass repeats a failed deletion.
+    // A failed deletion is ignored here, because the next pass repeats it.
     await Promise.race([this.#writer.withdraw(last).catch(() => undefined), late.promise]);
     cancel();
   }
 
-  /** Returns the key of the task's workload or framework. */
+  /** Updates the counts after a launch, and returns the key of the task's workload or framework. */
   #noteLaunch(task: Pod): string {
     const { jobKey, framework, resources } = taskViewOf(task);
     const object =
@@ -179,7 +213,10 @@ export class PlaceholderController implements Controller {
       );
   }
 
-  /** Leaves what takes longer than `PASS_MS` to the next pass, which decides anew. */
+  /**
+   * Creates the missing placeholders for at most `PASS_MS`. The next pass decides again whether the
+   * remaining placeholders are still needed.
+   */
   async #publish(missing: readonly Pod[]): Promise<void> {
     const { clock, settings } = this.#options;
     const untilMs = clock.monotonicMs() + PASS_MS;

@@ -19,9 +19,13 @@ interface Options {
   readonly settings: PlaceholderSettings;
 }
 
-/** The class may be deleted and created again, so its uid is read at this interval. */
+/**
+ * How long the placeholders' PriorityClass is cached. Its uid changes if it is deleted and created
+ * again.
+ */
 const OWNER_TTL_MS = 10_000;
 
+/** Returns the key of the workload or framework that a placeholder belongs to. */
 export const ownerKeyOf = ({ metadata }: Pod): string =>
   metadata.annotations?.[PLACEHOLDER_FOR] ?? '';
 
@@ -29,7 +33,7 @@ export const ownerKeyOf = ({ metadata }: Pod): string =>
 export class PlaceholderWriter {
   readonly #options: Options;
   readonly #pods = new Map<string, Pod>();
-  /** Names of the cached Pods whose deletion was requested. */
+  /** The names of the Pods that are still in the cache although their deletion was requested. */
   readonly #leaving = new Set<string>();
   readonly #priorityClass: () => Promise<KubeObject>;
 
@@ -53,7 +57,7 @@ export class PlaceholderWriter {
     return [...this.#pods.values()].filter(({ metadata }) => !this.#leaving.has(metadata.name));
   }
 
-  /** True if the Pod exists with the condition that autoscalers look for. */
+  /** True if the Pod exists and has the `Unschedulable` condition, which autoscalers look for. */
   isPublished({ metadata }: Pod): boolean {
     return (
       this.#pods
@@ -62,7 +66,9 @@ export class PlaceholderWriter {
     );
   }
 
-  /** Creates the Pod if it is missing, and marks it as unschedulable if it is still wanted then. */
+  /**
+   * Creates the Pod if it is missing. Then marks it as unschedulable, unless `isWanted` is false.
+   */
   async publish(pod: Pod, isWanted: () => boolean): Promise<void> {
     const { kube, clock } = this.#options;
     const condition = {
@@ -99,7 +105,10 @@ export class PlaceholderWriter {
     }
   }
 
-  /** The PriorityClass owns the Pods, so they go when the chart turns them off or is uninstalled. */
+  /**
+   * Creates the Pod with the PriorityClass as its owner. Kubernetes therefore deletes all
+   * placeholders when the chart turns the feature off or is uninstalled.
+   */
   async #create(pod: Pod): Promise<void> {
     const { name, uid = '' } = (await this.#priorityClass()).metadata;
     const ownerReferences = [

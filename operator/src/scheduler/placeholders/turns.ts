@@ -2,15 +2,18 @@
 export const TURN_MINUTES = 15;
 
 /**
- * Placeholders use up the limits of their role and namespace. Their owners therefore take turns, so
- * that one that no node type fits does not keep the others from asking.
+ * Rotates the order in which workloads and frameworks (the *owners*) get placeholders. Placeholders
+ * count against the limits of the owner's role and namespace. Without rotation, an owner that fits
+ * on no type of node would use up those limits for ever. An owner's *turn* ends after
+ * `TURN_MINUTES` without a launch, and the owner then moves to the back.
  */
 export class Turns {
-  /** Since when each owner has asked for nodes without a launch. */
+  /** The time since which each owner has had placeholders without launching a task. */
   readonly #startedMs = new Map<string, number>();
+  /** The time at which each owner's last turn ended. */
   readonly #endedMs = new Map<string, number>();
 
-  /** Owners with a lower rank get quota first. */
+  /** Returns the owner's sort key. An owner with a lower value gets placeholders first. */
   rankOf(key: string): number {
     return this.#endedMs.get(key) ?? 0;
   }
@@ -24,7 +27,10 @@ export class Turns {
     for (const key of this.#endedMs.keys()) if (!waiting.has(key)) this.#endedMs.delete(key);
   }
 
-  /** Takes the owners that have placeholders, and returns those whose turn ends now. */
+  /**
+   * Ends the turns that have lasted too long, and returns their owners. `asking` lists the owners
+   * that currently have placeholders.
+   */
   advance(asking: ReadonlySet<string>, nowMs: number): readonly string[] {
     for (const key of this.#startedMs.keys()) if (!asking.has(key)) this.#startedMs.delete(key);
     const ended: string[] = [];

@@ -2,7 +2,10 @@ import { shortHash, stableJson } from '../../../../common/model/hash.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Demand } from '../workload.ts';
 
-/** Tasks that are new or changed since `before`. The tasks of `resized` groups count as changed. */
+/**
+ * Returns the tasks in `demand` that are new or have changed since `before`. A task whose group is
+ * in `resized` always counts as changed.
+ */
 export function addedTo(
   demand: readonly Demand[],
   before: readonly Demand[],
@@ -16,7 +19,10 @@ export function addedTo(
 
 const needsHashes = new WeakMap<TaskGroup, string>();
 
-/** Returns a hash of the needs that a later dry run of the same template can change. */
+/**
+ * Hashes the group's resources and tolerations. Admission webhooks can change both while the
+ * template stays the same, so the template's hash does not cover them.
+ */
 function needsHashOf(group: TaskGroup): string {
   const { resources, placement } = group;
   const hash =

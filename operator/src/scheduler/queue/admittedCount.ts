@@ -24,11 +24,14 @@ export interface AdmissionOptions {
   readonly clock: Clock;
   readonly workloads: Workloads;
   readonly priorityClasses?: PriorityClasses | undefined;
-  /** Receives what a Pod of the checked workload needs of the ResourceQuotas. */
+  /**
+   * If set, receives the amounts that one Pod of the checked workload needs from each
+   * ResourceQuota.
+   */
   readonly onCharges?: (key: string, charges: readonly QuotaCharge[]) => void;
 }
 
-/** The API server admits only `pods` more Pods of a template. */
+/** The API server admits only `pods` more Pods of a template, and `failure` says why. */
 interface Limit {
   readonly pods: number;
   readonly failure: LaunchFailure;
@@ -42,12 +45,18 @@ interface Refusal {
 }
 
 const MAX_REFUSALS = 10_000;
-/** No watch reports that a refusal has ended, so the dry run is repeated. */
+/**
+ * The back-off between dry runs after a refusal. The dry run must be repeated, because no watch
+ * reports that the API server would admit the Pod again.
+ */
 const RETRY: BackOff = { firstMs: 2_000, longestMs: 10_000 };
-/** A refusal that no dry run has confirmed for this long is no longer reported. */
+/** A refusal expires after this time unless another dry run confirms it. */
 const REFUSAL_TTL_MS = 30_000;
 
-/** Checks that the API server would admit a workload's Pods before tasks are stopped for them. */
+/**
+ * Checks that the API server would admit a workload's Pods, so that no task is preempted for a Pod
+ * that cannot be created.
+ */
 export class AdmissionCheck {
   readonly #options: AdmissionOptions;
   readonly #refusals: ExpiringCache<Refusal>;
@@ -90,7 +99,9 @@ export class AdmissionCheck {
     return Math.max(0, limit.pods - alreadyPlanned);
   }
 
-  /** Returns why the last check refused pending tasks of the workload, if it did. */
+  /**
+   * Returns why the last check refused the workload's pending tasks, or undefined if it did not.
+   */
   refusalOf(workload: Workload): JobFault | undefined {
     return [...new Set(workload.pending.map(({ templateHash }) => templateHash))]
       .map((templateHash) => this.#refusals.get(keyOf(workload, templateHash))?.fault)
@@ -99,7 +110,8 @@ export class AdmissionCheck {
 
   async #limit(workload: Workload, demand: Demand, wanted: number): Promise<Limit | undefined> {
     const written = this.#podOf(workload, demand);
-    // A guest exists, so the ResourceQuotas have counted it. Only its release can be refused.
+    // A guest's Pod already exists, so the ResourceQuotas already count it. The API server can
+    // refuse only the patch that removes its gate.
     if (written.guest !== undefined) {
       const failure = demand.task.isExpected
         ? undefined
@@ -110,7 +122,8 @@ export class AdmissionCheck {
     if (answer.kind === 'failed') return { pods: 0, failure: answer.failure };
     const promised = this.#promisedToOthers(workload);
     const { onCharges } = this.#options;
-    // The dry run has checked the ResourceQuotas for one Pod.
+    // The dry run has already checked the ResourceQuotas for one Pod, so they are read only if more
+    // Pods are needed.
     if (answer.kind === 'admitted' && wanted + promised.length === 1 && !onCharges)
       return undefined;
     const pod = answer.kind === 'admitted' ? answer.pod : written;
@@ -127,7 +140,10 @@ export class AdmissionCheck {
     return withPriorityClass(workload.buildPod(demand), this.#options.priorityClasses);
   }
 
-  /** Returns the Pods for which other workloads of the namespace are preempting tasks. */
+  /**
+   * Returns the future Pods of other workloads in the namespace that are preempting tasks. These
+   * Pods will use the same ResourceQuotas.
+   */
   #promisedToOthers({ key, object }: Workload): readonly Pod[] {
     return this.#options.workloads.preempting().flatMap((other) => {
       if (other.key === key || other.object.metadata.namespace !== object.metadata.namespace)
@@ -140,7 +156,10 @@ export class AdmissionCheck {
     });
   }
 
-  /** Returns no quotas if they cannot be read, as with the RBAC roles of an earlier release. */
+  /**
+   * Lists the namespace's ResourceQuotas. Returns an empty list if the request fails, for example
+   * because the operator still has the RBAC rules of an earlier release.
+   */
   async #quotasIn(namespace: string): Promise<readonly ResourceQuota[]> {
     try {
       return (await this.#options.kube.list<ResourceQuota>(RESOURCE_QUOTAS, { namespace })).items;

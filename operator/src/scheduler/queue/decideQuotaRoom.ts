@@ -12,7 +12,7 @@ interface Scope {
   readonly values?: readonly string[];
 }
 
-/** A ResourceQuota of Kubernetes. */
+/** The fields of a Kubernetes ResourceQuota that Mezzo reads. */
 export interface ResourceQuota extends KubeObject {
   readonly spec?: {
     readonly scopes?: readonly string[];
@@ -21,7 +21,7 @@ export interface ResourceQuota extends KubeObject {
   readonly status?: { readonly hard?: Amounts; readonly used?: Amounts };
 }
 
-/** How many more Pods fit, and the entry of a ResourceQuota that allows no more. */
+/** The number of further Pods that fit, and the ResourceQuota entry that sets this limit. */
 export interface QuotaRoom {
   readonly pods: number;
   readonly quota: string;
@@ -29,8 +29,8 @@ export interface QuotaRoom {
 }
 
 /**
- * Returns how many Pods like `pod` the ResourceQuotas of its namespace admit after the `promised`
- * Pods were created. Returns undefined if no quota restricts the Pod.
+ * Returns how many more copies of `pod` the ResourceQuotas of its namespace admit, assuming that
+ * the `promised` Pods are created first. Returns undefined if no ResourceQuota restricts the Pod.
  * Source: Kubernetes `pkg/quota/v1/evaluator/core/pods.go`.
  */
 export function decideQuotaRoom(
@@ -46,9 +46,12 @@ export function decideQuotaRoom(
   return least;
 }
 
-/** What one Pod needs of an entry of a ResourceQuota, and what is left of that entry. */
+/**
+ * One entry of a ResourceQuota, such as `requests.cpu`, with the amount that one Pod needs and the
+ * amount that is still free.
+ */
 export interface QuotaCharge {
-  /** Identifies the entry in the cluster. */
+  /** `namespace/quota/entry`, which is unique in the cluster. */
   readonly key: string;
   readonly quota: string;
   readonly entry: string;
@@ -77,7 +80,9 @@ export function quotaCharges(
     });
 }
 
-/** Parses an amount of a quota entry such as `requests.cpu` into Mezzo's name and unit. */
+/**
+ * Converts an amount of a quota entry, such as `requests.cpu`, to Mezzo's resource name and unit.
+ */
 const parseEntry = (entry: string, text: string): Resources =>
   resourcesFromKube({ [entry.replace(/^(requests|limits)\./, '')]: text });
 
@@ -87,12 +92,15 @@ const amountIn = (entry: string, text: string): number =>
 function usageOf({ spec }: Pod, entry: string): number {
   if (entry === 'pods' || entry === 'count/pods') return amountIn(entry, '1');
   const [name = ''] = Object.keys(parseEntry(entry, '1'));
-  // Quotas ignore the limits of extended resources, and their names without a prefix.
+  // Kubernetes counts an extended resource only in an entry named `requests.<resource>`.
   if (entry.includes('/') && !entry.startsWith('requests.')) return 0;
   return amountOf(entry.startsWith('limits.') ? limitsOf(spec) : requestsAsked(spec), name);
 }
 
-/** Limits add up like requests, and a missing request defaults to the limit. */
+/**
+ * Returns the Pod's total limits. Limits add up by the same rules as requests, so this function
+ * removes the requests and calls `requestsAsked`, which then falls back to the limits.
+ */
 function limitsOf(spec: Pod['spec']): Resources {
   const onlyLimits = (container: Container): Container => ({
     ...container,
@@ -118,7 +126,10 @@ function hasPriorityClass({ spec: { priorityClassName = '' } }: Pod, scope: Scop
   return scope.operator === 'In' || scope.operator === 'Exists' ? isListed : !isListed;
 }
 
-/** A quota with any other scope is ignored; the dry run still checks it for one Pod. */
+/**
+ * The scopes that Mezzo can evaluate. A ResourceQuota with any other scope is ignored here, but the
+ * dry run still checks that quota for one Pod.
+ */
 const SCOPES: { readonly [name: string]: (pod: Pod, scope: Scope) => boolean } = {
   Terminating: ({ spec }) => spec.activeDeadlineSeconds !== undefined,
   NotTerminating: ({ spec }) => spec.activeDeadlineSeconds === undefined,

@@ -2,13 +2,29 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { add, min } from '../../../../common/model/resources.ts';
 import type { RoleDemand } from '../../allocator/types.ts';
 
-/** The allocator compares every free agent with the rules of a role, so they must be short. */
+/**
+ * Maximum number of attribute values and sizes in one demand. The allocator compares every free
+ * agent with the demand, so the demand must be short.
+ */
 const MAX_VALUES = 32;
 
 /**
- * Describes the offers that the unplaced tasks of one role can use. Tasks that may run anywhere
- * choose among `choices` more agents than they need; without `choices`, among all.
- * Guarantees: the description excludes no agent on which one of the tasks fits.
+ * Tells the allocator which offers the unplaced tasks of one role can use, so that it does not
+ * offer every agent of a large cluster.
+ *
+ * 1. `smallest` is the minimum of each resource over all tasks. An agent with less free is useless.
+ * 2. A task with an `In` constraint adds the constraint's attribute values to `anyOf`.
+ * 3. A task that may run anywhere needs no particular agent, so it asks for a sample of agents. The
+ *    sample has one agent per task, plus `choices` spare agents. Without `choices` there is no
+ *    sample.
+ * 4. If steps 2 and 3 cover every task within `MAX_VALUES`, the demand lists only those agents.
+ *    Otherwise it asks for every agent that has `smallest` free.
+ *
+ * Example: one task needs 4 CPUs and `rack In [r1]`, two tasks need 1 CPU anywhere, and `choices`
+ * is 10. The role asks for the agents of rack r1 that have 1 CPU free, and for 13 agents anywhere
+ * that have 1 CPU free.
+ *
+ * Guarantees: every agent on which a task fits either matches the demand or can be in a sample.
  */
 export function decideRoleDemand(
   tasks: readonly PendingTask[],
@@ -22,7 +38,8 @@ export function decideRoleDemand(
     return rule === undefined ? [] : { attribute: rule.attribute, values: rule.values ?? [] };
   });
   const sampled = choices === undefined ? [] : groups.filter(mayRunAnywhere);
-  // Each size has its own sample, or a small task that cannot start would hide a large task's agents.
+  // Each size gets its own sample. In a shared sample, agents that fit only a small task could
+  // crowd out the agents that fit a large task.
   const sizes = new Map(sampled.map(sizeOf).map((size) => [JSON.stringify(size), size]));
   const isDescribed =
     anyOf.length + sampled.length === groups.length &&
@@ -37,7 +54,7 @@ export function decideRoleDemand(
 
 const sizeOf = ({ resources, revocable }: TaskGroup) => add(resources, revocable);
 
-/** True if no rule or preference distinguishes between agents, so that a sample is as good as all. */
+/** True if the group has no rule or preference about agents, so any agent with room will do. */
 function mayRunAnywhere({ constraints, placement }: TaskGroup): boolean {
   if (placement === undefined) return constraints.length === 0;
   const { nodeSelector, nodeAffinity = [], podAffinity, podAntiAffinity, spread } = placement;

@@ -8,24 +8,30 @@ import type { SpreadInput } from '../../placement/decideSpreadWaits.ts';
 import { SpreadWaits } from './spreadWaits.ts';
 
 /**
- * How long a task passes over agents with scarce devices. The time grows with their number, because
- * a role at its limit is offered one agent per cycle.
+ * How long a task may skip agents with scarce devices. The time grows with the number of such
+ * agents, because a role that is close to its limit is offered only one agent per cycle.
  */
 const WAIT = { shortestMs: 2_000, perAgentMs: 30, longestMs: 15_000 } as const;
-/** Duration of the filter while the better agent is on offer. */
+/**
+ * How long a skipped offer is refused if the better agent is currently offered to another role or
+ * framework. The time is short, because the better agent's room may be taken at any moment.
+ */
 const UNCERTAIN_MS = 100;
 
 export interface TimedAnswer extends Answer {
-  /** For how long to refuse the offers that tasks have passed over. */
+  /** Maps each offer that a task has skipped to the time for which the scheduler refuses it. */
   readonly passedOver?: ReadonlyMap<OfferId, number>;
-  /** Roles whose filters must be removed once the offers are answered. */
+  /** The roles whose filters the scheduler must clear after it has answered the offers. */
   readonly revived?: readonly RolePath[];
 }
 
-/** Keeps tasks off agents with scarce devices, for a limited time, while other agents have room. */
+/**
+ * Keeps tasks that need no scarce device, such as a GPU, off the agents that have one. A task waits
+ * for a limited time, and only while an agent without the device has room.
+ */
 export class DeviceWaits {
   readonly #waits: SpreadWaits;
-  /** Roles that have refused an agent because of its devices. */
+  /** The roles that have declined an agent because of its devices. */
   readonly #refusing = new Set<RolePath>();
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, keyOf: (task: PendingTask) => string) {
@@ -36,12 +42,14 @@ export class DeviceWaits {
     return this.#waits.tasks();
   }
 
-  /** Returns the answer without the placements that wait. */
+  /** Removes the placements whose tasks should wait for an agent without scarce devices. */
   revise(input: SpreadInput, answer: TimedAnswer): TimedAnswer {
     if (answer.placements.length === 0) return answer;
     const revised = this.#withoutWaiting(input, answer);
     if (this.#refusing.size === 0 || !leavesBacklog(input, revised)) return revised;
-    // The awaited room may be used up. The refused agents are then divided by share again.
+    // Not all pending tasks were placed, so the agents without devices may be full. Clear the
+    // filters, so that the allocator divides the declined agents among all roles by their shares
+    // again.
     const revived = [...this.#refusing];
     this.#refusing.clear();
     return { ...revised, revived };
@@ -62,13 +70,14 @@ export class DeviceWaits {
       shared.delete(offer);
       if (isUncertain) passedOver.set(offer, UNCERTAIN_MS);
     }
-    // Match again, because a task may have been placed by its affinity to a task that waits.
+    // Match again, because a task may have been placed only through its affinity to a task that now
+    // waits.
     const placements = decideMatch({ ...input, pending: [...starting] });
     return { ...answer, placements, passedOver, shared };
   }
 }
 
-/** True if a role starts some of its pending tasks, but not all. */
+/** True if some role starts a part of its pending tasks, but not all of them. */
 function leavesBacklog({ pending }: SpreadInput, { placements }: Answer): boolean {
   const served = new Set(placements.map(({ task }) => task.group.role));
   return pending.filter(({ group }) => served.has(group.role)).length > placements.length;

@@ -8,8 +8,9 @@ import type { World } from '../../runtime/world.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 
 /**
- * Reads, on demand, the attributes of agents, and the agents that run or have refused the tasks of
- * a job. `launching` has the tasks whose Pods are still being created.
+ * Returns the lookups that matching needs: the attributes of an agent, the agents that run a job's
+ * tasks, and the agents that have refused them. Each lookup reads the caches when it is called.
+ * `launching` holds the tasks whose Pods are still being created.
  */
 export function gatherJobAgents(
   { nodes, agents, pods }: World,
@@ -26,10 +27,10 @@ export function gatherJobAgents(
     agentsOfJob(jobUid) {
       const tasks = tasksOf(jobUid);
       const seen = new Set(tasks.map((task) => task.pod.metadata.name));
-      const coming = [...launching.values()].filter(
+      const notCached = [...launching.values()].filter(
         ({ task }) => task.group.jobUid === jobUid && !seen.has(task.podName),
       );
-      return [...tasks.filter((task) => !task.terminal), ...coming].map(({ agent }) => agent);
+      return [...tasks.filter((task) => !task.terminal), ...notCached].map(({ agent }) => agent);
     },
     hasStayingTask: (jobUid) =>
       tasksOf(jobUid).some((task) => !task.terminal && !isLeaving(task)) ||

@@ -14,7 +14,10 @@ export interface JobShareSources {
 
 type Launch = { readonly task: PendingTask };
 
-/** Reads the shares of jobs on demand. `launching` has the tasks whose Pods are not cached yet. */
+/**
+ * Returns the lookups for the shares of jobs. A job's share includes its tasks in `launching`,
+ * whose Pods are not in the cache yet.
+ */
 export function gatherJobShares(
   { world, shareTree, jobUse }: JobShareSources,
   launching: ReadonlyMap<string, Launch>,

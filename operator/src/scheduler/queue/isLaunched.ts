@@ -3,8 +3,9 @@ import type { World } from '../../runtime/world.ts';
 import { keysOf } from '../taskKey.ts';
 
 /**
- * True if the task's Pod is in the cache, or a guest has left its gate. The launch is then
- * complete, and the workload's controller decides the next step.
+ * True if the task's launch is complete. A job's task is launched once its Pod is in the cache. A
+ * guest's Pod exists from the start, so a guest is launched once its Pod no longer waits behind the
+ * scheduling gate.
  */
 export function isLaunched({ pods }: Pick<World, 'pods'>, task: PendingTask): boolean {
   const pod = pods.get(keysOf(task).pod);

@@ -2,7 +2,10 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { fits, max, NO_RESOURCES, sumOf } from '../../../../common/model/resources.ts';
 import type { Offer } from '../../offers/types.ts';
 
-/** Returns a test that rejects tasks that need more of a resource than any one agent has on offer. */
+/**
+ * Returns a quick test of whether a group might fit on these offers. The test is false if the group
+ * needs more of some resource than any single agent has on offer.
+ */
 export function mayUseOffers(offers: readonly Offer[]): (group: TaskGroup) => boolean {
   let largest = NO_RESOURCES;
   for (const ofAgent of Map.groupBy(offers, ({ agent }) => agent).values())

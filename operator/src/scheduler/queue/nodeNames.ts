@@ -8,8 +8,8 @@ const MAX_NAMESPACES = 1_000;
 const REFUSAL_TTL_MS = 10 * 60_000;
 
 /**
- * Tracks the namespaces in which Pods may not set nodeName. In those namespaces, kube-scheduler
- * binds the tasks.
+ * Remembers the namespaces in which the API server has refused a Pod because it sets `nodeName`. In
+ * those namespaces, Mezzo lets kube-scheduler bind the Pods.
  */
 export class NodeNames {
   readonly #refused: ExpiringCache<true>;
@@ -22,7 +22,10 @@ export class NodeNames {
     this.#refused.set(namespace, true, REFUSAL_TTL_MS);
   }
 
-  /** Adds a scheduling gate to the Pod if its namespace refuses Pods that set nodeName. */
+  /**
+   * Adds a scheduling gate to the Pod if its namespace refuses `nodeName`. A gated Pod is created
+   * without `nodeName`, and kube-scheduler binds it later.
+   */
   fit(pod: Pod): Pod {
     const isFree = this.#refused.get(pod.metadata.namespace ?? '') === undefined;
     if (isFree || isGated(pod) || pod.guest !== undefined) return pod;

@@ -1,31 +1,36 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 
-/** Pause per offer. Making and declining an offer takes less than 0.1 ms. */
-const REST_MS_PER_OFFER = 0.5;
-/** Minimum pause. Shorter pauses are skipped, because a hundred offers cost very little. */
-const MIN_REST_MS = 50;
-/** Maximum pause. After this time, declined resources are offered again anyway. */
-const MAX_REST_MS = 5_000;
 /**
- * The spare agents that one request may choose from, and that all requests of a second share.
+ * Each answered offer lengthens the pause by this time. Making and declining an offer takes less
+ * than 0.1 ms, so offers use at most a fifth of the time.
+ */
+const PAUSE_MS_PER_OFFER = 0.5;
+/** A pause shorter than this is skipped, because a hundred offers cost very little. */
+const MIN_PAUSE_MS = 50;
+/** The pause never exceeds this time, after which declined resources are offered again anyway. */
+const MAX_PAUSE_MS = 5_000;
+/**
+ * In a large cluster, a request is offered only some spare agents beyond those that its tasks need.
+ * All requests of one second share `perSecond` spare agents, and each request gets between `fewest`
+ * and `most`.
  * Source: kube-scheduler's `minFeasibleNodesToFind`.
  */
 const CHOICES = { most: 100, fewest: 4, perSecond: 200 };
 
 /**
- * Rate-limits requests for offers by pausing after many offers. A request may make the allocator
- * offer all agents again. Without a limit, that would use a whole core while hundreds of jobs are
- * changing.
+ * Rate-limits the scheduler's requests for offers: after many offers, the next request waits for a
+ * pause. One request may make the allocator offer all agents again. Without a limit, those offers
+ * would use a whole CPU core while hundreds of jobs are changing.
  */
 export class OfferPace {
   readonly #clock: Clock;
   readonly #revive: (roles: readonly RolePath[]) => void;
-  /** Roles for which offers were requested during the pause. */
-  readonly #late = new Set<RolePath>();
-  #restUntilMs = Number.NEGATIVE_INFINITY;
+  /** The roles whose request for offers waits for the end of the pause. */
+  readonly #delayed = new Set<RolePath>();
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #requestedMs = Number.NEGATIVE_INFINITY;
-  /** The requests per second: a sum in which each request fades with its age. */
+  /** The recent number of requests per second, as an exponentially decaying sum. */
   #rate = { value: 0, atMs: 0 };
 
   constructor(clock: Clock, revive: (roles: readonly RolePath[]) => void) {
@@ -34,16 +39,19 @@ export class OfferPace {
   }
 
   /**
-   * Extends the pause according to the number of answered offers. The offers of one cycle may
-   * arrive in several batches.
+   * Lengthens the pause in proportion to the number of answered offers. The pause adds up, because
+   * the offers of one cycle may arrive in several batches.
    */
   answered(offers: number): void {
     const nowMs = this.#clock.monotonicMs();
-    const restedMs = Math.max(this.#restUntilMs, nowMs) + offers * REST_MS_PER_OFFER;
-    this.#restUntilMs = Math.min(restedMs, nowMs + MAX_REST_MS);
+    const endMs = Math.max(this.#pausedUntilMs, nowMs) + offers * PAUSE_MS_PER_OFFER;
+    this.#pausedUntilMs = Math.min(endMs, nowMs + MAX_PAUSE_MS);
   }
 
-  /** Returns how many spare agents a request is offered now; undefined if all of them. */
+  /**
+   * Returns how many spare agents a request should be offered now. Returns undefined if the cluster
+   * is small enough to offer all agents.
+   */
   choicesAmong(agents: number): number | undefined {
     if (agents <= CHOICES.most) return undefined;
     const share = Math.floor(CHOICES.perSecond / this.#rateAt(this.#clock.monotonicMs()));
@@ -54,25 +62,27 @@ export class OfferPace {
     return this.#rate.value * Math.exp((this.#rate.atMs - nowMs) / 1000);
   }
 
+  /** Requests offers for the role: immediately, or when the current pause ends. */
   ask(role: RolePath): void {
     const nowMs = this.#clock.monotonicMs();
     this.#rate = { value: this.#rateAt(nowMs) + 1, atMs: nowMs };
-    // Jobs that find no room are offered all agents every few seconds. These offers must not delay
-    // the request of a new job.
-    if (nowMs - this.#requestedMs >= MAX_REST_MS)
-      this.#restUntilMs = Math.min(this.#restUntilMs, nowMs);
-    const restMs = this.#restUntilMs - nowMs;
-    if (this.#late.size === 0 && restMs < MIN_REST_MS) {
+    // Jobs that fit nowhere are offered all agents every few seconds without any request. The pause
+    // that those offers cause must not delay a new job, so the first request after a quiet period
+    // cancels the pause.
+    if (nowMs - this.#requestedMs >= MAX_PAUSE_MS)
+      this.#pausedUntilMs = Math.min(this.#pausedUntilMs, nowMs);
+    const pauseMs = this.#pausedUntilMs - nowMs;
+    if (this.#delayed.size === 0 && pauseMs < MIN_PAUSE_MS) {
       this.#request([role]);
       return;
     }
-    if (this.#late.size === 0) this.#clock.setTimer(restMs, () => this.#askLate());
-    this.#late.add(role);
+    if (this.#delayed.size === 0) this.#clock.setTimer(pauseMs, () => this.#requestDelayed());
+    this.#delayed.add(role);
   }
 
-  #askLate(): void {
-    const roles = [...this.#late];
-    this.#late.clear();
+  #requestDelayed(): void {
+    const roles = [...this.#delayed];
+    this.#delayed.clear();
     this.#request(roles);
   }
 

@@ -4,9 +4,12 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
 import { byShare, type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
 
-/** With up to this many workloads, the queues are sorted for every question. */
+/** With up to this many workloads, the queues are sorted again for every lookup. */
 const FEW_WORKLOADS = 20;
-/** Longer queues are sorted again after this time, or when their length has changed by a tenth. */
+/**
+ * With more workloads, the sorted queues are reused for this long, unless the number of workloads
+ * changes by a tenth.
+ */
 const MAX_AGE_MS = 1_000;
 
 interface QueueSources {
@@ -21,7 +24,10 @@ interface QueueSources {
 const byTurn = (left: Turn, right: Turn): number =>
   byShare(left, right) || byUrgency(left.task, right.task);
 
-/** Numbers the waiting workloads of each role in the order in which an offer is tried for them. */
+/**
+ * Computes the position of each waiting workload in its role's queue. The order is the one in which
+ * `decideMatch` tries the workloads on an offer.
+ */
 export class QueuePositions {
   readonly #sources: QueueSources;
   #queues: ReadonlyMap<RolePath, readonly Turn[]> = new Map();
@@ -32,7 +38,7 @@ export class QueuePositions {
     this.#sources = sources;
   }
 
-  /** Returns the position, from 1; undefined if the workload has no task that may start now. */
+  /** Returns the position, starting at 1, or undefined if no task of the workload may start now. */
   of(key: string): number | undefined {
     const task = this.#sources.nextTask(key);
     if (task === undefined) return undefined;

@@ -3,19 +3,21 @@ import { fits } from '../../../../common/model/resources.ts';
 import type { Offer } from '../../offers/types.ts';
 
 /**
- * Duration of the filter for a declined offer that is large enough. It is short, because the reason
- * may end without a change of the agent's resources: a label changes, or another Pod ends.
+ * How long the scheduler refuses an offer that it declined although the offer was large enough. The
+ * time is short, because the obstacle may go away while the agent's resources stay the same, for
+ * example when a label changes.
  */
 const REFUSE_MS = 5_000;
 /**
- * Duration of the filter for an offer that is too small for every pending task. A filter does not
- * hold back a larger offer, and new demand revives the role, so this filter delays no task.
+ * How long the scheduler refuses an offer that is too small for every pending task. The long time
+ * delays no task: the allocator still sends a larger offer of the same agent, and a new task clears
+ * the role's filters.
  */
 const TOO_SMALL_REFUSE_MS = 600_000;
 
 type Size = Pick<TaskGroup, 'role' | 'resources' | 'revocable'>;
 
-/** Returns a function that tells for how long to refuse an offer while these groups are pending. */
+/** Returns a function that computes how long to refuse an offer, given the pending groups. */
 export function refuseMsFor(
   groups: Iterable<Size>,
 ): (offer: Pick<Offer, 'role' | 'resources' | 'revocable'>) => number {
@@ -31,7 +33,10 @@ export function refuseMsFor(
   };
 }
 
-/** Returns the groups of `now` that may fit in an offer that was too small for all of `before`. */
+/**
+ * Returns the groups in `now` that might fit in an offer which was too small for every group in
+ * `before`.
+ */
 export const smallerGroups = <Group extends Size>(
   now: Iterable<Group>,
   before: readonly Size[],

@@ -7,19 +7,19 @@ import type { Demand } from '../workload.ts';
 
 const REJECTION_BASE_MS = 2_000;
 /**
- * Maximum back-off of the probe: the single task that is retried when a workload's Pods are
- * refused. Probing is needed because no watch reports that a permission was granted or quota was
- * freed.
+ * Maximum back-off of a workload's *probe*. The probe is the workload's first refused task, and it
+ * is retried more often than the others. Retries are needed because no watch reports that a
+ * permission was granted or that quota was freed.
  */
 const PROBE_MAX_MS = 10_000;
 /**
- * Maximum back-off while the API server or a webhook is failing. The first delays are shorter. This
- * value limits the first hour to 60 attempts.
+ * Maximum back-off of the probe while the API server or a webhook is unavailable. Together with the
+ * shorter first delays, this value allows 60 attempts in the first hour.
  */
 const UNAVAILABLE_MAX_MS = 66_000;
 /**
- * Maximum back-off of a refused workload's other tasks. They are also retried as soon as the
- * probing task succeeds.
+ * Maximum back-off of the refused tasks other than the probe. They are retried earlier if any
+ * refused task of their workload starts.
  */
 const REJECTION_MAX_MS = 120_000;
 
@@ -31,12 +31,14 @@ interface Rejection extends JobFault {
   readonly untilMs: number;
 }
 
-/** The pending tasks whose Pods the API server has refused, and their back-offs. */
+/**
+ * Tracks the pending tasks whose Pods the API server has refused, and the back-off of each task.
+ */
 export class Rejections {
-  /** By `taskKey`. */
+  /** The rejections, by `taskKey`. */
   readonly #byTask = new Map<string, Rejection>();
 
-  /** Returns the refusal of the workload's probe. */
+  /** Returns why the API server refused the workload's first refused task. */
   faultOf(key: string): JobFault | undefined {
     const found = this.#probeOf(key)?.[1];
     if (found === undefined) return undefined;
@@ -44,7 +46,7 @@ export class Rejections {
     return { reason, message, retryAtMs: untilMs, templateHash };
   }
 
-  /** Returns from when a task may be launched. */
+  /** Returns the earliest time at which the task may be launched. */
   dueMs({ task, notBeforeMs = 0 }: Demand): number {
     return Math.max(notBeforeMs, this.#byTask.get(taskKey(task))?.untilMs ?? 0);
   }
@@ -61,7 +63,10 @@ export class Rejections {
     return fault;
   }
 
-  /** If the started task had been refused, ends all back-offs of its workload and returns true. */
+  /**
+   * Call this method when a task has started. If that task had been refused before, the method ends
+   * all back-offs of the task's workload and returns true.
+   */
   endWith(started: string): boolean {
     const key = this.#byTask.get(started)?.key;
     if (key === undefined) return false;
@@ -70,7 +75,10 @@ export class Rejections {
     return true;
   }
 
-  /** Removes the refusals of a workload's tasks that are no longer wanted or have a new template. */
+  /**
+   * Forgets the rejections of the workload's tasks that are no longer pending or have a new
+   * template.
+   */
   retain(key: string, demand: readonly Demand[]): void {
     if (this.#byTask.size === 0) return;
     const hashes = new Map(demand.map(({ task, templateHash }) => [taskKey(task), templateHash]));

@@ -5,17 +5,22 @@ import type { Demand } from '../workload.ts';
 import { decideRoleDemand } from './decideRoleDemand.ts';
 import { tolerationsOf } from './tolerationsOf.ts';
 
-/** Describing a longer queue after each launch would cost more than the offers that it saves. */
+/**
+ * A role with more pending tasks than this asks for any offer. Computing the exact demand of so
+ * long a queue after each launch would cost more than the needless offers do.
+ */
 const MAX_DESCRIBED = 1_000;
-const ANYTHING: RoleDemand = { smallest: {} };
+const ANY_OFFER: RoleDemand = { smallest: {} };
 
-/** The pending tasks of workloads, by role. */
+/** Indexes the pending tasks by role, and tells the allocator which offers each role can use. */
 export class RoleQueues {
-  /** For each role, the tasks by the key of their workload. */
+  /** Maps a role to its workloads' keys, and each key to that workload's pending tasks. */
   readonly #byRole = new Map<RolePath, Map<string, readonly Demand[]>>();
-  /** Tasks with the same template share a group. */
+  /** The task groups of each workload. Tasks with the same template share a group. */
   readonly #groupsByWorkload = new Map<string, readonly TaskGroup[]>();
+  /** The keys of the workloads that tolerate a taint. */
   readonly #tolerant = new Set<string>();
+  /** The roles whose entry in `#demands` is out of date. */
   readonly #touched = new Set<RolePath>();
   #demands: RoleDemands = new Map();
 
@@ -36,12 +41,14 @@ export class RoleQueues {
     else this.#tolerant.delete(key);
   }
 
-  /** Notes that a task of the role may have been placed, or may have lost its place. */
+  /**
+   * Marks the role's demand as out of date. Call it when a task of the role gets or loses an agent.
+   */
   touch(role: RolePath): void {
     this.#touched.add(role);
   }
 
-  /** The roles that have pending tasks. */
+  /** Returns the roles that have pending tasks. */
   roles(): readonly RolePath[] {
     return [...this.#byRole.keys()];
   }
@@ -54,7 +61,7 @@ export class RoleQueues {
     return this.#groupsByWorkload.get(key) ?? [];
   }
 
-  /** The groups of the workloads that have tasks in one of the roles. */
+  /** Returns the task groups of all workloads that have pending tasks in one of the roles. */
   groupsIn(roles: readonly RolePath[]): readonly TaskGroup[] {
     const keys = roles.flatMap((role) => [...(this.#byRole.get(role)?.keys() ?? [])]);
     return keys.flatMap((key) => this.groupsOf(key));
@@ -64,7 +71,10 @@ export class RoleQueues {
     return tolerationsOf([...this.#tolerant].flatMap((key) => this.groupsOf(key)));
   }
 
-  /** Describes the touched roles again. The descriptions of the others stay the same objects. */
+  /**
+   * Returns the demand of every role. Only the roles that `touch` has marked are computed again;
+   * every other role keeps the same `RoleDemand` object.
+   */
   demands(
     isPlaced: (task: PendingTask) => boolean,
     choicesFor: (tasks: readonly PendingTask[]) => number | undefined,
@@ -74,7 +84,7 @@ export class RoleQueues {
     for (const role of this.#touched) {
       const tasks = this.#firstTasks(role);
       if (tasks.length === 0) demands.delete(role);
-      else if (tasks.length > MAX_DESCRIBED) demands.set(role, ANYTHING);
+      else if (tasks.length > MAX_DESCRIBED) demands.set(role, ANY_OFFER);
       else {
         const unplaced = tasks.filter((task) => !isPlaced(task));
         demands.set(role, decideRoleDemand(unplaced, choicesFor(unplaced)));

@@ -3,10 +3,10 @@ import type { PendingTask } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Placement } from '../../placement/decideMatch.ts';
 
-/** Maximum time for which a task passes over offers to spread its job better. */
+/** Maximum time for which a task skips offers to wait for an agent that spreads its job better. */
 const MAX_WAIT_MS = 2_000;
 
-/** Limits how long a task waits for a better agent. Remembers only tasks that are pending. */
+/** Limits how long a task waits for a better agent. Forgets a task once it is no longer pending. */
 export class SpreadWaits {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #keyOf: (task: PendingTask) => string;
@@ -20,14 +20,15 @@ export class SpreadWaits {
   readonly mayWait = (task: PendingTask): boolean =>
     (this.#untilMs.get(this.#keyOf(task)) ?? Number.POSITIVE_INFINITY) > this.#clock.monotonicMs();
 
-  /** The keys of the tasks that have begun to wait. */
+  /** Returns the keys of the tasks that have begun to wait. */
   tasks(): Iterable<string> {
     return this.#untilMs.keys();
   }
 
   /**
-   * Records the placements that wait. Returns for how long to refuse each of their offers: the
-   * allocator turns to other agents, and offers this one again when the first wait ends.
+   * Records that the tasks of the `waiting` placements skip their offers. Returns how long to
+   * refuse each of those offers. The allocator offers other agents in the meantime, and repeats the
+   * skipped offer when the first of its tasks stops waiting.
    */
   record(
     waiting: readonly Placement[],

@@ -16,30 +16,25 @@ interface WantedTask {
   readonly notBeforeMs: number | undefined;
 }
 
-/**
- * Maximum number of starting Pods that are tracked. Above this number, the oldest entry is dropped.
- */
+/** Maximum number of starting Pods that are tracked. Beyond it, the oldest entry is dropped. */
 const MAX_STARTING = 50_000;
 
 /**
- * Measures how long instances of jobs take to get an agent, and to run. Ignores starts that a
- * former leader began.
+ * Measures how long a pending task takes to get an agent, and how long it takes to run. Tasks that
+ * a former leader launched are not measured.
  */
 export class StartTimes {
   readonly #tools: Tools;
-  /** When each pending task could have started, by job key and Pod name. */
+  /** The time from which each pending task could have started, by job key and Pod name. */
   readonly #waiting = new Map<string, ReadonlyMap<string, number>>();
-  /**
-   * Earliest possible start time of each Pod that was created but is not running yet, keyed by
-   * `namespace/name`.
-   */
+  /** The same time for each Pod that was created but does not run yet, by `namespace/name`. */
   readonly #starting = new BoundedMap<string, number>(MAX_STARTING);
 
   constructor(tools: Tools) {
     this.#tools = tools;
   }
 
-  /** Sets the pending tasks of the job. */
+  /** Replaces the pending tasks of the job. A task that was already pending keeps its time. */
   want(jobKey: string, wanted: readonly WantedTask[]): void {
     const nowMs = this.#tools.clock.nowMs();
     const before = this.#waiting.get(jobKey);
@@ -70,7 +65,7 @@ export class StartTimes {
     this.#starting.set(`${parseJobKey(group.jobKey).namespace}/${podName}`, sinceMs);
   }
 
-  /** Must be called with every change of a Pod. */
+  /** Records the metric when a tracked Pod becomes ready. Call it for every change of a Pod. */
   see({ kind, object }: { readonly kind: string; readonly object: Pod }): void {
     const key = `${object.metadata.namespace}/${object.metadata.name}`;
     const sinceMs = this.#starting.get(key);

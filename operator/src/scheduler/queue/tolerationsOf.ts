@@ -2,7 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import type { RoleToleration } from '../../allocator/types.ts';
 
-/** Returns the distinct tolerations of the groups in each role, by a key that identifies them. */
+/** Returns the distinct pairs of role and toleration among the groups, each under a unique key. */
 export function tolerationsOf(groups: Iterable<TaskGroup>): ReadonlyMap<string, RoleToleration> {
   const tolerations = new Map<string, RoleToleration>();
   for (const group of groups)
@@ -19,8 +19,8 @@ const keyedIn = memoize(({ placement, role }: TaskGroup) =>
 );
 
 /**
- * True for the tolerations that Kubernetes adds to every Pod. They open no agent, because a node
- * with these taints is not ready.
+ * True for the two tolerations that Kubernetes adds to every Pod. They make no further agent
+ * usable, because a node with these taints is not ready.
  */
 const isDefault = ({ key, effect }: RoleToleration): boolean =>
   effect === 'NoExecute' &&

@@ -23,12 +23,15 @@ interface Options
   readonly loop: Pick<AllocationLoop, 'scheduling' | 'state' | 'offerHolds'>;
 }
 
-/** Room that is held for a framework is in no offer to the scheduler. Only its guard applies. */
+/**
+ * Removes the resources from a hold for an external framework. The scheduler's offers never contain
+ * those resources, so the scheduler must not subtract them. The hold's `guard` still applies.
+ */
 const withoutFrameworkRoom = (hold: Hold): Hold =>
   hold.framework === undefined ? hold : { ...hold, resources: {} };
 
 /**
- * Connects the scheduler to the allocation cycle, and measures how long its tasks take to start.
+ * Creates the scheduler and connects it to the allocation loop and to the metrics of start times.
  */
 export function wireScheduler(options: Options): WorkloadScheduler {
   const { world, clock, log, metrics, workloads, holds, kube, priorityClasses, onUnusable } =
@@ -42,7 +45,8 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     clock,
     log,
     starts,
-    // A hold whose instance was placed is used up, even if its record has not been updated yet.
+    // `unspent` drops the holds whose instance is already placed. Their stored records may not show
+    // that yet.
     holds: () => allocation.unspent(holds()).map(withoutFrameworkRoom),
     onUnusable,
     offerHolds: (role) => options.loop.offerHolds(role),
@@ -66,6 +70,11 @@ export function wireScheduler(options: Options): WorkloadScheduler {
   });
 }
 
+/**
+ * Returns the input of `GuaranteeGuard`, or undefined if no offer can contain room that a guarantee
+ * needs. An offer can contain such room only if guarantees are lent, or while a preemption by tier
+ * stops tasks of another role.
+ */
 function guaranteesAtRisk({
   world,
   workloads,

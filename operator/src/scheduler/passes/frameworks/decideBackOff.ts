@@ -8,21 +8,29 @@ import type { Preemption } from '../../workload.ts';
 
 type BackOff = z.infer<typeof ReclaimBackOff>;
 
-/** Each attempt may stop an agent's tasks for nothing, so the back-off grows fast. */
+/** The back-off grows fast, because each wasted attempt may stop the tasks of a whole agent. */
 const BACK_OFF = { firstMs: 300_000, factor: 4, maxMs: 86_400_000 };
-/** A REVIVE only shortens the back-off, because some idle frameworks send it regularly. */
+/**
+ * A REVIVE call divides the back-off by this number. It does not end the back-off, because some
+ * idle frameworks send REVIVE regularly.
+ */
 const REVIVED_DIVISOR = 16;
 
 interface Attempt {
   readonly role: string;
-  /** The record as it was stored before it ended. */
+  /** The preemption record as it was stored just before the attempt ended. */
   readonly record: Pick<Preemption, 'phase' | 'resources'>;
-  /** The resources that the framework used of the offer; undefined if it got none. */
+  /** The part of the offer that the framework used, or undefined if it never got the offer. */
   readonly used: Resources | undefined;
   readonly nowMs: number;
 }
 
-/** Returns the back-off of a role after an attempt to give a framework room has ended. */
+/**
+ * Returns a framework's new back-off in a role after an attempt to make room for it has ended. If
+ * the framework used at least half of any resource in the offer, there is no back-off. If it used
+ * less, the back-off restarts at its first step. If it used nothing, the back-off grows. An attempt
+ * that ended before any eviction or offer changes nothing.
+ */
 export function decideBackOff(
   before: BackOff | undefined,
   { role, record, used, nowMs }: Attempt,

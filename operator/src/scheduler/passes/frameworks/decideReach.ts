@@ -15,15 +15,21 @@ export interface ReachRules {
   readonly seesGpus: boolean;
   readonly tolerations: readonly Toleration[];
   readonly constraints: RoleConstraints | undefined;
-  /** The resources that the guarantees of the role and its ancestors name. */
+  /** The names of the resources for which the role or one of its ancestors has a guarantee. */
   readonly guaranteed: readonly string[];
 }
 
-/** The agents that a framework may be offered. Devices count only if they are guaranteed. */
+/**
+ * A framework's *reach* is the set of agents that it may be offered in one role. `total` and `unit`
+ * contain CPU, memory and disk. They contain a device only if the role has a guarantee for it.
+ */
 export interface Reach {
   readonly agents: ReadonlySet<string>;
   readonly total: Resources;
-  /** The capacity of the median agent, among those with all guaranteed resources if there are any. */
+  /**
+   * The capacity of a typical agent: the median by CPU. If some agents have all of the guaranteed
+   * resources, the median is taken among those agents only.
+   */
   readonly unit: Resources;
 }
 

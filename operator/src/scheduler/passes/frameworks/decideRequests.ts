@@ -15,18 +15,23 @@ import type { TaskView } from '../../../tasks/taskView.ts';
 const guaranteesOf = ({ roles }: ShareBook, path: string) =>
   guaranteedRoles(roles).specs.get(path)?.guarantees ?? {};
 
-/** Returns the roles whose unused guarantee covers one more task of the group. */
+/**
+ * Returns the group's role and those of its ancestors whose unused guarantee is large enough for
+ * one more task of the group.
+ */
 export const guarantorsOf = (book: ShareBook, { role, resources }: TaskGroup): readonly string[] =>
   pathAndAncestors(role).filter(
     (path) => countCovered(resources, boundAfter(guaranteesOf(book, path), book.heldBy(path))) > 0,
   );
 
-/** Maximum number of agents with such tasks that are examined for one waiting task. */
+/** Maximum number of agents that are examined for one waiting task. */
 const MAX_AGENTS = 64;
 
 /**
- * Asks frameworks to stop the production tasks on one agent that keep a waiting task from its
- * role's guarantee. Nothing enforces the requests. They begin once reclaim has had time to help.
+ * Returns inverse offers for a task that waits although its role's guarantee covers it. They ask
+ * frameworks to stop enough production tasks on one agent for the waiting task to fit. Mezzo never
+ * evicts production tasks, so the frameworks may ignore the requests. The requests begin only after
+ * the delays of reclaim have passed, because reclaim may make room first.
  * Guarantees: the forecast is unchanged afterwards.
  */
 export function decideRequests(
@@ -58,7 +63,7 @@ export function decideRequests(
   for (const agent of forecast.agentsFor(group)) {
     if (!hasKind(agent.id) || !forecast.tasksOn(agent.id).some(isAsked)) continue;
     if (++examined > MAX_AGENTS) break;
-    const tasks = inTheWay(forecast, group, agent, { isAsked, keepsGuarantees });
+    const tasks = blockingTasks(forecast, group, agent, { isAsked, keepsGuarantees });
     if (tasks === undefined) continue;
     return Array.from(
       Map.groupBy(tasks, (task) => task.framework),
@@ -76,8 +81,11 @@ export function decideRequests(
   return [];
 }
 
-/** Returns tasks whose end lets the group start on the agent, or undefined if none do. */
-function inTheWay(
+/**
+ * Returns the tasks that must end for one task of the group to fit on the agent. Returns undefined
+ * if ending all eligible tasks is not enough.
+ */
+function blockingTasks(
   forecast: Forecast,
   group: TaskGroup,
   agent: AllocatorAgent,

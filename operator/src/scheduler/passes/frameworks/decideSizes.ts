@@ -7,11 +7,14 @@ import {
 import { parseResources } from '../../../../../common/schema/quantity.ts';
 import { type Bound, mapBound } from '../../../sharing/taskClasses.ts';
 
-/** No task is stopped for a smaller offer. */
+/** The smallest offer for which tasks are preempted. */
 const MIN_OFFER: Resources = { cpus: 100, mem: 32 * 2 ** 20 };
-/** The parts of the full size that are tried in turn, since tasks that must stay may be in the way. */
-const PARTS = [1, 3 / 4, 1 / 2, 1 / 4, 1 / 8];
-/** Sizes are multiples of these amounts. Other resources come in whole units. */
+/**
+ * The fractions of the full size that are tried, in this order. Smaller sizes are needed because
+ * tasks that cannot be preempted may occupy a part of every agent.
+ */
+const FRACTIONS = [1, 3 / 4, 1 / 2, 1 / 4, 1 / 8];
+/** Sizes are rounded down to multiples of these amounts, and other resources to whole units. */
 const STEPS: Resources = { cpus: 10, mem: 2 ** 20, disk: 2 ** 20 };
 
 export interface SizeInput {
@@ -19,30 +22,34 @@ export interface SizeInput {
   readonly unit: Resources;
   /** The unused part of the role's guarantee. */
   readonly guarantee: Bound;
-  /** The unused part of the role's entitlement; empty unless fair shares are reclaimed. */
+  /** The unused part of the role's entitlement. It is empty unless reclaim by fair share is on. */
   readonly entitlement: Bound;
-  /** The unused parts of the limits that apply. */
+  /** The unused part of each limit that applies to the role. */
   readonly limits: readonly Bound[];
-  /** The offers that the framework holds, or has recently left unused. */
+  /**
+   * The sizes of the offers that the framework has not answered yet, or has recently left unused.
+   */
   readonly unused: readonly Resources[];
-  /** The framework's own minimum offers. An offer must contain one of them. */
+  /** The minimum offer sizes that the framework has asked for. An offer must reach one of them. */
   readonly minimums: readonly Resources[];
 }
 
 /**
- * Returns the sizes of an offer for which room is worth making, in the order in which to try them.
- * Guarantees: each has CPU and memory, is within what the role is owed, and fits in no unused offer.
+ * Returns the offer sizes that are worth a preemption, in the order in which to try them.
+ * Guarantees: each size includes CPU and memory, and is no more than the role is owed. Each size is
+ * also larger, in some resource, than every offer that the framework has left unused.
  */
 export function decideSizes(input: SizeInput): readonly Resources[] {
   const { unit, guarantee, entitlement, limits, unused, minimums } = input;
   const guaranteed = mapBound(inProportion(unit, guarantee), (amount, name) =>
     Math.min(amountOf(unit, name), guarantee[name] ?? amount),
   );
-  // An entitlement includes resources that no role wants. No task is stopped for those.
+  // An entitlement may include much of a resource that no role wants. Keeping the proportions of a
+  // typical agent ensures that no task is preempted just for that resource.
   const entitled = within(inProportion(unit, entitlement), entitlement);
   return [guaranteed, entitled]
     .map((size) => limits.reduce(within, size))
-    .flatMap((size) => PARTS.map((part) => partOf(size, part)))
+    .flatMap((size) => FRACTIONS.map((part) => partOf(size, part)))
     .filter((size) => fits(MIN_OFFER, size) && !unused.some((offer) => fits(size, offer)))
     .filter((size) => minimums.length === 0 || minimums.some((least) => fits(least, size)));
 }
@@ -50,7 +57,10 @@ export function decideSizes(input: SizeInput): readonly Resources[] {
 const within = (size: Bound, bound: Bound): Bound =>
   mapBound(size, (amount, name) => Math.min(amount, bound[name] ?? amount));
 
-/** Scales the unit down to the bound's CPU, or else to its scarcest resource. */
+/**
+ * Scales `unit` down until its CPU is within `bound`. If `bound` has no CPU, scales `unit` down
+ * until every resource is within `bound`.
+ */
 function inProportion(unit: Resources, bound: Bound): Bound {
   const names = 'cpus' in bound ? ['cpus'] : Object.keys(unit).filter((name) => name in bound);
   const parts = names.map((name) => amountOf(bound, name) / Math.max(1, amountOf(unit, name)));

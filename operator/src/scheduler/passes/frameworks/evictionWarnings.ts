@@ -10,13 +10,20 @@ import type { Preemption, Workloads } from '../../workload.ts';
 
 const WARNING_MS = 30_000;
 
-/** Returns the time between the inverse offer and the eviction. Only reclaim gives notice. */
+/**
+ * Returns how long a victim is warned before its eviction. Only a task of an external framework is
+ * warned, and only if it is reclaimed.
+ */
 export const warningMsOf = (rule: string, { framework }: TaskView): number =>
   rule.startsWith('Reclaim') && framework !== JOBS_FRAMEWORK ? WARNING_MS : 0;
 
-/** Derives from the open preemptions which frameworks are asked to leave an agent, and by when. */
+/**
+ * Warns external frameworks before reclaim evicts their tasks. A warning is a Mesos inverse offer
+ * that names the agent and the time of the eviction. The warnings are derived from the stored
+ * preemptions.
+ */
 export class EvictionWarnings {
-  /** The requests that no eviction follows. */
+  /** Inverse offers that only ask a framework to stop tasks. No eviction follows them. */
   requests: readonly InverseRequest[] = [];
   readonly #sources: { readonly world: World; readonly clock: Clock };
   readonly #workloads: Workloads;
@@ -27,12 +34,16 @@ export class EvictionWarnings {
     this.#workloads = workloads;
   }
 
-  /** Whether the victim's notice period is still running. */
+  /** True while the victim must not be evicted, because its warning period has not ended. */
   protects(record: Preemption, task: TaskView): boolean {
     return warningMsOf(record.rule, task) > 0 && this.#sources.clock.nowMs() < this.#endOf(record);
   }
 
-  /** Returns a request per framework and agent, for its earliest victim. Every cycle calls it. */
+  /**
+   * Returns `requests`, and one warning for each framework and agent that has victims. A warning
+   * has the resources of all those victims and the time of the first eviction. Every allocation
+   * cycle calls this method.
+   */
   list(): readonly InverseRequest[] {
     this.#leadsSinceMs ??= this.#sources.clock.nowMs();
     const warnings = this.#workloads
@@ -61,7 +72,10 @@ export class EvictionWarnings {
     ];
   }
 
-  /** A new leader gives the whole notice again, because the last one may never have sent it. */
+  /**
+   * Returns the end of the warning period. A new leader starts the period again, because the former
+   * leader may never have sent the warning.
+   */
   #endOf({ startedAt }: Preemption): number {
     this.#leadsSinceMs ??= this.#sources.clock.nowMs();
     return Math.max(timeOf(startedAt) ?? 0, this.#leadsSinceMs) + WARNING_MS;

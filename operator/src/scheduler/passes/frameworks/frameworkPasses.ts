@@ -1,3 +1,22 @@
+/**
+ * Makes room for external frameworks. A framework declares no pending tasks, so Mezzo infers what
+ * it needs, frees that room, and offers it to the framework. A pass runs at most once per second:
+ *
+ * 1. `#refreshInverseOffers` updates the inverse offers, which ask frameworks to stop tasks.
+ * 2. `#finishAnswered` ends each preemption whose framework has answered the offer of the freed
+ *    room. A framework that left most of that offer unused gets a back-off (`decideBackOff`).
+ * 3. `#readOwed` lists the frameworks that seem to want more room (`FrameworkWants`) and whose role
+ *    has less than its guarantee or entitlement.
+ * 4. `#search` takes the frameworks that have waited for the delay of reclaim. For each, it tries
+ *    the offer sizes from `decideSizes` until `planOffer` finds victims for one size.
+ * 5. `#apply` stores the plan in the Framework's status. The preemption controller then evicts the
+ *    victims, and the allocator offers the held room to this framework only.
+ *
+ * Example: role `spark` has a guarantee of 8 CPUs and uses none of it, while preemptible tasks of
+ * role `batch` fill all agents of 4 CPUs. The pass evicts the tasks on one agent, and the Spark
+ * framework is offered 4 CPUs. If the framework uses them, a later pass frees a second agent. If it
+ * declines, no task is evicted for it during the next 5 minutes.
+ */
 import { equalJson } from '../../../../../common/model/hash.ts';
 import { isEmpty } from '../../../../../common/model/resources.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
@@ -26,38 +45,43 @@ import {
 import { gatherRequests } from './gatherRequests.ts';
 import { planOffer, sharingsOf, sizesOwed } from './planOffer.ts';
 
-/** The parts that reclaim for and from external frameworks needs. */
+/** The dependencies that a pass for frameworks needs in addition to `PlanTools`. */
 export interface FrameworkParts {
   readonly workloads: FrameworkWorkloads;
   readonly wants: FrameworkWants;
   readonly warnings: EvictionWarnings;
   readonly answers: Pick<OfferAnswers, 'expectHold'>;
-  /** Whether Pods are still being created on the agent. */
+  /** Returns true while Pods are being created on the agent. */
   readonly isLaunchingOn: (agent: string) => boolean;
   /** Requests an allocation cycle. */
   readonly trigger: () => void;
 }
 
 const PASS_MS = 1_000;
+/** The interval at which `gatherRequests` runs. */
 const REQUESTS_MS = 10_000;
-/** The pause after a search for room, and after an offer, so that the framework can suppress. */
+/**
+ * The pause before the next search for the same framework. After an offer, the pause gives a
+ * framework that has enough room the time to suppress further offers.
+ */
 const RETRY_MS = 5_000;
-/** Maximum number of searches in a pass. The frameworks whose last search is oldest go first. */
+/** Maximum number of searches in one pass. The frameworks that were tried longest ago go first. */
 const MAX_SEARCHES = 4;
 
+/** A framework whose role is owed room, and the time since which that has been so. */
 interface Owed {
   readonly want: Want;
   readonly sinceMs: number;
   triedAtMs: number;
 }
 
-/** Makes room for the frameworks whose roles are owed some, one offer at a time for each. */
+/** Runs the passes. Each framework has at most one preemption in progress. */
 export class FrameworkPasses {
   readonly #tools: PlanTools;
   readonly #parts: FrameworkParts;
   #owed: ReadonlyMap<string, Owed> = new Map();
-  #askedAtMs = Number.NEGATIVE_INFINITY;
-  #asked: readonly InverseRequest[] = [];
+  #requestsAtMs = Number.NEGATIVE_INFINITY;
+  #inverseOffers: readonly InverseRequest[] = [];
   #ranAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(tools: PlanTools, parts: FrameworkParts) {
@@ -67,28 +91,33 @@ export class FrameworkPasses {
 
   async run(): Promise<void> {
     const { world, clock } = this.#tools;
-    this.#ask();
+    this.#refreshInverseOffers();
     if (clock.monotonicMs() - this.#ranAtMs < PASS_MS) return;
     this.#ranAtMs = clock.monotonicMs();
     try {
-      await tryEach(reclaimingAmong(world.frameworks.list()), (it) => this.#finishAnswered(it));
+      await tryEach(reclaimingAmong(world.frameworks.list()), (object) =>
+        this.#finishAnswered(object),
+      );
     } finally {
       this.#readOwed();
       await this.#search();
     }
   }
 
-  /** Requests a cycle when inverse offers are due to be sent or rescinded. */
-  #ask(): void {
+  /**
+   * Requests an allocation cycle if the inverse offers have changed. The cycle sends or rescinds
+   * them.
+   */
+  #refreshInverseOffers(): void {
     const { warnings, trigger } = this.#parts;
     const nowMs = this.#tools.clock.monotonicMs();
-    if (nowMs - this.#askedAtMs >= REQUESTS_MS) {
-      this.#askedAtMs = nowMs;
+    if (nowMs - this.#requestsAtMs >= REQUESTS_MS) {
+      this.#requestsAtMs = nowMs;
       warnings.requests = gatherRequests(this.#tools);
     }
-    const asked = warnings.list();
-    if (!equalJson(asked, this.#asked)) trigger();
-    this.#asked = asked;
+    const inverseOffers = warnings.list();
+    if (!equalJson(inverseOffers, this.#inverseOffers)) trigger();
+    this.#inverseOffers = inverseOffers;
   }
 
   async #finishAnswered(object: FrameworkObject): Promise<void> {
@@ -117,12 +146,15 @@ export class FrameworkPasses {
   #isDue({ want: { object, role }, sinceMs, triedAtMs }: Owed): boolean {
     const { shares, clock } = this.#tools;
     const endedAtMs = timeOf(object.status?.reclaim?.preemptions.at(-1)?.finishedAt) ?? 0;
-    const afterMs = Math.min(...sharingsOf(shares.now(), role).map((it) => it.afterMs));
+    const afterMs = Math.min(...sharingsOf(shares.now(), role).map((sharing) => sharing.afterMs));
     const dueMs = Math.max(sinceMs + afterMs, triedAtMs + RETRY_MS, endedAtMs + RETRY_MS);
     return openRecordOf(object) === undefined && clock.nowMs() >= dueMs;
   }
 
-  /** Stops at the first plan, because it outdates the state and the wants. */
+  /**
+   * Searches for room for the frameworks that are due. Stops after the first plan, because a plan
+   * changes the cluster state and the wants from which the other searches would start.
+   */
   async #search(): Promise<void> {
     const tools = this.#tools;
     const due = [...this.#owed.values()]
@@ -136,7 +168,10 @@ export class FrameworkPasses {
     }
   }
 
-  /** Makes room for the first size that can get it. Returns false if none can. */
+  /**
+   * Tries the owed sizes in order, and applies the first plan that it finds. Returns false if no
+   * size can get room.
+   */
   async #trySizes(pass: Pass, owed: Owed): Promise<boolean> {
     const tools = this.#tools;
     const plan = (want: Want, at: number) => {
@@ -178,7 +213,10 @@ export class FrameworkPasses {
     };
   }
 
-  /** Stores the plan, even if it has no victims, so that an unused offer leads to a back-off. */
+  /**
+   * Stores the plan after a dry run of each eviction. A plan without victims is stored too, because
+   * the stored record is what triggers a back-off if the framework ignores the offer.
+   */
   async #apply({ id, object, role }: Want, planned: PlannedTask, { forecast }: GatheredState) {
     const tools = this.#tools;
     const { workloads, answers, trigger } = this.#parts;
@@ -187,7 +225,7 @@ export class FrameworkPasses {
       const refusal = await evictionRefusal(tools.kube, victim);
       if (refusal !== undefined) return tools.refusedEvictions.add(victim, refusal);
     }
-    // The counters in the status may have changed during the dry runs.
+    // Read the object again, because its status may have been written during the dry runs.
     const current = tools.world.frameworks.get(object.metadata);
     const { uid, generation } = object.metadata;
     if (!current || current.metadata.uid !== uid || current.metadata.generation !== generation)

@@ -17,15 +17,21 @@ import { backOffEndMs } from './decideBackOff.ts';
 import { decideReach, type Reach, type ReachRules } from './decideReach.ts';
 import { openRecordOf, tierOf } from './frameworkWorkloads.ts';
 
-/** A framework that seems to want more room in one role. */
+/**
+ * A *want* is a framework that seems to need more room in one role. Frameworks do not declare their
+ * demand, so Mezzo assumes a want unless the framework suppresses or ignores its offers.
+ */
 export interface Want {
   readonly id: FrameworkId;
   readonly object: FrameworkObject;
   readonly role: RolePath;
   readonly reach: Reach;
   readonly tolerations: readonly Toleration[];
-  /** The offers that it holds, or has recently left unused. */
+  /**
+   * The sizes of the offers that the framework has not answered yet, or has recently left unused.
+   */
   readonly unused: readonly Resources[];
+  /** The minimum offer sizes that the framework has asked for in this role. */
   readonly minimums: readonly Resources[];
 }
 
@@ -38,12 +44,15 @@ interface Options {
   >;
 }
 
-/** The agents of a framework are examined again at this interval. */
+/** How long a computed `Reach` is cached. */
 const REACH_MS = 10_000;
-/** Demand is counted in whole tasks, so that of a framework is this many small ones per agent. */
+/**
+ * Entitlements are computed from whole tasks, but the size of a framework's tasks is unknown. Its
+ * demand is therefore modelled as this many small tasks per agent.
+ */
 const SLICES = 100;
 
-/** Infers the demand of external frameworks from what they do with their offers. */
+/** Infers the demand of external frameworks from the way they answer their offers. */
 export class FrameworkWants {
   readonly #options: Options;
   #reaches = { atMs: 0, byRules: new Map<string, Reach>() };
@@ -53,7 +62,10 @@ export class FrameworkWants {
     this.#options = options;
   }
 
-  /** Reads the wants again. Without reclaim, they matter only while room is gathered. */
+  /**
+   * Computes the wants again. The list is empty if no role has reclaim turned on and no room is
+   * being gathered, because no decision needs the wants then.
+   */
   refresh(isGathering: boolean): readonly Want[] {
     const { world, allocation } = this.#options;
     const objects = isGathering || hasReclaim(allocation.roles()) ? world.frameworks.list() : [];
@@ -68,7 +80,10 @@ export class FrameworkWants {
     return this.#wants;
   }
 
-  /** Each framework of the last `refresh` demands all that it may be offered. */
+  /**
+   * Returns the wants of the last `refresh` as demand for the entitlements. Each want demands the
+   * whole capacity of the agents that its framework may be offered.
+   */
   demand(): readonly ClassDemand[] {
     return this.#wants.map(({ object, role, reach, tolerations }) => {
       const slices = reach.agents.size * SLICES;
@@ -87,12 +102,13 @@ export class FrameworkWants {
     const { id } = member;
     if (member.suppressedRoles.includes(role)) return undefined;
     const { unused, revivedAtMs } = allocation.answers.of(id, role);
-    const backOff = object.status?.reclaim?.backOffs.find((it) => it.role === role);
+    const backOff = object.status?.reclaim?.backOffs.find((entry) => entry.role === role);
     if (clock.nowMs() < backOffEndMs(backOff, revivedAtMs)) return undefined;
     const rules = this.#rulesOf(member, role);
     if (rules.guaranteed.length === 0 && !hasReclaim(allocation.roles())) return undefined;
     const reach = this.#reachOf(rules);
-    // The offer of its held room does not show that the framework has enough.
+    // An unanswered offer suggests that the framework has enough room. That does not apply during a
+    // preemption for the framework, when the offer may be the room that was freed for it.
     for (const offer of openRecordOf(object) ? [] : allocation.offersOf(id))
       if (offer.role === role) unused.push(offer.resources);
     if (isEmpty(reach.unit) || unused.some((offer) => fits(reach.unit, offer))) return undefined;
@@ -106,8 +122,8 @@ export class FrameworkWants {
       seesGpus: member.capabilities.gpu,
       tolerations: tolerationsIn(member, role),
       constraints: member.constraints?.[role],
-      guaranteed: pathAndAncestors(role).flatMap((it) =>
-        Object.keys(specs.get(it)?.guarantees ?? {}),
+      guaranteed: pathAndAncestors(role).flatMap((path) =>
+        Object.keys(specs.get(path)?.guarantees ?? {}),
       ),
     };
   }

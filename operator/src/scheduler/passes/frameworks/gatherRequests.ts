@@ -5,10 +5,15 @@ import type { PlanTools } from '../applyPlans.ts';
 import { gatherPreemption } from '../gatherPreemption.ts';
 import { decideRequests, guarantorsOf } from './decideRequests.ts';
 
-/** Maximum number of roles for which frameworks are asked at a time. */
+/**
+ * Maximum number of waiting roles for which frameworks are asked to stop tasks at the same time.
+ */
 const MAX_ROLES = 8;
 
-/** Returns the requests for the oldest waiting task of each role that lacks its guarantee. */
+/**
+ * Returns the inverse offers that ask frameworks to stop production tasks voluntarily. For each
+ * role that is below its guarantee, they would make room for the role's oldest waiting task.
+ */
 export function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
   const { world, scheduler, shares, clock, holds, allocation } = tools;
   if (world.frameworks.list().length === 0) return [];

@@ -15,15 +15,18 @@ import { decideSizes } from './decideSizes.ts';
 import type { Want } from './frameworkWants.ts';
 import { standInOf, tierOf } from './frameworkWorkloads.ts';
 
-/** Returns the settings of each level at which a role shares with others. */
+/** Returns the sharing settings of the role, of each of its ancestors, and of the cluster. */
 export const sharingsOf = ({ roles }: ShareBook, role: string): readonly Sharing[] =>
   [...pathAndAncestors(role), undefined].map((path) => sharingAt(roles, path));
 
-/** Returns the sizes of the offers that a framework is owed. Limits apply only with `quota`. */
+/**
+ * Returns the sizes of the offers that the framework's role is owed, in the order in which to try
+ * them. The role's limits reduce the sizes only if `quota` is given.
+ */
 export function sizesOwed(want: Want, book: ShareBook, quota?: QuotaUse): readonly Resources[] {
   const { role, object, reach, unused, minimums } = want;
   const tier = tierOf(object);
-  const left = (cover: Cover) =>
+  const unusedPart = (cover: Cover) =>
     boundAfter(
       book.entitlements.ofTasks[cover].get(ownPath(role)) ?? {},
       book.heldBy(ownPath(role)),
@@ -37,8 +40,8 @@ export function sizesOwed(want: Want, book: ShareBook, quota?: QuotaUse): readon
     ]);
   return decideSizes({
     unit: reach.unit,
-    guarantee: left('guaranteed'),
-    entitlement: isFair ? left('entitled') : {},
+    guarantee: unusedPart('guaranteed'),
+    entitlement: isFair ? unusedPart('entitled') : {},
     limits: limits ?? [],
     unused,
     minimums,
@@ -46,8 +49,9 @@ export function sizesOwed(want: Want, book: ShareBook, quota?: QuotaUse): readon
 }
 
 /**
- * Plans room for an offer of this size, and promises it in the forecast. Returns `free` if
- * that room needs no hold, because the allocator will offer it anyway.
+ * Plans which tasks to preempt so that the framework can get an offer of this size, and records the
+ * plan in the forecast. Returns `'free'` if the room is already free, in which case the allocator
+ * offers it without a hold. Returns undefined if no room can be made.
  */
 export function planOffer(
   tools: PlanTools,

@@ -6,14 +6,17 @@ import type {
 import { groupPlacement } from '../../../placement/groupPlacement.ts';
 
 export const HOSTNAME_LABEL = 'kubernetes.io/hostname';
-/** Terms of several sources multiply. Further alternatives are left out. */
+/**
+ * Maximum number of node selector terms. Combining several rules multiplies their alternatives, and
+ * the alternatives beyond this number are dropped.
+ */
 const MAX_TERMS = 16;
 
 /** Returns the node label that stands for an agent attribute. */
 export const labelFor = (attribute: string): string =>
   attribute === 'hostname' ? HOSTNAME_LABEL : attribute;
 
-const isName = ({ key }: NodeRequirement): boolean =>
+const isOnNodeName = ({ key }: NodeRequirement): boolean =>
   key === HOSTNAME_LABEL || key === 'metadata.name';
 
 function termsOfConstraint(rule: PlacementConstraint): readonly NodeSelectorTerm[] {
@@ -28,8 +31,9 @@ function termsOfConstraint(rule: PlacementConstraint): readonly NodeSelectorTerm
 }
 
 /**
- * Returns the alternative sets of requirements on the labels of a new node for a task. The result is
- * empty if no new node can help, because the task is tied to nodes by their names.
+ * Returns the node selector terms that a new node must match to run a task of the group. The node
+ * must meet all requirements of at least one term. The list is empty if the task is tied to
+ * existing nodes by name, so that no new node can help.
  */
 export function newNodeTerms(group: TaskGroup): readonly (readonly NodeRequirement[])[] {
   const placement = groupPlacement(group);
@@ -49,9 +53,13 @@ export function newNodeTerms(group: TaskGroup): readonly (readonly NodeRequireme
   for (const source of sources) {
     const alternatives = source
       .map((term) => [...(term.matchExpressions ?? []), ...(term.matchFields ?? [])])
-      .filter((term) => !term.some((it) => isName(it) && it.operator === 'In'))
-      // Karpenter ignores a Pod that has any requirement on the name of its node.
-      .map((term) => term.filter((it) => !isName(it)));
+      .filter(
+        (term) =>
+          !term.some((requirement) => isOnNodeName(requirement) && requirement.operator === 'In'),
+      )
+      // Drop the remaining requirements on node names, because Karpenter ignores a Pod that has
+      // one.
+      .map((term) => term.filter((requirement) => !isOnNodeName(requirement)));
     terms = terms
       .flatMap((term) => alternatives.map((more) => [...term, ...more]))
       .slice(0, MAX_TERMS);

@@ -17,34 +17,43 @@ import { withDeviceTolerations } from '../../../tasks/deviceTolerations.ts';
 import type { NodeDemand } from '../decideNodeDemand.ts';
 import { HOSTNAME_LABEL, labelFor, newNodeTerms } from './nodeTerms.ts';
 
-/** No scheduler has this name, so a placeholder never gets a node. The chart's policy requires it. */
+/**
+ * The `schedulerName` of placeholders. No scheduler has this name, so a placeholder is never bound.
+ * The chart's admission policy requires this name.
+ */
 const NO_SCHEDULER = 'mezzo-placeholder';
 /** The label that the placeholders of one workload or framework share. */
 export const PLACEHOLDER_LABEL = 'mezzo.dev/placeholder';
-/** The annotation with the key of that workload or framework. */
+/** The annotation that holds the key of a placeholder's workload or framework. */
 export const PLACEHOLDER_FOR = 'mezzo.dev/placeholder-for';
-/** To allow N placeholders in a domain, they form N lanes, each of which allows one. */
+/**
+ * Anti-affinity can allow only one Pod per topology domain. To allow N per domain, the placeholders
+ * are split into N *lanes* by this label, and anti-affinity applies within each lane.
+ */
 const LANE_LABEL = 'mezzo.dev/placeholder-lane';
 
 export interface PlaceholderSettings {
   readonly namespace: string;
   readonly priorityClass: string;
-  /** Never pulled, but a cluster's policies may check it. */
+  /**
+   * The container image. It is never pulled, but a cluster's admission policies may check its name.
+   */
   readonly image: string;
   readonly maxPods: number;
 }
 
 const ownerLabel = (key: string): string => shortHash(key, 10);
 
-/** Returns the command that shows the autoscaler's events about the placeholders of an owner. */
+/** Returns the kubectl command that shows the autoscaler's events on a workload's placeholders. */
 export const describeCommand = (key: string, { namespace }: PlaceholderSettings): string =>
   `kubectl describe pod -n ${namespace} -l ${PLACEHOLDER_LABEL}=${ownerLabel(key)} --show-events`;
 
 export const isPlaceholder = ({ spec }: Pod): boolean => spec.schedulerName === NO_SCHEDULER;
 
 /**
- * Builds the placeholders of all demands. A name follows from the owner, the requirements and a
- * number, so a new leader keeps the Pods. They get no label of the task, since Services select by them.
+ * Builds the placeholder Pods for all demands. A Pod's name is derived from its workload, its
+ * requirements and an index, so a new leader computes the same names and keeps the existing Pods. A
+ * placeholder gets none of the task's labels, because a Service could select it by them.
  */
 export function placeholderPods(
   demands: readonly NodeDemand[],
@@ -99,16 +108,20 @@ function baseSpec(
   };
 }
 
-/** Returns the maximum number of a group's tasks for each value of a node label. */
+/** Returns the group's limits of the form "at most `limit` tasks per value of this node label". */
 const domainLimits = ({ constraints, placement }: TaskGroup) => [
   ...constraints
     .filter(({ operator }) => operator === 'MaxPerValue')
     .map(({ attribute, limit = 1 }) => ({ topologyKey: labelFor(attribute), limit })),
-  // Pod Security may refuse the host ports themselves in Mezzo's namespace.
+  // Express host ports as "one task per node". The placeholder cannot have the ports themselves,
+  // because Pod Security may forbid them in Mezzo's namespace.
   ...(placement?.hostPorts.length ? [{ topologyKey: HOSTNAME_LABEL, limit: 1 }] : []),
 ];
 
-/** Of several limits above 1, only the lowest can be expressed. */
+/**
+ * Returns the number of lanes (see `LANE_LABEL`). A Pod is in only one lane, so if the group has
+ * several limits above 1, only the lowest is expressed.
+ */
 function lanesOf(group: TaskGroup): number {
   const limits = domainLimits(group)
     .map(({ limit }) => limit)
@@ -119,7 +132,10 @@ function lanesOf(group: TaskGroup): number {
 const copied = ({ selector, ...term }: PodTerm) => ({ ...term, labelSelector: selector });
 const required = <Rule>(rule: Rule) => ({ requiredDuringSchedulingIgnoredDuringExecution: rule });
 
-/** Copies the task's rules. Rules among the tasks of the group apply among its placeholders too. */
+/**
+ * Copies the task's placement rules to its placeholder. If a rule selects the group's own tasks,
+ * the copy selects the other placeholders of the workload (`peers`).
+ */
 function placementSpec(
   { group, excluded = [], hasLiveTasks }: NodeDemand,
   peers: LabelSelector,

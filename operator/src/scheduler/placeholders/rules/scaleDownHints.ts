@@ -3,22 +3,24 @@ import { LABEL } from '../../../../../common/model/labels.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { Workload } from '../../workload.ts';
 
-/** Without it, Cluster Autoscaler moves no Pod of a controller that it does not know. */
+/** Cluster Autoscaler evicts a Pod of an unknown controller only if the Pod has this annotation. */
 const SAFE_TO_EVICT = 'cluster-autoscaler.kubernetes.io/safe-to-evict';
-/** Without it, Karpenter moves any Pod. */
+/** Karpenter may evict any Pod that does not have this annotation. */
 const DO_NOT_DISRUPT = 'karpenter.sh/do-not-disrupt';
 
 /**
- * True if the task has rules that its Pod does not show. An autoscaler would evict it in favour of a
- * node that it cannot use, add a node for its placeholder, and start over.
+ * True if the task has placement rules that an autoscaler cannot see in its Pod. Such a task must
+ * not be moved: the autoscaler would evict it, expecting it to fit on a node that the rules forbid.
+ * It would then add a node for the task's placeholder, and repeat the cycle.
  */
 const hasHiddenRules = ({ gang, constraints }: TaskGroup): boolean =>
   !constraints.some(({ perAgent }) => perAgent) &&
   (gang !== undefined || constraints.some(isWritten));
 
 /**
- * Marks whether autoscalers may evict a job's Pod, unless its template has either annotation.
- * Services may be moved within their budgets, and batch tasks may finish.
+ * Adds an annotation that tells autoscalers whether they may evict a job's Pod to remove its node.
+ * A service's Pod may be evicted, within its disruption budget. A batch task is left to finish. A
+ * Pod that already has one of the two annotations is not changed.
  */
 export function withScaleDownHints(pod: Pod, workload: Workload | undefined): Pod {
   const { labels, annotations = {} } = pod.metadata;
