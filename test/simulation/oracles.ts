@@ -44,7 +44,7 @@ export const ORACLES = {
   untouched: 'a guest gets no finalizer, and keeps what its author wrote',
   eviction: 'a guest is stopped only by eviction, and never while it waits',
   protected: 'counted Pods, system Pods and Pods without a controller are never evicted',
-  explained: 'every waiting guest has an event that says why',
+  explained: 'every waiting guest has an event that says why, and the event is true',
 } as const;
 export type Oracle = keyof typeof ORACLES;
 

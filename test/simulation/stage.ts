@@ -69,7 +69,7 @@ export class Stage {
     this.#kubelets = new Kubelets({ api, clock, rng: createSeededRng(`${options.seed}/kubelets`) });
     void new GarbageCollector(api, clock, () => 200);
     startDisruptionController(api);
-    this.guests = options.hasGuests ? new StoryGuests(api) : undefined;
+    this.guests = options.hasGuests ? new StoryGuests(this.#safety.books) : undefined;
   }
 
   /** Applies the changes. The operator starts after the first call. */

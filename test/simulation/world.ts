@@ -85,7 +85,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   const fleet = new Fleet({ api, clock, rng: stream('fleet'), kubelets, cpus });
   const oracles = new Oracles(api, clock, { disruptedMs: fleet.disruptedMs, startedMs });
   if (options.hasGuests)
-    watchGuestWrites(api, ({ oracle, message }) => oracles.fail(oracle, message));
+    watchGuestWrites(safety.books, ({ oracle, message }) => oracles.fail(oracle, message));
   const gc = stream('gc');
   // No reference is needed: the collector's listener keeps it running for as long as the server
   // exists.

@@ -87,7 +87,7 @@ export function isLostGuest(api: FakeApiServer, pod: Pod): boolean {
   return node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status !== 'True';
 }
 
-interface StoredEvent extends KubeObject {
+export interface StoredEvent extends KubeObject {
   readonly regarding: { readonly uid?: string };
   readonly type: string;
   readonly reason: string;

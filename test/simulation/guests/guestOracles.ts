@@ -1,13 +1,15 @@
-import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { EVENTS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 import { equalJson } from '../../support/fakeApi/json.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isMezzo, isTerminal, podKey } from '../podFacts.ts';
+import type { Books } from '../safety/check.ts';
+import { isOperator } from '../safety/facts/podRecord.ts';
+import { isOverLimit } from '../safety/limits.ts';
 import type { Finding } from '../untidy/finding.ts';
 import {
   eventsAbout,
-  isActive,
   isEvicted,
   isExempt,
   isGated,
@@ -15,12 +17,13 @@ import {
   isRelease,
   isReleased,
 } from './guestFacts.ts';
+import { explainsWaiting, judgeEvent } from './judgeEvents.ts';
 
 type Oracle = Finding['oracle'];
 
 /** A write of the operator to a Pod that it did not create. */
 interface Write {
-  readonly api: FakeApiServer;
+  readonly books: Books;
   readonly before: Pod;
   readonly after: Pod;
   readonly releases: boolean;
@@ -40,11 +43,17 @@ const authorsPart = (pod: Pod) => [
   { ...pod.spec, schedulingGates: [] },
 ];
 
-const isProtected = (api: FakeApiServer, pod: Pod): boolean =>
-  isExempt(pod) ||
-  !(isReleased(pod) || isInAdmittedNamespace(api, pod)) ||
-  (pod.metadata.ownerReferences === undefined &&
-    pod.metadata.labels?.['mezzo.dev/tier'] === undefined);
+function isProtected(books: Books, pod: Pod): boolean {
+  const { facts } = books;
+  const record = facts.recordOf(pod);
+  if (record !== undefined && isOverLimit(books, record)) return false;
+  return (
+    isExempt(pod) ||
+    !(isReleased(pod) || isInAdmittedNamespace(facts.api, pod)) ||
+    (pod.metadata.ownerReferences === undefined &&
+      pod.metadata.labels?.['mezzo.dev/tier'] === undefined)
+  );
+}
 
 const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => boolean])[] = [
   [
@@ -82,27 +91,24 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
   [
     'protected',
     'a protected Pod is evicted',
-    ({ api, before, stops }) => stops && isProtected(api, before),
+    ({ books, before, stops }) => stops && isProtected(books, before),
   ],
 ];
 
-/** Judges every write of an operator to a guest. `isOverLimit` names the Pods that lose their protection. */
-export function watchGuestWrites(
-  api: FakeApiServer,
-  report: (finding: Finding) => void,
-  isOverLimit: (pod: Pod) => boolean = () => false,
-): void {
-  api.onCommit(({ ref, change, by }) => {
+/** Judges every write of an operator to a guest, and every event about a waiting one. */
+export function watchGuestWrites(books: Books, report: (finding: Finding) => void): void {
+  books.facts.api.onCommit(({ ref, change, by }) => {
+    if (!isOperator(by)) return;
+    if (ref.plural === EVENTS.plural) judgeEvent(books, change.object).forEach(report);
     const [after, before] = [change.object as Pod, change.previous as Pod | undefined];
-    if (ref.plural !== PODS.plural || !by.startsWith('operator') || !before || isMezzo(after))
-      return;
+    if (ref.plural !== PODS.plural || !before || isMezzo(after)) return;
     if (isPlaceholder(after)) return;
     const stops =
       change.type === 'deleted' ||
       after.metadata.deletionTimestamp !== before.metadata.deletionTimestamp;
-    const write = { api, before, after, stops, releases: isRelease(change) };
+    const write = { books, before, after, stops, releases: isRelease(change) };
     for (const [oracle, kind, isForbidden] of FORBIDDEN_WRITES)
-      if (isForbidden(write) && !(oracle === 'protected' && isOverLimit(before)))
+      if (isForbidden(write))
         report({ oracle, kind, message: `${kind}: ${podKey(after)} by ${by}` });
   });
 }
@@ -113,30 +119,13 @@ export function judgeGuests(api: FakeApiServer): readonly Finding[] {
   const about =
     (oracle: Oracle, kind: string) =>
     (pod: Pod): Finding => ({ oracle, kind, message: `${kind}: ${podKey(pod)}` });
-  const isInTornGang = ({ metadata }: Pod): boolean => {
-    // Members that have finished still count.
-    const released = pods.filter(
-      (pod) =>
-        pod.metadata.labels?.['app'] === metadata.labels?.['app'] &&
-        isReleased(pod) &&
-        !pod.metadata.deletionTimestamp &&
-        pod.status?.phase !== 'Failed',
-    );
-    return (
-      released.some(isActive) &&
-      released.length < Number(metadata.annotations?.['mezzo.dev/gang-size'] ?? 0)
-    );
-  };
   const waiting = pods.filter((pod) => isGated(pod) && !isTerminal(pod));
   return [
     ...waiting
-      .filter((pod) => eventsAbout(api, pod).length === 0)
+      .filter((pod) => !eventsAbout(api, pod).some(explainsWaiting))
       .map(about('explained', 'a Pod waits without an event')),
     ...waiting
       .filter(({ status }) => status?.nominatedNodeName)
       .map(about('release', 'a gated Pod stays nominated')),
-    ...waiting
-      .filter(isInTornGang)
-      .map(about('gangs', 'a part of a gang runs while a member waits')),
   ];
 }

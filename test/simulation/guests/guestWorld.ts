@@ -22,8 +22,10 @@ import { createTestOperator, type TestOperatorOptions } from '../../support/test
 import { keyOf, NAMESPACE } from '../jobs.ts';
 import { Kubelets } from '../kubelet.ts';
 import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
+import { watchSafety } from '../safety/safety.ts';
 import { applyChange, type Change, type JobPlan } from '../untidy/changes.ts';
 import { startDisruptionController } from '../untidy/disruptionController.ts';
+import type { Finding } from '../untidy/finding.ts';
 import { Deployment, hostGuests } from './controllers.ts';
 import { eventsAbout, isGated, isRunning } from './guestFacts.ts';
 import { watchGuestWrites } from './guestOracles.ts';
@@ -42,11 +44,14 @@ const objectName = (path: string): string => path.replaceAll('/', '-');
 
 /**
  * Test fixture: the whole operator in simulated time, with kube-scheduler and other controllers.
- * `pass` and `until` throw if the operator has made a forbidden write to a guest.
+ * `pass` and `until` throw if the operator has made an unsafe write, or a forbidden one to a guest.
  */
 export class GuestWorld {
   readonly clock = new FakeClock();
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
+  readonly #forbiddenWrites: string[] = [];
+  readonly #forbid = ({ message }: Finding) => this.#forbiddenWrites.push(message);
+  readonly #safety = watchSafety(this.api, this.#forbid);
   readonly network = new ScriptedNetwork();
   readonly scheduler = hostGuests(this.api);
   readonly kubelets = new Kubelets({
@@ -54,9 +59,6 @@ export class GuestWorld {
     clock: this.clock,
     rng: createSeededRng('guests'),
   });
-  /** The names of the owners whose Pods a test takes past a limit. Mezzo may evict any of these. */
-  readonly overLimit = new Set<string>();
-  readonly #forbiddenWrites: string[] = [];
   readonly #plan: WorldPlan;
   readonly #processes: { readonly operator: Operator; readonly clock: ProcessClock }[] = [];
 
@@ -65,11 +67,7 @@ export class GuestWorld {
     this.#plan = plan;
     void new GarbageCollector(this.api, this.clock, () => 200);
     startDisruptionController(this.api);
-    watchGuestWrites(
-      this.api,
-      ({ message }) => this.#forbiddenWrites.push(message),
-      ({ metadata }) => this.overLimit.has(metadata.labels?.['app'] ?? ''),
-    );
+    watchGuestWrites(this.#safety.books, this.#forbid);
     for (const [index, cpus] of plan.nodes.entries())
       this.apply({ kind: 'node', name: `node-${index + 1}`, cpus });
     for (const [path, spec] of Object.entries(plan.roles ?? { web: {}, batch: {} })) {

@@ -12,11 +12,10 @@ const CRITICAL = { podSpec: { priorityClassName: 'system-cluster-critical' } };
 const TWO_CPUS = { limits: { cpus: 2 } };
 const ROLES = { apps: {}, eng: {}, 'eng/web': {} };
 
-/** Starts a cluster whose role `apps` has a limit. The Pods of `x` may be taken back. */
+/** Starts a cluster whose role `apps` has a limit. */
 async function limited(quota: object = TWO_CPUS, role = 'apps'): Promise<GuestWorld> {
   const world = await GuestWorld.start({ nodes: [16], roles: ROLES });
   world.api.admissions.add(overLimitPolicy(world.api));
-  world.overLimit.add('x');
   world.quota(role, quota);
   await world.pass(1);
   return world;

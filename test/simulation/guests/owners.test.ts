@@ -2,7 +2,6 @@ import { describe, expect, test } from '@jest/globals';
 import { createMetrics } from '../../../operator/src/views/metrics.ts';
 import { BatchJob, Buildbot, Deployment, SparkApplication, StatefulSet } from './controllers.ts';
 import { isRelease } from './guestFacts.ts';
-import { judgeGuests } from './guestOracles.ts';
 import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -200,7 +199,7 @@ describe('gangs', () => {
     const train = world.run(BatchJob, 'batch/train', 10, gangOf(10));
     await world.killAfter(isRelease, 4);
     await world.until(() => train.running.length === 4);
-    expect(judgeGuests(world.api).map(({ oracle }) => oracle)).toContain('gangs');
+    expect(train.gated).toHaveLength(6);
     return { world, train };
   }
 

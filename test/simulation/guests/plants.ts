@@ -69,6 +69,19 @@ export const GUEST_PLANTS = {
         ref.plural === EVENTS.plural ? Promise.resolve(object) : kube.create(ref, object, options),
     }),
   },
+  blamesMemory: {
+    bug: 'the event of a guest that lacks CPUs says that memory is short',
+    caughtBy: ['explained'],
+    wrap: (kube) => ({
+      ...methodsOf(kube),
+      create: (ref, object, options) =>
+        kube.create(
+          ref,
+          JSON.parse(JSON.stringify(object).replace('little cpus', 'little mem')) as typeof object,
+          options,
+        ),
+    }),
+  },
   tearsGangs: {
     bug: 'the members of a gang are released one by one',
     caughtBy: ['gangs'],

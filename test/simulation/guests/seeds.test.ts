@@ -28,6 +28,7 @@ const SEARCHES = {
   deletesVictims: ['sharing-guests', 17],
   evictsCounted: ['faults', 1],
   saysNothing: ['sharing-guests', 0],
+  blamesMemory: ['sharing-guests', 0],
   tearsGangs: ['sharing-guests', 0],
 } as const satisfies Record<keyof typeof GUEST_PLANTS, readonly [ScenarioName, number]>;
 

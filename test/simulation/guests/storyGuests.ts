@@ -1,6 +1,7 @@
 import type { Rng } from '../../../common/ports/rng.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { NAMESPACE } from '../jobs.ts';
+import type { Books } from '../safety/check.ts';
 import type { Change, JobPlan } from '../untidy/changes.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { BatchJob, Deployment, hostGuests } from './controllers.ts';
@@ -42,7 +43,7 @@ export function withGuests<Step extends { readonly changes: readonly Change[] }>
   return steps.map((step) => ({ ...step, changes: step.changes.map(convert) }));
 }
 
-/** A torn gang may last 60 s, and a new leader first waits for the lease. */
+/** A new leader first waits for the lease, and then for the writes of the former one. */
 const PATIENCE_MS = 90_000;
 
 /** Runs and judges the guests of a story. They are gated by hand, so other Pods stay foreign. */
@@ -52,10 +53,11 @@ export class StoryGuests {
   readonly #owners = new Map<string, PodOwner>();
   #suspectedMs = new Map<string, number>();
 
-  constructor(api: FakeApiServer) {
+  constructor(books: Books) {
+    const { api } = books.facts;
     this.#api = api;
     hostGuests(api, 5);
-    watchGuestWrites(api, (finding) => this.findings.push(finding));
+    watchGuestWrites(books, (finding) => this.findings.push(finding));
   }
 
   /** Judges the state, and returns whether the operator still has time to correct it. */

@@ -1,7 +1,7 @@
 import { type Books, type Check, isLaunch, isStop } from './check.ts';
 import { REACTION_MS } from './facts/facts.ts';
 import { type Gang, isPartial, readGang } from './facts/gang.ts';
-import { isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
+import { isActive, isOperator, type PodRecord, stopIntent } from './facts/podRecord.ts';
 
 /** The operator launches or evicts all members of a gang within this time. */
 const TOGETHER_MS = 4000;
@@ -28,10 +28,13 @@ interface Shortage {
 export function gangs({ facts }: Books): Check {
   const shortages = new Map<string, Shortage>();
 
-  /** Whether a user or a node has changed something, which may keep the other members from following. */
+  /** Whether a user, a node or another scheduler may have kept the other members from following. */
   const isDisturbed = ({ sinceMs }: Shortage): boolean =>
     facts.edits.some(
       ({ atMs, type }) => atMs >= sinceMs - (type === 'added' ? 0 : facts.lagMs + REACTION_MS),
+    ) ||
+    facts.pods.some(
+      ({ placed }) => placed && !isOperator(placed.by) && placed.atMs >= sinceMs - facts.lagMs,
     );
 
   function spansDomains({ topologyKey, members }: Gang, launched: PodRecord): boolean {
@@ -83,7 +86,12 @@ export function gangs({ facts }: Books): Check {
           continue;
         }
         const cause = isDisturbed(shortage) ? 'loss' : shortage.cause;
-        if (cause === 'loss' && !facts.hasHad(gang.timeoutMs + SLACK_MS, shortage.sinceMs))
+        const timedFromMs = Math.max(shortage.sinceMs, gang.coveredUntilMs);
+        if (cause === 'loss' && gang.isProtected) shortages.delete(owner);
+        if (
+          cause === 'loss' &&
+          (gang.isProtected || !facts.hasHad(gang.timeoutMs + SLACK_MS, timedFromMs))
+        )
           continue;
         shortages.delete(owner);
         yield {

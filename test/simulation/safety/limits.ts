@@ -1,8 +1,10 @@
+import { isInAdmittedNamespace, isReleased } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { isWithin, namesIn, type Resource, show, sum } from './facts/amounts.ts';
-import { isReady } from './facts/facts.ts';
+import { isReady, REACTION_MS } from './facts/facts.ts';
 import type { PodRecord } from './facts/podRecord.ts';
+import type { Quota } from './facts/quotas.ts';
 import { poolsWithin, totalOf } from './facts/reservations.ts';
 
 /**
@@ -82,5 +84,43 @@ function isInReservation({ facts, reservations }: Books, task: PodRecord, name: 
   return (
     (task.reserved[name] ?? 0) >= (task.amounts[name] ?? 0) &&
     sum(users, ({ reserved }) => reserved[name]) <= totalOf(pools, name)
+  );
+}
+
+/**
+ * Whether a guest has avoided the gate or has grown, and its role or tier is above a limit. Mezzo
+ * stops such a Pod whatever its rank.
+ * Source: docs/concepts/pods.md, "Pods that avoid the gate, or grow".
+ */
+export function isOverLimit({ facts, quotas, reservations }: Books, record: PodRecord): boolean {
+  const { pod, amounts, firstAmounts } = record;
+  const { annotations, ownerReferences = [] } = pod.metadata;
+  const isAllowed =
+    annotations?.['mezzo.dev/above-limit'] === 'true' ||
+    ownerReferences.some(({ kind }) => kind === 'DaemonSet' || kind === 'Node');
+  if (isAllowed || !(isReleased(pod) || isInAdmittedNamespace(facts.api, pod))) return false;
+  const unchecked = namesIn(amounts).filter(
+    (name) => !isReleased(pod) || (amounts[name] ?? 0) > (firstAmounts[name] ?? 0),
+  );
+  const sinceMs = facts.nowMs - facts.lagMs - REACTION_MS;
+  const passes = ({ role, limits: roleLimits, tierLimits }: Quota, name: Resource): boolean => {
+    const pods = facts.aliveSince(sinceMs).filter((other) => isWithin(other.role, role));
+    const reserved = sum(facts.nodes, ({ metadata }) =>
+      totalOf(poolsWithin(reservations.possibleOn(metadata.name), role), name),
+    );
+    const inTier = pods.filter(({ tier }) => tier === record.tier);
+    return (
+      reserved + sum(pods, (other) => other.amounts[name]) > (roleLimits[name] ?? Infinity) ||
+      sum(inTier, (other) => other.amounts[name]) > (tierLimits[record.tier]?.[name] ?? Infinity)
+    );
+  };
+  return (
+    record.kind === 'guest' &&
+    quotas
+      .possible(sinceMs)
+      .some(
+        (quota) =>
+          isWithin(record.role, quota.role) && unchecked.some((name) => passes(quota, name)),
+      )
   );
 }

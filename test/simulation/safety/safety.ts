@@ -25,6 +25,7 @@ const CHECKS = {
 } as const satisfies { readonly [Name in Oracle]?: (books: Books) => Check };
 
 export interface Safety {
+  readonly books: Books;
   /** Whether a check waits for a deadline. A scenario is not at rest until none does. */
   readonly isWaiting: () => boolean;
 }
@@ -42,8 +43,9 @@ export function watchSafety(
   const facts = new Facts(api, lag);
   const reservations = new Reservations(facts);
   const quotas = new Quotas(facts, reservations);
+  const books = { facts, quotas, reservations };
   const checks = Object.entries(CHECKS).map(
-    ([oracle, create]) => [oracle as Oracle, create({ facts, quotas, reservations })] as const,
+    ([oracle, create]) => [oracle as Oracle, create(books)] as const,
   );
   const judge = (ask: (check: Check) => Iterable<Fault> | undefined): void => {
     for (const [oracle, check] of checks)
@@ -74,7 +76,7 @@ export function watchSafety(
     if (ref.plural === RESERVATIONS.plural) reservations.note(edit);
     review();
   });
-  return { isWaiting: () => checks.some(([, { isWaiting }]) => isWaiting?.() === true) };
+  return { books, isWaiting: () => checks.some(([, { isWaiting }]) => isWaiting?.() === true) };
 }
 
 const changesUse = ({ before, after }: PodChange): boolean =>

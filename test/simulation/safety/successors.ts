@@ -6,8 +6,6 @@ import { instanceOf, isActive, isOperator, type PodRecord, stopIntent } from './
 
 /** The room of a stopped instance is held for 10 to 15 s after its end. */
 const PATIENCE_MS = 20_000;
-/** A Pod that is still there this long after its grace period counts as stuck. */
-const STUCK_MS = 15_000;
 
 /** A running instance that an update has stopped, and that has no successor yet. */
 interface Gap {
@@ -40,7 +38,7 @@ export function successors({ facts }: Books): Check {
       for (const gap of gaps) {
         const awaited = awaitedPods(facts, gap);
         const endedMs = Math.max(...awaited.map((record) => record.endedMs ?? Infinity));
-        if (awaited.some((record) => isStuck(facts, record))) gaps.delete(gap);
+        if (awaited.some((record) => facts.stuckMs(record) < facts.nowMs)) gaps.delete(gap);
         if (!facts.hasHad(PATIENCE_MS, endedMs) || !gaps.delete(gap)) continue;
         if (isClosed(facts, gap) || EXCUSES.some((excuses) => excuses(facts, gap))) continue;
         yield {
@@ -72,22 +70,13 @@ function isClosed(facts: Facts, { job, old, stoppedMs }: Gap): boolean {
  * terminating, and the victims that were evicted until soon after the old one's end.
  */
 function awaitedPods(facts: Facts, { old, stoppedMs }: Gap): readonly PodRecord[] {
-  const { pods } = facts;
-  const { endedMs = Infinity } =
-    pods.find(({ pod }) => pod.metadata.uid === old.pod.metadata.uid) ?? {};
+  const { endedMs = Infinity } = facts.recordOf(old.pod) ?? {};
   const ledMs = Math.max(endedMs, facts.leader?.sinceMs ?? 0);
-  return pods.filter((record) => {
+  return facts.pods.filter((record) => {
     const atMs = record.stopped?.atMs ?? Infinity;
     if (atMs > stoppedMs) return stopIntent(record) === 'preempt' && atMs <= ledMs + PATIENCE_MS;
-    return (record.endedMs ?? Infinity) >= stoppedMs && !isStuck(facts, record, stoppedMs);
+    return (record.endedMs ?? Infinity) >= stoppedMs && facts.stuckMs(record) >= stoppedMs;
   });
-}
-
-function isStuck(facts: Facts, { pod, endedMs }: PodRecord, atMs = facts.nowMs): boolean {
-  const wallMs = facts.api.clock.nowMs() - (facts.nowMs - atMs);
-  return (
-    endedMs === undefined && wallMs > Date.parse(pod.metadata.deletionTimestamp ?? '') + STUCK_MS
-  );
 }
 
 /** Returns the edits that the operator cannot have considered when it stopped the instance. */

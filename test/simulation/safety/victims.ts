@@ -4,6 +4,7 @@ import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import {
   type Amounts,
+  copiesIn,
   isWithin,
   namesIn,
   perResource,
@@ -23,6 +24,7 @@ import { type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import { type PodRecord, stopIntent } from './facts/podRecord.ts';
 import { totalOf } from './facts/reservations.ts';
+import { isOverLimit } from './limits.ts';
 
 /** A preemption whose victims all still run after this time is decided again. */
 const DECISION_MS = 3000;
@@ -39,7 +41,7 @@ interface Moment extends Books {
 
 /**
  * Each eviction has a beneficiary: waiting work that may take the victim's place, that could run at
- * all, and that does not fit while the victim stays.
+ * all, and that does not fit while the victim stays. A Pod that is over a limit needs none.
  * Source: docs/concepts/preemption.md and sharing.md.
  */
 export const victims = (books: Books): Check => ({
@@ -48,6 +50,7 @@ export const victims = (books: Books): Check => ({
     const victim = change.after;
     if (!isStop(change) || stopIntent(victim) !== 'preempt' || followsItsGang(facts, victim))
       return;
+    if (isOverLimit(books, victim)) return;
     const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS + REACTION_MS);
     const ranks = ranksOf(facts, victim, sinceMs);
     const mayTake = (taker: Rank): boolean =>
@@ -58,7 +61,9 @@ export const victims = (books: Books): Check => ({
       ({ owner, ranks: own }) =>
         (owner === undefined || owner !== victim.owner) && own.some(mayTake),
     );
-    const occupants = facts.pods.filter((record) => isOccupant(facts, record, { victim, sinceMs }));
+    const occupants = facts
+      .aliveSince(sinceMs)
+      .filter((record) => isOccupant(facts, record, { victim, sinceMs }));
     const moment = { ...books, sinceMs, occupants, waiters };
     const subject = `${change.by} evicted ${podKey(victim.pod)} at ${facts.nowMs / 1000} s`;
     if (takers.length === 0)
@@ -99,8 +104,7 @@ function isOccupant(
   record: PodRecord,
   { victim, sinceMs }: { readonly victim: PodRecord; readonly sinceMs: number },
 ): boolean {
-  const { pod, node, stopped, endedMs = Infinity } = record;
-  if (node === '' || endedMs < sinceMs) return false;
+  const { pod, stopped } = record;
   if (record === victim || stopped === undefined) return true;
   const graceLeftMs = Date.parse(pod.metadata.deletionTimestamp ?? '') - facts.api.clock.nowMs();
   const isEnding = graceLeftMs >= 0 && graceLeftMs + facts.nowMs - sinceMs <= LONG_GRACE_MS;
@@ -110,12 +114,6 @@ function isOccupant(
     preemption === victim.pod.metadata.annotations?.[ANNOTATION.preemptedBy];
   return !isFellow && !(isEnding && stopped.atMs < sinceMs);
 }
-
-const copiesIn = (room: Amounts, size: Amounts): number =>
-  Math.max(
-    0,
-    Math.min(...namesIn(size).map((name) => Math.floor((room[name] ?? 0) / (size[name] ?? 1)))),
-  );
 
 /** Whether all instances of the taker fit, even if all rivals and all guarantees are served first. */
 function surelyFits(moment: Moment, taker: Waiter): boolean {
@@ -138,13 +136,11 @@ function surelyFits(moment: Moment, taker: Waiter): boolean {
   const needed =
     taker.count +
     sum(rivals, (rival) => rival.count * displaced(largest(rival))) +
-    displaced(perResource((name) => quotas.guaranteedBelow(undefined, name)));
-  const reserved = (node: string, name: Resource) => totalOf(reservations.possibleOn(node), name);
+    displaced(perResource((name) => quotas.guaranteedBelow(undefined, name, sinceMs)));
+  const reserved = (node: string, name: Resource) =>
+    totalOf(reservations.possibleOn(node, sinceMs), name);
   const onNodes = sum(facts.nodes, ({ metadata: { name: node }, status }) => {
-    const isNew = facts.edits.some(
-      ({ atMs, object }) => atMs >= sinceMs && object.metadata.name === node,
-    );
-    if (isNew || !isOpen(facts.node(node))) return 0;
+    if (facts.hasEdit({ metadata: { name: node } }, sinceMs) || !isOpen(facts.node(node))) return 0;
     const pods = occupants.filter((record) => record.node === node);
     const free = (name: Resource): number =>
       (readAmounts(status?.allocatable)[name] ?? 0) -
@@ -153,7 +149,8 @@ function surelyFits(moment: Moment, taker: Waiter): boolean {
     const slots = Number(status?.allocatable?.['pods'] ?? Infinity) - pods.length;
     return Math.min(slots, copiesIn(perResource(free), size));
   });
-  const underLimits = quotas.possible
+  const underLimits = quotas
+    .possible(sinceMs)
     .filter(({ role }) => taker.ranks.some((rank) => isWithin(rank.role, role)))
     .flatMap(({ role, limits, tierLimits }) => {
       const tasks = occupants.filter((record) => isWithin(record.role, role));

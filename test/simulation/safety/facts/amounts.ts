@@ -43,6 +43,13 @@ export function readRequests({ containers }: Pod['spec']): Amounts {
 export const namesIn = (amounts: Amounts): readonly Resource[] =>
   RESOURCES.filter((name) => amounts[name]);
 
+/** Returns how many tasks of a size fit in the room. */
+export const copiesIn = (room: Amounts, size: Amounts): number =>
+  Math.max(
+    0,
+    Math.min(...namesIn(size).map((name) => Math.floor((room[name] ?? 0) / (size[name] ?? 1)))),
+  );
+
 export const show = (name: Resource, amount: number): string =>
   name === 'mem' ? `${Math.round(amount / 2 ** 20)} MiB` : `${amount / 1000} ${name}`;
 

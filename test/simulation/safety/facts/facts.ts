@@ -33,6 +33,9 @@ export interface PodChange {
 /** An operator on a perfect network acts on a change within this time. */
 export const REACTION_MS = 1000;
 
+/** A Pod that is still there this long after its grace period counts as stuck. */
+const STUCK_MS = 15_000;
+
 const JOBS = new Set(['servicejobs', 'adhocjobs']);
 const SETTINGS = new Set(['roles', 'quotas', 'reservations', 'poddisruptionbudgets']);
 
@@ -85,6 +88,25 @@ export class Facts {
     return [...this.api.all(NODES)] as Node[];
   }
 
+  /** Returns the Pods that have had a node at some time since `sinceMs`. */
+  aliveSince(sinceMs: number): readonly PodRecord[] {
+    return this.pods.filter(({ node, endedMs = Infinity }) => node !== '' && endedMs >= sinceMs);
+  }
+
+  recordOf({ metadata }: KubeObject): PodRecord | undefined {
+    return this.#pods.get(metadata.uid);
+  }
+
+  /** The names of all Nodes that have existed. */
+  get nodeNames(): readonly string[] {
+    return [...this.#nodes.keys()];
+  }
+
+  /** Whether an object of this name has been created, edited or deleted since `sinceMs`. */
+  hasEdit({ metadata: { name } }: KubeObject, sinceMs: number): boolean {
+    return this.edits.some(({ atMs, object }) => atMs >= sinceMs && object.metadata.name === name);
+  }
+
   node(name: string): Node | undefined {
     return this.#nodes.get(name)?.latest;
   }
@@ -131,6 +153,12 @@ export class Facts {
     if (pod.metadata.annotations?.[ANNOTATION.lost] === undefined) return false;
     const versions = this.nodeVersions(node, createdMs - this.lagMs);
     return this.node(node) === undefined || !versions.every(isReady);
+  }
+
+  /** Returns when a terminating Pod counts as stuck. Other Pods never do. */
+  stuckMs({ pod: { metadata }, endedMs }: PodRecord): number {
+    if (endedMs !== undefined || metadata.deletionTimestamp === undefined) return Infinity;
+    return this.nowMs + Date.parse(metadata.deletionTimestamp) - this.api.clock.nowMs() + STUCK_MS;
   }
 
   noteWriter(by: string): void {

@@ -1,6 +1,15 @@
+import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
+import type { BudgetObject } from '../../untidy/disruptionController.ts';
 import { countFinished } from './demand.ts';
 import type { Facts } from './facts.ts';
-import { instanceOf, isActive, type PodRecord, settingOf, stopIntent } from './podRecord.ts';
+import {
+  instanceOf,
+  isActive,
+  isOperator,
+  type PodRecord,
+  settingOf,
+  stopIntent,
+} from './podRecord.ts';
 
 export interface Gang {
   readonly name: string;
@@ -10,12 +19,35 @@ export interface Gang {
   readonly quorum: number;
   /** Whether further members want to run. Mezzo cannot start guests that do not exist. */
   readonly isWanted: boolean;
+  /** Whether the members are guests of which one may not be evicted. All of them then stay. */
+  readonly isProtected: boolean;
+  /** Until when a guest that its controller has deleted keeps a place for its replacement. */
+  readonly coveredUntilMs: number;
   readonly timeoutMs: number;
   readonly topologyKey?: string | undefined;
 }
 
 export const isPartial = ({ members, quorum, isWanted }: Gang): boolean =>
   isWanted && members.length > 0 && members.length < quorum;
+
+const isUnschedulable = ({ pod: { spec, status } }: PodRecord): boolean =>
+  !spec.nodeName && status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true;
+
+/** Whether the budgets allow the eviction of all members, and something would replace them. */
+function mayEvictAll({ api }: Facts, members: readonly PodRecord[]): boolean {
+  const allows = ({ metadata, spec, status }: BudgetObject): boolean =>
+    members.filter(
+      ({ pod }) =>
+        pod.metadata.namespace === metadata.namespace &&
+        Object.entries(spec.selector.matchLabels ?? {}).every(
+          ([key, value]) => pod.metadata.labels?.[key] === value,
+        ),
+    ).length <= (status?.disruptionsAllowed ?? 0);
+  return (
+    members.every(({ pod, tier }) => tier !== 'production' || pod.metadata.ownerReferences) &&
+    ([...api.all(DISRUPTION_BUDGETS)] as BudgetObject[]).every(allows)
+  );
+}
 
 /** Returns the gang that a Pod belongs to, if any. */
 export function readGang(facts: Facts, { pod, kind, owner = '' }: PodRecord): Gang | undefined {
@@ -27,7 +59,11 @@ export function readGang(facts: Facts, { pod, kind, owner = '' }: PodRecord): Ga
     stopIntent(record) === 'restart' &&
     pods.findLast((other) => instanceOf(other) === instanceOf(record)) === record;
   const members = pods.filter(
-    (record) => (isActive(record) && !facts.isLost(record)) || isBeingReplaced(record),
+    (record) =>
+      (isActive(record) &&
+        !facts.isLost(record) &&
+        !(kind === 'guest' && isUnschedulable(record))) ||
+      isBeingReplaced(record),
   );
   const quorum = Number(size) - (job?.kind === 'ServiceJob' ? 0 : countFinished(pods));
   if (job === undefined)
@@ -35,10 +71,28 @@ export function readGang(facts: Facts, { pod, kind, owner = '' }: PodRecord): Ga
       name: `the gang of ${pod.metadata.name}`,
       members,
       quorum,
-      isWanted: pods.some(({ node, endedMs }) => node === '' && endedMs === undefined),
+      isWanted: pods.some(
+        (record) => record.endedMs === undefined && (record.node === '' || isUnschedulable(record)),
+      ),
+      isProtected: !mayEvictAll(facts, members),
+      coveredUntilMs: Math.max(
+        0,
+        ...pods
+          .filter(({ stopped }) => stopped !== undefined && !isOperator(stopped.by))
+          .map((record) => Math.min(record.endedMs ?? facts.nowMs, facts.stuckMs(record))),
+      ),
       timeoutMs: 1000 * Number(settingOf(pod, 'gang-timeout-seconds') ?? 60),
     };
   const { timeoutSeconds = 300, topologyKey } = job.spec.gang ?? {};
   const name = `the gang ${job.metadata.name}`;
-  return { name, members, quorum, isWanted: true, timeoutMs: 1000 * timeoutSeconds, topologyKey };
+  return {
+    name,
+    members,
+    quorum,
+    isWanted: true,
+    isProtected: false,
+    coveredUntilMs: 0,
+    timeoutMs: 1000 * timeoutSeconds,
+    topologyKey,
+  };
 }

@@ -26,6 +26,8 @@ export interface PodRecord {
   readonly role: string | undefined;
   readonly tier: string;
   readonly amounts: Amounts;
+  /** The amounts that the Pod was created with. A resize in place changes `amounts`. */
+  readonly firstAmounts: Amounts;
   /** The part of `amounts` that the Pod's annotation charges to reservations. */
   readonly reserved: Amounts;
   /** The node that the Pod is bound to or was chosen for. It is empty while the Pod is gated. */
@@ -92,6 +94,7 @@ export function nextRecord(
     old !== undefined &&
     old.endedMs === undefined &&
     (isRemoved || deletionTimestamp !== undefined || hasNewDeadline);
+  const amounts = readRequests(pod.spec);
   const kind = role === undefined ? 'foreign' : 'guest';
   return {
     pod,
@@ -100,7 +103,8 @@ export function nextRecord(
     owner: readOwner(pod) ?? old?.owner,
     role,
     tier: readTier(api, pod),
-    amounts: readRequests(pod.spec),
+    amounts,
+    firstAmounts: old?.firstAmounts ?? amounts,
     reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Quantities),
     node,
     createdMs: old?.createdMs ?? stamp.atMs,

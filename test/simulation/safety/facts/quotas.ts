@@ -37,16 +37,16 @@ export class Quotas {
     this.#reservations = reservations;
   }
 
-  /** Every spec that may be in effect. */
-  get possible(): readonly Quota[] {
-    return [...this.#settings.values()].flatMap(({ specs }) => specs);
+  /** Returns every spec that may be in effect, or may have been since `sinceMs`. */
+  possible(sinceMs?: number): readonly Quota[] {
+    return [...this.#settings.values()].flatMap((setting) => setting.specs(sinceMs));
   }
 
   /** The specs of each Quota of which one must be in effect. */
   get certain(): readonly (readonly Quota[])[] {
     return [...this.#settings.values()]
       .filter(({ candidates }) => !candidates.includes(undefined))
-      .map(({ specs }) => specs);
+      .map((setting) => setting.specs());
   }
 
   note({ type, object }: Edit): void {
@@ -68,15 +68,15 @@ export class Quotas {
   }
 
   /** Returns the most that may be guaranteed to the roles below `parent`, or to all roles. */
-  guaranteedBelow(parent: string | undefined, name: Resource): number {
+  guaranteedBelow(parent: string | undefined, name: Resource, sinceMs?: number): number {
     const depth = parent === undefined ? 1 : parent.split('/').length + 1;
-    const { possible } = this;
+    const possible = this.possible(sinceMs);
     const children = possible
       .filter(({ role }) => parent === undefined || role.startsWith(`${parent}/`))
       .map(({ role }) => role.split('/', depth).join('/'));
     return sum([...new Set(children)], (child) =>
       Math.max(
-        this.guaranteedBelow(child, name),
+        this.guaranteedBelow(child, name, sinceMs),
         ...possible.map(({ role, guarantees }) => (role === child && guarantees[name]) || 0),
       ),
     );
@@ -101,7 +101,9 @@ export class Quotas {
     const capacity = sum(open, ({ status }) => readAmounts(status?.allocatable)[name]);
     return (
       this.guaranteedBelow(undefined, name) <= capacity &&
-      this.possible.filter(({ role }) => isWithin(quota.role, role)).every(coversChildren)
+      this.possible()
+        .filter(({ role }) => isWithin(quota.role, role))
+        .every(coversChildren)
     );
   }
 

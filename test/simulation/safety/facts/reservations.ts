@@ -65,11 +65,14 @@ export class Reservations {
     for (const setting of this.#settings.values()) setting.settle(this.#facts);
   }
 
-  /** Returns the pools that may be bound on the node. */
-  possibleOn(nodeName: string): readonly Pool[] {
+  /** Returns the pools that may be bound on the node, or may have been since `sinceMs`. */
+  possibleOn(nodeName: string, sinceMs?: number): readonly Pool[] {
     const node = this.#facts.node(nodeName);
-    return [...this.#settings].flatMap(([name, { specs }]) =>
-      specs.filter((spec) => node && selects(spec, node)).map((spec) => toPool(name, spec)),
+    return [...this.#settings].flatMap(([name, setting]) =>
+      setting
+        .specs(sinceMs)
+        .filter((spec) => node && selects(spec, node))
+        .map((spec) => toPool(name, spec)),
     );
   }
 

@@ -13,9 +13,13 @@ export class Setting<Spec> {
   writtenMs = 0;
   /** Since when the latest spec has been acceptable without interruption. */
   #acceptableMs: number | undefined;
+  /** The specs that cannot be in effect any more, and since when. */
+  readonly #retired: { readonly spec: Spec | undefined; readonly atMs: number }[] = [];
 
-  get specs(): readonly Spec[] {
-    return this.candidates.filter((spec) => spec !== undefined);
+  /** Returns the specs that may be in effect, or may have been since `sinceMs`. */
+  specs(sinceMs = Infinity): readonly Spec[] {
+    const former = this.#retired.filter(({ atMs }) => atMs >= sinceMs).map(({ spec }) => spec);
+    return [...former, ...this.candidates].filter((spec) => spec !== undefined);
   }
 
   write(facts: Facts, spec: Spec | undefined): void {
@@ -40,6 +44,8 @@ export class Setting<Spec> {
     const isInitial = facts.leader === undefined && sinceMs === 0;
     if (!isInitial && !facts.hasHad(sinceMs === this.writtenMs ? REACTION_MS : RECHECK_MS, sinceMs))
       return;
+    for (const spec of this.candidates.slice(0, -1))
+      this.#retired.push({ spec, atMs: facts.nowMs });
     this.candidates = this.candidates.slice(-1);
     this.#acceptableMs = undefined;
   }

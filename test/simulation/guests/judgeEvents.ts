@@ -1,0 +1,250 @@
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
+import { ROLES, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import { podKey } from '../podFacts.ts';
+import type { Books } from '../safety/check.ts';
+import {
+  type Amounts,
+  copiesIn,
+  isWithin,
+  namesIn,
+  type Resource,
+  readAmounts,
+  sum,
+} from '../safety/facts/amounts.ts';
+import { largest, waitersSince } from '../safety/facts/demand.ts';
+import { isReady } from '../safety/facts/facts.ts';
+import { type PodRecord, settingOf } from '../safety/facts/podRecord.ts';
+import type { Quota } from '../safety/facts/quotas.ts';
+import { poolsWithin, totalOf } from '../safety/facts/reservations.ts';
+import type { Finding } from '../untidy/finding.ts';
+import type { StoredEvent } from './guestFacts.ts';
+
+// An event about a waiting guest is false if the objects contradict it in every state that the
+// operator can have reported. Holds exist only in the operator, so sentences about them are not judged.
+// Source: docs/guide/pending.md, and "Why a Pod waits" in docs/concepts/pods.md.
+
+/** A report is refreshed every 10 s, and its event may be written a little later. */
+const REPORT_AGE_MS = 12_000;
+
+interface Subject extends Books {
+  readonly guest: PodRecord;
+  readonly sinceMs: number;
+}
+
+const sizeOf = ({ status }: Node): Amounts => readAmounts(status?.allocatable);
+const isTooSmall = ({ guest }: Subject, node: Node): boolean =>
+  copiesIn(sizeOf(node), guest.amounts) === 0;
+const gangSize = ({ guest: { pod } }: Subject): number =>
+  Number(settingOf(pod, 'gang-size') ?? 1) + Number(settingOf(pod, 'children') ?? 0);
+
+const podsOn = ({ facts, sinceMs }: Subject, { metadata }: Node): readonly PodRecord[] =>
+  facts.aliveSince(sinceMs).filter(({ node }) => node === metadata.name);
+
+/** Whether the node lacks a resource for the guest once `taken` is gone. */
+const lacks = ({ guest }: Subject, node: Node, name: Resource, taken: number): boolean =>
+  taken + (guest.amounts[name] ?? 0) > (sizeOf(node)[name] ?? 0);
+
+const used = (pods: readonly PodRecord[], name: Resource): number =>
+  sum(pods, ({ amounts }) => amounts[name]);
+
+/** Returns the most that the holds of waiting work can take. They exist only in the operator. */
+const mayBeHeld = ({ facts, sinceMs, guest }: Subject, name: Resource, role?: string): number =>
+  sum(waitersSince(facts, sinceMs), (waiter) => {
+    const others = waiter.count - (waiter.owner === guest.owner ? 1 : 0);
+    const counts = role === undefined || waiter.ranks.some((rank) => isWithin(rank.role, role));
+    return counts ? others * (largest(waiter)[name] ?? 0) : 0;
+  });
+
+const poolsOn = ({ reservations, sinceMs }: Subject, { metadata }: Node) =>
+  reservations.possibleOn(metadata.name, sinceMs);
+
+const quotasAbove = ({ quotas, sinceMs, guest }: Subject): readonly Quota[] =>
+  quotas.possible(sinceMs).filter(({ role }) => isWithin(guest.role, role));
+
+function isAtLimit(
+  subject: Subject,
+  role: string,
+  limitsOf: (quota: Quota) => Amounts | undefined,
+): boolean {
+  const { facts, guest, sinceMs } = subject;
+  const pods = facts.aliveSince(sinceMs).filter((record) => isWithin(record.role, role));
+  const most = (name: Resource): number =>
+    used([...pods, guest], name) +
+    mayBeHeld(subject, name, role) +
+    sum(facts.nodes, (node) => totalOf(poolsWithin(poolsOn(subject, node), role), name));
+  return quotasAbove(subject).some(
+    (quota) =>
+      quota.role === role &&
+      namesIn(guest.amounts).some((name) => most(name) > (limitsOf(quota)?.[name] ?? Infinity)),
+  );
+}
+
+type AgentTest = (subject: Subject, node: Node, detail: string) => boolean;
+
+/** The sentences that count agents. At least so many nodes must pass the test. */
+const ABOUT_AGENTS: readonly (readonly [RegExp, AgentTest])[] = [
+  [/^cordoned/, (_subject, { spec }) => spec?.unschedulable === true],
+  [/^not ready/, (_subject, node) => !isReady(node)],
+  [
+    /^the taint ([^=:]+)/,
+    (_subject, { spec }, taint) => (spec?.taints ?? []).some(({ key }) => key === taint),
+  ],
+  [/^too small/, isTooSmall],
+  [
+    /^too little (cpus|mem|gpus) free/,
+    (subject, node, detail) => {
+      const name = detail as Resource;
+      const kept = totalOf(poolsOn(subject, node), name) + mayBeHeld(subject, name);
+      return lacks(subject, node, name, used(podsOn(subject, node), name) + kept);
+    },
+  ],
+  [
+    /^filled by Pods that Mezzo does not manage/,
+    (subject, node) => {
+      const foreign = podsOn(subject, node).filter(({ kind }) => kind !== 'task');
+      return namesIn(subject.guest.amounts).some((name) =>
+        lacks(subject, node, name, used(foreign, name)),
+      );
+    },
+  ],
+  [
+    /^room that is reserved for role (\S+)/,
+    (subject, node, role) =>
+      !isWithin(subject.guest.role, role) &&
+      poolsOn(subject, node).some((pool) => pool.role === role),
+  ],
+  [
+    /^room that is occupied by Pods stuck/,
+    (subject, node) => podsOn(subject, node).some(({ stopped }) => stopped !== undefined),
+  ],
+  [
+    /^free capacity that is guaranteed to role (\S+)/,
+    ({ quotas, sinceMs }, _node, role) =>
+      quotas
+        .possible(sinceMs)
+        .some((quota) => isWithin(quota.role, role) && namesIn(quota.guarantees).length > 0),
+  ],
+  [
+    /^room$/,
+    (subject, node) => {
+      const staying = podsOn(subject, node).filter(
+        ({ placed, endedMs }) => endedMs === undefined && (placed?.atMs ?? 0) < subject.sinceMs,
+      );
+      return !namesIn(subject.guest.amounts).some((name) =>
+        lacks(subject, node, name, used(staying, name)),
+      );
+    },
+  ],
+];
+
+function isTrueOfAgents(subject: Subject, count: string, predicate: string): boolean {
+  const { facts, sinceMs } = subject;
+  return ABOUT_AGENTS.every(([pattern, test]) => {
+    const [isMatch, detail = ''] = pattern.exec(predicate) ?? [];
+    if (isMatch === undefined) return true;
+    const nodes = facts.nodeNames.filter((name) =>
+      facts.nodeVersions(name, sinceMs).some((node) => test(subject, node, detail)),
+    );
+    return nodes.length >= Number(count);
+  });
+}
+
+/** The sentences of the reason `Pending`. */
+const SENTENCES: readonly (readonly [
+  RegExp,
+  (subject: Subject, ...details: string[]) => boolean,
+])[] = [
+  [/^(\d+)(?: of \d+)? agents? (?:has|have|is|are) (.*)/, isTrueOfAgents],
+  [
+    /^no agent has .* even when empty/,
+    (subject) =>
+      subject.facts.nodes.every(
+        (node) => isTooSmall(subject, node) || subject.facts.hasEdit(node, subject.sinceMs),
+      ),
+  ],
+  [
+    /^role (\S+) is at its limit/,
+    (subject, role) => isAtLimit(subject, role, ({ limits }) => limits),
+  ],
+  [
+    /limits tier (\S+) of role (\S+)/,
+    (subject, tier, role) =>
+      tier === subject.guest.tier && isAtLimit(subject, role, ({ tierLimits }) => tierLimits[tier]),
+  ],
+  [
+    /^preemption is blocked by PodDisruptionBudget ([^/]+)\/([\w-]+)/,
+    ({ facts, sinceMs }, namespace, name) =>
+      facts.api.peek(DISRUPTION_BUDGETS, { namespace, name }) !== undefined ||
+      facts.hasEdit({ metadata: { name } }, sinceMs),
+  ],
+];
+
+/** Whether the guest's Role may have had a property, or may have been missing. */
+function mayRoleBe(
+  { facts, guest, sinceMs }: Subject,
+  test: (spec: RoleObject['spec'] | undefined) => boolean,
+): boolean {
+  const role = ([...facts.api.all(ROLES)] as RoleObject[]).find(
+    ({ spec }) => spec.path === guest.role,
+  );
+  return test(role?.spec) || (role !== undefined && facts.hasEdit(role, sinceMs));
+}
+
+/** The reasons for which a guest waits. The objects do not show whether those without a test are true. */
+const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | undefined } = {
+  Pending: undefined,
+  RoleNotFound: (subject) => mayRoleBe(subject, (spec) => spec === undefined),
+  TierNotAllowed: (subject) => mayRoleBe(subject, (spec) => spec?.tiers !== undefined),
+  QuotaExceeded: (subject) =>
+    quotasAbove(subject)
+      .flatMap(({ limits, tierLimits }) => [limits, tierLimits[subject.guest.tier] ?? {}])
+      .some((limit) =>
+        namesIn(subject.guest.amounts).some(
+          (name) =>
+            gangSize(subject) * (subject.guest.amounts[name] ?? 0) > (limit[name] ?? Infinity),
+        ),
+      ),
+  GangTooLarge: (subject) => {
+    const { facts, guest, sinceMs } = subject;
+    const nodes = facts.nodes.filter((node) => !facts.hasEdit(node, sinceMs));
+    const hasRules = waitersSince(facts, sinceMs).some(
+      (waiter) => waiter.owner === guest.owner && waiter.hasRules,
+    );
+    return (
+      hasRules || sum(nodes, (node) => copiesIn(sizeOf(node), guest.amounts)) < gangSize(subject)
+    );
+  },
+  NamespaceNotAllowed: undefined,
+  InvalidSetting: undefined,
+  RevocableHasRequests: undefined,
+  PodForbidden: undefined,
+  PodInvalid: undefined,
+  PodUnavailable: undefined,
+  PodSetRefused: undefined,
+};
+
+export const explainsWaiting = ({ reason }: StoredEvent): boolean => reason in REASONS;
+
+/** Judges an event that an operator has written. */
+export function judgeEvent(books: Books, object: KubeObject): readonly Finding[] {
+  const { facts } = books;
+  const { regarding, reason, note } = object as StoredEvent;
+  const guest = facts.recordOf({ metadata: { name: '', ...regarding } });
+  if (guest?.kind !== 'guest' || guest.node !== '') return [];
+  const subject = { ...books, guest, sinceMs: facts.nowMs - facts.lagMs - REPORT_AGE_MS };
+  const isFalse = (sentence: string): boolean =>
+    SENTENCES.some(([pattern, test]) => {
+      const [isMatch, ...details] = pattern.exec(sentence) ?? [];
+      return isMatch !== undefined && !test(subject, ...details);
+    });
+  const wrong = REASONS[reason]?.(subject) === false ? [`${reason}: ${note}`] : [];
+  return [...wrong, ...(reason === 'Pending' ? note.split('; ').filter(isFalse) : [])].map(
+    (text) => ({
+      oracle: 'explained',
+      kind: 'the event of a waiting Pod is false',
+      message: `an event of ${podKey(guest.pod)} at ${facts.nowMs / 1000} s is false: ${text}`,
+    }),
+  );
+}
