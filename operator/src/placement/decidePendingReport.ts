@@ -3,17 +3,12 @@ import { amountOf, fits, isEmpty, type Resources } from '../../../common/model/r
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
-import {
-  type AgentHost,
-  countedSentence,
-  failedCheck,
-  NODE_RULES,
-  sentenceOf,
-} from './fitChecks.ts';
+import { type AgentHost, failedCheck, NODE_RULES } from './fitChecks.ts';
 import { describeLimits, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
 import { fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
+import { countedSentence, sentenceOf, type Veto, vetoText } from './vetoes.ts';
 
 /** The summary shown while nothing prevents a start. This normally lasts a second or two. */
 export const WAITING_FOR_OFFER = 'waiting for an offer';
@@ -55,7 +50,7 @@ export interface PreemptionNotes {
 interface Verdict extends Shortage {
   readonly host: AgentHost;
   /** The veto of the fit check, if `veto` is the cause of a shortage. */
-  readonly check?: string;
+  readonly check?: Veto;
   /** The missing amounts, if resources are the reason. */
   readonly lacks?: Resources | undefined;
 }
@@ -104,8 +99,8 @@ export function decidePendingReport(
       .slice(0, 16)
       .map(({ nearest: { veto, check, host, lacks }, agents }) => ({
         // Names of extended resources may be longer than the field.
-        check: (check ?? veto).slice(0, 64),
-        ...(check && { cause: veto.slice(0, 64) }),
+        check: vetoText(check ?? veto).slice(0, 64),
+        ...(check && { cause: vetoText(veto).slice(0, 64) }),
         agents,
         ...(lacks && { nearestAgent: host.agent.id, shortfall: formatResources(lacks) }),
       })),
@@ -118,10 +113,10 @@ export function decidePendingReport(
  */
 function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): string | undefined {
   const veto = quotaVeto(quota, group);
-  if (quota === undefined || veto === undefined || !('summary' in veto)) return undefined;
+  if (quota === undefined || veto?.summary === undefined) return undefined;
   const isExempt = (host: AgentHost): boolean =>
     !isEmpty(host.reserved ?? {}) &&
-    !('summary' in (quotaVeto(quota, requestOn(host, group)) ?? {}));
+    quotaVeto(quota, requestOn(host, group))?.summary === undefined;
   if (hosts.some(isExempt)) return undefined;
   // A limit that a reservation gets around is not named beside one that applies everywhere.
   const requests = hosts
@@ -151,32 +146,19 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
   const context = simulation.contextOf(group);
   const { occupancy } = simulation;
   const verdicts: Verdict[] = [];
-  // Verdicts that share one string are grouped much faster.
-  const vetoes = new Map<string, Shortage>();
   const quotaVetoOn = quotaVetoes(simulation, group);
   for (const host of simulation.hosts) {
     const check = failedCheck(host, context);
     const veto = check?.veto(host, context);
     if (veto === undefined) {
       const quota = isAtLimit ? undefined : quotaVetoOn(host);
-      if (quota !== undefined)
-        verdicts.push({
-          host,
-          veto: quota.code,
-          sentence: 'sentence' in quota ? quota.sentence : OUTSIDE_RESERVATION,
-        });
+      if (quota !== undefined) verdicts.push({ host, veto: quota });
       continue;
     }
     const lacks = check?.lacks?.(host, group);
     const shortage =
       check?.name === 'Resources' ? occupancy && shortageOn(host, group, occupancy) : undefined;
-    let shared = vetoes.get(veto);
-    if (shared === undefined) vetoes.set(veto, (shared = { veto, sentence: sentenceOf(veto) }));
-    verdicts.push(
-      shortage === undefined
-        ? { host, lacks, veto: shared.veto, sentence: shared.sentence }
-        : { host, lacks, ...shortage, check: shared.veto },
-    );
+    verdicts.push(shortage ? { host, lacks, ...shortage, check: veto } : { host, lacks, veto });
   }
   return verdicts;
 }
@@ -191,18 +173,15 @@ function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
   };
 }
 
-/** The sentence for a limit that does not apply on all agents. */
-const OUTSIDE_RESERVATION: Verdict['sentence'] = [
-  "has room only outside the role's reservations, where the role is at its limit",
-  "have room only outside the role's reservations, where the role is at its limit",
-];
-
-const byVeto = (verdicts: readonly Verdict[]) => [
-  ...Map.groupBy(verdicts, ({ veto }) => veto).values(),
-];
-const byCheck = (verdicts: readonly Verdict[]) => [
-  ...Map.groupBy(verdicts, ({ check }) => check).values(),
-];
+/** Groups verdicts by code and then by detail, which is much faster than building a key for each. */
+const groupedBy =
+  (field: 'veto' | 'check') =>
+  (verdicts: readonly Verdict[]): readonly (readonly Verdict[])[] =>
+    [...Map.groupBy(verdicts, (verdict) => verdict[field]?.code).values()].flatMap((sameCode) => [
+      ...Map.groupBy(sameCode, (verdict) => verdict[field]?.detail).values(),
+    ]);
+const byVeto = groupedBy('veto');
+const byCheck = groupedBy('check');
 
 /** Makes a row of each list of verdicts, with the longest first. */
 function rowsOf(lists: readonly (readonly Verdict[])[]): readonly Row[] {
@@ -215,7 +194,8 @@ function rowsOf(lists: readonly (readonly Verdict[])[]): readonly Row[] {
     }))
     .toSorted(
       (left, right) =>
-        right.agents - left.agents || (left.nearest.veto < right.nearest.veto ? -1 : 1),
+        right.agents - left.agents ||
+        (vetoText(left.nearest.veto) < vetoText(right.nearest.veto) ? -1 : 1),
     );
 }
 
@@ -248,8 +228,8 @@ function describeAgents(
   ];
 }
 
-function describeRow({ nearest: { veto, sentence, host, lacks }, agents }: Row): string {
-  const text = countedSentence(veto, sentence, agents);
+function describeRow({ nearest: { veto, host, lacks }, agents }: Row): string {
+  const text = countedSentence(veto, sentenceOf(veto), agents);
   if (lacks === undefined) return text;
   return `${text} (nearest: ${host.agent.id}, which lacks ${amountsText(lacks)})`;
 }

@@ -23,9 +23,10 @@ import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { type KeptRoom, withKeptRoom } from '../capacity/keptRoom.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
 import { clusterFigures } from './clusterFigures.ts';
-import type { AgentHost, Sentence } from './fitChecks.ts';
+import type { AgentHost } from './fitChecks.ts';
 import { type FreeRoom, freeAfter, freeRoomOf } from './freeRoom.ts';
 import { ruleFor } from './preemption/rules.ts';
+import type { Veto } from './vetoes.ts';
 
 /** The inputs of the quota checks. Only the guarantee check needs the free resources. */
 export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
@@ -33,12 +34,10 @@ export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
   readonly kept: readonly KeptRoom[];
 }
 
-/**
- * A veto by a limit has a `summary` for the whole job. A veto by a guarantee has a `sentence` about
- * the agents.
- */
-export type QuotaVeto = {
-  readonly code: string;
+/** A veto by a limit or by a guarantee. */
+export interface QuotaVeto extends Veto {
+  /** Describes a limit for the whole job. A guarantee has none: it is reported for each agent. */
+  readonly summary?: string;
   /** The resource that is short, and the role whose limit it exceeds, if any. */
   readonly resource: string;
   readonly limitOf?: string | undefined;
@@ -46,7 +45,7 @@ export type QuotaVeto = {
   readonly isEasedBy: (task: ChargedTask) => boolean;
   /** True if stopping the task is useless, because its room would be kept for a guarantee. */
   readonly isFutile?: (task: ChargedTask) => boolean;
-} & ({ readonly summary: string } | { readonly sentence: Sentence });
+}
 
 interface QuotaRequest
   extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable' | 'replaces'> {
@@ -164,10 +163,10 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
         (backing !== 'tainted' || limitOf !== undefined) &&
         isGuaranteed(use, task, resource, request.role);
       return {
-        code: `HeldForGuarantee:${hold.role}`,
+        code: 'HeldForGuarantee',
+        detail: hold.role,
         resource,
         limitOf,
-        sentence: HELD,
         isEasedBy,
         isFutile,
       };
@@ -205,11 +204,6 @@ function isGuaranteed(
   );
 }
 
-const HELD: Sentence = [
-  'has free capacity that is guaranteed to role %',
-  'have free capacity that is guaranteed to role %',
-];
-
 /** The checks that remain for a task that is placed on an offer. */
 export const CHECKS_AFTER_OFFER = QUOTA_CHECKS.filter((check) => !check.isAppliedToOffers);
 
@@ -244,7 +238,11 @@ export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean
   );
 }
 
-function limitVeto(code: string, use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
+function limitVeto(
+  code: 'KeptForRollback' | 'RoleLimit',
+  use: QuotaUse,
+  request: QuotaRequest,
+): QuotaVeto | undefined {
   const { role } = request;
   const consumption = withKeptRoom(use, keptFrom(use, request));
   const excesses = limitExcesses(consumption, role, unreserved(request));
@@ -277,8 +275,7 @@ function excessText({ resource, limit, consumed, requested }: QuotaExcess): stri
 /** Describes all limits that a request exceeds, because raising only one of them does not help. */
 export function describeLimits(use: QuotaUse, request: QuotaRequest): string {
   const summaries = QUOTA_CHECKS.flatMap((check) => {
-    const veto = check.veto(use, request);
-    return veto !== undefined && 'summary' in veto ? [veto.summary] : [];
+    return check.veto(use, request)?.summary ?? [];
   });
   return [...new Set(summaries)].join('; ');
 }

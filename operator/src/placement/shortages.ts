@@ -12,7 +12,8 @@ import {
 } from '../../../common/model/resources.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
-import type { AgentHost, Sentence } from './fitChecks.ts';
+import type { AgentHost } from './fitChecks.ts';
+import type { Veto } from './vetoes.ts';
 
 /** A Pod that takes resources of an agent. */
 export interface Occupant {
@@ -41,35 +42,10 @@ export interface Occupancy {
 
 /** The reason why an agent that is large enough has too little free. */
 export interface Shortage {
-  /** `Code` or `Code:detail`, like the veto of a fit check. */
-  readonly veto: string;
-  readonly sentence: Sentence;
+  readonly veto: Veto;
   /** Describes the Pods in the way. Called for one agent only, because it reads the Pods. */
   readonly details?: () => string | undefined;
 }
-
-const SENTENCES = {
-  ForeignPods: [
-    'is filled by Pods that Mezzo does not manage',
-    'are filled by Pods that Mezzo does not manage',
-  ],
-  ReservedForRole: [
-    'has room that is reserved for role %',
-    'have room that is reserved for role %',
-  ],
-  HeldForThisJob: [
-    'has room that is held for an instance of this job',
-    'have room that is held for an instance of this job',
-  ],
-  HeldForOtherJob: [
-    'has room that is held for another job',
-    'have room that is held for another job',
-  ],
-  StuckTerminating: [
-    'has room that is occupied by Pods stuck in Terminating',
-    'have room that is occupied by Pods stuck in Terminating',
-  ],
-} as const satisfies Record<string, Sentence>;
 
 /**
  * Explains why a host has too little free for a task. Adds the resources of each obstacle to the
@@ -88,33 +64,28 @@ export function shortageOn(
   let room = free;
   for (const [role, reserved] of occupancy.reservedOn(agent)) {
     room = add(room, reserved);
-    if (!isShort(room)) return shortage('ReservedForRole', `:${role}`);
+    if (!isShort(room)) return { veto: { code: 'ReservedForRole', detail: role } };
   }
   const held = occupancy.heldOn(agent, jobKey);
   if (!isEmpty(held.all)) {
-    if (!isShort(add(room, held.own))) return shortage('HeldForThisJob');
+    if (!isShort(add(room, held.own))) return { veto: { code: 'HeldForThisJob' } };
     room = add(room, held.all);
-    if (!isShort(room)) return shortage('HeldForOtherJob');
+    if (!isShort(room)) return { veto: { code: 'HeldForOtherJob' } };
   }
   const stuck = occupancy.stuckOn(agent);
   const describe = (pods: readonly Occupant[], kind: string): string | undefined =>
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   if (stuck.length > 0 && !isShort(add(room, sumOf(stuck.map((pod) => pod.resources)))))
-    return { ...shortage('StuckTerminating'), details: () => describe(stuck, 'stuck') };
+    return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
   // Lost tasks reduce the agent's total too.
   if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
     return undefined;
   room = agent.total;
   return {
-    ...shortage('ForeignPods'),
+    veto: { code: 'ForeignPods' },
     details: () => describe(occupancy.foreignOn(agent), 'unmanaged'),
   };
 }
-
-const shortage = (code: keyof typeof SENTENCES, detail = ''): Shortage => ({
-  veto: `${code}${detail}`,
-  sentence: SENTENCES[code],
-});
 
 interface PodsInTheWay {
   readonly agent: string;

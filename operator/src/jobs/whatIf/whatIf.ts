@@ -187,7 +187,7 @@ function* startOrPreempt(
     Math.max(1, request.pending.length - agents.length),
   );
   const why =
-    hidesOtherNamespaces && decision.noPlan?.isBlocked
+    hidesOtherNamespaces && decision.noPlan?.kind === 'blocked'
       ? { ...decision, noPlan: { ...decision.noPlan, why: BLOCKED } }
       : decision;
   return {

@@ -13,31 +13,44 @@ export interface PlacesInput {
   readonly group: TaskGroup;
   readonly nowMs: number;
   /**
-   * Returns when a task will have ended by itself: infinity if that is not known, and undefined if
-   * it never ends, as a service does.
+   * Returns the latest time at which a task ends without being preempted. The result is infinity if
+   * the task will end at an unknown time, and undefined if it never ends, like the task of a
+   * service.
    */
   readonly endOf: (task: TaskView) => number | undefined;
-  /** False if `endOf` is undefined for all tasks of the agent. */
+  /**
+   * Returns false if no task on the agent ends by itself. It lets the search skip such agents
+   * cheaply.
+   */
   readonly hasEnding: (agent: AllocatorAgent) => boolean;
 }
 
-/** The agents on which room comes free without stopping a task, one entry for each instance. */
+/**
+ * The agents on which room will come free without preemption. `agents` has one entry per instance.
+ */
 export interface Places {
   readonly agents: readonly AllocatorAgent[];
-  /** When the last of the awaited tasks will have ended: 0 without any, or infinity if unknown. */
+  /**
+   * The time by which all tasks in the way will have ended. It is 0 if no task is in the way, and
+   * infinity if the time is unknown.
+   */
   readonly freeAtMs: number;
-  /** True if the room would stand idle for the quota of tasks on other agents. */
+  /**
+   * True if an instance also needs quota that tasks on other agents use. Its room would be idle
+   * until they end.
+   */
   readonly awaitsQuota: boolean;
 }
 
 /** The search ends after this many agents that had the resources but failed another check. */
 const MAX_FAILURES = 32;
-/** The cost of checking an agent, in visits of a task. */
+/** The cost of checking one agent. `Forecast.visits` explains the unit. */
 const CHECK_VISITS = 20;
 
 /**
- * Chooses up to `count` places where tasks that end by themselves free enough: the earliest by
- * their run times, else those that lack least.
+ * Chooses agents for up to `count` instances, such that tasks that end by themselves will free
+ * enough room. It prefers the agents on which that happens first, and then the agents that lack the
+ * least.
  */
 export function decidePlaces(
   input: PlacesInput,
@@ -48,7 +61,10 @@ export function decidePlaces(
   return checkPlaces(input, bestFirst(input, slots), count);
 }
 
-/** Returns the agents that `decidePlaces` would try, and `spare` more. Each step reads one agent. */
+/**
+ * Returns the agents that `decidePlaces` would try, and `spare` further agents. It yields after
+ * each agent, so that the caller can let other work run.
+ */
 export function* shortlistPlaces(
   input: PlacesInput,
   agents: readonly AllocatorAgent[],
@@ -56,7 +72,7 @@ export function* shortlistPlaces(
 ): Generator<void, readonly AllocatorAgent[]> {
   const slots: Slot[] = [];
   for (const agent of agents) {
-    // No further slot of an agent is better than its first.
+    // A second instance never fits earlier than the first, so one estimate for each agent suffices.
     slots.push(...slotsOn(input, agent, 1));
     yield;
   }
@@ -78,8 +94,9 @@ function bestFirst({ forecast, group }: PlacesInput, slots: readonly Slot[]): Al
 }
 
 /**
- * Returns the first `count` of the places on which an instance passes all checks once the tasks in
- * its way have ended. The forecast is unchanged.
+ * Checks one instance on each of the given agents, and returns the first `count` agents that pass.
+ * An agent passes if the instance passes all fit and quota checks once the tasks in its way have
+ * ended. The forecast ends up unchanged.
  */
 export function checkPlaces(
   input: PlacesInput,
@@ -100,7 +117,7 @@ export function checkPlaces(
     awaited.push(...(tasks ?? []));
     return tasks !== undefined;
   });
-  for (const one of placed) forecast.unplace(one);
+  for (const task of placed) forecast.unplace(task);
   for (const task of awaited) forecast.toggle(task);
   forecast.forget(group);
   const agents = placed.map(({ agent }) => agent);
@@ -113,7 +130,11 @@ export function checkPlaces(
 
 type InTheWay = (obstacle: Obstacle, agent: AllocatorAgent) => readonly TaskView[];
 
-/** Removes the earliest tasks that are in the way of an instance; undefined if that never suffices. */
+/**
+ * Removes tasks from the forecast, those that end first before the others, until one instance fits
+ * on the agent. Returns the removed tasks. If the instance never fits, it puts them back and
+ * returns undefined.
+ */
 function awaitOn(
   { forecast, group, endOf }: PlacesInput,
   agent: AllocatorAgent,
@@ -140,8 +161,9 @@ function awaitOn(
 }
 
 /**
- * A hold is charged to its role, so it also gathers quota from tasks on other agents. It keeps
- * nothing else there, such as a zone free of conflicting Pods.
+ * Returns a function that lists the tasks whose end an instance may wait for. These are the tasks
+ * on its agent, or all tasks if quota is the obstacle: a hold is charged to its role, so it keeps
+ * quota that comes free anywhere. A hold cannot keep conflicting Pods out of other agents.
  */
 function tasksInTheWay(input: PlacesInput): InTheWay {
   const { forecast } = input;
@@ -169,7 +191,10 @@ function byEnd(input: PlacesInput, tasks: readonly TaskView[]): TaskView[] {
     );
 }
 
-/** A task without a time limit is expected to run as long again, in whole periods of this length. */
+/**
+ * A task without a time limit is expected to run about as long again as it has run already. Its age
+ * is rounded up to a multiple of this period.
+ */
 const GUESS_MS = 1_800_000;
 
 function expectedEnd({ endOf, nowMs }: PlacesInput, task: TaskView): number {
@@ -181,12 +206,16 @@ function expectedEnd({ endOf, nowMs }: PlacesInput, task: TaskView): number {
 export const compareTimes = (left: number, right: number): number =>
   left === right ? 0 : left - right;
 
+/** An estimate of when one more instance fits on an agent. */
 interface Slot {
   readonly agent: AllocatorAgent;
   readonly expectedMs: number;
-  /** The missing resources, in instances. */
+  /** How much of the scarcest resource is missing now, as a multiple of one instance's request. */
   readonly lack: number;
-  /** When the oldest of the awaited tasks was created. Young tasks show that the agent turns over. */
+  /**
+   * When the oldest task in the way was created. Younger is better: it suggests that tasks there
+   * end often.
+   */
   readonly oldestMs: number;
 }
 

@@ -8,8 +8,9 @@ import { ruleFor } from '../preemption/rules.ts';
 import type { PreemptionState } from '../preemption/state.ts';
 
 /**
- * Whether a running task that is too small to leave room for the waiting one has started since
- * `sinceMs` in its turn: a task of a lower tier, of a role with a higher share, or of its own role.
+ * Whether a smaller task has started since `sinceMs` although the waiting group should have come
+ * first. The group comes before a lower tier, before a role with a higher share, and before tasks
+ * of its own role that have no higher priority. Revocable tasks do not count.
  */
 export function isOvertaken(
   { forecast, order }: PreemptionState,
@@ -18,7 +19,7 @@ export function isOvertaken(
 ): boolean {
   const { index } = forecast;
   const needed = times(group.resources, group.gang?.minCount ?? 1);
-  // Within its role, each start of the job has used up its turn.
+  // A task of the same role overtakes the job only if it started after the job's own latest task.
   const ownTurnMs = index
     .tasksOfJob(group.jobUid)
     .reduce((latest, task) => Math.max(latest, task.createdAtMs), sinceMs);
@@ -26,7 +27,8 @@ export function isOvertaken(
     forecast.visits += 1;
     const isOwn = rank.role === group.role;
     const hasStarted = [...classes.values()].some(
-      (it) => it.newestMs > (isOwn ? ownTurnMs : sinceMs) && !fits(needed, it.resources),
+      (taskClass) =>
+        taskClass.newestMs > (isOwn ? ownTurnMs : sinceMs) && !fits(needed, taskClass.resources),
     );
     if (!hasStarted || rank.tier === 'revocable') return false;
     if (rank.tier !== group.tier) return TIER_RANK[rank.tier] < TIER_RANK[group.tier];
@@ -34,15 +36,15 @@ export function isOvertaken(
   });
 }
 
-/** A waiting group, and the room that is being gathered for another. */
+/** A waiting `group` that wants room which is being gathered for another group, the `gatherer`. */
 interface Rivalry {
   readonly state: PreemptionState;
   readonly group: TaskGroup;
-  /** When tasks of the group would be gone at the latest, if they started now. */
+  /** Returns the latest time at which tasks of the group would have ended, if they started now. */
   readonly goneByMs: () => number;
   readonly gatherer: TaskGroup;
   readonly startsByMs: number | undefined;
-  /** True for a service or a running gang that had all its tasks while the room was gathered. */
+  /** True for a service or running gang that had all its tasks when the gathering began. */
   readonly isEstablished?: boolean;
 }
 
@@ -60,15 +62,23 @@ const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boole
     !isGuaranteed(state, gatherer, group),
 };
 
-/** Assumes: the gathered room is not in the forecast, so that it counts against no role. */
+/**
+ * Whether the group may use the room that is gathered for the gatherer.
+ * Assumes: the gathered room is not in the forecast, so that no role is charged for it.
+ */
 export const mayUseGathered = (rivalry: Rivalry): boolean =>
   Object.values(MAY_USE_GATHERED).some((applies) => applies(rivalry));
 
-/** Whether the group may use the gatherer's room for a reason other than its timing. */
+/**
+ * Whether the group may take the gatherer's room because of its tier, priority, guarantee or fair
+ * share.
+ */
 export const precedes = (state: PreemptionState, group: TaskGroup, gatherer: TaskGroup): boolean =>
   mayUseGathered({ state, group, gatherer, startsByMs: undefined, goneByMs: () => 0 });
 
-/** Whether the group starts within a guarantee in which the other has no part. */
+/**
+ * Whether the group fits into an unused guarantee of a role that does not contain the other group.
+ */
 function isGuaranteed({ forecast }: PreemptionState, group: TaskGroup, other: TaskGroup): boolean {
   const { quota } = forecast;
   if (quota === undefined) return false;

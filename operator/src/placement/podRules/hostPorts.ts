@@ -1,4 +1,5 @@
 import type { HostPort, PodPlacement } from '../../../../common/model/podPlacement.ts';
+import type { Veto } from '../vetoes.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 
 const EVERY_ADDRESS = '0.0.0.0';
@@ -43,10 +44,11 @@ export class HostPorts {
    * Returns the veto for the first wanted port that is in use on the node, or undefined if all are
    * free.
    */
-  faultOn({ name }: SeenNode): string | undefined {
+  faultOn({ name }: SeenNode): Veto | undefined {
     const taken = this.#takenOn(name);
     for (const wanted of this.#wanted)
-      for (const used of taken) if (isSamePort(used, wanted)) return `HostPort:${wanted.port}`;
+      for (const used of taken)
+        if (isSamePort(used, wanted)) return { code: 'HostPort', detail: String(wanted.port) };
     return undefined;
   }
 

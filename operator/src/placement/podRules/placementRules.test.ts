@@ -5,6 +5,7 @@ import {
   type HandPod,
   handCluster,
 } from '../../../../test/support/placement/handCluster.ts';
+import { vetoText } from '../vetoes.ts';
 import { readPlacement } from './placementOf.ts';
 import { PlacementRules } from './placementRules.ts';
 
@@ -266,7 +267,8 @@ test.each<[string, Row]>([
     handCluster(NODES, pods, NAMESPACES),
   );
   const found = NODES.flatMap(({ name }) => {
-    const fault = rules.nodeFault(name) ?? rules.podFault(name);
+    const veto = rules.nodeFault(name) ?? rules.podFault(name);
+    const fault = veto && vetoText(veto);
     return fault === undefined ? [] : [[name, fault]];
   });
   expect(Object.fromEntries(found)).toEqual(faults);

@@ -1,5 +1,6 @@
 import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
 import { taintText, untolerated } from '../../../../common/model/taints.ts';
+import type { Veto } from '../vetoes.ts';
 import { HostPorts } from './hostPorts.ts';
 import { selectsNode } from './nodeSelector.ts';
 import { PodAffinity } from './podAffinity.ts';
@@ -13,22 +14,24 @@ const OS = 'kubernetes.io/os';
  * Returns why the node cannot run the Pod because of its taints, labels or operating system.
  * Returns undefined if it can. Other Pods play no part in this check.
  */
-export function nodeFaultFor(placement: PodPlacement, node: SeenNode): string | undefined {
+export function nodeFaultFor(placement: PodPlacement, node: SeenNode): Veto | undefined {
   const taint = untolerated(placement.tolerations, node.taints);
-  if (taint !== undefined) return `NodeTainted:${taintText(taint)}`;
-  if (!selectsNode(placement, node)) return 'NodeSelector';
+  if (taint !== undefined) return { code: 'NodeTainted', detail: taintText(taint) };
+  if (!selectsNode(placement, node)) return { code: 'NodeSelector' };
   const os = node.labels[OS];
   if (os === undefined) return undefined;
-  if (placement.os !== undefined && placement.os !== os) return `OperatingSystem:${placement.os}`;
+  if (placement.os !== undefined && placement.os !== os)
+    return { code: 'OperatingSystem', detail: placement.os };
   // The kubelet checks this label of the Pod too.
   const label = placement.labels[OS];
-  return label === undefined || label === os ? undefined : `OperatingSystem:${label}`;
+  return label === undefined || label === os
+    ? undefined
+    : { code: 'OperatingSystem', detail: label };
 }
 
 /**
  * Decides which nodes may run a Pod. Applies all of kube-scheduler's rules except its resource and
  * volume rules. Call `change` when Pods are added or removed.
- * A fault is a rule's name, followed by a colon and the value that violates the rule.
  */
 export class PlacementRules {
   readonly #placement: PodPlacement;
@@ -75,13 +78,13 @@ export class PlacementRules {
   }
 
   /** Returns why the node itself cannot run the Pod, or undefined if it can. See `nodeFaultFor`. */
-  nodeFault(name: string): string | undefined {
+  nodeFault(name: string): Veto | undefined {
     const node = this.#node(name);
     return node === undefined ? undefined : nodeFaultFor(this.#placement, node);
   }
 
   /** Returns why other Pods keep the Pod off the node, or undefined if they do not. */
-  podFault(name: string): string | undefined {
+  podFault(name: string): Veto | undefined {
     if ((this.#ports ?? this.#spreading ?? this.#affinity) === undefined) return undefined;
     const node = this.#node(name);
     if (node === undefined) return undefined;

@@ -1,4 +1,5 @@
 import type { PodPlacement, PodTerm } from '../../../../common/model/podPlacement.ts';
+import type { Veto } from '../vetoes.ts';
 import { selects } from './labelSelector.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 import { TopologyCounts } from './topologyCounts.ts';
@@ -79,16 +80,16 @@ export class PodAffinity {
   }
 
   /** Returns why the Pod cannot run on a node; undefined if it can. */
-  faultOn(node: SeenNode): string | undefined {
+  faultOn(node: SeenNode): Veto | undefined {
     const { podAffinity, podAntiAffinity } = this.#placement;
     for (const { topologyKey } of podAffinity)
       if (this.#affinityCounts.at(topologyKey, node) === 0 && !this.#mayBeFirst(node))
-        return `PodAffinity:${topologyKey}`;
+        return { code: 'PodAffinity', detail: topologyKey };
     for (const { topologyKey } of podAntiAffinity)
       if (this.#antiAffinityCounts.at(topologyKey, node) > 0)
-        return `PodAntiAffinity:${topologyKey}`;
+        return { code: 'PodAntiAffinity', detail: topologyKey };
     const shared = this.#existingAntiAffinityCounts.sharedWith(node);
-    return shared === undefined ? undefined : `AvoidedByPods:${shared}`;
+    return shared === undefined ? undefined : { code: 'AvoidedByPods', detail: shared };
   }
 
   /**

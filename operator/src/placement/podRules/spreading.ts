@@ -1,5 +1,6 @@
 import type { PodPlacement, SpreadRule } from '../../../../common/model/podPlacement.ts';
 import { untolerated } from '../../../../common/model/taints.ts';
+import type { Veto } from '../vetoes.ts';
 import { selects, selectsAll } from './labelSelector.ts';
 import { selectsNode } from './nodeSelector.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
@@ -40,9 +41,9 @@ export class Spreading {
   /**
    * Returns the veto of the first constraint that forbids the node, or undefined if all allow it.
    */
-  faultOn(node: SeenNode): string | undefined {
+  faultOn(node: SeenNode): Veto | undefined {
     for (const rule of this.#rules)
-      if (!rule.allows(node)) return `TopologySpread:${rule.topologyKey}`;
+      if (!rule.allows(node)) return { code: 'TopologySpread', detail: rule.topologyKey };
     return undefined;
   }
 

@@ -1,6 +1,7 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { sentenceOf } from '../vetoes.ts';
 import { type Obstacle, obstacleOn } from './obstacle.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 
@@ -62,12 +63,9 @@ export function obstacleAfterGangs(
 }
 
 const LOSES_ANCHOR: Obstacle = {
-  code: 'BreaksNeededGang',
+  veto: { code: 'BreaksNeededGang' },
   id: 'BreaksNeededGang',
-  sentence: [
-    'has room only if a gang is stopped that another waiting task must run beside',
-    'have room only if a gang is stopped that another waiting task must run beside',
-  ],
+  sentence: sentenceOf({ code: 'BreaksNeededGang' }),
   isEasedBy: () => false,
   lacks: {},
   reach: 'agent',

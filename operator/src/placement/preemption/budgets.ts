@@ -2,7 +2,7 @@ import type { DisruptionBudget, Pod } from '../../../../common/schema/kubeObject
 import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
 import { selects } from '../podRules/labelSelector.ts';
 
-/** A limit on how many Pods may be evicted. All Pods under one limit share the object. */
+/** A limit on how many Pods may be evicted. All Pods under the same limit share one such object. */
 export interface EvictionLimit {
   /** How many of the Pods may be evicted now. */
   left: number;
@@ -12,8 +12,9 @@ export interface EvictionLimit {
 
 /** The API server's refusals of evictions, by Pod uid. */
 export interface Refusals {
-  /** The answers that are recent enough to be taken as final. */
+  /** The messages of recent refusals. Mezzo does not try to evict these Pods again yet. */
   readonly answers: ReadonlyMap<string, string>;
+  /** Whether an eviction of the Pod was ever refused, even long ago. */
   readonly wasRefused: (uid: string) => boolean;
 }
 
@@ -33,7 +34,7 @@ export class Budgets {
   readonly #limits = new Map<DisruptionBudget, EvictionLimit>();
   readonly #byPod = new Map<Pod, EvictionLimit | undefined>();
 
-  /** `refused` are the `answers` of `Refusals`. */
+  /** `refused` has the messages of the recently refused evictions, by Pod uid. */
   constructor(budgets: readonly DisruptionBudget[], refused: ReadonlyMap<string, string>) {
     this.#byNamespace = Map.groupBy(
       budgets.filter(isUserBudget),
@@ -95,7 +96,9 @@ function releasesUnready({ spec, status }: DisruptionBudget): boolean {
 }
 
 const isReady = ({ status }: Pod): boolean =>
-  status?.conditions?.some((it) => it.type === 'Ready' && it.status === 'True') === true;
+  status?.conditions?.some(
+    (condition) => condition.type === 'Ready' && condition.status === 'True',
+  ) === true;
 
 const nameOf = ({ metadata }: DisruptionBudget): string =>
   `PodDisruptionBudget ${metadata.namespace}/${metadata.name}`;

@@ -5,52 +5,53 @@ import { fits, isEmpty, shortfall, sumOf } from '../../../../common/model/resour
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { checksReading, type FitContext, failedCheck, sentenceOf } from '../fitChecks.ts';
+import { checksReading, type FitContext, failedCheck } from '../fitChecks.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
+import { sentenceOf } from '../vetoes.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
-import { type Obstacle, obstacleOn } from './obstacle.ts';
+import { type Failure, type Obstacle, obstacleOn } from './obstacle.ts';
 import type { Rights } from './rights.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
 import { type PreemptionState } from './state.ts';
 import { compareDamage, type Damage } from './victimOrder.ts';
 
-type Failure = Pick<Obstacle, 'code' | 'sentence'>;
-
-/** A quick guess at the victims on one agent, from its resources alone. */
+/** A quick estimate of the victims on one agent. It considers only resources. */
 interface Estimate {
   readonly victims: readonly TaskView[];
   /** True if a quota or a Pod rule will probably cost a further victim. */
   readonly needsMore: boolean;
 }
 
-const INSUFFICIENT = sentenceOf('Insufficient');
+const INSUFFICIENT = sentenceOf({ code: 'Insufficient' });
 const tooLittle = (resource: string): Failure => ({
-  code: `Insufficient:${resource}`,
+  veto: { code: 'Insufficient', detail: resource },
   sentence: INSUFFICIENT,
 });
 
 /** The number of agents whose victims are estimated together. */
 const BATCH = 200;
-/** The cost of reading a task, relative to that of screening an agent. */
+/** The cost of reading one task. `Forecast.visits` explains the unit. */
 const TASK_VISITS = 2;
+/** Maximum number of possible victims on other agents that are considered for one obstacle. */
 const MAX_SHORTLIST = 2 * MAX_VICTIMS;
+/** Each role and each disruption budget may contribute at least this many of those victims. */
 const MIN_PER_GROUP = 16;
-/** After this many agents whose free room is not ideal, all agents are compared. */
+/** `freeAgent` gives up after this many agents that have the resources but are not ideal. */
 const MAX_FREE_FAILURES = 32;
 
 const OF_PODS = checksReading('podCount', 'otherPods');
 
-/** Whether a task on the agent ends when it is told to. */
+/** Whether the agent's node responds, so that an evicted task will really end. */
 export const isReachable = (agent: AllocatorAgent | undefined): boolean =>
   agent !== undefined &&
   agent.unschedulableReason !== 'NodeNotReady' &&
   agent.unschedulableReason !== 'AgentSuspect';
 
-/** Yields `first` together with a batch of `rest`, and then the further batches. */
+/** Yields the screened agents in batches. The first batch also contains all agents of `first`. */
 function* batchesOf({ first, rest }: Screening): Generator<readonly AllocatorAgent[]> {
   let [batch, count] = [[...first], 0];
   for (const agent of rest()) {
@@ -73,7 +74,9 @@ interface Scope {
 export class Candidates {
   readonly group: TaskGroup;
   readonly forecast: Forecast;
-  /** True once a budget or a refusal applied to a possible victim. */
+  /**
+   * True once a possible victim was found to be under a disruption budget or a refused eviction.
+   */
   hasMetLimit = false;
   readonly #state: PreemptionState;
   readonly #heedsBudgets: boolean;
@@ -81,10 +84,10 @@ export class Candidates {
   #rights: Rights;
   readonly #agents: readonly AllocatorAgent[];
   readonly #estimates = new Map<AgentId, Estimate | Failure>();
-  /** The possible victims beyond one agent, by obstacle and topology domain. */
+  /** Caches the possible victims on all agents, by obstacle id and then by topology domain. */
   readonly #remote = new Map<string, ReadonlyMap<string | undefined, readonly TaskView[]>>();
   #screening: (Screening & { readonly veto: QuotaVeto | undefined }) | undefined;
-  /** The agents that may still have free room, by id. */
+  /** The agents that may still have free room, in the order of their ids. */
   #roomy: Set<AllocatorAgent> | undefined;
 
   constructor(
@@ -109,7 +112,7 @@ export class Candidates {
     });
   }
 
-  /** Forgets what is known about agents whose tasks have changed, and turns to the next task. */
+  /** Prepares the search for the next task. `agents` are the agents whose tasks have changed. */
   refresh(agents: readonly AgentId[], rights: Rights): void {
     this.#rights = rights;
     for (const agent of agents) this.#estimates.delete(agent);
@@ -127,7 +130,11 @@ export class Candidates {
     return this.forecast.labelsOf(agent)?.[label];
   }
 
-  /** Without victims, room that is free now is best, then offered room, then room that comes. */
+  /**
+   * Returns the damage of using the agent with these victims. If there are no victims, the wait
+   * decides: free room is best, then room that must be rescinded from offers, then room that
+   * terminating tasks will free.
+   */
   damageOn(agent: AllocatorAgent, victims: readonly TaskView[]): Damage {
     const { forecast, group } = this;
     if (victims.length > 0) {
@@ -139,7 +146,10 @@ export class Candidates {
     return [...this.#state.order.damageOf([], delay), forecast.unusedDevicesOn(agent.id, group)];
   }
 
-  /** Returns an agent on which the task could start now, if no other agent can be better. */
+  /**
+   * Returns an ideal agent, if it finds one quickly. An ideal agent needs no victims and no wait,
+   * and has no scarce device that the task would leave unused.
+   */
   freeAgent(): AllocatorAgent | undefined {
     const { forecast, group } = this;
     this.#roomy ??= new Set(
@@ -164,7 +174,7 @@ export class Candidates {
   }
 
   #screen() {
-    // This also notes in the rights when further tasks become victims.
+    // As a side effect, this call updates `Rights.changesAtMs`.
     const hasKinds = this.#rights.hasKinds();
     const veto = this.#agents.length === 0 ? undefined : quotaVeto(this.forecast.quota, this.group);
     this.forecast.visits += this.#agents.length;
@@ -177,8 +187,9 @@ export class Candidates {
   }
 
   /**
-   * Yields the agents on which victims may free enough resources, the most promising first. Reports
-   * the others to `fail`, and leaves out those that `isSkipped` names when their turn comes.
+   * Yields the agents on which victims may free enough resources, the most promising first. It
+   * calls `fail` for the agents on which they cannot. An agent is left out if `isSkipped` returns
+   * true for it.
    */
   *promisingAgents(
     fail: (failure: Failure, agents?: number) => void,
@@ -193,7 +204,7 @@ export class Candidates {
         if (isSkipped(agent)) continue;
         const estimate = this.#estimates.get(agent.id) ?? this.#estimate(agent, veto);
         this.#estimates.set(agent.id, estimate);
-        if ('code' in estimate) fail(estimate);
+        if ('veto' in estimate) fail(estimate);
         else ranked.push({ agent, damage: this.#guess(agent, estimate) });
       }
       ranked.sort(
@@ -205,7 +216,7 @@ export class Candidates {
     this.#rights.noteYoungOn(screening.short);
   }
 
-  /** Returns the tasks that the group may preempt and whose end eases the obstacle on the agent. */
+  /** Returns the tasks that the group may preempt and whose end helps to remove the obstacle. */
   easing(obstacle: Obstacle, agent: AllocatorAgent): readonly TaskView[] {
     const here = this.#victimsOn(agent).filter(obstacle.isEasedBy);
     const { reach } = obstacle;
@@ -220,7 +231,7 @@ export class Candidates {
     return [...here, ...staying].filter((task) => obstacle.isFutile?.(task) !== true);
   }
 
-  /** See `obstacleAfterGangs`. */
+  /** Returns an obstacle that appears only once the gangs of the victims have stopped. */
   obstacleAfter(victims: readonly TaskView[], agent: AllocatorAgent): Obstacle | undefined {
     return obstacleAfterGangs(this.#state, victims, { group: this.group, agent });
   }
@@ -229,7 +240,10 @@ export class Candidates {
     return this.forecast.tasksOn(id).filter((task) => this.#mayStop(task));
   }
 
-  /** A member that its gang needs is a victim only if the budget allows the end of the whole gang. */
+  /**
+   * Whether the task is a possible victim. If its eviction would break its gang, the disruption
+   * budget must allow the eviction of all members.
+   */
   #mayStop(task: TaskView): boolean {
     if (this.#rights.ruleFor(task) === undefined) return false;
     const { order } = this.#state;
@@ -241,7 +255,11 @@ export class Candidates {
     return hasSpare || limit.left >= order.membersLeft(task);
   }
 
-  /** The members of a gang of guests may differ in rank, and some may be protected. */
+  /**
+   * Whether a member of a gang of guests may be evicted. If that breaks the gang, every member must
+   * be a possible victim: the members can differ in tier and priority, and some may not be
+   * evictable.
+   */
   #mayBreakGuests({ jobUid, tier, priority }: TaskView, minCount: number): boolean {
     const members = this.forecast.stayingOf(jobUid);
     const mayStop = (member: TaskView): boolean =>
@@ -295,7 +313,8 @@ export class Candidates {
     const { forecast } = this;
     const ranked = this.#rights.kinds(limitOf).flatMap((kind) => [...kind.tasks]);
     forecast.visits += TASK_VISITS * ranked.length;
-    // The search may have removed tasks that it will put back, so `easing` checks what is gone.
+    // This list is cached while the search removes tasks and puts them back. It therefore includes
+    // removed tasks, and `easing` filters them out.
     const tasks = ranked.filter(
       (task) =>
         isEasedBy(task) && this.#mayStop(task) && isReachable(forecast.agents.get(task.agent)),
@@ -309,8 +328,9 @@ export class Candidates {
   }
 
   /**
-   * Keeps the most promising tasks. No role and no budget may fill the list, because a guarantee or
-   * the budget may protect most of its tasks.
+   * Shortens a long list of possible victims to the most promising ones. Each role and each
+   * disruption budget gets only a part of the list, because a guarantee or the budget may protect
+   * most of its tasks.
    */
   #shortlist(tasks: readonly TaskView[], lacks: Obstacle['lacks']): TaskView[] {
     if (tasks.length <= MAX_VICTIMS) return [...tasks];
@@ -327,7 +347,7 @@ export class Candidates {
     return this.#mostPromising(kept, lacks, MAX_SHORTLIST);
   }
 
-  /** Selects the `count` most promising tasks without sorting all. */
+  /** Selects the `count` most promising tasks without sorting the whole list. */
   #mostPromising(tasks: readonly TaskView[], lacks: Obstacle['lacks'], count: number): TaskView[] {
     const kept: Option[] = [];
     for (const task of count === 0 ? [] : tasks) {

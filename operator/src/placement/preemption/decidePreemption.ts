@@ -15,28 +15,46 @@ import { MAX_VICTIMS } from './searchVictims.ts';
 import { type Draft, spareVictims } from './spareVictims.ts';
 import { type PreemptionState } from './state.ts';
 
-/** Where one task can run, and what must happen first. */
+/** The agent on which one waiting task can run, and what must happen before it starts there. */
 export interface PreemptionPlan extends Delay {
   readonly agent: AllocatorAgent;
-  /** Victims may be on other agents, if a limit, a guarantee or a Pod rule is in the way. */
+  /** The tasks to evict. They may run on other agents if a quota or a Pod rule is the obstacle. */
   readonly victims: readonly TaskView[];
   readonly rule: PreemptionRule | undefined;
-  /** The role in which lower work must not start meanwhile, because it could take the quota. */
+  /**
+   * Set if quota is scarce. Until the task has started, no task that it could preempt may start in
+   * this role or its sub-roles, because such a task could take the quota.
+   */
   readonly quotaRole: string | undefined;
 }
 
 export interface Decision extends Pick<Drafted, 'changesAtMs'> {
   readonly plans: readonly PreemptionPlan[];
-  /** Set if the task after the planned ones gets no room. */
+  /** Set if the search failed for a task. It explains why that task gets no room. */
   readonly noPlan: NoPlan | undefined;
 }
 
 /**
- * Finds room for the wanted tasks of a group, one after another, and promises it in the forecast.
- * Stops early once the plans have `maxVictims` victims or the forecast has `maxVisits` visits.
+ * Chooses agents and victims for the waiting tasks of one group, and adds these tasks to the
+ * forecast.
+ *
+ * 1. Keep only the agents that could run such a task if they were empty.
+ * 2. Take the tasks one by one (`draftRoom`). Use free room if an agent has some. Otherwise search
+ *    the most promising agents for victims (`searchAgents`, `searchVictims`), and choose the agent
+ *    whose victims cause the least damage (`VictimOrder`). The members of a gang get room all
+ *    together or not at all (`draftGang`).
+ * 3. Spare the victims that the plans for later tasks have made unnecessary (`spareVictims`).
+ * 4. If the victims take a gang below its minimum, add its other members to the victims.
+ * 5. Work out what each task must wait for: victims, other terminating tasks, or rescinded offers.
+ *
+ * Example: two tasks of 1 CPU wait. Agent A is full with a task of 1 CPU, and agent B with a task
+ * of 2 CPUs. Step 2 chooses the task on A as the victim for the first waiting task, and the task on
+ * B for the second. Step 3 finds that both waiting tasks fit on B, and spares the task on A.
+ *
+ * The search stops early once the plans have `maxVictims` victims or have cost `maxVisits` visits.
  * Guarantees: a plan has victims only if no agent has room without them, even after offers are
- * rescinded and leaving tasks have ended. Once the victims are gone, the task passes all fit and
- * quota checks.
+ * rescinded and terminating tasks have ended. Once the victims are gone, the task passes all fit
+ * and quota checks.
  */
 export function decidePreemption(
   state: PreemptionState,
@@ -54,7 +72,7 @@ export function decidePreemption(
       : draftGang(state, group, wanted, domainsOf(forecast, agents, wanted.whole));
   spareVictims(state, group, drafts);
   for (const draft of drafts) draft.victims = withBrokenGangs(state, draft.victims, MAX_VICTIMS);
-  // The delay of a task is judged before it is placed, and after all victims are known.
+  // `planOf` needs a forecast that lacks all victims, and that does not have its own task yet.
   for (const { placed } of drafts) forecast.unplace(placed);
   const placed = drafts.map((draft) => planOf(forecast, group, draft, rules));
   const quotaRole = contestedQuota(forecast, group, placed);
@@ -77,7 +95,10 @@ function planOf(
   return { ...delay, agent, victims, rule, rescind };
 }
 
-/** Returns the highest role with a quota, if the plans wait for quota or use up a limit. */
+/**
+ * Returns the group's topmost role that has a quota, if quota is scarce. Quota is scarce if a plan
+ * waits for it, or if one more task would exceed a limit.
+ */
 function contestedQuota(
   { quota }: Forecast,
   group: TaskGroup,

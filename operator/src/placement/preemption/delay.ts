@@ -13,12 +13,13 @@ import { type ChargedTask, quotaVeto, requestOn, withTask } from '../quotaChecks
 import type { Forecast, RescindableOffer } from './forecast.ts';
 import { obstacleOn } from './obstacle.ts';
 
-/** What must happen before a task can use the room that a forecast shows for it. */
+/** The events that a task must wait for before it can use the room that the forecast shows. */
 export interface Delay {
+  /** The offers that must be rescinded. */
   readonly rescind: readonly OfferId[];
   /** True if the task must wait for the end of other tasks. */
   readonly awaitsTasks: boolean;
-  /** True if it would exceed a quota until then. */
+  /** True if the task would exceed a quota until those tasks have ended. */
   readonly awaitsQuota: boolean;
 }
 
@@ -44,7 +45,10 @@ function offersInTheWay(forecast: Forecast, group: TaskGroup, agent: AllocatorAg
   return rescind;
 }
 
-/** Returns offers, on any agents, that use up the quota which the task needs. */
+/**
+ * Returns the offers, on any agent, that must be rescinded because they use quota that the task
+ * needs.
+ */
 export function offersUnderQuota(
   forecast: Forecast,
   group: TaskGroup,
@@ -74,7 +78,10 @@ export function offersUnderQuota(
 const unreservedOf = ({ resources, reserved = {} }: RescindableOffer): Resources =>
   subtract(resources, reserved);
 
-/** Offers have no tier. They are charged to one that never preempts, so that no tier limit sees them. */
+/**
+ * Describes an offer as a task for the quota checks. Offers have no tier, so they count as
+ * revocable: revocable tasks never preempt, so the limit of that tier is never checked here.
+ */
 const chargeOf = (role: string, resources: Resources): ChargedTask => ({
   role,
   tier: 'revocable',

@@ -14,10 +14,13 @@ import type { Draft } from './spareVictims.ts';
 import type { PreemptionState } from './state.ts';
 import { compareDamage } from './victimOrder.ts';
 
-/** After this many domains with a whole plan, the one with the least damage is taken. */
+/** The search compares at most this many domains in which the whole gang would get room. */
 const MAX_DOMAINS_COMPARED = 4;
 
-/** Groups the agents into the topology domains in which a gang may run. */
+/**
+ * Groups the agents into the topology domains in which a gang may run. If the gang has a member
+ * already, only the domain of that member is returned.
+ */
 export function domainsOf(
   forecast: Forecast,
   agents: readonly AllocatorAgent[],
@@ -32,8 +35,11 @@ export function domainsOf(
 }
 
 /**
- * Finds room for all wanted tasks within one domain, or for none. Tasks are preempted only if no
- * domain has enough free room.
+ * Finds room for all wanted members of a gang within one topology domain, or for none of them.
+ *
+ * 1. Order the domains, so that those that could run all waiting instances come first.
+ * 2. Take the first domain that has enough room without victims.
+ * 3. Otherwise try the domains with victims, and take the one with the least damage.
  */
 export function draftGang(
   state: PreemptionState,
@@ -41,7 +47,8 @@ export function draftGang(
   wanted: Wanted,
   allowed: readonly (readonly AllocatorAgent[])[],
 ): Drafted {
-  // With an affinity to itself, the first member would bind the gang to a domain of any size.
+  // If the members have an affinity to each other, the first member decides the domain for all.
+  // That domain might be too small, so each domain of the affinity is also tried by itself.
   const near = { topologyKey: group.placement?.podAffinity[0]?.topologyKey, members: [] };
   const domains = allowed.flatMap((agents) =>
     near.topologyKey === undefined
@@ -79,19 +86,25 @@ export function draftGang(
   ];
   const [best] = whole().sort((left, right) => compareDamage(damageOf(left), damageOf(right)));
   if (best !== undefined) return draftIn(best.agents, true);
-  const changesAtMs = tried.reduce((ms, it) => Math.min(ms, it.changesAtMs), nothing.changesAtMs);
+  const changesAtMs = tried.reduce(
+    (ms, drafted) => Math.min(ms, drafted.changesAtMs),
+    nothing.changesAtMs,
+  );
   const all = { ...group, resources: times(group.resources, wanted.tasks) };
   const veto = quotaVeto(state.forecast.quota, all);
   return { ...nothing, drafts: [], noPlan: whyNoGang(wanted, tried, veto), changesAtMs };
 }
 
-/** The count of places is left out, because every end of a task would change the status. */
+/**
+ * Explains why a gang gets no room. The message omits how many members would fit now, because that
+ * number would change the status whenever a task ends.
+ */
 function whyNoGang(
   { tasks, whole }: Wanted,
   tried: readonly Drafted[],
   veto: QuotaVeto | undefined,
 ): Drafted['noPlan'] {
-  const blocked = tried.find(({ noPlan }) => noPlan?.isBlocked)?.noPlan;
+  const blocked = tried.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan;
   const instances = `${tasks}${whole?.members.length ? ' more' : ''} ${tasks === 1 ? 'instance' : 'instances'}`;
   const where = whole?.topologyKey === undefined ? '' : ` within one ${whole.topologyKey}`;
   const limit =
@@ -99,14 +112,15 @@ function whyNoGang(
       ? ''
       : `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource} now`;
   const why = `the gang waits until there is room and quota for ${instances}${where}${limit}`;
-  return {
-    why: blocked === undefined ? why : `${why}; ${blocked.why}`,
-    isBlocked: blocked !== undefined,
-    dependsOnAgentsOnly: false,
-  };
+  return blocked === undefined
+    ? { kind: 'waiting', why }
+    : { kind: 'blocked', why: `${why}; ${blocked.why}` };
 }
 
-/** Fills the room that needs no victim in one sweep, which costs far less than a search per task. */
+/**
+ * Places up to `count` tasks in room that needs no victims. It ranks the agents only once, which
+ * costs far less than one search for each task.
+ */
 function draftFreeRoom(
   forecast: Forecast,
   group: TaskGroup,
@@ -127,7 +141,8 @@ function draftFreeRoom(
         compareDamage(left.rank, right.rank) || comparePaths(left.agent.id, right.agent.id),
     )
     .map(({ agent }) => agent);
-  // A gang spreads to agents with scarce devices only if it prefers them, or the others are full.
+  // Agents with scarce devices that the gang does not use are filled last, unless the gang prefers
+  // them to all other agents.
   const isPlain = (agent: AllocatorAgent): boolean =>
     forecast.unusedDevicesOn(agent.id, group) === 0;
   const firstPlain = ranked.findIndex(isPlain);
@@ -145,7 +160,8 @@ function fill(
 ): Draft[] {
   let open = agents;
   const drafts: Draft[] = [];
-  // A rule about other Pods may open an agent again after tasks were placed elsewhere.
+  // An agent that fails a spread rule may pass it once tasks are placed elsewhere, so the loop
+  // repeats while it makes progress.
   for (let before = -1; drafts.length > before && drafts.length < count; ) {
     before = drafts.length;
     forecast.visits += 4 * open.length;

@@ -7,16 +7,20 @@ import { type Drafted, draftRoom, undraft, type Wanted } from './draftRoom.ts';
 import { Rights } from './rights.ts';
 import type { PreemptionState } from './state.ts';
 
-/** Up to this product of tasks and agents, each task is compared on all agents. */
+/** A gang is small if the number of its tasks times the number of agents is at most this. */
 const MAX_EXACT = 400;
-/** A small gang tries so many agents as the first to be emptied. */
+/** A small gang tries up to this many orders of the agents, each with a different first agent. */
 const MAX_FIRST_AGENTS = 4;
 const UNBOUNDED = { maxVictims: Number.POSITIVE_INFINITY, maxVisits: Number.POSITIVE_INFINITY };
 
 /**
- * Like `draftRoom` for the members of a gang, whose search cannot be cut short. For a large gang
- * the agents are ranked once, and emptied one by one. That also wastes the least room, so a small
- * gang tries it if the least damaging victims use up a budget or the borrowed tasks.
+ * Finds victims for the members of a gang. A partial result is useless, so the search ignores the
+ * usual bounds on victims and visits.
+ *
+ * A small gang first uses `draftRoom`, which compares the agents for each member. A large gang
+ * ranks the agents once, and takes all possible room on one agent before it moves to the next. That
+ * method wastes the least of the freed room, so a small gang also tries it if `draftRoom` found
+ * room for only some members.
  */
 export function draftMembers(
   state: PreemptionState,
@@ -53,7 +57,10 @@ export function draftMembers(
   return drafted;
 }
 
-/** Makes all room on one agent before the next. A last resort takes a second round. */
+/**
+ * Takes all possible room on one agent before it moves to the next. The first round reclaims only
+ * borrowed tasks. If `isLastResort` is set, a second round may also reclaim entitled tasks.
+ */
 function emptyInTurn(
   state: PreemptionState,
   group: TaskGroup,
@@ -73,11 +80,12 @@ function emptyInTurn(
   return {
     drafts: parts.flatMap(({ drafts }) => drafts),
     rules: new Map(parts.flatMap(({ rules }) => [...rules])),
-    noPlan: tasks === 0 ? undefined : parts.find(({ noPlan }) => noPlan?.isBlocked)?.noPlan,
+    noPlan:
+      tasks === 0 ? undefined : parts.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan,
   };
 }
 
-/** Returns how many tasks would fit, by resources alone, without all possible victims. */
+/** Returns how many tasks the agent's resources could hold if all possible victims were gone. */
 function mostPlaces(
   { forecast }: PreemptionState,
   group: TaskGroup,

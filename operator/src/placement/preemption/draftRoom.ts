@@ -9,35 +9,43 @@ import { explain, type NoPlan, searchAgents } from './searchAgents.ts';
 import type { Draft } from './spareVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 
+/** The number of tasks that need room, and the bounds of the search. */
 export interface Wanted extends Terms {
   readonly tasks: number;
   /** If set, only these agents are considered. */
   readonly agents?: ReadonlySet<string>;
   readonly maxVictims?: number;
   readonly maxVisits?: number;
-  /** Set if the tasks get room together or not at all. */
+  /** Set for a gang, whose tasks get room together or not at all. */
   readonly whole?: Whole | undefined;
 }
 
 export interface Whole {
   /** Set if the tasks must share a value of this attribute. */
   readonly topologyKey?: string | undefined;
-  /** The agents on which other members run or have room. They fix the topology domain. */
+  /** The agents on which other members run or have a hold. New members must join their domain. */
   readonly members: readonly AgentId[];
   /** The number of all waiting instances. A domain that could run them all is preferred. */
   readonly waiting?: number;
 }
 
-/** Room that stands in the forecast, before needless victims are spared. */
+/**
+ * The provisional result of a search. Its tasks are already placed in the forecast, and its victims
+ * are removed. `spareVictims` may still drop some victims.
+ */
 export interface Drafted {
   readonly drafts: readonly Draft[];
+  /** The rule that allows the preemption of each victim. */
   readonly rules: ReadonlyMap<TaskView, PreemptionRule | undefined>;
   readonly noPlan: NoPlan | undefined;
   /** The time at which further tasks become possible victims, if nothing else changes. */
   readonly changesAtMs: number;
 }
 
-/** Finds room on `agents` for one task after another, and promises it in the forecast. */
+/**
+ * Finds room on `agents` for one task after another. Each task is placed in the forecast, and its
+ * victims are removed, before the search for the next task begins.
+ */
 export function draftRoom(
   state: PreemptionState,
   group: TaskGroup,
@@ -70,7 +78,8 @@ export function draftRoom(
         terms = { ...terms, fairShareVictims: terms.fairShareVictims - paced.length };
     }
     rights = new Rights(state, group, terms);
-    // The room that victims leave over is not held for a role that has got what it is owed.
+    // Stop once the role has reached its guarantee or fair share. Its further tasks get no hold,
+    // even if the victims leave room for them.
     if (isOwed && !rights.isOwed && wanted.whole === undefined) break;
     if (found instanceof Map) candidates = new Candidates(state, group, { agents, rights });
     else candidates.refresh([found.agent.id, ...found.victims.map(({ agent }) => agent)], rights);
@@ -78,7 +87,7 @@ export function draftRoom(
   return { drafts, rules, noPlan: undefined, changesAtMs };
 }
 
-/** Takes drafts out of the forecast again. */
+/** Reverts drafts: removes their tasks from the forecast, and puts their victims back. */
 export function undraft(state: PreemptionState, drafts: readonly Draft[]): void {
   for (const { placed, victims } of drafts.toReversed()) {
     state.forecast.unplace(placed);

@@ -29,45 +29,53 @@ import type { TaskIndex } from './taskIndex.ts';
 export interface ForecastInput
   extends Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots' | 'refusedBy' | 'quota'> {
   readonly agents: readonly AllocatorAgent[];
-  /** All tasks that hold resources. `quota` counts these, and neither offers nor holds. */
+  /**
+   * All tasks that use resources. `quota` must count exactly these tasks, and no offers or holds.
+   */
   readonly index: TaskIndex;
   /** The offers that may be rescinded. */
   readonly offers: readonly RescindableOffer[];
   readonly possibleAgents?: PossibleAgents;
   /**
-   * Set while reclaim is on, and called when a decision first needs the book. The forecast changes
-   * the book as tasks are removed and placed.
+   * Returns the roles' entitlements and use. It is set only while reclaim is on, and is called on
+   * first need. The forecast updates the returned book as tasks are removed and placed.
    */
   readonly shares?: (() => ShareBook) | undefined;
 }
 
-/** The cost of a decision in a large cluster, in visits, even if no agent has to be examined. */
+/** The minimum number of visits that a group costs in a large cluster, even if all is cached. */
 const MIN_GROUP_VISITS = 200;
 
 export interface RescindableOffer extends Allocation {
   readonly id: OfferId;
 }
 
-/** A task to which room is promised. */
+/** A task that does not exist yet, and that the forecast has placed on an agent. */
 export interface Placed {
   readonly group: TaskGroup;
   readonly agent: AllocatorAgent;
   readonly allocation: Allocation;
-  /** True if the task cannot start in the room yet, so that it does not count in shares. */
+  /**
+   * True if only a part of the task's room is held. Such a task does not count in its role's share.
+   */
   readonly isWhole: boolean;
 }
 
 /**
- * The cluster as it will be once offers are rescinded, leaving tasks have ended and promised tasks
- * have started. All decisions of a pass share one forecast, so no two of them count on the same
- * room or the same victim.
+ * The cluster as it will be once offers are rescinded, terminating tasks and victims have ended,
+ * and the tasks for which room is held have started. All decisions of a pass share one forecast, so
+ * no two of them count on the same room or the same victim.
  */
 export class Forecast {
   readonly agents: ReadonlyMap<AgentId, AllocatorAgent>;
   readonly index: TaskIndex;
   readonly cluster: SeenCluster | undefined;
   readonly anchors: Anchors | undefined;
-  /** How many agents and tasks the decisions have examined. A pass limits this number. */
+  /**
+   * Measures the work done so far. One visit is about the cost of examining one agent or task. A
+   * pass limits the visits instead of the time, so that its result does not depend on the machine's
+   * speed.
+   */
   visits: number;
   readonly #input: ForecastInput;
   readonly #simulation: Simulation;
@@ -77,10 +85,10 @@ export class Forecast {
   readonly #placedOn = new Map<AgentId, readonly Allocation[]>();
   readonly #gone = new Set<TaskView>();
   readonly #steps: TaskView[] = [];
-  /** Counts the promised tasks, and the leaving tasks too. */
+  /** The use of quota if the placed tasks started now, while the removed tasks still run. */
   #quotaNow: QuotaUse | undefined;
   #shares: ShareBook | undefined;
-  /** The changes that `#shares` does not have yet. */
+  /** The changes that must be applied to `#shares` once it is read. */
   readonly #unbooked: (readonly [TaskClass, 1 | -1])[] = [];
 
   constructor(input: ForecastInput) {
@@ -127,7 +135,7 @@ export class Forecast {
     return agents;
   }
 
-  /** Returns the tasks of a job that are not being deleted, and will not be. */
+  /** Returns the tasks of a job that are neither terminating nor chosen as victims. */
   stayingOf(jobUid: string | undefined): readonly TaskView[] {
     return this.index.tasksOfJob(jobUid).filter((task) => !task.deleting && !this.#gone.has(task));
   }
@@ -136,7 +144,7 @@ export class Forecast {
     return this.#simulation.contextOf(group);
   }
 
-  /** Stops updating the context of a group whose decisions are made. */
+  /** Drops the cached `FitContext` of a group, so that later changes need not update it. */
   forget(group: TaskGroup): void {
     this.#simulation.forget(group);
   }
@@ -165,12 +173,15 @@ export class Forecast {
     return this.#gone.size > 0;
   }
 
-  /** Returns the tasks that will end. */
+  /** Returns the tasks that the forecast has removed: terminating tasks and victims. */
   leaving(): readonly TaskView[] {
     return [...this.#gone];
   }
 
-  /** False if the agent's stock in the index is what the forecast has on it. */
+  /**
+   * Whether a task was ever removed from the agent or placed on it. If not, the index's sums for
+   * the agent are still valid.
+   */
   isChanged(agent: AgentId): boolean {
     return this.#changed.has(agent);
   }
@@ -191,7 +202,9 @@ export class Forecast {
       : this.index.stockOn(agent).tasks.filter((task) => this.#gone.has(task));
   }
 
-  /** Returns what is free for the group on an agent, beside the given offers. */
+  /**
+   * Returns the resources that are free for the group on an agent. The given offers count as used.
+   */
   hostFor(agent: AllocatorAgent, { role }: TaskGroup, offers?: readonly Allocation[]): AgentHost {
     if (offers === undefined && agent.reservations.length === 0) {
       const resources = subtract(agent.total, this.#usedOn(agent.id));
@@ -203,8 +216,8 @@ export class Forecast {
   }
 
   /**
-   * Returns the task as quotas count it. Its reservation may have shrunk or gone since it started,
-   * so its reserved part is what its end would not give back to the unreserved resources.
+   * Returns the task with the `reserved` amount that quotas count for it now. That can be less than
+   * the amount on its Pod, because the reservation may have shrunk or gone since the task started.
    */
   charged(task: TaskView): ExistingTask {
     if (isEmpty(task.reserved)) return task;
@@ -213,7 +226,9 @@ export class Forecast {
     const others = this.tasksOn(agent.id).filter((other) => other !== task);
     const unreservedOf = (tasks: readonly TaskView[]) =>
       sumOf(
-        chargeReservations(agent, this.#allocations(agent.id, tasks)).map((it) => it.unreserved),
+        chargeReservations(agent, this.#allocations(agent.id, tasks)).map(
+          (charge) => charge.unreserved,
+        ),
       );
     const freed = subtract(unreservedOf([...others, task]), unreservedOf(others));
     return { ...task, reserved: subtract(task.resources, freed) };
@@ -235,7 +250,7 @@ export class Forecast {
     this.#simulation.undo();
   }
 
-  /** Promises room to one task of the group, without checking that it fits. */
+  /** Places one task of the group on the agent, without checking that it fits. */
   place(group: TaskGroup, agent: AllocatorAgent, { isWhole = true } = {}): Placed {
     const { role, resources, revocable } = group;
     const reserved = min(resources, this.hostFor(agent, group).reserved ?? NO_RESOURCES);
@@ -254,7 +269,10 @@ export class Forecast {
 
   unplace(placed: Placed): void {
     const { id } = placed.agent;
-    this.#placedOn.set(id, this.#placedOn.get(id)?.filter((it) => it !== placed.allocation) ?? []);
+    this.#placedOn.set(
+      id,
+      this.#placedOn.get(id)?.filter((allocation) => allocation !== placed.allocation) ?? [],
+    );
     this.#charge(placed, -1);
   }
 
@@ -287,7 +305,10 @@ export class Forecast {
       );
   }
 
-  /** Whether a task that fits in this forecast would exceed a quota while leaving tasks count. */
+  /**
+   * Whether a task that fits in the forecast would exceed a quota until the removed tasks have
+   * ended.
+   */
   awaitsQuota(agent: AllocatorAgent, group: TaskGroup): boolean {
     return (
       this.#gone.size > 0 &&
@@ -295,7 +316,9 @@ export class Forecast {
     );
   }
 
-  /** Starts from the sum that the index has, which holds for most agents. */
+  /**
+   * Returns the resources in use on an agent: the index's sum, adjusted by the forecast's changes.
+   */
   #usedOn(agent: AgentId): Resources {
     const { used } = this.index.stockOn(agent);
     if (!this.isChanged(agent)) return used;
@@ -311,7 +334,7 @@ export class Forecast {
       : [...tasks.map(taskAllocation), ...placed];
   }
 
-  /** Returns true if the task is gone afterwards. */
+  /** Switches a task between removed and present. Returns true if it is removed afterwards. */
   #flip(task: TaskView): boolean {
     const isGone = !this.#gone.delete(task);
     if (isGone) this.#gone.add(task);
@@ -320,7 +343,10 @@ export class Forecast {
   }
 }
 
-/** An agent that is closed only by its Pod limit opens when a task ends. `podSlots` has the limit. */
+/**
+ * Marks agents as schedulable that are closed only by their Pod limit, because a victim would free
+ * a slot. The `PodLimit` fit check still applies the limit.
+ */
 const withoutPodLimits = memoize((agents: readonly AllocatorAgent[]) =>
   agents.map((agent) => (agent.unschedulableReason === POD_LIMIT ? opened(agent) : agent)),
 );

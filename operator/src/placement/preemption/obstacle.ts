@@ -2,38 +2,50 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { checksReading, failedCheck, type Sentence, sentenceOf } from '../fitChecks.ts';
+import { checksReading, failedCheck } from '../fitChecks.ts';
 import { type QuotaVeto, quotaVeto, requestOn } from '../quotaChecks.ts';
 import { seenPodOf } from '../seenPod.ts';
+import { type Sentence, sentenceOf, type Veto, type VetoCode, vetoText } from '../vetoes.ts';
 import type { Forecast } from './forecast.ts';
 
-/** The first check that keeps a task from an agent, and the tasks whose end can change that. */
+/**
+ * The first check that a task fails on an agent, and the running tasks whose end can change that.
+ */
 export interface Obstacle {
-  /** The veto of the check. */
-  readonly code: string;
-  /** Obstacles with the same id are eased by the same tasks on other agents. */
+  readonly veto: Veto;
+  /** True if victims could remove the obstacle, but more of them than one task may have. */
+  readonly needsTooMany?: boolean;
+  /** If two obstacles have the same id, the same victims on other agents help to remove them. */
   readonly id: string;
   readonly sentence: Sentence;
-  /** Set if only tasks of this role and its sub-roles can help from other agents. */
+  /** The role whose limit is in the way. On other agents, only tasks within that role can help. */
   readonly limitOf?: string | undefined;
+  /** Whether the end of the task helps to remove the obstacle. */
   readonly isEasedBy: (task: TaskView) => boolean;
+  /** Whether stopping the task is useless, because its room would be kept for a guarantee. */
   readonly isFutile?: (task: TaskView) => boolean;
-  /** The amounts by which a victim's help is measured. */
+  /** The missing resources. The search prefers victims that free more of them. */
   readonly lacks: Resources;
-  /** Where such tasks are: on the agent, anywhere, or on the agents that share a node label. */
+  /**
+   * Where helpful victims can be: on the agent, anywhere, or on agents with the same value of a
+   * label.
+   */
   readonly reach: 'agent' | 'cluster' | { readonly label: string };
 }
 
 const CHECKS = checksReading('agent', 'resources', 'podCount', 'otherPods');
 
 /** The vetoes that other Pods cause in a topology domain. Their detail is the topology key. */
-const IN_DOMAIN: ReadonlySet<string> = new Set([
+const IN_DOMAIN: ReadonlySet<VetoCode> = new Set([
   'PodAntiAffinity',
   'AvoidedByPods',
   'TopologySpread',
 ]);
 
-/** Returns what keeps one more task of the group from the agent, or undefined if it fits. */
+/**
+ * Returns the first obstacle for one more task of the group on the agent, or undefined if the task
+ * fits. With `ignoresSpread`, a broken topology spread constraint is no obstacle.
+ */
 export function obstacleOn(
   forecast: Forecast,
   group: TaskGroup,
@@ -43,22 +55,23 @@ export function obstacleOn(
   const context = forecast.contextOf(group);
   const host = forecast.hostFor(agent, group);
   const check = failedCheck(host, context, CHECKS);
-  const code = check?.veto(host, context);
+  const failed = check?.veto(host, context);
   if (
     check === undefined ||
-    code === undefined ||
-    (ignoresSpread && code.startsWith('TopologySpread'))
+    failed === undefined ||
+    (ignoresSpread && failed.code === 'TopologySpread')
   ) {
     const veto = quotaVeto(forecast.quota, requestOn(host, group));
     if (veto === undefined) return undefined;
-    const sentence = 'sentence' in veto ? veto.sentence : atLimit(veto, group);
-    // A task that leaves a reservation here lets the new task use it, which no quota is charged for.
+    const sentence = veto.summary === undefined ? sentenceOf(veto) : atLimit(veto, group);
+    // If a victim frees reserved resources on this agent, the new task can use them. That helps,
+    // because the use of reserved resources needs no further quota.
     const freesReserved = (task: TaskView): boolean =>
       task.agent === agent.id && amountOf(task.reserved, veto.resource) > 0;
     return {
-      code: veto.code,
+      veto,
       limitOf: veto.limitOf,
-      id: `${veto.code} ${veto.limitOf} ${veto.resource}`,
+      id: `${vetoText(veto)} ${veto.limitOf} ${veto.resource}`,
       sentence,
       isEasedBy: (task) => freesReserved(task) || veto.isEasedBy(forecast.charged(task)),
       isFutile: (task) => !freesReserved(task) && veto.isFutile?.(task) === true,
@@ -66,18 +79,25 @@ export function obstacleOn(
       reach: 'cluster',
     };
   }
-  const [name = '', detail = ''] = code.split(':');
+  const { code, detail = '' } = failed;
   const lacks = check.lacks?.(host, group) ?? {};
   const easing = {
     agent: () => false,
     podCount: () => true,
     resources: (task: TaskView) => amountOf(task.resources, detail) > 0,
     otherPods: (task: TaskView) =>
-      (name === 'HostPort' || IN_DOMAIN.has(name)) &&
+      (code === 'HostPort' || IN_DOMAIN.has(code)) &&
       context.rules?.conflictsWith(seenPodOf(task.pod)) === true,
   }[check.reads];
-  const reach = IN_DOMAIN.has(name) ? { label: detail } : 'agent';
-  return { code, id: code, sentence: sentenceOf(code), isEasedBy: easing, lacks, reach };
+  const reach = IN_DOMAIN.has(code) ? { label: detail } : 'agent';
+  return {
+    veto: failed,
+    id: vetoText(failed),
+    sentence: sentenceOf(failed),
+    isEasedBy: easing,
+    lacks,
+    reach,
+  };
 }
 
 function atLimit({ code, limitOf, resource }: QuotaVeto, { tier }: TaskGroup): Sentence {
@@ -85,6 +105,9 @@ function atLimit({ code, limitOf, resource }: QuotaVeto, { tier }: TaskGroup): S
   return [`has room only beyond ${limit}`, `have room only beyond ${limit}`];
 }
 
-/** Whether stopping a task can cause the obstacle, so that fewer victims may avoid it. */
-export const mayBeCausedByVictims = ({ code }: Obstacle): boolean =>
-  /^(PodAffinity|TopologySpread|HeldForGuarantee)/.test(code);
+/** Whether removing a victim can create this obstacle. If so, other victims may avoid it. */
+export const mayBeCausedByVictims = ({ veto: { code } }: Obstacle): boolean =>
+  code === 'PodAffinity' || code === 'TopologySpread' || code === 'HeldForGuarantee';
+
+/** The part of an obstacle that is reported if no victim removes it. */
+export type Failure = Pick<Obstacle, 'veto' | 'sentence' | 'needsTooMany'>;

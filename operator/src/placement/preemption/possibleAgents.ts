@@ -5,17 +5,17 @@ import type { FitContext } from '../fitChecks.ts';
 import { groupPlacement } from '../groupPlacement.ts';
 import { fitsWhenEmpty } from '../roomWhenEmpty.ts';
 
-/** A shape takes up to 9 bytes for each agent. */
+/** Bounds the cache. Each cached shape takes up to 9 bytes for each agent. */
 const MAX_SHAPES = 256;
 
 interface Verdicts {
   readonly all: readonly AllocatorAgent[];
-  /** 1 at the position of each agent of `all` that is in `possible`. */
+  /** Has one entry for each agent of `all`: 1 if the agent is in `possible`, and 0 otherwise. */
   readonly fits: Uint8Array;
   readonly possible: readonly AllocatorAgent[];
 }
 
-/** Returns a key of all that `fitsWhenEmpty` reads of a group. */
+/** Returns the group's *shape*: a key made of all its fields that `fitsWhenEmpty` reads. */
 function shapeOf(group: TaskGroup): string {
   const { tolerations, nodeSelector, nodeAffinity, os, labels } = groupPlacement(group);
   const rules = [tolerations, nodeSelector, nodeAffinity, os, labels['kubernetes.io/os']];
@@ -23,13 +23,17 @@ function shapeOf(group: TaskGroup): string {
 }
 
 /**
- * Caches which agents could run a shape of task if they were empty. It is kept from one pass to the
- * next, and examines an agent again only after the agent has changed.
+ * Caches which agents could run a task if they were empty. Groups with the same resources and node
+ * rules share an entry. The cache outlives a pass, and checks an agent again only after it has
+ * changed.
  */
 export class PossibleAgents {
   readonly #byShape = new BoundedMap<string, Verdicts>(MAX_SHAPES);
 
-  /** Must be called when the labels or taints of a node change, which its agent may not show. */
+  /**
+   * Empties the cache. Call it when the labels or taints of a node change, because the agent object
+   * may stay the same.
+   */
   clear(): void {
     this.#byShape.clear();
   }

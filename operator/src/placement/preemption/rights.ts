@@ -9,40 +9,54 @@ import { type PreemptionRule, ruleFor } from './rules.ts';
 import type { PreemptionState } from './state.ts';
 import type { TaskKind } from './taskIndex.ts';
 
-/** The circumstances of a waiting instance that limit which tasks it may stop. */
+/** The circumstances that limit which tasks a waiting instance may preempt. */
 export interface Terms {
-  /** True if its role may not preempt now. */
+  /** True if the instance's role may not preempt now. */
   readonly stopsNothing?: boolean;
-  /** If unset, neither the wait before reclaim nor the minimum run time applies. */
+  /**
+   * When the instance began to wait, and the current time. If unset, the search ignores both the
+   * delay before reclaim and the minimum run time of victims.
+   */
   readonly times?: { readonly sinceMs: number; readonly nowMs: number };
   /** The number of tasks that may still be reclaimed for fair shares. Default: any. */
   readonly fairShareVictims?: number;
   /**
-   * True to let a guarantee or a base share take entitled tasks. If it is unset, `draftRoom` sets it
-   * when the borrowed tasks do not suffice.
+   * If true, reclaim may also take tasks that are within their role's entitlement, and not only
+   * borrowed tasks. If unset, `draftRoom` sets it once the borrowed tasks turn out not to suffice.
    */
   readonly isLastResort?: boolean;
 }
 
-/** While the pace of reclaim holds an instance back, it asks again at this interval. */
+/** While the rate limit of reclaim blocks an instance, its search is repeated at this interval. */
 const PACE_CHECK_MS = 2_000;
-/** The cost of reading an instance's standing, in visits of a task. */
+/** The cost of reading a role's entitlements. `Forecast.visits` explains the unit. */
 const TAKER_VISITS = 20;
 const KINDS_PER_STEP = 50;
 
-/** Returns whether any task may be a victim of the group `now`, without examining single tasks. */
+/**
+ * Checks cheaply whether the group has any possible victim, without examining single tasks. The
+ * result's `now` is the answer; its other fields are those of `Rights`.
+ */
 export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
   const rights = new Rights(state, group, { ...terms, isLastResort: true });
   const now = rights.hasKinds();
   return { now, changesAtMs: rights.changesAtMs, isPaced: rights.isPaced };
 }
 
-/** Which running tasks the next instance of a group may stop, by tier, priority or reclaim. */
+/**
+ * Decides which running tasks the next instance of a group may preempt, by tier, priority or
+ * reclaim. Many methods work on a `TaskKind`, which stands for all tasks with one role, tier and
+ * priority.
+ */
 export class Rights {
-  /** The earliest time at which a task that was examined and refused becomes a possible victim. */
+  /** The earliest time at which a task that was ruled out so far becomes a possible victim. */
   changesAtMs = Number.POSITIVE_INFINITY;
-  /** True once a task was refused only because of `Terms.fairShareVictims`. */
+  /** True once a task was ruled out only by the rate limit, `Terms.fairShareVictims`. */
   isPaced = false;
+  /**
+   * Compares the group's role with its guarantees and fair shares. Unset if the group cannot
+   * reclaim.
+   */
   readonly taker: Taker | undefined;
   readonly #state: PreemptionState;
   readonly #group: TaskGroup;
@@ -59,26 +73,34 @@ export class Rights {
     this.taker = shares && new Taker(shares, classOf(group, group));
   }
 
-  /** Whether the instance may reclaim for a guarantee at some level. */
+  /** Whether the instance may reclaim for the guarantee of its role or of a parent role. */
   get isGuaranteed(): boolean {
     return (
-      this.taker?.levels.some((it) => it.isGuaranteed && it.sharing.reclaim !== 'Never') === true
+      this.taker?.levels.some(
+        (level) => level.isGuaranteed && level.sharing.reclaim !== 'Never',
+      ) === true
     );
   }
 
-  /** Whether the instance may reclaim for a guarantee or a fair share at some level. */
+  /**
+   * Whether the instance may reclaim for a guarantee or fair share of its role or of a parent role.
+   */
   get isOwed(): boolean {
     return this.taker?.levels.some(isOwedAt) === true;
   }
 
-  /** A fair share waits for borrowed tasks that are only too young. A guarantee does not. */
+  /**
+   * Whether the search may go on with `Terms.isLastResort`. Reclaim for a guarantee always may.
+   * Reclaim for a fair share must wait if further borrowed tasks become possible victims at
+   * `changesAtMs`.
+   */
   hasLastResort(changesAtMs: number): boolean {
     return this.isGuaranteed || (this.isOwed && !Number.isFinite(changesAtMs));
   }
 
   /**
-   * Returns the kinds among whose staying tasks there may be victims, in all roles or `within` one.
-   * For a taker, the first call fixes the answer.
+   * Returns the kinds of tasks that may contain victims. `within` restricts them to a role and its
+   * sub-roles. If the group can reclaim, the list is computed once and then reused.
    */
   kinds(within?: string): readonly TaskKind[] {
     if (this.taker === undefined && within !== undefined) {
@@ -95,7 +117,10 @@ export class Rights {
       : this.#kinds.filter(({ rank }) => isWithin(rank.role, within));
   }
 
-  /** Judges the kinds in steps. The book keeps the results, which makes the next search short. */
+  /**
+   * Fills the caches of the `ShareBook` for this group, so that the following search is short. It
+   * yields regularly, so that the caller can let other work run.
+   */
   static *prepare(state: PreemptionState, group: TaskGroup, terms: Terms): Generator<void, void> {
     if (state.forecast.shares === undefined) return;
     yield;
@@ -106,25 +131,32 @@ export class Rights {
     }
   }
 
-  /** Returns those of `kinds` that have the group's own tier. */
+  /** Returns the kinds that may contain victims and that have the same tier as the group. */
   kindsInTier(): readonly TaskKind[] {
     const { role, tier } = this.#group;
     return this.kinds(this.taker ? undefined : role).filter(({ rank }) => rank.tier === tier);
   }
 
-  /** False if no task of the kind is a victim. It is cheaper than `ruleFor`, which reads a Pod. */
+  /** Returns false if no task of the kind can be a victim. It is cheaper than calling `ruleFor`. */
   covers(kind: TaskKind): boolean {
     if (this.taker === undefined) return this.#mayHaveVictims(kind);
     return (this.#kindSet ??= new Set(this.kinds())).has(kind);
   }
 
-  /** A taker examines all kinds, because each may lower `changesAtMs`. */
+  /**
+   * Whether any kind may contain victims. If the group can reclaim, all kinds are examined, because
+   * each of them may lower `changesAtMs`.
+   */
   hasKinds(): boolean {
     if (this.taker !== undefined) return this.kinds().length > 0;
     return this.#kindsInReach().some((kind) => this.#mayHaveVictims(kind));
   }
 
-  /** Below production, victims are in the own role, or under the highest role that owes something. */
+  /**
+   * Returns the kinds that are worth examining. Production may preempt in all roles. Other groups
+   * find victims in their own role, or below the parent of the topmost role for which they may
+   * reclaim.
+   */
   #kindsInReach(): readonly TaskKind[] {
     const { forecast } = this.#state;
     const all = forecast.index.kinds();
@@ -138,12 +170,15 @@ export class Rights {
     if (staying === 0 || this.#terms.stopsNothing) return false;
     if (this.taker === undefined) return ruleFor(this.#group, rank) !== undefined;
     if (rank.tier !== 'preemptible' && rank.role !== this.#group.role) return false;
-    for (const it of classes.values())
-      if (it.staying > 0 && this.#ruleForClass(it) !== undefined) return true;
+    for (const taskClass of classes.values())
+      if (taskClass.staying > 0 && this.#ruleForClass(taskClass) !== undefined) return true;
     return false;
   }
 
-  /** Sets `changesAtMs` if a task on one of the agents is only too young. See `hasLastResort`. */
+  /**
+   * Sets `changesAtMs` if a task on one of the agents is protected only by its minimum run time.
+   * `hasLastResort` depends on that time.
+   */
   noteYoungOn(agents: readonly { readonly id: AgentId }[]): void {
     const { forecast } = this.#state;
     for (const { id } of this.taker && this.#terms.times ? agents : []) {
@@ -154,6 +189,7 @@ export class Rights {
     }
   }
 
+  /** Returns the rule that allows the group to preempt the task, or undefined if none does. */
   ruleFor(task: TaskView): PreemptionRule | undefined {
     const { forecast, order } = this.#state;
     const { stopsNothing, times } = this.#terms;
@@ -164,7 +200,7 @@ export class Rights {
     const rule = this.#ruleForClass(forecast.index.classOf(task));
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
     const { minRunMs } = this.taker.levelTo(task.role).sharing;
-    // A Pod that is still being created has no times.
+    // A Pod that is still being created has no timestamps, and counts as started now.
     const sinceMs = order.runsSinceMs(task) || times.nowMs;
     return minRunMs === 0 || this.#hasCome(sinceMs + minRunMs) ? rule : undefined;
   }
@@ -177,7 +213,7 @@ export class Rights {
       return rule !== undefined && taker.outranks(victim) ? rule : undefined;
     }
     const dueMs = times && times.sinceMs + taker.levelTo(victim.role).sharing.afterMs;
-    // The instance has not waited long enough, and one such victim has been noted already.
+    // The delay before reclaim is not over, and this victim cannot lower `changesAtMs` either.
     if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;
     const rule = taker.ruleFor(victim);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
@@ -188,6 +224,7 @@ export class Rights {
     return undefined;
   }
 
+  /** Whether the time has been reached. If it has not, `changesAtMs` is lowered to it. */
   #hasCome(atMs: number): boolean {
     if (atMs <= (this.#terms.times?.nowMs ?? atMs)) return true;
     this.changesAtMs = Math.min(this.changesAtMs, atMs);
@@ -198,7 +235,7 @@ export class Rights {
 const isOwedAt = ({ isGuaranteed, isEntitled, sharing: { reclaim } }: Level): boolean =>
   (isGuaranteed && reclaim !== 'Never') || (isEntitled && reclaim === 'FairShare');
 
-/** Lists the kinds of each role with those of its sub-roles. */
+/** Maps each role to the kinds of tasks in that role and in its sub-roles. */
 const kindsByBranch = memoize((kinds: readonly TaskKind[]) => {
   const byPath = new Map<string, TaskKind[]>();
   for (const kind of kinds)

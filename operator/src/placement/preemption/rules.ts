@@ -1,6 +1,9 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 
-/** The rules that allow a preemption. A record names the first that applies to one of its victims. */
+/**
+ * The rules that allow a preemption. If several apply to the victims of one preemption, its record
+ * names the first in this list.
+ */
 export const PREEMPTION_RULES = [
   'ReclaimFairShare',
   'ReclaimGuarantee',
@@ -13,11 +16,12 @@ export type PreemptionRule = (typeof PREEMPTION_RULES)[number];
 export type Rank = Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'onlyReclaims'>;
 
 /**
- * The rule that allows a waiting task to preempt a running task of another job, if any.
+ * Returns the rule that allows a waiting task to preempt a running task of another job, if any.
  *
  * A production task may preempt any lower tier, in every role. Within one tier a task may preempt
  * only tasks of the same role with a strictly lower priority. A revocable task preempts nothing.
- * Guarantees: every victim is strictly lower in (tier, priority), so preemptions cannot form a loop.
+ * Guarantees: every victim is strictly lower in (tier, priority), so preemptions cannot form a
+ * loop.
  * Does not: consider entitlements; `Rights` adds the rules of reclaim.
  * Source: Aurora `PreemptionVictimFilter`.
  */

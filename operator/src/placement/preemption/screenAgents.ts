@@ -4,15 +4,23 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Rights } from './rights.ts';
 import { type PreemptionState } from './state.ts';
 
-/** Agents in the order in which they deserve a closer look. */
+/** A rough classification of the agents, which decides the order of the search for victims. */
 export interface Screening {
-  /** The agents that may have room without victims, or that the sums cannot judge. */
+  /**
+   * The agents to examine first. They may have room without victims, or they have reservations or
+   * changes in the forecast that the index's sums do not show.
+   */
   readonly first: readonly AllocatorAgent[];
-  /** The agents that need victims: the fewest first, then by the share of their roles. */
+  /**
+   * The agents that need victims. Those that need the fewest come first; among them, those that run
+   * tasks of the roles furthest above their share.
+   */
   readonly rest: () => Iterable<AllocatorAgent>;
-  /** By resource, the number of agents on which even all possible victims free too little. */
+  /**
+   * Counts, for each resource, the agents on which even all possible victims free too little of it.
+   */
   readonly lacking: ReadonlyMap<string, number>;
-  /** Those of these agents that have possible victims in the group's own tier. */
+  /** The agents that `lacking` counts and that have possible victims in the group's own tier. */
   readonly short: readonly AllocatorAgent[];
 }
 
@@ -20,11 +28,14 @@ interface ScreenOptions {
   readonly rights: Rights;
   /** True if the tasks below production may be victims. */
   readonly takesLower: boolean;
-  /** The role whose limit is in the way, if any. An agent without its tasks costs another victim. */
+  /**
+   * The role whose limit the task would exceed, if any. An agent that runs no task of that role
+   * needs one more victim elsewhere.
+   */
   readonly limitOf: string | undefined;
 }
 
-/** Sorts agents by the sums in the task index, without reading any task. */
+/** Classifies the agents by the resource sums in the task index, without reading any task. */
 export function screenAgents(
   state: PreemptionState,
   group: TaskGroup,
@@ -70,7 +81,10 @@ export function screenAgents(
   return { first, lacking, short, rest: () => inOrder(state, byCount, last) };
 }
 
-/** Sorts the agents with one number of victims only when the search comes to them. */
+/**
+ * Yields the agents in the order of `Screening.rest`. It sorts each set of agents that need equally
+ * many victims only when the search reaches that set.
+ */
 function* inOrder(
   { forecast, order }: PreemptionState,
   byCount: ReadonlyMap<number, readonly AllocatorAgent[]>,

@@ -1,24 +1,31 @@
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { countedSentence, type Sentence } from '../fitChecks.ts';
+import { countedSentence, vetoText } from '../vetoes.ts';
 import type { Candidates } from './candidates.ts';
-import { type Obstacle, obstacleOn } from './obstacle.ts';
+import { type Failure, type Obstacle, obstacleOn } from './obstacle.ts';
 import { isAllowed, searchVictims } from './searchVictims.ts';
 import type { Damage } from './victimOrder.ts';
 
-/** Why there is no plan. */
+/** Why preemption has found no room for a task. */
 export interface NoPlan {
+  /**
+   * - `blocked`: victims would make room, but they may not be evicted now.
+   * - `noVictims`: the tasks that may be preempted do not make enough room.
+   * - `noAgent`: no agent could run the task even when empty, so only a change of the agents helps.
+   * - `waiting`: a gang waits for room for all its members, or reclaim has reached its rate limit.
+   */
+  readonly kind: 'blocked' | 'noVictims' | 'noAgent' | 'waiting';
+  /** The sentence for the workload's status. */
   readonly why: string;
-  /** True if the evictions that would make room are not allowed now. */
-  readonly isBlocked: boolean;
-  /** True if only a change of the agents can change the answer, whatever tasks start or end. */
-  readonly dependsOnAgentsOnly: boolean;
 }
 
-/** The search ends after this many agents if it has found room. It takes the most promising first. */
+/** Once the search has found room, it compares at most this many further agents. */
 const MAX_AGENTS_COMPARED = 16;
-/** After this many failures at one obstacle that spans agents, further agents behind it are skipped. */
+/**
+ * After a shared obstacle has ruled out this many agents, the other agents that have it are
+ * skipped.
+ */
 const MAX_SAME_FAILURES = 8;
 
 interface Found {
@@ -27,18 +34,24 @@ interface Found {
   readonly damage: Damage;
 }
 
-/** The number of agents at each obstacle that no victim removes. */
-type Failures = Map<string, { readonly sentence: Sentence; agents: number }>;
+/**
+ * Counts, for each obstacle that no victim removes, the agents on which the search failed at it.
+ */
+type Failures = Map<string, { readonly failure: Failure; agents: number }>;
 
-/** Finds the agent on which one more task does the least damage. */
+/**
+ * Finds the agent on which one more task causes the least damage. If no agent can take the task, it
+ * returns the obstacles instead.
+ */
 export function searchAgents(candidates: Candidates): Found | Failures {
   const { group, forecast } = candidates;
   const free = candidates.freeAgent();
   if (free !== undefined) return { agent: free, victims: [], damage: [] };
   const failures: Failures = new Map();
-  const fail = ({ code, sentence }: Pick<Obstacle, 'code' | 'sentence'>, agents = 1): void => {
-    const row = failures.get(code);
-    if (row === undefined) failures.set(code, { sentence, agents });
+  const fail = (failure: Failure, agents = 1): void => {
+    const key = `${failure.needsTooMany ? 'TooManyVictims/' : ''}${vetoText(failure.veto)}`;
+    const row = failures.get(key);
+    if (row === undefined) failures.set(key, { failure, agents });
     else row.agents += agents;
   };
   const walls = new Walls(candidates);
@@ -68,7 +81,10 @@ export function searchAgents(candidates: Candidates): Found | Failures {
   return best ?? failures;
 }
 
-/** Remembers obstacles that stand before many agents at once, such as a limit. */
+/**
+ * Counts the failures at obstacles that many agents share, such as a role's limit or a conflicting
+ * Pod in a zone. The search uses the counts to skip agents on which it would fail in the same way.
+ */
 class Walls {
   readonly #candidates: Candidates;
   readonly #obstacles = new Map<string, Obstacle>();
@@ -85,6 +101,9 @@ class Walls {
     this.#failures.set(key, (this.#failures.get(key) ?? 0) + 1);
   }
 
+  /**
+   * Returns a shared obstacle that applies to the agent and has failed too often, if there is one.
+   */
   before(agent: AllocatorAgent): Obstacle | undefined {
     for (const obstacle of this.#obstacles.values())
       if ((this.#failures.get(this.#keyOf(obstacle, agent)) ?? 0) >= MAX_SAME_FAILURES)
@@ -92,7 +111,11 @@ class Walls {
     return undefined;
   }
 
-  /** A quota treats agents alike unless they differ in reservations or taints. */
+  /**
+   * Returns the same key for agents on which the obstacle has the same effect. These are the agents
+   * of one domain for a Pod rule. For a quota they are the agents with equal taints and no
+   * reservations.
+   */
   #keyOf({ id, reach }: Obstacle, agent: AllocatorAgent): string {
     if (typeof reach === 'object')
       return `${id} ${this.#candidates.domainOf(agent.id, reach.label)}`;
@@ -100,7 +123,10 @@ class Walls {
   }
 }
 
-/** Explains why `searchAgents` has failed. */
+/**
+ * Explains why `searchAgents` has failed. If a disruption budget or a refused eviction affected the
+ * search, it searches again without them to learn whether they are the cause.
+ */
 export function explain(candidates: Candidates, failures: Failures): NoPlan {
   const found = candidates.hasMetLimit ? searchAgents(candidates.withoutBudgets()) : failures;
   if (found instanceof Map) return whyNoHelp(found);
@@ -110,14 +136,11 @@ export function explain(candidates: Candidates, failures: Failures): NoPlan {
     .filter((task, at) => !isAllowed(limits, victims.slice(0, at), task))
     .map((task) => candidates.limitOf(task)?.cause);
   const why = `preemption is blocked ${[...new Set(causes)].slice(0, 2).join('; it is also blocked ')}`;
-  // The bounded search can miss a set that the budgets allow.
+  // The budgets may allow all these victims, because the first search is bounded and can miss a
+  // set.
   return causes.length === 0
-    ? {
-        why: 'preemption has found no victims within the disruption budgets',
-        isBlocked: true,
-        dependsOnAgentsOnly: false,
-      }
-    : { why, isBlocked: true, dependsOnAgentsOnly: false };
+    ? { kind: 'blocked', why: 'preemption has found no victims within the disruption budgets' }
+    : { kind: 'blocked', why };
 }
 
 function whyNoHelp(failures: Failures): NoPlan {
@@ -126,12 +149,12 @@ function whyNoHelp(failures: Failures): NoPlan {
       ([left, first], [right, other]) => other.agents - first.agents || comparePaths(left, right),
     )
     .slice(0, 3)
-    .map(([code, { sentence, agents }]) => countedSentence(code, sentence, agents));
+    .map(([, { failure, agents }]) => countedSentence(failure.veto, failure.sentence, agents));
   const why =
     rows.length === 0
       ? 'no agent could run the task even if all tasks of Mezzo were stopped'
       : `even without the tasks that it may preempt, ${rows.join(' and ')}`;
-  return { why: `${NO_HELP}: ${why}`, isBlocked: false, dependsOnAgentsOnly: rows.length === 0 };
+  return { kind: rows.length === 0 ? 'noAgent' : 'noVictims', why: `${NO_HELP}: ${why}` };
 }
 
 export const NO_HELP = 'preemption would not help';

@@ -8,22 +8,26 @@ import type { Forecast } from './forecast.ts';
 import { mayBeCausedByVictims, type Obstacle } from './obstacle.ts';
 import { compareDamage, type Damage } from './victimOrder.ts';
 
-/** Maximum number of victims for one instance: more than a kubelet runs by default. */
+/** Maximum number of victims for one instance. It is above the default Pod limit of a kubelet. */
 export const MAX_VICTIMS = 128;
-/** Maximum number of sets tried on one agent: until one suffices, and then to find a better one. */
+/**
+ * Maximum number of steps on one agent. `finding` applies until some set of victims suffices, and
+ * `improving` applies to the search for a better set.
+ */
 const MAX_STEPS = { finding: 1_000, improving: 100 } as const;
 
-/** The search for room on one agent. */
+/** The input of the search for victims on one agent. */
 export interface VictimSearch {
   readonly forecast: Forecast;
+  /** Returns the first obstacle on the agent, given the tasks that are removed so far. */
   readonly obstacle: () => Obstacle | undefined;
   /** Returns an obstacle that appears only once the gangs of the victims have stopped. */
   readonly obstacleAfter: (victims: readonly TaskView[]) => Obstacle | undefined;
-  /** Returns the tasks that may be preempted and whose end eases the obstacle. */
+  /** Returns the tasks that may be preempted and whose end helps to remove the obstacle. */
   readonly candidates: (obstacle: Obstacle) => readonly TaskView[];
   readonly limitOf: (task: TaskView) => EvictionLimit | undefined;
   readonly damageOf: (victims: readonly TaskView[]) => Damage;
-  /** Only sets with less damage are of interest. */
+  /** The damage of the best result on other agents. Only sets with less damage are returned. */
   readonly bound: Damage | undefined;
 }
 
@@ -34,12 +38,23 @@ export interface SearchResult {
 }
 
 /**
- * Searches for the least damaging victims by branch and bound. Each step asks the fit and quota
- * checks for the first obstacle, and branches over the tasks that ease it, so the first descent is
- * the greedy choice.
+ * Searches for the least damaging set of victims that lets one task run on one agent. It is a
+ * branch-and-bound search:
+ *
+ * 1. Ask the fit and quota checks for the first obstacle.
+ * 2. If there is an obstacle, list the possible victims that help to remove it, the best first.
+ * 3. Remove each of these from the forecast in turn, and continue at step 1. Skip a victim if no
+ *    set that contains it can beat the best set so far.
+ * 4. If there is no obstacle, the removed tasks suffice. Put back those that are not needed, and
+ *    keep the set if it is the best so far.
+ *
+ * Example: a task needs 2 CPUs and port 80 on a full agent. X has 2 CPUs, and Y has 2 CPUs and the
+ * port. The first obstacle is the CPUs, so the search may remove X. The next obstacle is the port,
+ * so it removes Y. Step 4 finds that Y alone suffices, and puts X back.
+ *
  * Guarantees: the victims suffice, none of them can be left out, and their budgets allow all of
- * them at once. The damage is the least unless `MAX_STEPS` ended the search. The forecast is
- * unchanged.
+ * them to be evicted together. The damage is the least possible unless `MAX_STEPS` ended the
+ * search. The forecast ends up unchanged.
  */
 export function searchVictims(search: VictimSearch): SearchResult {
   const { forecast } = search;
@@ -71,7 +86,8 @@ export function searchVictims(search: VictimSearch): SearchResult {
     forecast.visits += STEP_VISITS + easing.length;
     if (allowed.length === 0 || chosen.length === MAX_VICTIMS) {
       deadEnd ??= allowed.length === 0 ? obstacle : withTooMany(obstacle);
-      // If all tasks that could help are gone already, another choice can rarely succeed.
+      // No further task can help, so other sets would fail too. The search goes on briefly only if
+      // a chosen victim may have caused this obstacle.
       if (easing.length + excluded.size === 0)
         stepsLeft = Math.min(stepsLeft, mayBeCausedByVictims(obstacle) ? MAX_STEPS.improving : 0);
       return;
@@ -86,7 +102,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
       forecast.toggle(task);
       descend([...chosen, task], damage[ROLES]);
       forecast.undo();
-      // All sets with this task were tried, and a task of the same kind would be no better.
+      // All sets with this task have been tried, and an interchangeable task would be no better.
       for (const other of allowed) if (kindOf(other) === kindOf(task)) excluded.add(other);
     }
     for (const task of allowed) excluded.delete(task);
@@ -96,15 +112,15 @@ export function searchVictims(search: VictimSearch): SearchResult {
   return { best, deadEnd };
 }
 
-/** The cost of one step, in visits of a task. */
+/** The cost of one step of the search. `Forecast.visits` explains the unit. */
 const STEP_VISITS = 50;
 
-/** Keeps the obstacle's own sentence, which says what the victims would be needed for. */
+/** Adds to the obstacle's sentence that removing it would take more than `MAX_VICTIMS` victims. */
 function withTooMany(obstacle: Obstacle): Obstacle {
   const [singular, plural = singular] = obstacle.sentence;
   const cap = ` (one instance may preempt at most ${MAX_VICTIMS} tasks)`;
   const sentence = [singular + cap, plural + cap] as const;
-  return { ...obstacle, code: `TooManyVictims/${obstacle.code}`, sentence };
+  return { ...obstacle, needsTooMany: true, sentence };
 }
 
 /** Whether the task's budget allows its eviction in addition to those of `chosen`. */
@@ -114,10 +130,15 @@ export function isAllowed(
   task: TaskView,
 ): boolean {
   const limit = limitOf(task);
-  return limit === undefined || chosen.filter((it) => limitOf(it) === limit).length < limit.left;
+  return (
+    limit === undefined || chosen.filter((victim) => limitOf(victim) === limit).length < limit.left
+  );
 }
 
-/** Spares each victim that is not needed, beginning with the most damaging. */
+/**
+ * Returns the chosen victims without those that are not needed. It tries to spare the most damaging
+ * victim first.
+ */
 function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly TaskView[] {
   const { forecast } = search;
   const spared = new Set<TaskView>();
@@ -131,24 +152,24 @@ function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly T
   return chosen.filter((task) => !spared.has(task));
 }
 
-/** The position of the number of victims in a `Damage`. */
+/** The index in a `Damage` at which the number of victims is stored. */
 export const COUNT = 5;
-/** The position of the sum of their roles' places. */
+/** The index in a `Damage` at which the sum of `VictimOrder.placeOf` for the victims is stored. */
 const ROLES = 6;
 
 /**
- * Returns a lower bound for the damage of all sufficient sets that begin with an option. It counts
- * the victims that a missing resource will still cost, so that most sets need not be tried.
+ * Returns a function that gives the least damage that a complete set can have if a task is its next
+ * victim. If a resource is short, the bound includes the further victims that are needed to free
+ * it. That lets the search skip most sets.
  */
 function lowerBounds(
-  { code, lacks }: Obstacle,
+  { veto: { code, detail: name = '' }, lacks }: Obstacle,
   options: readonly Option[],
   chosen: { readonly count: number; readonly roles: number },
 ): (task: TaskView, damage: Damage) => Damage {
-  const [check, name = ''] = code.split(':');
-  // The members of a gang do not count one by one.
+  // A victim that breaks a gang counts as several victims, and the estimate below is then invalid.
   const isAdditive = options.every(({ damage }) => damage[COUNT] === chosen.count + 1);
-  if (check !== 'Insufficient' || !isAdditive) return (_task, damage) => damage;
+  if (code !== 'Insufficient' || !isAdditive) return (_task, damage) => damage;
   const largest = Math.max(...options.map(({ task }) => amountOf(task.resources, name)));
   const place = Math.min(...options.map(({ damage }) => damage[ROLES] ?? 0)) - chosen.roles;
   return (task, damage) => {
@@ -159,11 +180,11 @@ function lowerBounds(
   };
 }
 
-/** A task as the next victim. */
+/** A task that could be the next victim, with the damage of the set if it were added. */
 export interface Option {
   readonly task: TaskView;
   readonly damage: Damage;
-  /** The part of the missing amounts that the task frees, summed over the resources. */
+  /** The fraction of each missing resource that the task frees, summed over the resources. */
   readonly help: number;
 }
 
@@ -174,7 +195,10 @@ export function optionOf(task: TaskView, lacks: Resources, damage: Damage): Opti
   return { task, damage, help };
 }
 
-/** Orders by damage, where a task that helps more promises fewer victims. */
+/**
+ * Orders options with the best first. The criteria of `Damage` that precede the number of victims
+ * decide first. Then the task that frees more wins, because fewer further victims will be needed.
+ */
 export function byPromise(left: Option, right: Option): number {
   for (let at = 0; at < COUNT; at++) {
     const difference = (left.damage[at] ?? 0) - (right.damage[at] ?? 0);
@@ -195,7 +219,7 @@ const mostPromisingFirst = (
 
 const kinds = attached<TaskView, string>();
 
-/** Tasks of one kind differ only in age and name. */
+/** Returns a key that interchangeable tasks share. Such tasks differ only in age and name. */
 function kindOf(task: TaskView): string {
   const { agent, role, resources, reserved, pod, readySinceMs, templateHash } = task;
   const owner = task.jobUid ?? [task.framework, task.tier, pod.spec.containers[0]?.ports];

@@ -7,7 +7,7 @@ import { obstacleOn } from './obstacle.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 import { compareDamage } from './victimOrder.ts';
 
-/** The room for one task, as it stands in the forecast. */
+/** The provisional plan for one task: its placement in the forecast, and its victims. */
 export interface Draft {
   placed: Placed;
   victims: readonly TaskView[];
@@ -17,8 +17,8 @@ export interface Draft {
 const MAX_OTHER_AGENTS = 32;
 
 /**
- * Spares the victims that later drafts have made unnecessary, the most damaging first. The victim
- * of a later task may free room for an earlier one too.
+ * Removes unnecessary victims from the drafts, the most damaging first. A victim can become
+ * unnecessary if the victim of a later task frees enough room for an earlier task too.
  */
 export function spareVictims(
   state: PreemptionState,
@@ -32,7 +32,8 @@ export function spareVictims(
     )
     .sort((left, right) => compareDamage(right.damage, left.damage));
   if (drafts.length < 2 || worstFirst.length < 2) return;
-  // A victim elsewhere may have opened any agent, for example all agents of its zone.
+  // A victim on another agent can make any agent usable, for example by ending a conflict in a
+  // zone.
   const isAnyRemote = worstFirst.some(({ draft, task }) => task.agent !== draft.placed.agent.id);
   const agents = new Set([
     ...drafts.map(({ placed }) => placed.agent),
@@ -59,7 +60,10 @@ export function spareVictims(
     reassign(state, group, drafts);
 }
 
-/** Gives each draft in turn the victims that it needs where it is now. The last gets the rest. */
+/**
+ * Distributes the remaining victims among the drafts again, because tasks may have moved to other
+ * agents. Each draft gets the victims that it needs, and the last draft gets all that are left.
+ */
 function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: readonly Draft[]): void {
   let rest = drafts.flatMap(({ victims }) => victims);
   for (const { placed } of drafts) forecast.unplace(placed);
@@ -78,7 +82,10 @@ function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: reado
   }
 }
 
-/** Lets a task stay if the affected drafts then fit where they are, or on one of the roomy agents. */
+/**
+ * Tries to put a victim back. That succeeds if each affected draft still fits, either on its agent
+ * or on one of the `roomy` agents. Returns whether the victim was spared.
+ */
 function trySparing(
   state: PreemptionState,
   group: TaskGroup,
@@ -94,7 +101,7 @@ function trySparing(
   const moved: Placed[] = [];
   for (const { placed } of affected) {
     const agent = [placed.agent, ...roomy].find(
-      (it) => obstacleOn(forecast, group, it) === undefined,
+      (candidate) => obstacleOn(forecast, group, candidate) === undefined,
     );
     if (agent === undefined) break;
     moved.push(forecast.place(group, agent));

@@ -3,7 +3,7 @@ import type { Budgets } from './budgets.ts';
 import type { Forecast } from './forecast.ts';
 import type { VictimOrder } from './victimOrder.ts';
 
-/** What all decisions of a pass share. */
+/** The state that all decisions of one preemption pass share and update. */
 export interface PreemptionState {
   readonly forecast: Forecast;
   readonly order: VictimOrder;

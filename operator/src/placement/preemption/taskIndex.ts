@@ -18,13 +18,16 @@ import { type CountedClass, classOf, sizeKey } from '../../sharing/taskClasses.t
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Rank } from './rules.ts';
 
-/** What a task's job says about it now. The task's Pod has only the values of its creation. */
+/**
+ * The current role, tier, priority and gang of a task, read from its job. The task's Pod shows only
+ * the values from the time of its creation.
+ */
 export interface Standing extends Rank, Pick<TaskGroup, 'gang'> {
   /** How many ready tasks the job can lose before it falls below `sla.minAvailable`. */
   readonly spare: number;
 }
 
-/** The running tasks of one class that tolerate the same taints. */
+/** Counts the running tasks that have the same `TaskClass` and tolerate the same taints. */
 export interface RunningClass extends CountedClass {
   /** The key in `TaskKind.classes`. */
   readonly id: string;
@@ -36,7 +39,11 @@ export interface RunningClass extends CountedClass {
   newestMs: number;
 }
 
-/** The tasks of one rank whose Pods are charged to the same tier. */
+/**
+ * All tasks that have the same current role, tier and priority, and whose Pods are charged to the
+ * same tier. The rules of preemption treat them alike, so a search can rule out a whole kind in one
+ * step.
+ */
 export interface TaskKind {
   readonly rank: Rank;
   readonly chargedTier: Tier;
@@ -48,20 +55,23 @@ export interface TaskKind {
   staying: number;
 }
 
-/** The tasks of one agent, and what production work could take from them. */
+/** The tasks on one agent, with sums that show how much a production task could preempt there. */
 export interface Stock {
   readonly tasks: readonly TaskView[];
   readonly used: Resources;
-  /** The sum and the maximum of the resources of the staying tasks below production. */
+  /** The total resources of the tasks that are below production and not terminating. */
   readonly lower: Resources;
+  /** The largest amount of each resource that one of the tasks in `lower` uses. */
   readonly largest: Resources;
-  /** The roles of those of them whose job has no `sla.minAvailable`. */
+  /** The roles of the tasks in `lower`, leaving out tasks whose job has `sla.minAvailable`. */
   readonly roles: readonly string[];
-  /** The entry of each task, in the same order. */
+  /** One entry for each of `tasks`, in the same order. */
   readonly entries: readonly Entry[];
 }
 
-/** How a task is counted. The entry stays the same while the task and its standing do. */
+/**
+ * Links a task to its kind and class. An entry is replaced when the task or its `Standing` changes.
+ */
 interface Entry {
   readonly task: TaskView;
   readonly kind: TaskKind;
@@ -73,7 +83,7 @@ const MAX_CACHED_AMOUNTS = 4;
 const NO_STOCK: Stock = { tasks: [], used: {}, lower: {}, largest: {}, roles: [], entries: [] };
 
 /**
- * The running tasks by agent, rank and job. It is kept from one pass to the next and reads only the
+ * Indexes the running tasks by agent, kind and job. The index outlives a pass and updates only the
  * agents that changed, so that no decision has to visit every task.
  */
 export class TaskIndex {
@@ -83,7 +93,10 @@ export class TaskIndex {
   #amounts: { readonly kinds: readonly TaskKind[]; readonly of: (stock: Stock) => Resources }[] =
     [];
   #kindList: readonly TaskKind[] | undefined;
-  /** Classes that lost their last task in this update. They keep `newestMs` if they get another. */
+  /**
+   * The entries whose class became empty during the current update. Such a class is deleted only at
+   * the end of the update, so that it keeps `newestMs` if it gets another task.
+   */
   readonly #emptied: Entry[] = [];
   #standingsVersion: number | undefined;
   /** The number of tasks. */
@@ -91,7 +104,10 @@ export class TaskIndex {
   /** Increases whenever an update changes the index. */
   changes = 0;
 
-  /** Replaces the tasks of the given agents. `version` changes with any standing's rank. */
+  /**
+   * Replaces the tasks of the given agents. The caller must pass a new `version` whenever
+   * `standingOf` may give a different tier, priority or gang for any task.
+   */
   update(
     tasksByAgent: Iterable<readonly [AgentId, readonly TaskView[]]>,
     standingOf: (task: TaskView) => Standing,
@@ -121,7 +137,10 @@ export class TaskIndex {
     return this.#byJob.get(task.jobUid)?.get(task)?.running as RunningClass;
   }
 
-  /** Returns a test for the agents that have a task of one of the kinds, for about so many calls. */
+  /**
+   * Returns a function that tests whether an agent runs a task of one of the kinds. `calls` is the
+   * expected number of tests; it decides whether building a set of agents is worth the cost.
+   */
   agentsWith(kinds: readonly TaskKind[], calls: number): (agent: AgentId) => boolean {
     if (kinds.length === 0) return () => false;
     if (kinds.reduce((sum, { tasks }) => sum + tasks.size, 0) > calls) {
@@ -132,10 +151,15 @@ export class TaskIndex {
     return (agent) => ids.has(agent);
   }
 
-  /** Returns a function that adds up a stock's tasks of these kinds. Equal questions share its cache. */
+  /**
+   * Returns a function that sums the resources of these kinds of tasks on one agent. Calls with the
+   * same kinds get the same function, which caches its results.
+   */
   amountsIn(kinds: readonly TaskKind[]): (stock: Stock) => Resources {
     const known = this.#amounts.find(
-      (it) => it.kinds.length === kinds.length && it.kinds.every((kind, at) => kind === kinds[at]),
+      (cached) =>
+        cached.kinds.length === kinds.length &&
+        cached.kinds.every((kind, at) => kind === kinds[at]),
     );
     if (known !== undefined) return known.of;
     const wanted = new Set(kinds);
@@ -158,9 +182,10 @@ export class TaskIndex {
   }
 
   /**
-   * Returns few allocations from which the same consumption and free resources follow as from all
-   * tasks: one per agent without a role, and one per kind without an agent. Only agents with
-   * reservations or taints, and closed agents, keep their tasks.
+   * Returns a short list of allocations that gives the same consumption and free resources as all
+   * tasks would. Each agent gets one allocation without a role, and each kind gets one without an
+   * agent. Tasks are listed singly only on agents that have reservations or taints, or that are
+   * closed.
    */
   condensed(agents: readonly AllocatorAgent[]): readonly Allocation[] {
     const base = { framework: JOBS_FRAMEWORK, revocable: NO_RESOURCES, kind: 'task' } as const;
@@ -182,7 +207,7 @@ export class TaskIndex {
     return allocations;
   }
 
-  /** Enters the tasks again whose standing has changed. */
+  /** Indexes those tasks again whose `Standing` has changed. */
   #rerank(standingOf: (task: TaskView) => Standing): void {
     const outdated: TaskView[] = [];
     for (const entries of this.#byJob.values()) {
@@ -283,7 +308,9 @@ const isAlike = (left: Standing, right: Standing): boolean =>
   Number.isFinite(left.spare) === Number.isFinite(right.spare);
 
 function stockOf(tasks: readonly TaskView[], entries: readonly Entry[]): Stock {
-  const lower = entries.filter((it) => it.kind.rank.tier !== 'production' && !it.task.deleting);
+  const lower = entries.filter(
+    (entry) => entry.kind.rank.tier !== 'production' && !entry.task.deleting,
+  );
   const amounts = lower.map(({ running }) => running.resources);
   const unbound = lower.filter(({ standing }) => !Number.isFinite(standing.spare));
   return {
@@ -291,7 +318,10 @@ function stockOf(tasks: readonly TaskView[], entries: readonly Entry[]): Stock {
     entries,
     used: sumOf(entries.map(({ running }) => running.resources)),
     lower: sumOf(amounts),
-    largest: amounts.reduce((most, it) => (fits(it, most) ? most : max(most, it)), NO_RESOURCES),
+    largest: amounts.reduce(
+      (most, amount) => (fits(amount, most) ? most : max(most, amount)),
+      NO_RESOURCES,
+    ),
     roles: unbound.map(({ kind }) => kind.rank.role),
   };
 }

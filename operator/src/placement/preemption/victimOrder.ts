@@ -17,10 +17,13 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { Forecast } from './forecast.ts';
 import type { Standing, TaskKind } from './taskIndex.ts';
 
-/** A waiting task gets other room, if there is any, rather than wait longer for a task to end. */
+/** A task that takes longer than this to stop is slow. A waiting task prefers any other room. */
 export const MAX_WAIT_MS = 120_000;
 
-/** The cost of a preemption. The first number that differs decides, and less is better. */
+/**
+ * The cost of a preemption, as a list of criteria that `VictimOrder.damageOf` describes. Two lists
+ * are compared at the first number that differs, and less is better.
+ */
 export type Damage = readonly number[];
 
 export function compareDamage(left: Damage, right: Damage): number {
@@ -31,23 +34,26 @@ export function compareDamage(left: Damage, right: Damage): number {
   return 0;
 }
 
-/** Roles are sorted again after one loss for every so many roles, so that many roles cost no more. */
+/**
+ * The roles are sorted again after one victim for every this many roles. With up to this many
+ * roles, that is after each victim; with more roles, the cost for each victim stays about the same.
+ */
 const ROLES_PER_LOSS = 20;
 
-/** Decides which of the possible victims go first. */
+/** Ranks possible victims by the damage that their eviction causes. */
 export class VictimOrder {
   readonly #forecast: Forecast;
   readonly #roles: ReadonlyMap<string, RoleSpec>;
   readonly #wasRefused: (uid: string) => boolean;
   readonly standingOf: (task: TaskView) => Standing;
-  /** The ready tasks that each job loses in the forecast. */
+  /** The number of ready tasks that each job loses in the forecast, by job uid. */
   readonly #lost = new Map<string | undefined, number>();
-  /** The staying tasks that each gang loses in the forecast. */
+  /** The number of members that each gang loses as victims in the forecast, by job uid. */
   readonly #lostMembers = new Map<string | undefined, number>();
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
   readonly #shares = new Map<string, readonly number[]>();
   readonly #held = new Map<string, Resources>();
-  /** The losses that `#held` does not have yet. */
+  /** The removed and restored tasks that are not yet reflected in `#held`. */
   #unsummed: (readonly [TaskView, 1 | -1])[] = [];
   #unsortedLosses = 0;
   #places: ReadonlyMap<string, number> | undefined;
@@ -64,13 +70,16 @@ export class VictimOrder {
     this.standingOf = standingOf;
   }
 
-  /** Returns when a task started. A gang counts from the start of the last member that it needs. */
+  /**
+   * Returns when a task started. A member of a gang counts as started no earlier than the time at
+   * which the gang reached its minimum.
+   */
   runsSinceMs(task: TaskView): number {
     const isMember = this.standingOf(task).gang !== undefined;
     return Math.max(startOf(task), isMember ? this.#gangOf(task).sinceMs : 0);
   }
 
-  /** Returns how many members the task's gang has after the losses that were noted. */
+  /** Returns how many members the task's gang has left without the victims chosen so far. */
   membersLeft(task: TaskView): number {
     return this.#gangOf(task).members - (this.#lostMembers.get(task.jobUid) ?? 0);
   }
@@ -78,7 +87,9 @@ export class VictimOrder {
   #gangOf(task: TaskView) {
     const known = this.#gangs.get(task.jobUid);
     if (known !== undefined) return known;
-    const members = this.#forecast.index.tasksOfJob(task.jobUid).filter((it) => !it.deleting);
+    const members = this.#forecast.index
+      .tasksOfJob(task.jobUid)
+      .filter((member) => !member.deleting);
     const starts = members.map(startOf).sort((left, right) => left - right);
     const sinceMs = starts.slice(0, this.standingOf(task).gang?.minCount).at(-1) ?? 0;
     const gang = { members: members.length, sinceMs };
@@ -86,7 +97,10 @@ export class VictimOrder {
     return gang;
   }
 
-  /** Notes that a task will end (1) or stay after all (-1), for its role's share and its job. */
+  /**
+   * Records that a task will end (1), or will stay after all (-1). That changes its role's share,
+   * and the number of tasks that its job can still lose.
+   */
   noteLoss(task: TaskView, by: 1 | -1): void {
     if (isServing(task)) this.#lost.set(task.jobUid, (this.#lost.get(task.jobUid) ?? 0) + by);
     this.#unsummed.push([task, by]);
@@ -167,21 +181,24 @@ export class VictimOrder {
       if (spare === Number.POSITIVE_INFINITY || !isServing(task)) continue;
       const before = victims
         .slice(0, at)
-        .filter((it) => it.jobUid === task.jobUid && isServing(it));
+        .filter((victim) => victim.jobUid === task.jobUid && isServing(victim));
       if (before.length + (this.#lost.get(task.jobUid) ?? 0) >= spare) needed += 1;
     }
     return needed;
   }
 
-  /** The position of a role, where 0 is the role furthest above its share. */
+  /**
+   * Returns the position of a role in the order of victims. Position 0 is furthest above its share.
+   */
   placeOf(role: string): number {
     this.#places ??= this.#orderRoles();
     return this.#places.get(role) ?? 0;
   }
 
   /**
-   * Compares roles as the allocator does: siblings by weighted share, from the root down, and a
-   * role within its guarantee before all others. Positive if `left` has the higher share.
+   * Compares two roles as the allocator does. It compares their weighted shares level by level from
+   * the root, and a role within its guarantee counts as lowest. The result is positive if `left`
+   * has the higher share.
    */
   compareShares(left: string, right: string): number {
     return compareDamage(this.#sharesOf(left), this.#sharesOf(right));
@@ -221,7 +238,10 @@ export class VictimOrder {
     return new Map(roles.map(({ role }, place) => [role, place]));
   }
 
-  /** Returns what each role and each `ownPath` holds after the losses. */
+  /**
+   * Returns the resources that each role uses without the victims. The entry under `ownPath(role)`
+   * excludes the role's sub-roles.
+   */
   #heldNow(): ReadonlyMap<string, Resources> {
     if (this.#held.size === 0)
       for (const { rank, resources } of this.#forecast.index.kinds())
@@ -252,7 +272,10 @@ const totalOf = memoize((agents: Forecast['agents']) =>
   sumOf(Array.from(agents.values(), ({ total }) => total)),
 );
 
-/** A node's clock may be wrong, so it measures only the time from the Pod's arrival to its start. */
+/**
+ * Returns when a task started, by the API server's clock. A node's clock may be wrong, so it is
+ * used only for the duration between the Pod's arrival on the node and its start.
+ */
 function startOf({ pod, createdAtMs, startedAtMs }: TaskView): number {
   const arrivedMs = timeOf(pod.status?.startTime) ?? createdAtMs;
   return createdAtMs + Math.max(0, (startedAtMs ?? arrivedMs) - arrivedMs);

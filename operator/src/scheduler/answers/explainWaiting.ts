@@ -17,7 +17,6 @@ import {
   type SimulationSources,
 } from '../../placement/gather/gatherSimulation.ts';
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
-import { NO_HELP } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto } from '../../placement/quotaChecks.ts';
 import type { Simulation } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
@@ -67,22 +66,24 @@ export function explainWaiting(
   const simulation = simulate(sources, group, sources.snapshot().snapshot, { gatheredFor });
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
   const why = whyNotPreempting(role, { sinceMs, nowMs });
+  const noPlan = preemption?.whyNot(group.jobKey);
   const report = decidePendingReport(simulation, group, {
     roomBeingMade: beingMade,
     whyNotPreempting: () => {
-      if (why === undefined) return preemption?.whyNot(group.jobKey);
+      if (why === undefined) return noPlan?.why;
       return preemption?.propose(group, []).plans[0]?.victims.length ? why : undefined;
     },
   });
   const held = gathering && describeGathering(gathering);
   // Room for one member is not enough for a gang, so it does not only wait for an offer.
-  const ofGang = group.gang && (preemption?.whyNot(group.jobKey) ?? beingMade);
+  const ofGang = group.gang && (noPlan?.why ?? beingMade);
   if (report.fits && held === undefined && ofGang === undefined) return report;
   const isServed = beingMade !== undefined || gathering?.phase === 'Starting';
   // The borrowers are named only if their room could help.
   const isHindered =
     why !== undefined ||
-    preemption?.whyNot(group.jobKey)?.startsWith(NO_HELP) === true ||
+    noPlan?.kind === 'noVictims' ||
+    noPlan?.kind === 'noAgent' ||
     quotaVeto(simulation.quota, group)?.limitOf === group.role ||
     exceedsAllowedAgents(simulation, group);
   const shares = isServed || isHindered ? undefined : preemption?.shares();

@@ -82,7 +82,7 @@ function reportOfSnapshot(sources: ClusterSources, waiting: WaitingGroup): Pendi
   const byJob = reports.get(gathered) ?? new Map<string, Entry>();
   reports.set(gathered, byJob);
   const known = byJob.get(waiting.group.jobUid);
-  const input = { ...waiting, preemption: waiting.preemption?.whyNot(waiting.group.jobKey) };
+  const input = { ...waiting, preemption: waiting.preemption?.whyNot(waiting.group.jobKey)?.why };
   const maxAgeMs = world.nodes.size * MAX_AGE_MS_PER_AGENT;
   if (known && Math.abs(nowMs - known.atMs) < maxAgeMs && equalJson(known.input, input))
     return known.report;

@@ -49,8 +49,8 @@ export interface PlannedTask {
 }
 
 /**
- * Carries out the plans for one workload, as far as the API server agrees. The preemptions are
- * recorded in one write before any Pod is changed; the workload's reconcile continues from there.
+ * Carries out the plans for one workload, as far as the API server would allow them. It records the
+ * preemptions in one write and changes no Pod; the preemption controller evicts the victims later.
  * Output: the cause, if the API server has refused an eviction.
  */
 export async function applyPlans(
@@ -65,7 +65,8 @@ export async function applyPlans(
   if (workload === undefined || agreed.length === 0) return refusal;
   const { holds } = tools;
   const evicting = agreed.filter(({ plan }) => plan.victims.length > 0);
-  // Other tasks may take quota during the requests, so the next pass checks it again.
+  // Other tasks may take quota during the calls to the API server, so the next pass must check the
+  // quota again.
   const isUnchecked = evicts && forecast.quota !== undefined;
   holds.expect(
     agreed.map((entry) => ({
@@ -82,8 +83,9 @@ export async function applyPlans(
 }
 
 /**
- * Like `applyPlans` for the missing members of a gang: all plans are recorded in one write, or none
- * is. The places are stored too, so that a new leader starts the rest of a half-started gang.
+ * Carries out the plans for the missing members of a gang. Either all plans are recorded in one
+ * write, or none is. The agent of each member is stored too, so that a new leader can start the
+ * rest of a half-started gang.
  */
 export async function applyWhole(
   tools: PlanTools,
@@ -115,7 +117,10 @@ export async function applyWhole(
   return undefined;
 }
 
-/** Lets one record evict for several members if there are more than `most`. Gathered holds cover the rest. */
+/**
+ * Merges plans if there are more than `most`, so that one record evicts the victims of several
+ * members. The members without a record of their own still have their holds in `status.gathering`.
+ */
 function inFewRecords(planned: readonly PlannedTask[], most: number): readonly PlannedTask[] {
   if (planned.length <= most) return planned;
   const merged: PlannedTask[] = [];
@@ -129,8 +134,9 @@ function inFewRecords(planned: readonly PlannedTask[], most: number): readonly P
 }
 
 /**
- * Agrees to the plans before the first whose Pod would not be admitted, or whose victims cannot all
- * be evicted. Later plans may count on the room of that one.
+ * Asks the API server, with dry runs, whether it would admit the new Pods and evict the victims.
+ * Returns the plans up to the first refused one. Later plans are dropped too, because they may
+ * count on the room that the refused plan would have made.
  */
 async function askServer(
   tools: PlanTools,
@@ -198,7 +204,10 @@ export async function record(
   }
 }
 
-/** True if the room was made in vain for a gated Pod that its controller has replaced by this one. */
+/**
+ * True if the record was abandoned for an earlier gated Pod, which its controller has replaced by
+ * this task's Pod. Such a record counts as an earlier attempt for the task.
+ */
 const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
   task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
 
@@ -211,7 +220,7 @@ function newRecord(
   const { agent, victims, rule = victims.length > 0 ? 'TierAboveVictims' : 'NoVictims' } = plan;
   // An id may be no longer than the longest name of a Pod.
   const podName = task.podName.slice(0, 245);
-  // Attempt numbers come from the ids, because older attempts may have left the list.
+  // Attempts are not counted but read from the ids, because older records may have been dropped.
   const attempts = workload.records.preemptions
     .filter((former) => podNameOf(former) === podName || isForPredecessor(former, task))
     .map(attemptOf);

@@ -8,12 +8,14 @@ import { leavingTasks } from './gatherPreemption.ts';
 
 /** Numbers that increase when an input of the preemption decisions changes. */
 export interface ClusterVersion {
-  /** Agents and the labels of namespaces. */
+  /** Increases when an agent or a namespace changes. */
   readonly agents: number;
   readonly all: number;
 }
 
-/** Detects changes between passes, so that a cluster at rest costs no decisions. */
+/**
+ * Detects changes between passes, so that no search is repeated while the cluster stays the same.
+ */
 export class VersionWatch {
   readonly #sources: PreemptionSources;
   #podChanges = 0;

@@ -16,9 +16,10 @@ interface GuaranteeFacts {
 }
 
 /**
- * Returns the victims whose end takes another role below its guarantee. They must end before the
- * others are evicted. Room is kept for a guarantee only while it is unmet, so the replacements of
- * other victims could take that room first.
+ * Returns the victims that must end before the others are evicted: those whose end takes another
+ * role below its guarantee. The allocator keeps room for a guarantee only while it is unmet. If the
+ * other victims ended first, their replacements could take the room that this guarantee is about to
+ * need.
  */
 export function decideFirstVictims<V extends Victim>(
   victims: readonly V[],

@@ -27,7 +27,7 @@ export function queuesOf(group: TaskGroup): readonly string[] {
   return queues;
 }
 
-/** Returns a key that the groups of a role share if their tasks need the same. */
+/** Returns a key that groups share if they have the same role, tier, priority and requirements. */
 export const requirementsOf = (group: TaskGroup): string => queuesOf(group).at(-2) as string;
 
 function readQueues(group: TaskGroup): readonly string[] {

@@ -2,11 +2,12 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { isEmpty, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { type HoldState, holdKey, isWhole } from '../../capacity/hold.ts';
-import { checksReading, failedCheck, sentenceAbout } from '../../placement/fitChecks.ts';
+import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
 import { delayOn } from '../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../placement/preemption/obstacle.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
+import { sentenceAbout } from '../../placement/vetoes.ts';
 import type { GatheredHolds } from '../holds/gatheredHolds.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Verdict } from '../holds/holds.ts';
@@ -117,10 +118,10 @@ function placeWhole(
   if (staying !== undefined) return broken(`cannot wait for ${staying.key}, ${STUCK}`);
   const obstacle = isPending ? obstacleOn(forecast, group, agent, { ignoresSpread }) : undefined;
   const isForGuarantee =
-    obstacle?.code.startsWith('HeldForGuarantee') === true && obstacle.limitOf === undefined;
+    obstacle?.veto.code === 'HeldForGuarantee' && obstacle.limitOf === undefined;
   if (obstacle !== undefined && !(isForGuarantee && request.purpose.yieldsTo === 'nothing'))
     return broken(
-      `cannot start on ${request.agent}, which ${sentenceAbout(obstacle.code, obstacle.sentence)}`,
+      `cannot start on ${request.agent}, which ${sentenceAbout(obstacle.veto, obstacle.sentence)}`,
     );
   const { awaitsQuota, awaitsTasks } = isForGuarantee
     ? { awaitsQuota: false, awaitsTasks: true }

@@ -3,7 +3,10 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { max } from '../../../../common/model/resources.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 
-/** Returns the agents of a workload's staying tasks, and of its instances that have a whole hold. */
+/**
+ * Returns one agent for each task of a workload that keeps running, and for each instance with a
+ * hold.
+ */
 export const membersOf = (
   { forecast, whole }: GatheredState,
   { jobKey, jobUid }: TaskGroup,
@@ -12,7 +15,10 @@ export const membersOf = (
     ({ agent }) => agent,
   );
 
-/** Gives the members of a gang one group. During an update it has the size of the larger template. */
+/**
+ * Gives all waiting members of a gang the same group, so that they can be planned together. If
+ * their sizes differ, as during an update, that group has the largest amount of each resource.
+ */
 export function inOneGroup(tasks: readonly PendingTask[]): readonly PendingTask[] {
   const groups = [...new Set(tasks.map(({ group }) => group))];
   if (groups.length === 1) return tasks;

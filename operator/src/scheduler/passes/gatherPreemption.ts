@@ -33,8 +33,8 @@ export interface PreemptionSources extends IndexSources {
 export type GatheredState = PreemptionState & EnteredHolds;
 
 /**
- * Builds the state from which preemptions are decided. Leaving tasks count as gone, and each hold
- * that can still be met counts as a running task.
+ * Builds the state from which preemptions are decided. Terminating tasks count as gone, and each
+ * hold whose room will still come counts as a running task.
  */
 export function gatherPreemption(
   sources: PreemptionSources,
@@ -96,11 +96,17 @@ function forecastOf(
   });
 }
 
-/** The job scheduler answers its offers at once, so only those of other frameworks are rescinded. */
+/**
+ * Returns the offers to external frameworks. Mezzo's own scheduler answers its offers immediately,
+ * so they never need to be rescinded.
+ */
 export const rescindableOffers = ({ allocation }: Pick<PreemptionSources, 'allocation'>) =>
   allocation.offers().filter(({ framework }) => framework !== JOBS_FRAMEWORK);
 
-/** `roles` may differ from those of the snapshot in their reclaim policies. */
+/**
+ * Returns the quota that tasks use, without holds and offers. In a preview, `roles` may have other
+ * reclaim policies than the roles of the snapshot.
+ */
 function quotaOf(
   { world, index }: Pick<PreemptionSources, 'world' | 'index'>,
   gathered: GatheredSnapshot,
@@ -108,7 +114,8 @@ function quotaOf(
 ): QuotaUse | undefined {
   if (!roles.some(hasQuota)) return undefined;
   const { agents, sums, roles: actual } = gathered.snapshot;
-  // The sums have the preemptible tasks only while reclaim is on.
+  // The running sums track preemptible tasks only while reclaim is on, so a preview that switches
+  // it cannot use them.
   const ofTasks =
     sums && hasReclaim(roles) === hasReclaim(actual)
       ? sums.withoutHolds()

@@ -4,12 +4,17 @@ import type { PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 
-/** Production tasks wait for a pass, so it gets more of a turn than other background work. */
+/**
+ * The weight of a pass among background work. It is high, because production tasks wait for passes.
+ */
 const PASS_WEIGHT = 4;
 
 /**
- * The cluster as one pass sees it. The pass lets other work run between its decisions, and keeps
- * deciding from what it read before. It must call `refresh` and decide again before it applies anything.
+ * Caches the cluster state and the waiting groups (*contenders*) for one preemption pass.
+ *
+ * A pass runs in *slices*, and lets other work run between them. It keeps deciding from the cached
+ * data, which may then be outdated. Before it applies a plan from such data, it must call `refresh`
+ * and decide again.
  */
 export class Pass {
   readonly #tools: PlanTools;
@@ -37,7 +42,7 @@ export class Pass {
     return of;
   }
 
-  /** Every write outdates the state. */
+  /** Drops the cached state. Call it after every write to the cluster. */
   dropState(): void {
     this.#formerVisits = this.visits;
     this.#state = undefined;
@@ -56,7 +61,7 @@ export class Pass {
     this.#contenders = undefined;
   }
 
-  /** Returns a contender as it was last read, or undefined if its tasks no longer need room. */
+  /** Returns the current version of a contender, or undefined if its tasks no longer need room. */
   latest(contender: Contender): Contender | undefined {
     const [all, queue] = [this.contenders(), contender.queues.at(-1)];
     return all.includes(contender) ? contender : all.find(({ queues }) => queues.at(-1) === queue);
@@ -64,22 +69,23 @@ export class Pass {
 
   /** True if other work has run since the state or the contenders were read. */
   get isAged(): boolean {
-    return [this.#state, this.#contenders].some((it) => it && it.slice !== this.#slice);
+    return [this.#state, this.#contenders].some((cached) => cached && cached.slice !== this.#slice);
   }
 
   get hasYielded(): boolean {
     return this.#slice > 0;
   }
 
-  /** Drops what has aged, so that it is read again. */
+  /** Drops the cached data that was read in an earlier slice, so that it is read again. */
   refresh(): void {
     if (this.#state?.slice !== this.#slice) this.dropState();
     if (this.#contenders?.slice !== this.#slice) this.dropContenders();
   }
 
   /**
-   * True once half of `sliceMs` is used, because the next decision may take the other half. Slices
-   * after the first also continue while the `TurnBudget` has time left.
+   * True if the pass should let other work run. That is the case once half of `sliceMs` is used,
+   * because the next decision may take the other half. Slices after the first last longer if the
+   * `TurnBudget` has time left.
    */
   get isSliceOver(): boolean {
     const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;
@@ -87,7 +93,7 @@ export class Pass {
     return sliceMs === 0 || this.#slice === 0 || !turnBudgetOf(clock).hasTime();
   }
 
-  /** Like `inSlices`, but continues the pass's current slice. */
+  /** Runs a generator to its end, and lets other work run whenever the pass's slice is over. */
   async run<T>(steps: Generator<void, T>): Promise<T> {
     for (;;) {
       const step = steps.next();

@@ -14,27 +14,36 @@ import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 import { decideWithoutYielding } from './yieldingHolds.ts';
 
-/** A group that finds room may go on for longer, so that its instances share a grace period. */
+/**
+ * Maximum number of visits for a group that keeps finding room. It is high, so that the victims of
+ * many instances are evicted together and their grace periods overlap.
+ */
 export const MAX_GROUP_VISITS = 500_000;
 
 /** The result of one group's turn in a pass. */
 export interface Turn extends Omit<Decision, 'plans'> {
-  /** The plans that need a record or a hold. The room of other plans is free, and will be offered. */
+  /**
+   * The plans that need a preemption record or a hold. The other plans use free room, which the
+   * allocator will offer anyway.
+   */
   readonly due: readonly PlannedTask[];
   /** True if the plans are those of a gang, and must be applied together or not at all. */
   readonly isWhole: boolean;
   readonly hasPlans: boolean;
   /** True if the group was not examined, because there was no victim and no offer to rescind. */
   readonly awaitsOffers: boolean;
-  /** True if room of the group's own was taken out of the forecast. */
+  /** True if the group's own holds were removed from the forecast, which is then outdated. */
   readonly hasChangedState: boolean;
 }
 
-/** Finds room for the waiting tasks of one group, and promises it in the forecast. */
+/**
+ * Finds room for the waiting tasks of one group, and places them in the forecast. It writes
+ * nothing.
+ */
 export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
   const { forecast, gathered } = state;
   const { group, sinceMs } = contender.tasks[0];
-  // An update has waited before it stopped the old task.
+  // An update has already waited for the delay before reclaim, before it stopped the old task.
   const hasWaited = contender.tasks.some((task) =>
     state.hasWaited.has(holdKey({ ...group, ...task })),
   );
@@ -48,7 +57,8 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
   const isWhole = wanted.whole !== undefined;
   const victims = hasVictims(state, group, terms);
   const { usable, kept } = splitGatherers(tools, state, group);
-  // Room that comes is held only for work that would otherwise preempt whoever takes it.
+  // The room of terminating tasks is held only for a group that would otherwise preempt the task
+  // that takes this room.
   const mayHold = victims.now || (group.tier === 'production' && !terms.stopsNothing);
   const needsHold = isWhole || usable.length > 0;
   const mayRescind = forecast.hasOffers && !terms.stopsNothing;
@@ -73,8 +83,8 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
     plan.victims.length > 0 ||
     inHeldRoom !== undefined ||
     (plan.awaitsTasks ? mayHold || isWhole : needsHold || plan.rescind.length > 0);
-  // Preemption may still help once further tasks have run long enough.
-  const isFinal = !Number.isFinite(changesAtMs) || noPlan?.isBlocked === true;
+  // The failure is not final if further tasks become possible victims after their minimum run time.
+  const isFinal = !Number.isFinite(changesAtMs) || noPlan?.kind === 'blocked';
   const isExplained = isWhole || (victims.now && isFinal) || plans.length === wanted.tasks;
   return {
     due: plans.map((plan, at) => ({ plan, task: tasks[at] as PendingTask })).filter(isDue),
@@ -87,7 +97,7 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
   };
 }
 
-/** Leaves out the tasks whose gathered room suffices. */
+/** Leaves out the tasks that already have enough gathered room. */
 export function withoutPlace(tasks: readonly PendingTask[], own: JudgedGatherer | undefined) {
   if (own === undefined) return tasks;
   const served = new Set(own.places.map(({ hold }) => hold.instance));
@@ -95,7 +105,10 @@ export function withoutPlace(tasks: readonly PendingTask[], own: JudgedGatherer 
   return tasks.filter(({ instance }) => !served.has(instance));
 }
 
-/** A gang below its minimum wants room for all missing members, and for no others until it runs. */
+/**
+ * Returns how many tasks the search should find room for. A gang below its minimum needs room for
+ * all missing members together. Its further instances get room only once it runs.
+ */
 export function wantedOf(
   tools: PlanTools,
   state: GatheredState,
@@ -119,14 +132,16 @@ export function wantedOf(
 }
 
 const PACED: NoPlan = {
+  kind: 'waiting',
   why: 'reclaim for fair shares has reached its limit of tasks per minute, and continues after a pause',
-  isBlocked: false,
-  dependsOnAgentsOnly: false,
 };
 
-/** Only production work expects to preempt, so only it is told that there is nothing to preempt. */
+/**
+ * Explains that there is nothing to preempt. Only production groups get this message, because only
+ * they expect to preempt.
+ */
 function withoutVictims({ tier, role }: TaskGroup, { stopsNothing }: Terms): NoPlan | undefined {
   if (tier !== 'production' || stopsNothing) return undefined;
   const why = `${NO_HELP}: no running task has a lower tier, or a lower priority in role ${role}`;
-  return { why, isBlocked: false, dependsOnAgentsOnly: false };
+  return { kind: 'noVictims', why };
 }

@@ -9,6 +9,7 @@ import { roleTableOf } from '../../capacity/roleTable.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
 import { type Decision } from '../../placement/preemption/decidePreemption.ts';
 import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
+import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
@@ -37,7 +38,10 @@ export interface PreemptionOptions
   extends Omit<PlanTools, 'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents'> {
   /** The resources that do not count in dominant shares. */
   readonly fairnessExclude?: readonly string[];
-  /** If omitted, nothing is reclaimed for external frameworks, and they get no notice. */
+  /**
+   * If omitted, nothing is reclaimed for external frameworks, and they get no warning before
+   * evictions.
+   */
   readonly frameworks?: FrameworkParts;
   /** Watches that enqueue the workloads with an open preemption. */
   readonly watches: readonly Watch[];
@@ -48,20 +52,23 @@ export interface PreemptionController extends Controller {
   /** Runs one pass, which starts preemptions for waiting tasks. */
   consider(): Promise<void>;
   /** Returns why the last pass found no preemption for a workload, if it found none. */
-  whyNot(key: string): string | undefined;
-  /** Returns the entitlements of the roles and what they hold, as of the last seconds. */
+  whyNot(key: string): NoPlan | undefined;
+  /**
+   * Returns the entitlements of the roles and their use of resources. It may be a few seconds old.
+   */
   shares(): ShareBook;
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
   /**
-   * Returns the decision for tasks of a group, and changes nothing. `besides` are the agents on
-   * which other tasks of the group would start now. Waiting times and minimum run times do not apply.
+   * Returns the plans that a pass would make for tasks of a group, and changes nothing. `besides`
+   * has one agent for each other task of the group that is assumed to start now. Waiting times and
+   * minimum run times do not apply.
    */
   propose(group: TaskGroup, besides: readonly AgentId[], tasks?: number): Decision;
   /** Returns the tasks that the successors of an update would preempt now, and changes nothing. */
   proposeVictims(question: VictimQuestion): ProposedVictims;
 }
 
-/** The methods that change nothing. */
+/** The read-only methods of the controller. */
 export type PreemptionAnswers = Pick<
   PreemptionController,
   'whyNot' | 'propose' | 'proposeVictims' | 'shares'
@@ -96,7 +103,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     async consider() {
       if (isConsidering) return;
       isConsidering = true;
-      // Read before this leader writes its first record.
+      // The inherited records must be read before this leader writes a record of its own.
       inherited();
       try {
         await tryEach([passes, frameworkPasses], async (each) => await each?.run());
@@ -117,7 +124,10 @@ function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {
   const possible = new PossibleAgents();
   nodes.subscribeToChanges((event) => {
     if (event.kind !== 'modified') return;
-    const [before, now] = [event.previous, event.object].map((it) => [it.metadata.labels, it.spec]);
+    const [before, now] = [event.previous, event.object].map((node) => [
+      node.metadata.labels,
+      node.spec,
+    ]);
     if (!equalJson(before, now)) possible.clear();
   });
   return possible;
@@ -176,13 +186,14 @@ async function drive(
   const steps: Preemption[] = [];
   try {
     await tryEach(open, async (record) => {
-      // A pass may have abandoned the record during the evictions for the records before it.
+      // A pass may have abandoned this record while the victims of earlier records were evicted.
       const stored = workloads.get(key)?.records.preemptions.find(({ id }) => id === record.id);
       if (stored === undefined || !isOpen(stored)) return;
       const { evict, next } = decideStep(record, {
         nowMs: clock.nowMs(),
         placedOn: agents.get(record.instance) ?? ranOn(world, record),
-        // A Pending Pod is exempt from its disruption budget only until it runs.
+        // A Pending Pod does not wait for other victims, because its disruption budget would
+        // protect it once it runs.
         isDue: (task) =>
           !tools.frameworks?.warnings.protects(record, task) &&
           (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
@@ -215,8 +226,8 @@ function withShareAfter(
 }
 
 /**
- * Evicts the victims, each after noting the eviction on its workload. Stops at the first that the
- * API server protects, and returns why the instance needs other victims.
+ * Evicts the victims. Each eviction is first recorded on the victim's workload. If the API server
+ * refuses one, the function stops and returns the reason.
  */
 async function evictAll(
   tools: PlanTools,

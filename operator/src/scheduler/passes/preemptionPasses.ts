@@ -19,9 +19,9 @@ import { Pass } from './pass.ts';
 import { planRoom, type Turn } from './planRoom.ts';
 
 /**
- * The lanes of a pass, in order, with the number of agents and tasks that the decisions of each may
- * visit. That bounds the time of a pass, and no lane can use up another's turn. `retried` has the
- * production groups that got no room last time.
+ * A pass serves the waiting groups in these *lanes*, in this order. Each lane has its own budget of
+ * `Forecast.visits`, which bounds the time of a pass and keeps one lane from starving the next. The
+ * lane `retried` has the production groups that got no room in their last turn.
  */
 const LANES = [
   { lane: 'production', maxVisits: 150_000 },
@@ -29,30 +29,53 @@ const LANES = [
   { lane: 'preemptible', maxVisits: 25_000 },
 ] as const;
 
-/** The last decision about a group that got no further room. */
+/** The result of a group's last turn. It decides when the group needs another turn. */
 interface Outcome {
   readonly jobKey: string;
-  /** Undefined if the group is decided again in the next pass, even if nothing changes. */
+  /**
+   * The cluster version that the turn saw. Undefined if the group needs a turn in the next pass,
+   * even if nothing changes.
+   */
   readonly version: ClusterVersion | undefined;
   readonly noPlan: NoPlan | undefined;
   /** True if the group was not examined, because there was no victim and no offer to rescind. */
   readonly awaitsOffers: boolean;
-  /** When the decision may change by time alone. */
+  /** The time at which the result may change although the cluster does not. */
   readonly changesAtMs?: number;
   readonly stopsNothing?: boolean | undefined;
   /** The number of waiting members, if the group is a gang. */
   readonly tasks?: number | undefined;
 }
 
-/** Looks for room for the waiting tasks, one pass at a time. */
+/**
+ * Finds room for waiting tasks. A pass runs about once a second:
+ *
+ * 1. Check the existing holds, and abandon the preemptions whose room will not come (`HoldChecks`).
+ * 2. Give the room of terminating tasks to waiting production tasks (`divideComingRoom`).
+ * 3. Give each waiting group a *turn*, unless nothing has changed since its last one. A turn
+ *    searches for room and victims (`planRoom`). `LANES` and `decideTurns` set the order of the
+ *    turns.
+ * 4. If a turn has a plan, ask the API server whether it would allow the evictions and the new
+ *    Pods. Then store the plan in the workload's `status.preemptions`, which also creates a hold
+ *    (`applyPlans`).
+ * 5. Begin to gather room for a group that still has none (`GatheringPasses`).
+ * 6. Tell the workloads whose reason for waiting has changed.
+ *
+ * A pass evicts nothing. The preemption controller evicts the victims of the stored records
+ * (`decideStep`), so a new leader can continue the work.
+ *
+ * Example: a production task needs 2 CPUs, and all agents are full. Its turn chooses two
+ * preemptible tasks of 1 CPU on agent A, and stores a record. The controller evicts both. The hold
+ * keeps their room from other tasks, and the production task starts on A.
+ */
 export class PreemptionPasses {
   readonly #tools: PlanTools;
   readonly #versions: VersionWatch;
   /** The number of the last pass in which each queue had a turn. */
   readonly #turns = new Map<string, number>();
-  /** By the innermost queue of each waiting group. */
+  /** The last outcome of each waiting group. The key is the last entry of `Contender.queues`. */
   readonly #outcomes = new Map<string, Outcome>();
-  readonly #whyByJob = new Map<string, string>();
+  readonly #whyByJob = new Map<string, NoPlan>();
   readonly #errors: unknown[] = [];
   readonly #gathering: GatheringPasses;
   readonly #holdChecks: HoldChecks;
@@ -66,11 +89,14 @@ export class PreemptionPasses {
   }
 
   /** Returns why the last decision found no preemption for the workload, if it found none. */
-  whyNot(key: string): string | undefined {
+  whyNot(key: string): NoPlan | undefined {
     return this.#whyByJob.get(key);
   }
 
-  /** Errors: the first failed write, after all other workloads have had their turn. */
+  /**
+   * Runs one pass.
+   * Errors: the first failed write, after all other workloads have had their turn.
+   */
   async run(): Promise<void> {
     const { refusedEvictions, scheduler, holds, shares } = this.#tools;
     const pass = new Pass(this.#tools, () => this.#contenders(scheduler.waiting()));
@@ -93,12 +119,18 @@ export class PreemptionPasses {
     if (errors.length > 0) throw errors[0];
   }
 
-  /** Keeps one workload's failure from delaying the others. */
+  /**
+   * Postpones the error of a write to the end of the pass, so that it does not delay other
+   * workloads.
+   */
   async #tolerate<T>(write: Promise<T>): Promise<T | undefined> {
     return await write.catch((error: unknown) => void this.#errors.push(error));
   }
 
-  /** Returns the groups with tasks that need room, and forgets all other groups. */
+  /**
+   * Returns the groups whose tasks need room, and forgets the turns and outcomes of all other
+   * groups.
+   */
   #contenders(waiting: readonly PendingTask[]): readonly Contender[] {
     const { world, clock, holds, delayMs } = this.#tools;
     const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
@@ -120,7 +152,8 @@ export class PreemptionPasses {
       const { group, sinceMs } = all[0] as PendingTask;
       const preempting = all.filter(mayPreempt);
       const stopsNothing = preempting.length === 0;
-      // Most tasks get an offer within the first delay. A gang starts only through a pass.
+      // Most tasks get an offer within `delayMs`, so they are skipped until then. A gang is never
+      // skipped, because it can start only in room that a pass has held for it.
       if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
       const tasks = inOneGroup(stopsNothing || group.gang ? all : preempting).toSorted(byUrgency);
       return [{ queues: queuesOf(group), tasks: tasks as [PendingTask], stopsNothing }];
@@ -131,7 +164,9 @@ export class PreemptionPasses {
     return contenders;
   }
 
-  /** Gives tasks the room that other tasks are leaving by themselves. */
+  /**
+   * Holds the room of terminating tasks for waiting production tasks, unless it is held already.
+   */
   async #holdComingRoom(pass: Pass, version: ClusterVersion): Promise<void> {
     const { world, clock, holds, workloads, allocation } = this.#tools;
     const requests = holds.requests();
@@ -142,7 +177,7 @@ export class PreemptionPasses {
       ...workloads.gathering().map(({ key }) => key),
     ]);
     const rivals = productionRivals(
-      pass.contenders().filter((it) => this.#isDue(it, version, false)),
+      pass.contenders().filter((contender) => this.#isDue(contender, version, false)),
       hasOwnRoom,
     );
     if (rivals.length === 0) return;
@@ -156,7 +191,10 @@ export class PreemptionPasses {
     if (planned.length > 0) pass.dropContenders();
   }
 
-  /** Lets the groups whose last outcome may be outdated take turns, until the pass is spent. */
+  /**
+   * Gives a turn to each group whose last outcome may be outdated, until its lane's budget is used
+   * up.
+   */
   async #decide(pass: Pass, version: ClusterVersion): Promise<void> {
     const hasOffers = rescindableOffers(this.#tools).length > 0;
     const unsettled = pass
@@ -169,7 +207,8 @@ export class PreemptionPasses {
       for (const next of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
         if (pass.visits - before >= maxVisits) break;
         if (pass.isSliceOver) await pass.yield();
-        // The first production group is likely to get victims, and would have to search again.
+        // The first production group is likely to get a plan. It gets fresh data, because a plan
+        // from outdated data would have to be made again.
         if (lane === 'production' && pass.visits === before) pass.refresh();
         if (lane === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
         await this.#takeTurn(pass, next, version);
@@ -188,7 +227,7 @@ export class PreemptionPasses {
   async #takeTurn(pass: Pass, next: Contender, version: ClusterVersion): Promise<void> {
     const contender = pass.latest(next);
     if (contender === undefined || this.#isPaused(contender)) return;
-    // The turn counts before any write, so a workload whose writes fail does not stay first.
+    // The turn is recorded before any write, so a workload whose writes fail does not stay first.
     for (const queue of contender.queues) this.#turns.set(queue, this.#pass);
     const state = pass.state();
     const turn = planRoom(this.#tools, state, contender);
@@ -200,7 +239,7 @@ export class PreemptionPasses {
     } else if (!(await this.#serve(contender, turn, { state, version }))) pass.dropState();
   }
 
-  /** Returns the open preemptions of a gang that cannot start. */
+  /** Returns the open preemptions of a gang whose turn found no room for its other members. */
   #uselessOf({ tasks }: Contender, turn: Turn) {
     return turn.isWhole && turn.noPlan
       ? openPreemptions(this.#tools.workloads, tasks[0].group.jobKey)
@@ -224,9 +263,8 @@ export class PreemptionPasses {
       changesAtMs <= clock.nowMs() ||
       outcome?.stopsNothing !== stopsNothing ||
       outcome?.tasks !== (tasks[0].group.gang && tasks.length);
-    const isSame = noPlan?.dependsOnAgentsOnly
-      ? version?.agents === now.agents
-      : version?.all === now.all;
+    const isSame =
+      noPlan?.kind === 'noAgent' ? version?.agents === now.agents : version?.all === now.all;
     if (isSame && !isOutdated && !(awaitsOffers && hasOffers)) return false;
     return (scheduler.rejectionOf(tasks[0].group.jobKey)?.retryAtMs ?? 0) <= clock.nowMs();
   }
@@ -238,7 +276,9 @@ export class PreemptionPasses {
     return why !== undefined;
   }
 
-  /** Notes the outcome of a turn, and applies its plans. Returns false if `state` is outdated then. */
+  /**
+   * Records the outcome of a turn, and applies its plans. Returns false if that outdates `state`.
+   */
   async #serve(
     contender: Contender,
     turn: Turn,
@@ -248,7 +288,8 @@ export class PreemptionPasses {
     const { group } = tasks[0];
     const { jobKey } = group;
     const { due, noPlan, awaitsOffers, changesAtMs } = turn;
-    // An agent's refusal of a task ends by time alone.
+    // An agent's refusal of a task expires without changing the version, so such a group is
+    // retried.
     const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
     const queue = queues.at(-1) ?? '';
     this.#outcomes.set(queue, {
@@ -264,7 +305,7 @@ export class PreemptionPasses {
     if (useless.length > 0) {
       const why = 'cannot start, because other members of its gang have lost their room';
       await this.#tolerate(
-        abandon(this.#tools, jobKey, new Map(useless.map((it) => [it.instance, why]))),
+        abandon(this.#tools, jobKey, new Map(useless.map((record) => [record.instance, why]))),
       );
     }
     if (due.length === 0) return !turn.hasChangedState && useless.length === 0;
@@ -275,19 +316,19 @@ export class PreemptionPasses {
     return false;
   }
 
-  /** Asks the workloads to report a reason that has changed. */
+  /** Asks each workload whose reason for waiting has changed to update its status. */
   #publishOutcomes(): void {
     const { workloads, recorder } = this.#tools;
     const now = new Map<string, NoPlan>();
     for (const { jobKey, noPlan } of this.#outcomes.values()) if (noPlan) now.set(jobKey, noPlan);
     for (const key of new Set([...this.#whyByJob.keys(), ...now.keys()])) {
       const noPlan = now.get(key);
-      if (noPlan?.why === this.#whyByJob.get(key)) continue;
+      if (noPlan?.why === this.#whyByJob.get(key)?.why) continue;
       if (noPlan === undefined) this.#whyByJob.delete(key);
-      else this.#whyByJob.set(key, noPlan.why);
+      else this.#whyByJob.set(key, noPlan);
       const workload = workloads.get(key);
       workload?.requestReport();
-      if (workload !== undefined && noPlan?.isBlocked === true)
+      if (workload !== undefined && noPlan?.kind === 'blocked')
         recorder.event(workload.object, 'Warning', 'PreemptionBlocked', noPlan.why);
     }
   }
@@ -296,6 +337,6 @@ export class PreemptionPasses {
 const blocked = ({ jobKey }: TaskGroup, why: string): Outcome => ({
   jobKey,
   version: undefined,
-  noPlan: { why, isBlocked: true, dependsOnAgentsOnly: false },
+  noPlan: { kind: 'blocked', why },
   awaitsOffers: false,
 });

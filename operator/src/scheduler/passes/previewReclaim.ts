@@ -25,9 +25,11 @@ import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
 
 /**
- * Returns the tasks that a reclaim policy would stop at its level of the tree, once all waits and
- * minimum run times are over. It changes nothing, and searches as long as one group of a pass may.
- * Each step decides one group. If the task index changes meanwhile, it starts again without pauses.
+ * Returns the tasks that would be reclaimed if a role, or the top level, had the given policy. It
+ * assumes that all delays and minimum run times are over, and it changes nothing.
+ *
+ * The search ends after `MAX_GROUP_VISITS`. It yields before each group. If the running tasks
+ * change in the meantime, it starts again and no longer yields.
  * Does not: predict what frameworks would reclaim, because their demand is unknown.
  */
 export function* previewReclaim(
@@ -63,7 +65,10 @@ function withPolicy(roles: readonly RoleSpec[], { reclaim, role }: ImaginedPolic
     : roles.map((spec) => (spec.path === role ? { ...spec, sharing } : spec));
 }
 
-/** Returns the tasks that have no whole hold and may preempt, by group, the most urgent first. */
+/**
+ * Returns the waiting tasks that may preempt and whose room is not fully held yet. They are
+ * grouped, and the most urgent group comes first.
+ */
 function waitingGroups({ world, scheduler }: PlanTools, { whole }: GatheredState) {
   const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
   const held = new Set(whole.map(holdKey));

@@ -12,7 +12,7 @@ interface Question {
   readonly tasks: number;
 }
 
-/** See `PreemptionController.propose`. */
+/** Returns the plans that a pass would make for tasks of a group, and changes nothing. */
 export function proposeRoom(
   tools: PlanTools,
   group: TaskGroup,

@@ -93,7 +93,7 @@ function enterPlanned(state: GatheredState, { group, room, victims }: PlannedSuc
 }
 
 function whyNotMore(failures: readonly Decision[]): string | undefined {
-  const blocked = failures.find(({ noPlan }) => noPlan?.isBlocked === true);
+  const blocked = failures.find(({ noPlan }) => noPlan?.kind === 'blocked');
   const changesAtMs = Math.min(...failures.map((decision) => decision.changesAtMs));
   if (blocked !== undefined || !Number.isFinite(changesAtMs)) return blocked?.noPlan?.why;
   return `further tasks of other roles cannot be reclaimed before ${isoTime(changesAtMs)}`;

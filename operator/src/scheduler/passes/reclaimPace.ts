@@ -6,7 +6,7 @@ const PART_OF_ALL_TASKS = 1 / 20;
 
 /**
  * Limits how many tasks are reclaimed for fair shares per minute, so that a mistaken weight cannot
- * empty a cluster. A new leader begins a new minute.
+ * empty a cluster. The count is kept in memory, so a new leader starts from zero.
  */
 export class ReclaimPace {
   readonly #clock: Clock;
@@ -16,7 +16,10 @@ export class ReclaimPace {
     this.#clock = clock;
   }
 
-  /** Returns how many more tasks may be reclaimed now in a cluster with so many tasks. */
+  /**
+   * Returns how many more tasks may be reclaimed now. `tasks` is the number of tasks in the
+   * cluster.
+   */
   left(tasks: number): number {
     this.#recent = this.#recent.filter(({ atMs }) => this.#clock.monotonicMs() - atMs < WINDOW_MS);
     const most = Math.max(MIN_TASKS, Math.floor(tasks * PART_OF_ALL_TASKS));

@@ -39,7 +39,7 @@ export class RefusedEvictions {
     return { answers: new Map([...answers, ...entries]), wasRefused };
   }
 
-  /** The result is replaced whenever it changes. */
+  /** Returns the refusals. The result is the same object for as long as they do not change. */
   current(): Refusals {
     const nowMs = this.#clock.monotonicMs();
     for (const [uid, untilMs] of this.#untilMs) if (untilMs <= nowMs) this.#untilMs.delete(uid);

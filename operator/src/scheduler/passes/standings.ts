@@ -26,8 +26,9 @@ export interface IndexSources {
 }
 
 /**
- * A changed tier or priority applies at once, even to running tasks. The exception is whether a
- * task is revocable, which is fixed when its Pod is created.
+ * Returns a function that reads the current `Standing` of a task from its workload. A changed tier
+ * or priority applies immediately, even to running tasks. The exception is whether a task is
+ * revocable, which is fixed when its Pod is created.
  */
 export function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => Standing {
   const byJob = new Map<string, Standing | undefined>();
@@ -53,7 +54,7 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
       const gang = size && !childResources ? { gang: { minCount: size } } : {};
       return { role, tier, priority, spare: Number.POSITIVE_INFINITY, ...gang };
     }
-    // The members of a gang of guests may differ in rank.
+    // Each guest keeps its own role, tier and priority, because the members of a gang may differ.
     if (pod.guest !== undefined) return { ...job, role, tier, priority };
     const isSame = job.role === role && (job.tier === 'revocable') === (tier === 'revocable');
     const isLent = tier === 'revocable' || job.tier === 'revocable';

@@ -102,21 +102,21 @@ function crowdedDomains(simulation: Simulation, group: TaskGroup): readonly Node
   const rules = [
     ...(group.placement?.spread ?? []).map(({ topologyKey: key }) => ({
       key,
-      veto: `TopologySpread:${key}`,
+      code: 'TopologySpread',
     })),
     ...group.constraints
       .filter(({ operator }) => operator === 'MaxPerValue')
-      .map(({ attribute: key }) => ({ key, veto: `Constraint:${key}` })),
+      .map(({ attribute: key }) => ({ key, code: 'Constraint' })),
   ];
   return rules
     .filter(({ key }) => labelFor(key) !== HOSTNAME_LABEL)
-    .flatMap(({ key, veto }) => {
+    .flatMap(({ key, code }) => {
       const values = simulation.hosts
-        .filter(
-          (host) =>
-            fits(group.resources, host.resources) &&
-            failedCheck(host, context)?.veto(host, context) === veto,
-        )
+        .filter((host) => {
+          if (!fits(group.resources, host.resources)) return false;
+          const veto = failedCheck(host, context)?.veto(host, context);
+          return veto?.code === code && veto.detail === key;
+        })
         .flatMap(({ agent }) => agent.attributes[key] ?? []);
       return values.length === 0
         ? []

@@ -3,9 +3,12 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { Preemption } from '../workload.ts';
 
-/** The number of attempts for one task after which further attempts are delayed. */
+/** After this many abandoned preemptions for one task, each further attempt is delayed. */
 const FREE_ATTEMPTS = 3;
-/** Ends the message about a stuck victim. That victim is never chosen again, so no loop follows. */
+/**
+ * The last words of the message for a preemption that was abandoned because a victim does not end.
+ * Such a preemption causes no pause: the victim is never chosen again, so no loop can follow.
+ */
 export const STUCK = 'which does not end';
 const PAUSE = { firstMs: 30_000, longestMs: 600_000 };
 
@@ -15,8 +18,8 @@ export const attemptOf = ({ id }: Preemption): number =>
 export const podNameOf = ({ id }: Preemption): string => id.slice(0, id.lastIndexOf('.'));
 
 /**
- * Returns why a workload must not preempt now, if its preemptions keep being abandoned. Whatever
- * the cause is, each further attempt might stop tasks for nothing.
+ * Returns why a workload must not preempt now, or undefined if it may. A workload pauses if its
+ * preemptions keep being abandoned, because each further attempt might stop tasks for nothing.
  */
 export function decidePause(records: readonly Preemption[], nowMs: number): string | undefined {
   const last = records.at(-1);

@@ -9,11 +9,14 @@ export interface StepFacts<Victim> {
   readonly placedOn: string | undefined;
   /** False if the workload no longer needs the instance. */
   readonly isNeeded: boolean;
-  /** True if a former leader chose the victims and stopped none. */
+  /** True if a former leader chose the victims and evicted none of them. */
   readonly isInherited?: boolean;
   /** The victims that still hold resources. */
   readonly victims: readonly Victim[];
-  /** False while the victim must wait for the end of other victims. */
+  /**
+   * Returns false while the victim must not be evicted yet, for example until other victims have
+   * ended.
+   */
   readonly isDue: (victim: Victim) => boolean;
 }
 
@@ -25,7 +28,10 @@ export interface Step<Victim> {
 
 /** Time after which the hold on freed capacity is released if the capacity is still unused. */
 const HOLD_MS = 180_000;
-/** An older decision of a former leader is made again, because room may have come free. */
+/**
+ * A preemption that a former leader recorded longer ago than this, and did not begin, is decided
+ * again. Room may have come free in the meantime.
+ */
 const MAX_INHERITED_MS = 3_000;
 
 /**
@@ -49,7 +55,8 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
     );
   // The time limit for using the freed capacity starts when the victims' grace period ends.
   const freeAtMs = Math.max(timeOf(record.startedAt) ?? 0, timeOf(record.graceDeadline) ?? 0);
-  // A victim that is stuck in Terminating ends the preemption in the next pass.
+  // This time limit does not apply while a victim is terminating. If that victim gets stuck, a pass
+  // abandons the preemption.
   if (nowMs - freeAtMs > HOLD_MS && !victims.some((victim) => victim.deleting))
     return finish(
       'Abandoned',
@@ -61,17 +68,20 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   };
 }
 
-/** The tasks of these kinds have no numbers that users know. */
+/** The words for a task of these kinds of workload. Users do not know their instance numbers. */
 const SUBJECTS: Readonly<Record<string, string>> = {
   Framework: 'a task of the framework',
   PodSet: 'a Pod',
 };
 
-/** Names the task for which room is made. */
+/** Returns the words by which a message refers to the task that room is made for. */
 export const subjectOf = (preemptor: string, instance: number): string =>
   SUBJECTS[parseJobKey(preemptor).kind] ?? `instance ${instance}`;
 
-/** Ends a preemption. `outcome` completes a sentence about its instance. */
+/**
+ * Returns the record in a final phase. `outcome` is the rest of a sentence that begins with the
+ * instance, such as "is no longer needed".
+ */
 export function finished(
   record: Preemption,
   phase: 'Completed' | 'Abandoned',

@@ -31,7 +31,7 @@ export const encodePlaces = (places: readonly Place[]): Gathering['places'] =>
 
 const MAX_NAMED_AGENTS = 3;
 
-/** Describes the room for a pending report and for events. */
+/** Describes the gathered room, for pending reports and events. */
 export function describeGathering({ phase, places, startsBy }: Gathering): string {
   const names = places.slice(0, MAX_NAMED_AGENTS).map(({ agent }) => agent);
   const more =

@@ -8,9 +8,11 @@ import type { Preempted, Preemption, Workloads } from '../workload.ts';
 import { podNameOf } from './decidePause.ts';
 import { finished, subjectOf } from './decideStep.ts';
 
-/** Maximum number of finished records in a list (the newest are kept), so that the object stays small. */
+/** A list drops its oldest finished records beyond this length, so that the object stays small. */
 const MAX_RECORDS = 10;
-/** Maximum number of open preemptions of a workload. Further instances follow as these end. */
+/**
+ * Maximum number of open preemptions of a workload. Further instances wait until some have ended.
+ */
 export const MAX_OPEN = 100;
 /** No further preemption of a workload starts while its open ones have this many victims. */
 export const MAX_OPEN_VICTIMS = 500;
@@ -23,7 +25,7 @@ export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
 export const openPreemptions = (workloads: Workloads, key: string): readonly Preemption[] =>
   workloads.get(key)?.records.preemptions.filter(isOpen) ?? [];
 
-/** Returns the agent of the task for which room was made, if that task has run and ended. */
+/** Returns the agent of the preempting task, if that task has already run and ended. */
 export function ranOn(world: World, record: Preemption): string | undefined {
   const { namespace } = parseJobKey(record.preemptor);
   const pod = world.pods.get({ namespace, name: podNameOf(record) });
@@ -70,7 +72,10 @@ export interface RecordTools {
   readonly recorder: Recorder;
 }
 
-/** Stores and reports the records whose phase differs from that of an open stored record. */
+/**
+ * Stores the records whose phase has changed, and emits their events and metrics. It ignores a
+ * record that is not stored as open.
+ */
 export async function saveChanges(
   { world, workloads, metrics, recorder }: RecordTools,
   key: string,
@@ -96,7 +101,10 @@ export async function saveChanges(
   }
 }
 
-/** Abandons the open preemptions of some instances. `reasons` completes a sentence about each. */
+/**
+ * Abandons the open preemptions of some instances. `reasons` maps each instance to the rest of a
+ * sentence that begins with the instance.
+ */
 export async function abandon(
   tools: RecordTools,
   key: string,

@@ -7,7 +7,9 @@ import { withPreempted } from './preemptionRecords.ts';
 export interface Loss {
   readonly task: TaskView;
   readonly record: Omit<Preempted, 'pod'>;
-  /** The event on the workload that loses the task, or on the Pod of a guest. */
+  /**
+   * The event to emit. It goes to the victim's workload, or to the Pod if the victim is a guest.
+   */
   readonly event: { readonly reason: string; readonly why: string };
 }
 

@@ -4,7 +4,10 @@ import type { Preemption } from '../workload.ts';
 /** Phases in which victims are being stopped. */
 const LEAVING: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting']);
 
-/** A longer wait for victims is reported with its end. */
+/**
+ * If the victims may take longer than this to stop, the message names the end of their grace
+ * period.
+ */
 const USUAL_GRACE_MS = 60_000;
 
 /**

@@ -13,15 +13,21 @@ import type { GatheredState } from '../gatherPreemption.ts';
 import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { placesInput } from './runTimes.ts';
 
-/** Maximum number of agents that gather for single tasks: a tenth, at least one and at most this. */
+/**
+ * At most a tenth of the agents gather room for tasks outside gangs. This constant caps that
+ * number, and one agent is always allowed.
+ */
 const MAX_AGENTS = 100;
 
 interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
-  /** The number of instances, if they need not start together. */
+  /**
+   * The number of instances to gather room for. A gang that has not started uses its minimum
+   * instead.
+   */
   readonly tasks: number;
   /** True if the group's role may not preempt now. */
   readonly stopsNothing: boolean;
-  /** Agents on which the workload has gathered in vain. */
+  /** The agents on which the workload's gathered room recently failed to grow. */
   readonly avoided: ReadonlySet<AgentId>;
   /** The result of `shortlistAgents`. */
   readonly shortlist?: ReadonlySet<AgentId> | undefined;
@@ -32,13 +38,14 @@ const isForming = ({ forecast }: GatheredState, { gang, jobUid }: TaskGroup): bo
   gang !== undefined && forecast.stayingOf(jobUid).length === 0;
 
 export interface Choice extends Places {
-  /** The gatherers that must give up their places for these. */
+  /** The workloads that must stop gathering, so that this group can gather. */
   readonly displaced: readonly JudgedGatherer[];
 }
 
 /**
- * Returns the only agents that `choosePlaces` needs to read, or undefined for all. The cluster may
- * change between the steps, because `choosePlaces` checks each place.
+ * Narrows a large cluster down to the agents that `choosePlaces` should read. Returns undefined if
+ * it should read all. The cluster may change while this generator yields; that is safe, because
+ * `choosePlaces` checks each agent again.
  */
 export function* shortlistAgents(
   state: GatheredState,
@@ -60,7 +67,10 @@ export function* shortlistAgents(
   return new Set(agents.map(({ id }) => id));
 }
 
-/** Chooses where to gather room for a group, if need be in place of gatherers that it precedes. */
+/**
+ * Chooses the agents on which to gather room for a group. It first tries the agents on which no
+ * other workload gathers. If that fails, it may displace workloads that the group `precedes`.
+ */
 export function choosePlaces(
   state: GatheredState,
   group: TaskGroup,
@@ -100,7 +110,10 @@ function agentsLeft(state: GatheredState, gatherers: readonly JudgedGatherer[]):
   return most - new Set(singles.flatMap(({ open }) => open.map(({ hold }) => hold.agent))).size;
 }
 
-/** An agent gathers for one workload at a time, and of the gangs that compete only one gathers. */
+/**
+ * Chooses agents without displacing any of `gatherers`. Each agent gathers for one workload at a
+ * time. A gang gets no agents while another gang gathers on an agent that it could use.
+ */
 function placesBeside(
   state: GatheredState,
   group: TaskGroup,
@@ -112,7 +125,9 @@ function placesBeside(
   const count = gang?.minCount ?? Math.min(wanted.tasks, agentsLeft(state, gatherers));
   if (count <= 0) return undefined;
   const holders = new Map(
-    gatherers.flatMap((it) => it.places.map(({ hold }) => [hold.agent, it.group] as const)),
+    gatherers.flatMap((gatherer) =>
+      gatherer.places.map(({ hold }) => [hold.agent, gatherer.group] as const),
+    ),
   );
   const possible = forecast.agentsFor(group);
   const rivals = new Set(possible.flatMap(({ id }) => holders.get(id) ?? []));

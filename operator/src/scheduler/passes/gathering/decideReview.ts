@@ -6,17 +6,18 @@ import type { Gathering } from '../../workload.ts';
 
 /** A hold moves to other agents if it has not grown for this long, and no start time is known. */
 export const PROGRESS_MS = 1_800_000;
-/** An earlier start time is stored only if it is earlier by more than this. */
+/** A stored start time is moved forward only if the new time is earlier by more than this. */
 const MIN_GAIN_MS = 10_000;
 
 export interface ReviewFacts {
   readonly nowMs: number;
-  /** The places whose instance still waits and whose room will come. */
+  /** The instances that still wait and whose room will come free, each with its agent. */
   readonly places: readonly Place[];
-  /** The number of places below which the others are useless. */
+  /** Gathering ends if fewer than this many instances are left, as for a gang below its minimum. */
   readonly minPlaces: number;
+  /** The resources that have been gathered so far. */
   readonly held: Resources;
-  /** Infinity if the run times give no start time. */
+  /** The latest start time, or infinity if the time limits of the running tasks do not give one. */
   readonly startsByMs: number;
 }
 

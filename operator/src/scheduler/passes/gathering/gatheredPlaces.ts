@@ -7,29 +7,39 @@ import { obstacleOn } from '../../../placement/preemption/obstacle.ts';
 import type { Gatherer } from '../../holds/gatheredHolds.ts';
 import type { HoldRequest } from '../../holds/holdBook.ts';
 
-/** One place of a gatherer, as a pass sees it. */
+/** The room that is gathered for one instance on one agent, after a pass has checked it. */
 export interface JudgedPlace {
   readonly hold: HoldRequest;
-  /** Undefined if the instance is not pending. */
+  /** The instance's group, or undefined if the instance is not pending. */
   readonly group: TaskGroup | undefined;
-  /** `coming`: the instance fits once the tasks that are being stopped have ended. */
+  /**
+   * - `free`: the instance fits now.
+   * - `coming`: it fits once the terminating tasks have ended.
+   * - `short`: it does not fit yet.
+   */
   readonly state: 'free' | 'coming' | 'short';
-  /** True if the room suffices for an expected member of a started gang. The place stays open. */
+  /**
+   * True if the room suffices, but is for a member of a started gang whose Pod does not exist yet.
+   */
   readonly isIdle?: boolean;
 }
 
 export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
-  /** The group of its pending instances, or a stand-in. */
+  /** The group of the workload's pending instances, or a substitute if none is pending. */
   readonly group: TaskGroup;
   readonly places: readonly JudgedPlace[];
-  /** The places that do not suffice yet. Those of a gang suffice only together. Idle places are open too. */
+  /**
+   * The entries of `places` that are still `short`, or idle. If one member of a new gang is short,
+   * all its entries are open, because the members start only together.
+   */
   readonly open: readonly JudgedPlace[];
 }
 
 /**
- * The gathered room in the forecast of a pass. Places that suffice count as running tasks. Open
- * places are judged without those of all other gatherers, so no two holds wait for each other, and
- * they are in the forecast only while a decision must leave them alone.
+ * Adds the gathered room to the forecast of a pass. An instance whose room suffices counts as a
+ * running task. The room of the other instances is *open*: it is in the forecast only during
+ * `beside`. Each gatherer is therefore checked without the open room of the others, and no two of
+ * them wait for each other.
  */
 export class GatheredPlaces {
   readonly gatherers: readonly JudgedGatherer[];
@@ -48,7 +58,10 @@ export class GatheredPlaces {
     return this.gatherers.find(({ workload }) => workload.key === jobKey);
   }
 
-  /** Calls `decide` while the room that these gatherers hold is in the forecast. */
+  /**
+   * Calls `decide` while the open room of these gatherers is in the forecast, so it cannot be
+   * taken.
+   */
   beside<T>(gatherers: readonly JudgedGatherer[], decide: (held: Resources) => T): T {
     const forecast = this.#forecast;
     const placed = gatherers.flatMap(({ group, open }) =>
@@ -61,7 +74,7 @@ export class GatheredPlaces {
     );
     forecast.visits += PLACE_VISITS * placed.length;
     const decision = decide(sumOf(placed.map(({ group }) => group.resources)));
-    for (const one of placed) forecast.unplace(one);
+    for (const task of placed) forecast.unplace(task);
     return decision;
   }
 
@@ -86,17 +99,18 @@ export class GatheredPlaces {
       places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
       return true;
     });
-    // No task could be preempted in an idle place, so more important work must be able to take it.
-    for (const one of idle) forecast.unplace(one);
+    // Idle room has no task that could be preempted. It is left out of the forecast, so that more
+    // important work can take it.
+    for (const task of idle) forecast.unplace(task);
     for (const group of new Set(groups.values())) forecast.forget(group);
     const group = places[0]?.group ?? standIn;
     const short = places.filter(({ state, isIdle }) => state === 'short' || isIdle);
     const isForming = group.gang !== undefined && !hasStarted;
     if (!isForming || short.length === 0) return { ...gatherer, group, places, open: short };
-    for (const one of placed) forecast.unplace(one);
+    for (const task of placed) forecast.unplace(task);
     return { ...gatherer, group, places, open: places };
   }
 }
 
-/** The cost of placing and removing a hold, in visits of a task. */
+/** The cost of placing and removing one hold. `Forecast.visits` explains the unit. */
 const PLACE_VISITS = 10;

@@ -21,19 +21,40 @@ import { endsIn, START_MARGIN_MS } from './runTimes.ts';
 
 /** How long an instance waits before room is gathered for it. */
 const GATHER_AFTER_MS = 30_000;
-/** How long a workload leaves agents to others after it has gathered there in vain. */
+/** How long a workload avoids the agents on which its gathered room did not grow. */
 const AVOID_MS = 300_000;
-/** The number of agents and tasks that one pass may visit to choose places. */
+/** Maximum number of `Forecast.visits` that one pass spends on choosing agents for gathering. */
 const MAX_VISITS = 50_000;
-/** While the cluster changes, a workload that found no places looks again at this interval. */
+/** A workload that found no agents searches again after this time, if the cluster has changed. */
 const RETRY_MS = 5_000;
-/** In a cluster at rest it looks again only for what the version misses, such as a run time. */
+/**
+ * A workload searches again after this time even if the cluster's version is unchanged. The version
+ * does not reflect every input, such as a job's time limit.
+ */
 const REST_RETRY_MS = 300_000;
 
-/** The part of each pass that starts, updates and ends the gathering of room. */
+/**
+ * Gathers room for large tasks and gangs. Without gathering, small tasks would take each bit of
+ * room as it comes free, and a large task would never start. Gathering stops no task.
+ *
+ * 1. A workload becomes a candidate after it has waited for `GATHER_AFTER_MS`, if smaller tasks
+ *    overtake it or if it is first in line (`begin`).
+ * 2. `choosePlaces` picks the agents on which ending tasks will free enough room soonest. They are
+ *    stored in the workload's `status.gathering`. The workload is now a *gatherer*.
+ * 3. Each instance gets a hold on its agent. The hold grows as tasks end, up to the instance's
+ *    size. Other work may use that room only for the reasons in `mayUseGathered`.
+ * 4. Later passes check the holds (`review`). A hold becomes usable once its instance passes all
+ *    checks there. The holds of a gang become usable together.
+ * 5. Gathering ends when the instances have started or their room can no longer come. If the room
+ *    has not grown for `PROGRESS_MS` and no start time is known, the workload tries other agents.
+ *
+ * Example: a task needs 4 CPUs, and each agent runs four batch tasks of 1 CPU from a long queue.
+ * The task gets a hold on the agent whose batch tasks end first. The hold grows from 0 to 4 CPUs as
+ * they end, and the task then starts there.
+ */
 export class GatheringPasses {
   readonly #tools: PlanTools;
-  /** The last search for each waiting workload that found no places. */
+  /** The cluster version and the time of the last search, for each workload that still waits. */
   #searches = new Map<string, { readonly version: number; readonly atMs: number }>();
   readonly #avoided = new Map<string, { agents: ReadonlySet<AgentId>; untilMs: number }>();
 
@@ -42,7 +63,7 @@ export class GatheringPasses {
   }
 
   /**
-   * Updates the records of the gatherers. Returns false if `state` is outdated.
+   * Updates the gathering records. Returns false if it wrote a record, which outdates `state`.
    * Errors: the first failed write, after all others were tried.
    */
   async review(state: GatheredState): Promise<boolean> {
@@ -66,12 +87,13 @@ export class GatheringPasses {
     await tryEach(changes, ({ workload, gathering }) =>
       holds.gathered.save(workload, { gathering }),
     );
-    // Instances above a gang's minimum have declined offers while they waited for its start.
+    // A gang's instances above its minimum declined offers while the gang waited, so they need new
+    // ones.
     for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
     return changes.length === 0;
   }
 
-  /** Begins to gather room for the first contender that is due and has places. */
+  /** Begins to gather room for at most one waiting group: the first candidate that finds agents. */
   async begin(pass: Pass, version: number): Promise<void> {
     const { clock, workloads } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
@@ -104,7 +126,10 @@ export class GatheringPasses {
     }
   }
 
-  /** Returns the contenders whose last search may be outdated, and forgets all other workloads. */
+  /**
+   * Returns the waiting groups that should search for agents now. It also forgets the last search
+   * of workloads that no longer need one.
+   */
   #due(contenders: readonly Contender[], version: number): Contender[] {
     const { clock, workloads, holds, shares } = this.#tools;
     const nowMs = clock.nowMs();
@@ -127,7 +152,10 @@ export class GatheringPasses {
     });
   }
 
-  /** Returns the contender whose turn is next, unless tasks of its workload run already. */
+  /**
+   * Returns the waiting group that is first in line, or undefined if its workload already runs
+   * tasks.
+   */
   #firstInLine(state: GatheredState, contenders: readonly Contender[]): Contender | undefined {
     const first = contenders
       .toSorted(inTurn(state))
@@ -181,8 +209,10 @@ export class GatheringPasses {
 }
 
 /**
- * A job that nothing overtakes gathers only to learn its start time. Room stands idle for quota
- * only for a starving job, and not if the wait is known to be long.
+ * Whether gathering is worth the idle room. `isStarving` means that smaller tasks overtake the job.
+ * - If the start time is unknown, only a starving job gathers.
+ * - If it is known, any job gathers, and its status can then show that time.
+ * - If the job also waits for quota, it must be starving, and must start within `PROGRESS_MS`.
  */
 function isWorthIt({ freeAtMs, awaitsQuota }: Choice, isStarving: boolean, nowMs: number): boolean {
   if (!Number.isFinite(freeAtMs)) return isStarving;

@@ -8,7 +8,10 @@ import { decideReview, type Review } from './decideReview.ts';
 import type { JudgedGatherer, JudgedPlace } from './gatheredPlaces.ts';
 import { placesInput, START_MARGIN_MS } from './runTimes.ts';
 
-/** Checks that the instances of a gatherer still wait, and that their room will still come. */
+/**
+ * Decides whether a workload goes on gathering. It keeps the hold of an instance if the instance
+ * still waits and its room will still come free.
+ */
 export function reviewGatherer(
   state: GatheredState,
   gatherer: JudgedGatherer,
@@ -19,10 +22,11 @@ export function reviewGatherer(
   const isWaiting = (place: JudgedPlace): boolean =>
     place.group !== undefined && fits(place.group.resources, place.hold.resources);
   const open = new Set(gatherer.open.filter(({ isIdle }) => !isIdle));
-  // A gang that was planned as a whole waits for no task that is not being stopped.
+  // A gang in phase Starting waits only for terminating tasks, so no run times need checking.
   const awaiting = record.phase === 'Starting' ? [] : [...open].filter(isWaiting);
   const agents = awaiting.flatMap(({ hold }) => forecast.agents.get(hold.agent) ?? []);
-  // Room that is promised to another task is judged once that task exists, with its run time.
+  // If another task has a hold on one of these agents, the check is postponed until that task
+  // exists. Only then is its run time known.
   const isLent = state.whole.some((hold) => agents.some(({ id }) => id === hold.agent));
   const checked = isLent
     ? { agents, freeAtMs: 0 }

@@ -9,12 +9,14 @@ import type { TaskView } from '../../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../../tasks/terminating.ts';
 import type { Workload, Workloads } from '../../workload.ts';
 
-/** The time allowed for a task's start, and for its successor's after its grace period. */
+/**
+ * The time that is allowed for placing and starting a task, in estimates of start and end times.
+ */
 export const START_MARGIN_MS = 10_000;
 
 const graceMsOf = ({ spec }: Pod): number => (spec.terminationGracePeriodSeconds ?? 30) * 1000;
 
-/** Returns `PlacesInput.endOf` for one pass. */
+/** Returns the function `PlacesInput.endOf`. It caches the deadlines of workloads for one pass. */
 export function endsIn(
   workloads: Workloads,
   nowMs: number,
@@ -35,8 +37,9 @@ const endingBy = memoize((endOf: PlacesInput['endOf']) =>
 );
 
 /**
- * Returns the input of the search for places. A service that the group may reclaim is not in its
- * way: tasks that end before their minimum run time would otherwise shield it for ever.
+ * Returns the input for `decidePlaces`. A service task that the group may reclaim counts as a task
+ * that will end. Otherwise the group could never get an agent that such a service shares with short
+ * tasks, if these always end and are replaced before their minimum run time allows reclaim.
  */
 export function placesInput(
   state: PreemptionState,
@@ -48,7 +51,8 @@ export function placesInput(
   }: Pick<PlacesInput, 'nowMs' | 'endOf'> & Pick<Terms, 'stopsNothing'>,
 ): PlacesInput {
   const rights = new Rights(state, group, { isLastResort: true, stopsNothing });
-  // The answer changes as the search removes tasks, because only so many are borrowed.
+  // This is not cached: once the search has removed a role's borrowed tasks, its other tasks may no
+  // longer be reclaimed.
   const mayReclaim = (task: TaskView): boolean =>
     rights.isOwed && rights.ruleFor(task) !== undefined && !state.budgets.limitOf(task.pod);
   const { forecast } = state;
@@ -66,7 +70,10 @@ export function placesInput(
   };
 }
 
-/** Returns when the room of a pending task that is placed now would be in use by another again. */
+/**
+ * Returns the latest time at which another task could start in the room of a pending task, if the
+ * pending task were placed now. It is infinity if the workload has no time limit.
+ */
 export function goneByMs(workload: Workload | undefined, nowMs: number): number {
   const deadlineMs = workload?.deadlineMs?.(nowMs + START_MARGIN_MS);
   const demand = workload?.pending[0];

@@ -8,7 +8,10 @@ import type { GatheredState, PreemptionSources } from '../gatherPreemption.ts';
 import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { goneByMs } from './runTimes.ts';
 
-/** Separates the gatherers whose open places the group may use from the others. */
+/**
+ * Splits the workloads that are still gathering room into two lists. The group may use the gathered
+ * room of those in `usable`, and must leave the room of those in `kept` alone.
+ */
 export function splitGatherers(
   { workloads, clock }: Pick<PreemptionSources, 'workloads' | 'clock'>,
   state: GatheredState,
@@ -31,13 +34,16 @@ export function splitGatherers(
       goneByMs: () => (goneMs ??= goneByMs(own, clock.nowMs())),
     });
   state.forecast.visits += gatherers.length;
-  const { usable = [], kept = [] } = Object.groupBy(gatherers, (it) =>
-    mayUse(it) ? 'usable' : 'kept',
+  const { usable = [], kept = [] } = Object.groupBy(gatherers, (gatherer) =>
+    mayUse(gatherer) ? 'usable' : 'kept',
   );
   return { usable, kept };
 }
 
-/** Whether the workload is older than `ms`, began to wait only after it, and not as a victim. */
+/**
+ * Whether the workload had all its tasks at the time `ms`. It must have existed then, and have
+ * begun to wait only later. A workload that waits because it was preempted does not count.
+ */
 function hasRunWholeSince({ createdAtMs, pending, records }: Workload, ms: number): boolean {
   const sinceMs = pending[0]?.task.sinceMs ?? 0;
   return (
