@@ -168,12 +168,8 @@ test('an update keeps room on the agent to which the successor must move', async
   node('node-2', 3);
   await clock.advance(2_000);
   await update({ template: template(3) });
-  await startFiller({ instances: 0 });
+  await startFiller();
   await endOldTask();
-  await all.kube.patch(SERVICE_JOBS, { name: 'filler', namespace: 'apps' }, 'merge', {
-    spec: { instances: 4 },
-  });
-  await run('filler');
   await run('shop');
   expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-2'], ['node-1', 'node-1']]);
 });
@@ -232,6 +228,8 @@ test('a larger successor does not pass a limit that others used up while it had 
   node('node-2', 6);
   await clock.advance(2_000);
   await update({ template: template(4, 'app:2') });
+  // The hold pauses after the old task has been stopping for a minute.
+  await clock.advance(66_000);
   await startFiller({ role: 'web', instances: 1, template: template(2) });
   await endOldTask();
   await operator.set.preemption.consider();

@@ -34,8 +34,8 @@ interface Planned extends Pick<UpdateStep, 'group' | 'victims'> {
 
 /**
  * Remembers the room and the victims that updates count on until a hold protects them, so that two
- * updates do not count on the same. A hold begins when the old task is being stopped or, on another
- * agent, has ended. If the successor needs victims, the hold begins with its preemption.
+ * updates do not count on the same. A hold begins when the old task is being stopped. If the
+ * successor needs victims, the hold begins with its preemption.
  * Does not: keep the room from waiting tasks, or survive a change of leader.
  */
 export class PlannedSuccessors {
@@ -82,10 +82,8 @@ export class PlannedSuccessors {
   #unheld({ old, agent, victims, group }: Planned): RoomOnAgent | undefined {
     const { resources, revocable } = group;
     const state = this.#stateOf(old);
-    const moves = agent !== old.agent;
-    const isHeld = victims.length === 0 && (state === 'ended' || (state === 'stopping' && !moves));
-    if (isHeld) return undefined;
-    if (moves) return { agent, resources, revocable, pods: 1 };
+    if (victims.length === 0 && state !== 'running') return undefined;
+    if (agent !== old.agent) return { agent, resources, revocable, pods: 1 };
     return {
       agent,
       resources: subtract(resources, old.resources),

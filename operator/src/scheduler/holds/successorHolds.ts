@@ -150,7 +150,8 @@ export class SuccessorHolds implements HoldSource {
       successor.needsVictims !== true &&
       fits(whole.resources, max(successor.resources, old.resources));
     if (isChecked && this.#hasRoom(whole, replacement)) {
-      if (live !== undefined && !this.#mayHoldBeside(live, replacement)) return undefined;
+      const stoppingMs = this.#options.clock.monotonicMs() - replacement.stoppedMs;
+      if (live !== undefined && stoppingMs >= MAX_STOPPING_MS) return undefined;
       const isLate = isLarger && hasGap && this.#options.world.quotas.size > 0;
       return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
     }
@@ -196,12 +197,6 @@ export class SuccessorHolds implements HoldSource {
     if (workload === undefined || workload.uid !== old.jobUid) return true;
     if (endedMs === undefined) return false;
     return vacantMs >= MAX_VACANT_MS || !(isPending || workload.needs(old.instance));
-  }
-
-  /** A hold on another agent begins when the old task ends, or the role would be charged twice. */
-  #mayHoldBeside(live: TaskView, { successor, stoppedMs }: Replacement): boolean {
-    const stoppingMs = this.#options.clock.monotonicMs() - stoppedMs;
-    return successor.agent === live.agent && stoppingMs < MAX_STOPPING_MS;
   }
 
   /** False if the successor cannot start on the agent. A hold there would only use up its quota. */
