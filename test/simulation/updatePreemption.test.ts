@@ -221,17 +221,3 @@ describe("while another role's guarantee lacks room", () => {
     expect(shop.fewestReady).toBe(2);
   });
 });
-
-test("an update of the same size does not wait for another job's rollback quota", async () => {
-  const shop = await productionShop(1, 2);
-  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
-  const update = { steps: [{ instances: 1, approval: true }] };
-  const other = { role: 'eng', tier: 'production', instances: 2, update };
-  await addJob(shop, 'other', { ...other, template: template(2) });
-  const spec = { template: template(0.5, 'good:small') };
-  shop.all.api.patch(SERVICE_JOBS, { ...KEY, name: 'other' }, 'merge', { spec });
-  await shop.clock.advance(20_000);
-  shop.change({ template: template(1.5, 'good:2') });
-  expect(await secondsShort(shop, 30)).toBeLessThanOrEqual(1);
-  expect(readyImages(shop)).toEqual(['good:2']);
-});

@@ -9,7 +9,11 @@ import type {
   RoleConsumption,
 } from '../allocator/types.ts';
 import { isTaken, roomBeside } from '../capacity/agentSums.ts';
-import { type KeptRoom, type KeptRoomSources, keptForUpdates } from '../capacity/keptRoom.ts';
+import {
+  type RollbackQuota,
+  type RollbackQuotaSources,
+  rollbackQuotasIn,
+} from '../capacity/rollbackQuota.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 
 /**
@@ -23,7 +27,7 @@ export interface ClusterFigures {
 }
 
 const figures = attached<AllocatorSnapshot, ClusterFigures>();
-const kept = attached<GatheredSnapshot, readonly KeptRoom[]>();
+const kept = attached<GatheredSnapshot, readonly RollbackQuota[]>();
 
 export function clusterFigures(snapshot: AllocatorSnapshot): ClusterFigures {
   const known = figures.get(snapshot) ?? readFigures(snapshot);
@@ -58,8 +62,11 @@ export function attributesIn({ agents }: AllocatorSnapshot): ClusterFigures['att
 }
 
 /** Returns the quota that updates keep for their rollbacks. It is read once per snapshot. */
-export function keptAt(reading: GatheredSnapshot, world: KeptRoomSources): readonly KeptRoom[] {
-  const known = kept.get(reading) ?? keptForUpdates(world);
+export function rollbackQuotasAt(
+  reading: GatheredSnapshot,
+  world: RollbackQuotaSources,
+): readonly RollbackQuota[] {
+  const known = kept.get(reading) ?? rollbackQuotasIn(world);
   kept.set(reading, known);
   return known;
 }

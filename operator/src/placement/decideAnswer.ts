@@ -10,33 +10,41 @@ import { servedHolds } from './servedHolds.ts';
 export interface Answer {
   readonly placements: readonly Placement[];
   /**
-   * Offers of roles that leave room to other roles. Their unused resources get no filter, so that
-   * the role is offered them again if the others do not use them.
+   * The offers of the roles that leave some room to other roles. The scheduler declines their
+   * unused resources without a filter, so that they can be offered again at once if the other roles
+   * do not use them.
    */
   readonly shared?: ReadonlySet<OfferId>;
-  /** Placements that were not made, because their tasks wait for a better agent. */
+  /**
+   * The placements that were postponed, because their tasks wait for an agent that spreads the job
+   * better.
+   */
   readonly waiting?: readonly Placement[];
-  /** Holds whose task was offered the held room and cannot run there. */
+  /** The holds that were offered to their task, although the task cannot run on that agent. */
   readonly unusable?: readonly Hold[];
 }
 
 /**
- * Places pending tasks on offers, without the tasks whose room is due to other roles or that wait
- * for a better agent.
+ * Decides which pending tasks start on a batch of offers:
+ * 1. Match the tasks with the offers (`decideMatch`).
+ * 2. Take out the tasks whose room should go to other roles first (`decideWithheld`).
+ * 3. If there are none, take out the tasks that wait for a better agent (`decideSpreadWaits`).
+ * 4. Match the remaining tasks again.
  */
 export function decideAnswer(
   offered: GangInput & SpreadInput & Omit<WithheldInput, 'placements'>,
 ): Answer {
   const input = { ...offered, pending: withoutWaitingGangs(offered) };
   const all = decideMatch(input);
-  // So many tasks span many agents, which the allocator has already divided among the roles.
+  // The answer has its maximum size, so it covers many agents. The allocator has already divided
+  // those fairly among the roles.
   if (all.length === input.most) return { placements: all };
   const placed = new Set(all.map(({ task }) => task));
   const unusable = [...servedHolds(input)].flatMap(([hold, task]) =>
     placed.has(task) ? [] : hold,
   );
   const withheld = decideWithheld({ ...input, placements: all });
-  // A task does not give up room that other roles compete for.
+  // If other roles compete for the room, no task waits for a better agent: it could get none.
   const waiting = withheld.length === 0 ? decideSpreadWaits(input, all) : [];
   if (withheld.length + waiting.length === 0) return { placements: all, unusable };
   for (const { task } of [...withheld, ...waiting]) placed.delete(task);

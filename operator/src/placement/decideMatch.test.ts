@@ -390,3 +390,19 @@ describe('capacity held by a preemption', () => {
     ).toEqual(['other-0 on o1']);
   });
 });
+
+test('the rollback quota of another job stops a new task, but not a task in its hold', () => {
+  const task = pending('shop', 1000);
+  const { role, tier, priority } = task.group;
+  const kept = {
+    roles: [{ path: role, weightMilli: 1000, guarantees: {}, limits: { cpus: 4000 } }],
+    consumed: new Map([[role, { cpus: 2000 }]]),
+    kept: [
+      { jobUid: 'uid-other', job: 'apps/other', role, tier, priority, resources: { cpus: 2000 } },
+    ],
+  };
+  const input = { offers: [offer('o1', 'a1', 1000)], pending: [task], kept };
+  const hold = { ...USABLE_HOLD, ...task.group, agent: agentId('a1'), instance: 0 };
+  expect(match(input)).toEqual([]);
+  expect(match({ ...input, holds: [hold] })).toEqual(['shop-0 on o1']);
+});

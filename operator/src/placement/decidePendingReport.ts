@@ -17,14 +17,14 @@ export const FIRST_PENDING_REPORT_MS = 1_000;
 /** The maximum length of `status.pending.summary`. */
 export const MAX_SUMMARY = 2048;
 
-/** Why instances are pending. */
+/** Explains why the instances of a workload are pending. */
 export interface PendingReport {
   /** True if a task passes all checks on some agent, so that it only waits for an offer. */
   readonly fits: boolean;
   readonly summary: string;
   /**
-   * For each veto: the number of agents for which it is the first veto, and which of those agents
-   * comes closest to fitting.
+   * Has one entry for each reason for which agents reject the task. An entry counts the agents that
+   * reject it first for this reason, and names the one that comes closest to fitting.
    */
   readonly heldBack: readonly {
     readonly check: string;
@@ -37,7 +37,7 @@ export interface PendingReport {
 
 /** Sentences about preemption for the summary. */
 export interface PreemptionNotes {
-  /** Description of the tasks that are being stopped to make room for the job. */
+  /** Describes the tasks that are being stopped to make room for the job. */
   readonly roomBeingMade?: string | undefined;
   /**
    * Returns why the job does not preempt other tasks. Called only when no agent fits, or when the
@@ -49,13 +49,16 @@ export interface PreemptionNotes {
 /** The first reason why one agent does not take the task. */
 interface Verdict extends Shortage {
   readonly host: AgentHost;
-  /** The veto of the fit check, if `veto` is the cause of a shortage. */
+  /**
+   * The veto of the failed fit check. It is set only if `veto` gives a more precise cause, such as
+   * a reservation that takes the missing resources.
+   */
   readonly check?: Veto;
   /** The missing amounts, if resources are the reason. */
   readonly lacks?: Resources | undefined;
 }
 
-/** The agents that have the same veto. */
+/** Summarizes the agents that reject the task for the same reason. */
 interface Row {
   /** The verdict of the agent that comes closest to fitting. */
   readonly nearest: Verdict;
@@ -66,7 +69,9 @@ interface Row {
 const MAX_SUMMARY_ROWS = 4;
 
 /**
- * Explains why one more task of a group does not start.
+ * Explains why one more task of a group does not start. The summary names the first cause that
+ * applies: the task is larger than every agent, its role is at a limit, or the agents fail the fit
+ * checks.
  * Source: Aurora's nearest fit.
  */
 export function decidePendingReport(
@@ -98,7 +103,7 @@ export function decidePendingReport(
     heldBack: rowsOf(byVeto(verdicts).flatMap(byCheck))
       .slice(0, 16)
       .map(({ nearest: { veto, check, host, lacks }, agents }) => ({
-        // Names of extended resources may be longer than the field.
+        // The status allows 64 characters here, and names of extended resources can be longer.
         check: vetoText(check ?? veto).slice(0, 64),
         ...(check && { cause: vetoText(veto).slice(0, 64) }),
         agents,
@@ -108,8 +113,9 @@ export function decidePendingReport(
 }
 
 /**
- * Describes the limits that the task would exceed, if it would exceed one on every agent. Free
- * reserved resources count as consumed already, so a task that uses them exceeds no limit.
+ * Describes the limits that the task would exceed, or returns undefined if there is an agent on
+ * which it exceeds none. Agents differ because the part of a task that fits in a reservation is not
+ * charged to its role again.
  */
 function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): string | undefined {
   const veto = quotaVeto(quota, group);
@@ -118,7 +124,7 @@ function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): strin
     !isEmpty(host.reserved ?? {}) &&
     quotaVeto(quota, requestOn(host, group))?.summary === undefined;
   if (hosts.some(isExempt)) return undefined;
-  // A limit that a reservation gets around is not named beside one that applies everywhere.
+  // A reservation may avoid some of the limits. The shortest text leaves those limits out.
   const requests = hosts
     .filter(({ reserved = {} }) => !isEmpty(reserved))
     .map((host) => requestOn(host, group));
@@ -127,7 +133,10 @@ function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): strin
   return limits + reservedRemark(hosts, veto);
 }
 
-/** Stopping a task that runs in a reservation does not lower what its role consumes. */
+/**
+ * Returns advice for a role whose reservations count against the exceeded limit. Stopping the tasks
+ * in a reservation would not help, because it counts as consumed even when it is idle.
+ */
 function reservedRemark(
   hosts: readonly AgentHost[],
   { code, limitOf, resource }: QuotaVeto,
@@ -163,7 +172,10 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
   return verdicts;
 }
 
-/** Without reservations, quotas treat all agents of one backing alike. */
+/**
+ * Returns a cached function that gives the quota veto on a host. Hosts without reservations share a
+ * result if they count towards guarantees in the same way (`freeBackingOf`).
+ */
 function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
   const known = new Map<AgentHost | string, ReturnType<typeof quotaVeto>>();
   return (host: AgentHost) => {
@@ -183,7 +195,7 @@ const groupedBy =
 const byVeto = groupedBy('veto');
 const byCheck = groupedBy('check');
 
-/** Makes a row of each list of verdicts, with the longest first. */
+/** Summarizes each list of verdicts in a row. The row with the most agents comes first. */
 function rowsOf(lists: readonly (readonly Verdict[])[]): readonly Row[] {
   const distanceOf = ({ lacks }: Verdict): number =>
     (lacks?.['cpus'] ?? 0) + (lacks?.['mem'] ?? 0) / 2 ** 20;
@@ -200,8 +212,9 @@ function rowsOf(lists: readonly (readonly Verdict[])[]): readonly Row[] {
 }
 
 /**
- * Describes the agents by their vetoes. Agents that are too small are only counted, because it
- * would not help to remove their taints or to stop their tasks.
+ * Returns sentences that say how many agents reject the task for each reason. An agent that is too
+ * small is reported as such, whatever its veto, because removing its taints or tasks would not
+ * help.
  */
 function describeAgents(
   simulation: Simulation,
@@ -240,8 +253,8 @@ const amountsText = (amounts: Resources): string =>
     .join(', ');
 
 /**
- * Returns a message if the task exceeds the allocatable resources of every node. Closed agents
- * count too, because they may be opened again.
+ * Returns a message if the task exceeds the allocatable resources of every node. Agents that take
+ * no tasks now, such as cordoned ones, count too, because they may take tasks later.
  */
 function largerThanAgents(simulation: Simulation, group: TaskGroup): string | undefined {
   const { hosts } = simulation;

@@ -7,15 +7,16 @@ import { quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
 
 export interface ReplaceableInput<Task extends ExistingTask> {
-  /** Old tasks that are working, in the order in which to replace them. */
+  /** The old tasks that may be stopped, in the order in which to replace them. */
   readonly candidates: readonly Task[];
+  /** The maximum number of candidates to choose. */
   readonly count: number;
   /**
    * Tasks that are already being stopped. The capacity that they free is set aside for their own
    * successors.
    */
   readonly leaving: readonly Task[];
-  /** Number of successors that are not placed yet although their old tasks are gone. */
+  /** The number of instances whose old task has ended and whose successor still needs room. */
   readonly owed: number;
   /** Returns the needs of one task's successor, if they differ between the instances. */
   readonly groupOf?: (old: Task) => TaskGroup;
@@ -28,9 +29,11 @@ export interface Replaceable<Task> {
   readonly agents?: ReadonlyMap<Task, AgentId>;
   /** The tasks of other jobs that these successors must preempt first, if there are any. */
   readonly victims?: readonly Task[];
-  /** Why fewer than `count` tasks were chosen although candidates remain. */
+  /**
+   * Explains why the update must wait, if fewer than `count` candidates have room for a successor.
+   */
   readonly held?: string;
-  /** The successors that would complete `count`, but fit nowhere. */
+  /** The successors that are next in turn but fit on no agent. A new node could help them. */
   readonly unplaced?: readonly UnplacedSuccessor[];
 }
 
@@ -41,9 +44,11 @@ export interface UnplacedSuccessor {
 }
 
 /**
- * Decides which old tasks may be stopped. A task qualifies if its successor, a task of `group`,
- * fits somewhere, counting the capacity that the old tasks free.
- * Does not: keep this capacity from other jobs; `SuccessorHolds` does that.
+ * Decides which old tasks an update may stop. It first places the successors of the tasks that were
+ * stopped earlier. It then removes one candidate after the other from the simulation, and chooses a
+ * candidate if its successor fits on some agent. `scheduler/answers/roomForUpdate.ts` has the
+ * overview.
+ * Does not: protect the successor's room from other jobs; `SuccessorHolds` does that.
  */
 export function decideReplaceable<Task extends ExistingTask>(
   simulation: Simulation,
@@ -88,7 +93,8 @@ export function decideReplaceable<Task extends ExistingTask>(
       simulation.undo();
     }
   }
-  // A task on a closed agent frees no usable room, so its reason overstates what is lacking.
+  // Prefer the reason of a task whose agent could take the successor. A task on any other agent,
+  // such as a cordoned one, frees no usable room, so its reason overstates the shortage.
   const held = reasons.onOpenAgent ?? reasons.onClosedAgent;
   const found = { tasks: [...agents.keys()], agents };
   return agents.size >= count || held === undefined
@@ -103,7 +109,10 @@ function isOpenTo(simulation: Simulation, agent: AgentId, group: TaskGroup): boo
   return host !== undefined && !failedCheck(host, simulation.contextOf(group), AGENT_CHECKS);
 }
 
-/** The simulation lacks the old task, so its consumption differs from the one in a Quota's status. */
+/**
+ * Explains why a successor does not fit. The simulation leaves out the old task, so a message about
+ * a limit warns that its figures are lower than those in the Quota's status.
+ */
 function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
   const { summary } = decidePendingReport(simulation, group);
   return 'summary' in (quotaVeto(simulation.quota, group) ?? {})
@@ -112,13 +121,13 @@ function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
 }
 
 /**
- * Returns a function that places one successor if it fits, preferably on its old task's agent. The
- * function returns the chosen agent.
+ * Returns a function that places one successor in the simulation, preferably on the agent of its
+ * old task. That function returns the chosen agent, or undefined if the successor fits nowhere.
  */
 function successorPlacer(simulation: Simulation, group: TaskGroup) {
   const context = simulation.contextOf(group);
   const hasMaxPerValue = group.constraints.some(({ operator }) => operator === 'MaxPerValue');
-  // Remembers a failed search, so that an update in a full cluster searches only once.
+  // After one search of all agents has failed, later successors try only their old task's agent.
   let isFull = false;
   return (old?: ExistingTask): AgentId | undefined => {
     const successor = { ...group, replaces: old && replacedBy(group, old) };
@@ -126,7 +135,7 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
       failedCheck(host, context) === undefined &&
       quotaVeto(simulation.quota, requestOn(host, successor)) === undefined;
     const own = old && simulation.hostOn(old.agent);
-    // If a placement rule counts tasks, removing one task may allow a successor on any agent.
+    // Rules that count tasks are the exception: removing one task can open other agents too.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
     const host = own && fits(own) ? own : maySearch ? simulation.hosts.find(fits) : undefined;
     isFull = host === undefined && quotaVeto(simulation.quota, successor) === undefined;

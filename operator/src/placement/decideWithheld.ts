@@ -13,14 +13,17 @@ export interface WithheldInput extends Pick<MatchInput, 'offers' | 'pending' | '
   readonly podSlots: { left(agent: AgentId): number };
 }
 
-/** The sum of the offers that are being divided. */
+/** The resources and Pod slots that remain to be divided among the roles. */
 interface Room {
   resources: Resources;
   revocable: Resources;
   pods: number;
 }
 
-/** The tasks of one role that have had no turn yet. The next task is the last of its list. */
+/**
+ * The tasks of one role that have not been considered yet, with and without a placement. In both
+ * lists the most urgent task comes last.
+ */
 interface Queue {
   readonly role: RolePath;
   readonly placed: Placement[];
@@ -28,12 +31,20 @@ interface Queue {
 }
 
 /**
- * Decides which placements must wait, because their room is due to waiting tasks of other roles.
- * An offer has all free resources of an agent, so the offers that are used are divided again, task
- * by task, in the allocator's order. The allocator then offers the rest to the other roles.
+ * Decides which placements are withheld, because fairness gives their room to waiting tasks of
+ * other roles. An offer contains all free resources of an agent, so one role could otherwise fill
+ * it.
+ * 1. Add up the offers that the placements use, and subtract them from the shares of their roles.
+ * 2. Give room to the tasks that have a hold.
+ * 3. Give the rest to one task at a time, always of the role that the allocator would serve next.
+ * 4. Withhold the placements that got no room. The allocator offers that room to the other roles.
+ *
+ * Example: roles A and B have equal shares, and each has four waiting tasks of 1 CPU. A is offered
+ * 4 CPUs. Two of its placements are withheld, so that B can be offered 2 CPUs.
+ *
  * Guarantees: at least one task starts, and so does every task that has a hold.
- * Does not: check that the other roles can use the room. If they cannot, the allocator passes over
- * them, and the next call ignores them.
+ * Does not: check that the other roles can use the room. If they cannot, the allocator skips them,
+ * and the next call ignores them.
  * Source: Ghodsi et al., "Dominant Resource Fairness", algorithm 1.
  */
 export function decideWithheld(input: WithheldInput): readonly Placement[] {
@@ -64,7 +75,7 @@ function roomOf({ offers, placements, podSlots }: WithheldInput): Room {
   };
 }
 
-/** Returns the tasks without a placement that compete for the room. */
+/** Returns the pending tasks that have no placement and compete for the offered room. */
 function rivalsOf(
   { offers, pending, placements }: WithheldInput,
   order: RoleOrder,
@@ -72,14 +83,15 @@ function rivalsOf(
   const placed = new Set(placements.map(({ task }) => task));
   const offered = new Set(offers.map(({ role }) => role));
   const served = [...new Set(placements.map(({ task }) => task.group.role))];
-  // A role that was ahead and got no offer has declined the room, or is not allowed to use it.
+  // If the allocator prefers a role to a served one and still made it no offer, then that role has
+  // declined the room or may not use it.
   const isPassedOver = (role: RolePath): boolean =>
     !offered.has(role) && served.some((other) => order.compare(role, other) < 0);
   const roles = [...new Set(pending.map(({ group }) => group.role))];
   const competing = new Set(
     roles.filter((role) => !isPassedOver(role) && !served.some((to) => order.isDrawn(role, to))),
   );
-  // Tasks of a lower tier would be preempted by the tasks that left the room to them.
+  // No room is left to tasks of a lower tier, because the withheld tasks would then preempt them.
   const minRank = Math.min(...placements.map(({ task }) => TIER_RANK[task.group.tier]));
   return pending.filter(
     (task) =>
@@ -99,7 +111,8 @@ function divide(placements: readonly Placement[], { rivals, room, order }: Conte
   const queues = queuesOf(placements, rivals);
   const withheld = new Set(placements);
   while (queues.some(({ placed }) => placed.length > 0)) {
-    // In a tie the role that has the offer goes first, which saves a cycle.
+    // If two roles have equal shares, the one with more placements goes first. That saves an
+    // allocation cycle.
     const queue = queues.reduce((best, next) =>
       (order.compare(next.role, best.role) || best.placed.length - next.placed.length) < 0
         ? next
@@ -110,7 +123,8 @@ function divide(placements: readonly Placement[], { rivals, room, order }: Conte
       placement === undefined
         ? takeUnplaced(room, order, queue)
         : take(room, order, placement.task.group);
-    // A role stops at the first placement that finds no room: less urgent tasks do not overtake.
+    // A role drops out when its next task finds no room, so that its less urgent tasks do not start
+    // first.
     if (!hasTaken) queues.splice(queues.indexOf(queue), 1);
     else if (placement !== undefined) withheld.delete(placement);
   }

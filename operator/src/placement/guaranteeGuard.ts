@@ -21,21 +21,28 @@ interface Offer {
 
 export interface GuaranteeInput {
   readonly snapshot: () => AllocatorSnapshot;
-  /** The tasks whose room is going to production work of another role. */
+  /** The tasks that are being preempted for production tasks of another role. */
   readonly victims: readonly ChargedTask[];
 }
 
 /**
- * Keeps tasks out of the guarantees that offers do not protect. An offer has no tier, so it includes
- * the guarantees that only preemptible tasks may borrow. And a victim meets its role's guarantee
- * until it has ended, although it then needs other room. The cluster is read only when needed.
+ * Checks that a task which starts on an offer leaves enough room for the guarantees of other roles.
+ * The allocator already does so for most offers, but it misses two cases:
+ * 1. Under reclaim, only preemptible tasks may borrow an unused guarantee. The allocator offers
+ *    that room without knowing the tier of the task that will use it.
+ * 2. A victim of preemption counts towards its role's guarantee until it has ended. The role will
+ *    then need other room, which the allocator does not keep free yet.
+ * The guard reads the snapshot only when it first has to check a task.
  */
 export class GuaranteeGuard {
   readonly #input: GuaranteeInput;
   readonly #offers: Map<OfferId, Offer>;
   #agents: ReadonlyMap<AgentId, AllocatorSnapshot['agents'][number]> | undefined;
   #use: QuotaUse | undefined;
-  /** Tasks that `#use` lacks. Most answers check nothing after their last task. */
+  /**
+   * The placed tasks that are not yet counted in `#use`. They are added by the next check, which
+   * saves the work for the last task of each answer.
+   */
   readonly #uncharged: ChargedTask[] = [];
 
   constructor(input: GuaranteeInput, offers: readonly Offer[]) {
@@ -63,7 +70,10 @@ export class GuaranteeGuard {
   }
 }
 
-/** The victim's role consumes less, and no room becomes free. */
+/**
+ * Removes a victim from its role's consumption. Its room does not become free: the preemptor gets
+ * it.
+ */
 function withoutVictim(use: QuotaUse, victim: ChargedTask): QuotaUse {
   const { consumed, preemptible } = withTask(use, victim, -1);
   return { ...use, consumed, ...(preemptible && { preemptible }) };

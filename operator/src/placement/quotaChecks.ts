@@ -20,7 +20,7 @@ import { limitExcesses, type QuotaExcess, wouldExceed } from '../allocator/quota
 import { type TierTask, tierExcesses } from '../allocator/tierCheck.ts';
 import type { AllocatorAgent, AllocatorSnapshot, RoleConsumption } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
-import { type KeptRoom, withKeptRoom } from '../capacity/keptRoom.ts';
+import { type RollbackQuota, withRollbackQuotas } from '../capacity/rollbackQuota.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
 import { clusterFigures } from './clusterFigures.ts';
 import type { AgentHost } from './fitChecks.ts';
@@ -30,33 +30,46 @@ import type { Veto } from './vetoes.ts';
 
 /** The inputs of the quota checks. Only the guarantee check needs the free resources. */
 export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
-  /** Headroom that updates have set aside for a rollback. It counts as consumed for other jobs. */
-  readonly kept: readonly KeptRoom[];
+  /** The quota that updates keep for their rollbacks. It counts as consumed for other jobs. */
+  readonly kept: readonly RollbackQuota[];
 }
 
 /** A veto by a limit or by a guarantee. */
 export interface QuotaVeto extends Veto {
-  /** Describes a limit for the whole job. A guarantee has none: it is reported for each agent. */
+  /**
+   * Describes the exceeded limit. A veto by a guarantee has no summary, because it depends on the
+   * agent.
+   */
   readonly summary?: string;
-  /** The resource that is short, and the role whose limit it exceeds, if any. */
+  /**
+   * The resource that is short. `limitOf` is the role whose limit is in the way, if there is one.
+   */
   readonly resource: string;
   readonly limitOf?: string | undefined;
-  /** Whether the end of a task can help to lift the veto. */
+  /** Returns true if stopping the given task can help to lift the veto. */
   readonly isEasedBy: (task: ChargedTask) => boolean;
-  /** True if stopping the task is useless, because its room would be kept for a guarantee. */
+  /**
+   * Returns true if stopping the task is useless, because its room would be kept for a guarantee.
+   */
   readonly isFutile?: (task: ChargedTask) => boolean;
 }
 
 interface QuotaRequest
   extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable' | 'replaces'> {
   readonly priority?: number;
-  /** Where the task would run. If unset, only the vetoes that apply on every agent are found. */
+  /**
+   * The agent on which the task would run. If unset, only vetoes that apply on every agent are
+   * found.
+   */
   readonly agent?: AllocatorAgent;
   /** The part of `resources` that would come from reservations. */
   readonly reserved?: Resources;
 }
 
-/** Reservations count as consumed whether they are used or not, so only the rest is charged. */
+/**
+ * Returns the resources that a task uses outside of reservations. Only these are charged to its
+ * role, because a reservation is already charged in full.
+ */
 const unreserved = ({
   resources,
   reserved,
@@ -64,8 +77,8 @@ const unreserved = ({
   reserved === undefined ? resources : subtract(resources, reserved);
 
 /**
- * Returns the value of `TaskGroup.replaces` for the successor of a task. A successor in a higher
- * tier replaces nothing, because its room is harder to take back.
+ * Returns the resources that a successor takes over from the old task (`TaskGroup.replaces`). A
+ * successor in a higher tier takes over nothing, because a guarantee could not reclaim its room.
  */
 export const replacedBy = (
   { tier }: Pick<TaskGroup, 'tier'>,
@@ -77,16 +90,20 @@ const needsNoMore = (request: QuotaRequest): boolean =>
   request.replaces !== undefined && fits(unreserved(request), request.replaces);
 
 /**
- * Returns the rollback quota of other jobs that a task must not use. The task may use that of a job
- * which it may preempt: otherwise the quota of each victim would go straight back to that job.
+ * Returns the rollback quotas that a task must not use. These are the quotas of all other jobs,
+ * except the jobs that the task may preempt. Without that exception, preempting such a job would
+ * not help: the victim's quota would become rollback quota.
  */
-function keptFrom({ kept }: QuotaUse, request: QuotaRequest): readonly KeptRoom[] {
+function rollbackQuotasAgainst(
+  { kept }: QuotaUse,
+  request: QuotaRequest,
+): readonly RollbackQuota[] {
   if (kept.length === 0 || needsNoMore(request)) return [];
   const rank = { ...request, priority: request.priority ?? 0 };
   return kept.filter((room) => room.jobUid !== request.jobUid && ruleFor(rank, room) === undefined);
 }
 
-/** The request of one more task of a group on a host. A task uses reserved resources first. */
+/** Returns the request for one more task of a group on a host. It uses reserved resources first. */
 export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup): QuotaRequest => ({
   ...group,
   agent,
@@ -94,7 +111,7 @@ export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup)
 });
 
 /** Returns the quota usage in a snapshot. Offers do not count, because they can be rescinded. */
-export function quotaUseOf(snapshot: AllocatorSnapshot, kept: readonly KeptRoom[]): QuotaUse {
+export function quotaUseOf(snapshot: AllocatorSnapshot, kept: readonly RollbackQuota[]): QuotaUse {
   const { consumption } = clusterFigures(snapshot);
   const hasGuarantees = snapshot.roles.some(({ guarantees }) => !isEmpty(guarantees));
   return { ...consumption, kept, ...(hasGuarantees && freeRoomOf(snapshot)) };
@@ -150,7 +167,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       // An update that needs no more than it holds never waits for another role's guarantee.
       if (needsNoMore(request)) return undefined;
       const { free = NO_RESOURCES, tainted, anywhere } = use;
-      const consumption = withKeptRoom(use, keptFrom(use, request));
+      const consumption = withRollbackQuotas(use, rollbackQuotasAgainst(use, request));
       const room = { consumption, free, tainted, isPreemptible: request.tier === 'preemptible' };
       const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
       const hold = blockingGuarantee(room, request.role, unreserved(request), backing);
@@ -158,7 +175,8 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       const { resource, limitOf } = hold;
       const isEasedBy = (task: ChargedTask): boolean =>
         usesUnreserved(task, resource) && (limitOf === undefined || isWithin(task.role, limitOf));
-      // Tainted agents keep only a part of a guarantee, so there every task may help.
+      // A guarantee keeps only a part of the free room on tainted agents. So if the request is for
+      // such an agent, stopping a guaranteed task can still help.
       const isFutile = (task: ChargedTask): boolean =>
         (backing !== 'tainted' || limitOf !== undefined) &&
         isGuaranteed(use, task, resource, request.role);
@@ -180,8 +198,10 @@ const usesUnreserved = (
 ): boolean => amountOf(resources, name) > amountOf(reserved, name);
 
 /**
- * Whether the task runs within a guarantee that `outsider` has no part in. A guarantee that also
- * covers those of other sub-roles does not count, because they may be short by more.
+ * Returns true if the task runs within a guarantee that does not also cover the role `outsider`.
+ * The room of such a task would be kept for that guarantee after its end. A parent's guarantee is
+ * ignored if another of its sub-roles has a guarantee too, because that sub-role may already need
+ * more room than the parent's guarantee keeps.
  */
 function isGuaranteed(
   { roles, consumed }: QuotaUse,
@@ -204,7 +224,7 @@ function isGuaranteed(
   );
 }
 
-/** The checks that remain for a task that is placed on an offer. */
+/** The checks that the allocator does not apply. The scheduler runs them when it uses an offer. */
 export const CHECKS_AFTER_OFFER = QUOTA_CHECKS.filter((check) => !check.isAppliedToOffers);
 
 export const GUARANTEE_CHECKS = QUOTA_CHECKS.filter(({ name }) => name === 'Guarantees');
@@ -224,16 +244,16 @@ export function quotaVeto(
 }
 
 /**
- * True if the task is blocked only by the rollback headroom of another job's update. If the task
- * exceeds a limit anyway, the allocator decides, because it knows whether the consumed capacity is
- * held for that task.
+ * Returns true if the task exceeds a limit only because of the rollback quota of other jobs. If it
+ * exceeds the limit even without that quota, the check `RoleLimit` is responsible.
  */
 export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean {
   const { role } = request;
   const resources = unreserved(request);
   return (
     use.kept.length > 0 &&
-    wouldExceed(withKeptRoom(use, keptFrom(use, request)), role, resources) !== null &&
+    wouldExceed(withRollbackQuotas(use, rollbackQuotasAgainst(use, request)), role, resources) !==
+      null &&
     wouldExceed(use, role, resources) === null
   );
 }
@@ -244,11 +264,11 @@ function limitVeto(
   request: QuotaRequest,
 ): QuotaVeto | undefined {
   const { role } = request;
-  const consumption = withKeptRoom(use, keptFrom(use, request));
+  const consumption = withRollbackQuotas(use, rollbackQuotasAgainst(use, request));
   const excesses = limitExcesses(consumption, role, unreserved(request));
   const [excess] = excesses;
   if (excess === undefined) return undefined;
-  const counted = keptFrom(use, request).filter((room) =>
+  const counted = rollbackQuotasAgainst(use, request).filter((room) =>
     excesses.some((each) => isWithin(room.role, each.role)),
   );
   const jobs = new Set(counted.map((room) => room.job));
@@ -280,7 +300,7 @@ export function describeLimits(use: QuotaUse, request: QuotaRequest): string {
   return [...new Set(summaries)].join('; ');
 }
 
-/** A task as quotas count it. */
+/** The properties of a task that the quota checks read. */
 export interface ChargedTask extends TierTask {
   readonly jobUid: string | undefined;
   readonly agent?: AgentId;
@@ -304,7 +324,7 @@ export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse
     ...tiers,
     [task.tier]: charge(tiers[task.tier] ?? NO_RESOURCES, held),
   }));
-  // A new task uses the headroom of its own job first.
+  // A new task uses up the rollback quota of its own job first.
   const kept = use.kept.map((room) =>
     by === 1 && room.jobUid === task.jobUid
       ? { ...room, resources: shortfall(room.resources, task.resources) }

@@ -22,11 +22,11 @@ export interface Occupant {
   readonly resources: Resources;
 }
 
-/** Returns the node's allocatable resources, including those that foreign Pods request. */
+/** Returns the node's allocatable resources, including the part that unmanaged Pods request. */
 export const capacityOf = ({ allocatable, total }: AllocatorAgent): Resources =>
   allocatable ?? total;
 
-/** Tells what takes the resources of an agent, other than running tasks. */
+/** Lists the things besides Mezzo's running tasks that occupy the resources of an agent. */
 export interface Occupancy {
   /** Returns the unused resources that are reserved and that the job may not use, by role. */
   reservedOn(agent: AllocatorAgent): readonly (readonly [role: string, free: Resources])[];
@@ -40,17 +40,21 @@ export interface Occupancy {
   foreignOn(agent: AllocatorAgent): readonly Occupant[];
 }
 
-/** The reason why an agent that is large enough has too little free. */
+/** Explains why an agent that is large enough for a task has too few free resources. */
 export interface Shortage {
   readonly veto: Veto;
-  /** Describes the Pods in the way. Called for one agent only, because it reads the Pods. */
+  /**
+   * Describes the Pods that occupy the room. It is expensive, so a report calls it for few agents.
+   */
   readonly details?: () => string | undefined;
 }
 
 /**
- * Explains why a host has too little free for a task. Adds the resources of each obstacle to the
- * free resources, and names the obstacle with which the task fits. Returns undefined if the agent
- * is too small, or if running tasks use its resources.
+ * Explains why a host has too few free resources for a task. It asks whether the task would fit if
+ * it could also use reserved room, then held room, then the room of stuck Pods, and names the first
+ * cause that makes it fit. If none does, it checks whether unmanaged Pods leave too little for
+ * Mezzo.
+ * Returns undefined if the agent is too small, or if running tasks use its resources.
  */
 export function shortageOn(
   { agent, resources: free }: AgentHost,
@@ -77,7 +81,8 @@ export function shortageOn(
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   if (stuck.length > 0 && !isShort(add(room, sumOf(stuck.map((pod) => pod.resources)))))
     return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
-  // Lost tasks reduce the agent's total too.
+  // Lost tasks also reduce `agent.total`, so the second test confirms that unmanaged Pods alone are
+  // the cause.
   if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
     return undefined;
   room = agent.total;
@@ -89,15 +94,15 @@ export function shortageOn(
 
 interface PodsInTheWay {
   readonly agent: string;
-  /** An adjective for the Pods. */
+  /** The word that describes the Pods in the message, such as `stuck`. */
   readonly kind: string;
   readonly group: TaskGroup;
   readonly lacks: Resources;
 }
 
 /**
- * Describes the Pods that request the first resource that is lacking. The largest Pod is named only
- * if it is in the job's namespace, because the job's readers may not see other namespaces.
+ * Describes the Pods that request one of the missing resources. The message names the largest Pod
+ * only if it is in the job's namespace, because the job's readers may not see other namespaces.
  */
 function describePods(
   all: readonly Occupant[],

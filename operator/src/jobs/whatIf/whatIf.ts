@@ -9,7 +9,11 @@ import type {
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { hasInstanceClaims } from '../../../../common/schema/instanceClaims.ts';
-import { beyondPromised, type KeptRoom, keptForUpdates } from '../../capacity/keptRoom.ts';
+import {
+  type RollbackQuota,
+  rollbackQuotasIn,
+  withoutCharged,
+} from '../../capacity/rollbackQuota.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
@@ -130,7 +134,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     sinceMs: nowMs,
   }));
   const gathered = allocation.snapshot();
-  const kept = beyondPromised(keptForUpdates(world), gathered);
+  const kept = withoutCharged(rollbackQuotasIn(world), gathered);
   const simulation = gatherSimulation({
     world,
     snapshot: gathered.snapshot,
@@ -289,8 +293,11 @@ function startIn(simulation: Simulation, pending: readonly PendingTask[]): Start
 }
 
 /** Gives all jobs outside the namespace one common name, and lists them first. */
-function hideOtherNamespaces(kept: readonly KeptRoom[], namespace: string): readonly KeptRoom[] {
-  const isOwn = ({ job }: KeptRoom): boolean => job.startsWith(`${namespace}/`);
+function hideOtherNamespaces(
+  kept: readonly RollbackQuota[],
+  namespace: string,
+): readonly RollbackQuota[] {
+  const isOwn = ({ job }: RollbackQuota): boolean => job.startsWith(`${namespace}/`);
   const others = kept.filter((room) => !isOwn(room));
   return [
     ...others.map((room) => ({ ...room, job: 'jobs of other namespaces' })),

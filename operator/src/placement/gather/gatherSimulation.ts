@@ -2,7 +2,7 @@ import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
-import type { KeptRoom } from '../../capacity/keptRoom.ts';
+import type { RollbackQuota } from '../../capacity/rollbackQuota.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { clusterFigures } from '../clusterFigures.ts';
@@ -15,7 +15,7 @@ import { gatherOccupancy, type OccupancySources } from './gatherOccupancy.ts';
 export interface SimulationSources
   extends OccupancySources,
     Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots'> {
-  readonly kept: readonly KeptRoom[];
+  readonly kept: readonly RollbackQuota[];
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
   /**

@@ -2,10 +2,10 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AllocatorSnapshot } from '../../allocator/types.ts';
-import { beyondPromised } from '../../capacity/keptRoom.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
+import { withoutCharged } from '../../capacity/rollbackQuota.ts';
 import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
-import { clusterFigures, keptAt } from '../../placement/clusterFigures.ts';
+import { clusterFigures, rollbackQuotasAt } from '../../placement/clusterFigures.ts';
 import {
   decidePendingReport,
   exceedsAllowedAgents,
@@ -32,7 +32,7 @@ import type { Gathering, Preemption } from '../workload.ts';
 export interface ClusterSources {
   readonly world: World;
   readonly snapshot: () => GatheredSnapshot;
-  /** Pods that are being created, which the cache does not show yet. */
+  /** Returns the Pods that are being created and are not in the cache yet. */
   readonly coming: () => readonly Pod[];
   readonly nowMs: number;
   /** True while the operator is behind with its work. */
@@ -47,7 +47,7 @@ export interface WaitingGroup {
   readonly preemptions: readonly Preemption[];
   readonly gathering?: Gathering | undefined;
   readonly preemption?: PreemptionAnswers | undefined;
-  /** True if other tasks of the workload run, and no decision depends on the report. */
+  /** True if the report may be postponed, because the workload runs and is not being updated. */
   readonly isRoutine?: boolean;
 }
 
@@ -75,11 +75,12 @@ export function explainWaiting(
     },
   });
   const held = gathering && describeGathering(gathering);
-  // Room for one member is not enough for a gang, so it does not only wait for an offer.
+  // A gang needs room for several members, so it can be blocked although one member fits.
   const ofGang = group.gang && (noPlan?.why ?? beingMade);
   if (report.fits && held === undefined && ofGang === undefined) return report;
   const isServed = beingMade !== undefined || gathering?.phase === 'Starting';
-  // The borrowers are named only if their room could help.
+  // The summary describes the role's fair share only if reclaiming tasks from other roles could
+  // help. It cannot help if one of these conditions holds.
   const isHindered =
     why !== undefined ||
     noPlan?.kind === 'noVictims' ||
@@ -96,7 +97,10 @@ export function explainWaiting(
 
 const SAMPLED_AGENTS = 8;
 
-/** True if a few agents suffice to show that the tasks only wait for an offer. */
+/**
+ * Examines a small sample of agents, and returns true if the task fits on one of them. The task
+ * then only waits for an offer, and needs no full report.
+ */
 export function hasEvidentRoom(sources: ClusterSources, waiting: WaitingGroup): boolean {
   const { group, gathering, preemptions } = waiting;
   if ((group.gang ?? gathering ?? roomBeingMade(preemptions)) !== undefined) return false;
@@ -110,7 +114,7 @@ export function hasEvidentRoom(sources: ClusterSources, waiting: WaitingGroup): 
   return decidePendingReport(simulate(sources, group, snapshot, { agents: sample }), group).fits;
 }
 
-/** Simulates a snapshot for the tasks of a group. */
+/** Starts a simulation from a snapshot, in which tasks of the group can be placed. */
 export function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
   { role, jobUid }: TaskGroup,
@@ -122,7 +126,7 @@ export function simulate(
     world,
     snapshot,
     ...only,
-    kept: beyondPromised(keptAt(gathered, world), gathered),
+    kept: withoutCharged(rollbackQuotasAt(gathered, world), gathered),
     role,
     tasks: world.pods.byIndex('jobUid', jobUid).map(taskViewOf),
     nowMs,

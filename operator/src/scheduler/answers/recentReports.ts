@@ -15,22 +15,28 @@ import {
 } from './explainWaiting.ts';
 
 /**
- * How long a report is reused, per agent: five minutes with 5,000 agents. There is a limit because
- * a few inputs are not part of the snapshot, such as the time and the labels of foreign Pods.
+ * The maximum age of a cached report is this time multiplied by the number of agents, which gives
+ * five minutes for 5,000 agents. Reports must expire because a few of their inputs are not part of
+ * the snapshot, such as the time and the labels of Pods that Mezzo does not manage.
  */
 const MAX_AGE_MS_PER_AGENT = 60;
-/** In a smaller cluster a report is cheap, so it is always computed. */
+/** In a cluster with fewer agents than this, a report is cheap and is never cached. */
 const MIN_AGENTS = 200;
 /**
- * All reports share this many visits of agents per second. Otherwise a delay would cause reports,
- * which would add to the delay. Refreshes leave most of them to a job's first report.
- * A report is put off for no longer than `PATIENCE`.
+ * A report examines every agent, and these limits cap the agents that all reports together examine
+ * per second. Without them, a slow operator would compute more reports and become even slower. The
+ * limit for refreshes is lower, so that the first report of a job takes precedence.
  */
 const VISITS_PER_SECOND = { first: 40_000, refresh: 10_000 };
+/** Limits how long a report is postponed. The limit grows with the number of agents. */
 const PATIENCE = { shortestMs: 10_000, perAgentMs: 12 };
-/** How long overload may delay the report that a task does not fit. Updates depend on that report. */
+/**
+ * An overloaded operator may postpone a report until the task has waited this long. It must not
+ * postpone it further, because an update needs the report to learn that a task does not fit.
+ */
 const OVERLOAD_PATIENCE_MS = 5_000;
 const MAX_REPORTS = 10_000;
+/** The report for a task that has not been examined. It assumes that the task fits. */
 const UNEXAMINED: PendingReport = { fits: true, summary: WAITING_FOR_OFFER, heldBack: [] };
 
 const budgetOf = memoize((_world: ClusterSources['world']) => ({
@@ -45,10 +51,13 @@ interface Entry {
   readonly atMs: number;
 }
 
-/** The latest report of each job, by job uid. The entries are dropped with their snapshot. */
+/** Caches the reports that were computed from each snapshot, by job uid. */
 const reports = new WeakMap<GatheredSnapshot, Map<string, Entry>>();
 
-/** Like `explainWaiting`, but reuses the report while neither the cluster nor the job changes. */
+/**
+ * Returns the result of `explainWaiting`, with less work in a large cluster. It reuses a report
+ * while neither the cluster nor the job changes, and postpones reports while the operator is busy.
+ */
 export function recentReport(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
   const { world, nowMs } = sources;
   if (world.nodes.size < MIN_AGENTS) return explainWaiting(sources, waiting);

@@ -1,6 +1,6 @@
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
-import { keptForUpdates } from '../../capacity/keptRoom.ts';
+import { rollbackQuotasIn } from '../../capacity/rollbackQuota.ts';
 import type { Refusals } from '../../placement/preemption/budgets.ts';
 import { pendingGroupOf } from '../workload.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
@@ -41,7 +41,7 @@ export class VersionWatch {
       world.budgets.list(),
       snapshot.roles,
       workloads.version,
-      JSON.stringify(keptForUpdates(world)),
+      JSON.stringify(rollbackQuotasIn(world)),
       leavingTasks(world, clock.nowMs()).length,
       ...requests.flatMap((request) => [
         `${holdKey(request)}@${request.agent}`,

@@ -5,7 +5,7 @@ import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
-import { keptAt } from '../../placement/clusterFigures.ts';
+import { rollbackQuotasAt } from '../../placement/clusterFigures.ts';
 import { Budgets, type Refusals } from '../../placement/preemption/budgets.ts';
 import { isReachable } from '../../placement/preemption/candidates.ts';
 import { Forecast } from '../../placement/preemption/forecast.ts';
@@ -120,5 +120,5 @@ function quotaOf(
     sums && hasReclaim(roles) === hasReclaim(actual)
       ? sums.withoutHolds()
       : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
-  return { ...quotaUseOf(ofTasks, keptAt(gathered, world)), roles };
+  return { ...quotaUseOf(ofTasks, rollbackQuotasAt(gathered, world)), roles };
 }

@@ -4,7 +4,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { clusterFigures, keptAt } from '../../placement/clusterFigures.ts';
+import { clusterFigures, rollbackQuotasAt } from '../../placement/clusterFigures.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
 import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
 import { quotaUseOf, withTask } from '../../placement/quotaChecks.ts';
@@ -60,7 +60,7 @@ export function gatherNodeDemand(
     ...gathered.snapshot,
     allocations: gathered.snapshot.allocations.filter(({ kind }) => kind === 'task'),
   };
-  const kept = keptAt(gathered, world);
+  const kept = rollbackQuotasAt(gathered, world);
   const quota = waiting
     .filter(hasRoom)
     .reduce((use, { group }) => withTask(use, group, 1), quotaUseOf(snapshot, kept));

@@ -3,7 +3,7 @@ import { lendsGuarantees } from '../../allocator/keptGuarantees.ts';
 import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
 import type { Hold } from '../../capacity/hold.ts';
-import { beyondPromised, keptForUpdates } from '../../capacity/keptRoom.ts';
+import { rollbackQuotasIn, withoutCharged } from '../../capacity/rollbackQuota.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
 import { isOpen, liveVictims } from '../records/preemptionRecords.ts';
@@ -56,12 +56,12 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     isOffering: () => allocation.isOffering(),
     guarantees: () => guaranteesAtRisk(options),
     kept: () => {
-      const kept = keptForUpdates(world);
+      const kept = rollbackQuotasIn(world);
       if (kept.length === 0) return undefined;
       const gathered = allocation.snapshot();
       return {
         ...consumptionWithoutOffers(gathered.snapshot),
-        kept: beyondPromised(kept, gathered),
+        kept: withoutCharged(kept, gathered),
       };
     },
     workloads,

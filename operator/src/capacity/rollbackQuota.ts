@@ -18,8 +18,8 @@ import { taskViewOf } from '../tasks/taskView.ts';
 import { roleTableOf } from './roleTable.ts';
 import type { GatheredSnapshot } from './snapshot.ts';
 
-/** Quota headroom that a job's update sets aside for a rollback. */
-export interface KeptRoom {
+/** The part of a role's quota that an update keeps free, so that the job can still roll back. */
+export interface RollbackQuota {
   readonly jobUid: string;
   /** `namespace/name`. */
   readonly job: string;
@@ -29,17 +29,16 @@ export interface KeptRoom {
   readonly resources: Resources;
 }
 
-/** The caches from which `KeptRoom` is computed. */
-export type KeptRoomSources = Pick<World, 'serviceJobs' | 'pods' | 'roles' | 'quotas'>;
+/** The caches from which `RollbackQuota` is computed. */
+export type RollbackQuotaSources = Pick<World, 'serviceJobs' | 'pods' | 'roles' | 'quotas'>;
 
 /**
- * Returns the quota headroom that running updates set aside. For each job, this is its resources at
- * the start of the update minus its current resources. Nothing is set aside in roles without a
- * quota.
+ * Returns the rollback quota of each running update. It is the job's resources at the start of the
+ * update minus its current resources. Jobs in roles without a quota have none.
  * Source: Aurora `QuotaManager`, which charges an update for the larger of its old and new
  * resources.
  */
-export function keptForUpdates(world: KeptRoomSources): readonly KeptRoom[] {
+export function rollbackQuotasIn(world: RollbackQuotaSources): readonly RollbackQuota[] {
   const updating = updatingAmong(world.serviceJobs.list());
   if (updating.length === 0) return [];
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
@@ -69,15 +68,18 @@ export function keptForUpdates(world: KeptRoomSources): readonly KeptRoom[] {
   });
 }
 
-/** Leaves out the headroom that a snapshot charges already, because successors were promised it. */
-export function beyondPromised(
-  kept: readonly KeptRoom[],
+/**
+ * Reduces each rollback quota by the holds and launches of its job, which the snapshot already
+ * charges to the role.
+ */
+export function withoutCharged(
+  kept: readonly RollbackQuota[],
   { promised }: GatheredSnapshot,
-): readonly KeptRoom[] {
+): readonly RollbackQuota[] {
   if (kept.length === 0 || promised === undefined) return kept;
   const byJob = Map.groupBy(promised(), ({ jobKey }) => jobKey);
   return kept.flatMap((room) => {
-    const charged = byJob.get(`ServiceJob/${room.job}`)?.map((it) => it.resources) ?? [];
+    const charged = byJob.get(`ServiceJob/${room.job}`)?.map((promise) => promise.resources) ?? [];
     const resources = shortfall(room.resources, sumOf(charged));
     return isEmpty(resources) ? [] : { ...room, resources };
   });
@@ -96,8 +98,11 @@ function heldBefore({ metadata, status }: ServiceJobObject): Resources | undefin
     : parseResources(held);
 }
 
-/** Returns the consumption with the headroom counted as consumed. */
-export function withKeptRoom(tree: RoleConsumption, kept: readonly KeptRoom[]): RoleConsumption {
+/** Returns the consumption of the roles with the rollback quotas counted as consumed. */
+export function withRollbackQuotas(
+  tree: RoleConsumption,
+  kept: readonly RollbackQuota[],
+): RoleConsumption {
   if (kept.length === 0) return tree;
   const consumed = new Map(tree.consumed);
   for (const { role, resources } of kept)

@@ -3,7 +3,7 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { QUOTAS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
-import { keptForUpdates } from './keptRoom.ts';
+import { rollbackQuotasIn } from './rollbackQuota.ts';
 
 test("an update sets capacity aside for a rollback only if the job's role or an ancestor role has a quota", () => {
   const all = new OperatorWorld(new FakeClock());
@@ -20,9 +20,9 @@ test("an update sets capacity aside for a rollback only if the job's role or an 
     subresource: 'status',
   });
   all.make(QUOTAS, 'ops', { role: 'ops', limits: { cpus: '10' } });
-  expect(keptForUpdates(all.world)).toEqual([]);
+  expect(rollbackQuotasIn(all.world)).toEqual([]);
   all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '10' } });
-  expect(keptForUpdates(all.world)).toMatchObject([
+  expect(rollbackQuotasIn(all.world)).toMatchObject([
     { job: 'apps/shop', role: 'eng/web', resources: { cpus: 2_000 } },
   ]);
 });
