@@ -144,6 +144,29 @@ describe('an update of two instances to a larger size', () => {
   });
 });
 
+test('the former template preempts for a stopped instance whose node has been cordoned', async () => {
+  const shop = await productionShop(1, 4);
+  shop.all.node('node-3', { cpu: '4', memory: '8Gi', pods: '110' });
+  await addJob(shop, 'train', { template: template(4, 'good:slow'), constraints: on('node-3') });
+  shop.stopMs.set('good:1', 3_000).set('good:slow', 8_000);
+  shop.change({ template: template(6, 'good:2') });
+  await shop.until('it is stopped', () => readyImages(shop).length === 0);
+  cordon(shop, 'node-1');
+  await shop.until('it is back', () => readyImages(shop).length === 1, 25_000);
+  expect([readyImages(shop), readyImages(shop, 'train')]).toEqual([['good:1'], []]);
+});
+
+test('a successor keeps the old room while another job of its role preempts beside it', async () => {
+  const shop = await productionShop(1, 4);
+  await addJob(shop, 'quick', { template: template(2, 'good:quick') });
+  await addJob(shop, 'slow', { template: template(2, 'good:slow') });
+  shop.stopMs.set('good:1', 3_000).set('good:slow', 4_000);
+  shop.change({ template: template(6, 'good:2') });
+  await shop.until('it is stopped', () => readyImages(shop).length === 0);
+  await addJob(shop, 'rival', { role: 'eng', tier: 'production', template: template(4) });
+  expect([readyImages(shop), readyImages(shop, 'rival')]).toEqual([['good:1'], ['good:1']]);
+});
+
 test('two updates do not count on the same victim', async () => {
   const shop = await productionShop(1, 3);
   await addJob(shop, 'other', { tier: 'production', template: template(3) });

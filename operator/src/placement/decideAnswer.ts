@@ -1,4 +1,5 @@
 import type { OfferId } from '../../../common/model/ids.ts';
+import { fits } from '../../../common/model/resources.ts';
 import type { Hold } from '../capacity/hold.ts';
 import { decideMatch, type Placement } from './decideMatch.ts';
 import { decideSpreadWaits, type SpreadInput } from './decideSpreadWaits.ts';
@@ -40,8 +41,9 @@ export function decideAnswer(
   // those fairly among the roles.
   if (all.length === input.most) return { placements: all };
   const placed = new Set(all.map(({ task }) => task));
+  // A partial hold stays: the rest of the offer may be held for another task of the same role.
   const unusable = [...servedHolds(input)].flatMap(([hold, task]) =>
-    placed.has(task) ? [] : hold,
+    placed.has(task) || !fits(task.group.resources, hold.resources) ? [] : hold,
   );
   const withheld = decideWithheld({ ...input, placements: all });
   // If other roles compete for the room, no task waits for a better agent: it could get none.

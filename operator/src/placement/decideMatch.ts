@@ -87,17 +87,16 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   const guards = input.holds.filter(({ guard }) => guard !== undefined);
   const guarantees = input.guarantees && new GuaranteeGuard(input.guarantees, input.offers);
   const usable = new Map(input.holds.filter(isUsable).map((hold) => [holdKey(hold), hold]));
-  const withRoom = new Set(served.values());
+  const withRoom = new Map(Array.from(served, ([hold, task]) => [task, hold]));
   for (const [{ group }, agent] of nominations) simulation.nominate(group, agent, 1);
   const queue = inJobOrder(smallEnough(input).sort(byUrgency), input.jobShares);
   const withoutRoom = new Set<TaskGroup>();
   for (const task of new Set([...served.values(), ...queue])) {
     if (placements.length === input.most) break;
     if (withoutRoom.has(task.group)) continue;
-    // A task that starts in its hold adds nothing to its role's consumption.
-    const request = withRoom.has(task)
-      ? { ...task.group, replaces: task.group.resources }
-      : task.group;
+    // A task that fits in its hold adds nothing to its role's consumption.
+    const replaces = withRoom.get(task)?.resources;
+    const request = replaces === undefined ? task.group : { ...task.group, replaces };
     if (quotaVeto(simulation.quota, request, CHECKS_AFTER_OFFER) !== undefined) continue;
     if (!nominations.has(task) && guards.some((hold) => isGuarded(hold, task.group))) continue;
     // Consecutive tasks of the same group reuse the ranking of the offers.

@@ -1,3 +1,4 @@
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -74,7 +75,7 @@ export function gatherServiceJob(
 
 /** Returns the stopped instances that get their former template back: see `withoutRoom`. */
 function successorsWithoutRoom(
-  cluster: ClusterSources,
+  cluster: Parameters<typeof hasRoomOnlyFor>[0],
   facts: SharedFacts & Pick<ServiceJobFacts, 'queuedForMs'>,
   { state }: ServiceJobReads,
 ): ReadonlySet<number> {
@@ -83,12 +84,16 @@ function successorsWithoutRoom(
   const overdue = [...restoreTimes(facts)].flatMap(([instance, atMs]) =>
     atMs <= nowMs ? instance : [],
   );
+  const restoring = decodeIndexRanges(
+    overdue.length === 0 ? '' : (facts.status.update?.behind ?? ''),
+  );
   const byClaims = Map.groupBy(overdue, (instance) => state?.instances[instance]);
   return new Set(
     [...byClaims].flatMap(([claims, instances]) => {
       const groups = {
         former: withClaims(former.group, claims),
         target: withClaims(group, claims),
+        isRestoring: instances.some((instance) => restoring.has(instance)),
       };
       return hasRoomOnlyFor(cluster, groups) ? instances : [];
     }),

@@ -10,7 +10,8 @@ const SUCCESSOR_WAIT_MS = 5_000;
 
 /**
  * Returns, for each instance that the update has stopped and whose successor is waiting, the time
- * from which it may restart with the former template. A successor that is preempting is left out.
+ * from which it may restart with the former template. An instance is left out while it preempts
+ * with the target template.
  */
 export function restoreTimes({
   former,
@@ -23,9 +24,10 @@ export function restoreTimes({
 > {
   if (former === undefined || update?.finishedAt !== undefined) return new Map();
   const preempting = new Set(preemptions.filter(isOpen).map(({ instance }) => instance));
+  const restoring = decodeIndexRanges(update?.behind ?? '');
   return new Map(
     [...decodeIndexRanges(update?.replaced ?? '')]
-      .filter((instance) => !preempting.has(instance))
+      .filter((instance) => restoring.has(instance) || !preempting.has(instance))
       .map((instance) => [instance, nowMs - queuedForMs(instance) + SUCCESSOR_WAIT_MS]),
   );
 }

@@ -68,7 +68,7 @@ export interface ServiceJobFacts extends SharedFacts, ServiceJobReads, PerAgentF
   readonly isTargetBlocked?: boolean;
   /**
    * The instances that the update has stopped and whose successors have found no room, although a
-   * task of the former template would fit.
+   * task of the former template would fit or could preempt.
    */
   readonly withoutRoom?: ReadonlySet<number>;
   /**

@@ -129,18 +129,29 @@ function askPreemption(sources: UpdateSources, replacement: Replacement): Propos
   return { victims: [], whyNotMore: forbidden };
 }
 
+/** The two templates with which a stopped instance could restart. */
+interface Templates {
+  readonly former: TaskGroup;
+  readonly target: TaskGroup;
+  /** True if the instance already waits with the former template, which may be preempting. */
+  readonly isRestoring: boolean;
+}
+
 /**
- * True if a task of `former` fits in the cluster now, and a task of `target` does not. The room that
- * is held for the job's own successors counts as free.
+ * Returns true if a stopped instance can get room with its former template, and cannot with the
+ * target template. The room that is held for the job's own successors counts as free.
  */
 export function hasRoomOnlyFor(
-  sources: ClusterSources,
-  { former, target }: { readonly former: TaskGroup; readonly target: TaskGroup },
+  sources: ClusterSources & Pick<UpdateSources, 'preemption'>,
+  { former, target, isRestoring }: Templates,
 ): boolean {
   const simulation = simulateWithout(sources, target, { victims: [], holdsOf: target.jobKey });
   const hasRoom = (group: TaskGroup): boolean =>
     decidePendingReport(simulation, { ...group, replaces: former.resources }).fits;
-  return hasRoom(former) && !hasRoom(target);
+  const canPreempt = (group: TaskGroup): boolean =>
+    (sources.preemption?.propose(group, []).plans.length ?? 0) > 0;
+  if (hasRoom(target)) return false;
+  return hasRoom(former) || ((isRestoring || canPreempt(former)) && !canPreempt(target));
 }
 
 /** The allocations that a simulation leaves out, besides gathered room, which yields to updates. */
