@@ -1,5 +1,5 @@
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import type { PodStep } from '../support/pretendKubelet.ts';
+import type { PodStep } from '../support/kubelets/kubelets.ts';
 
 /**
  * Simulated steps of the suite's commands, for nodes that run no processes. Each command is

@@ -18,6 +18,7 @@ import { ALICE, callOf, launchOf, RecordingSink, taskInfo } from '../support/fra
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { type ConfigChanges, startOperatorIn } from '../support/testOperator.ts';
+import { waitFor } from '../support/waitFor.ts';
 
 /** Short templates and frameworks' tasks, in a cluster whose admission changes or refuses their Pods. */
 
@@ -157,7 +158,7 @@ describe('preemption', () => {
     expect(statusOf('web')?.conditions?.[0]).toMatchObject({ reason: 'PodQuotaExceeded' });
     admit = (pod) => pod;
     const isReady = (): boolean => statusOf('web')?.conditions?.[0]?.status === 'True';
-    expect(await clock.runUntil(isReady, 60_000)).toBe(true);
+    await waitFor(clock, isReady, 60_000);
   });
 
   test('tasks are stopped for only as many instances as the ResourceQuota admits', async () => {
@@ -256,7 +257,7 @@ describe('a short template', () => {
     addJob('web', {});
     await clock.advance(2_000);
     onDryRun = () => Promise.resolve();
-    expect(await clock.runUntil(() => livePods().length === 1, 60_000)).toBe(true);
+    await waitFor(clock, () => livePods().length === 1, 60_000);
   });
 
   test.each([

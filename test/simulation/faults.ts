@@ -4,7 +4,7 @@ import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';
 import type { Fleet } from './fleet.ts';
 import type { History } from './history.ts';
-import type { Kubelets } from './kubelet.ts';
+import type { SeededKubelets } from './kubelet.ts';
 import type { Replica } from './replica.ts';
 
 export interface FaultOptions {
@@ -13,7 +13,7 @@ export interface FaultOptions {
   readonly rng: Rng;
   readonly history: History;
   readonly fleet: Fleet;
-  readonly kubelets: Kubelets;
+  readonly kubelets: SeededKubelets;
   readonly replicas: readonly Replica[];
   readonly activeMs: number;
 }

@@ -5,7 +5,7 @@ import { timestamp } from '../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { tolerant } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';
-import type { Kubelets } from './kubelet.ts';
+import type { SeededKubelets } from './kubelet.ts';
 import { isTerminal } from './podFacts.ts';
 
 /** Time that kube-controller-manager waits before marking an unresponsive node as Unknown. */
@@ -17,7 +17,7 @@ export interface FleetOptions {
   readonly api: FakeApiServer;
   readonly clock: FakeClock;
   readonly rng: Rng;
-  readonly kubelets: Kubelets;
+  readonly kubelets: SeededKubelets;
   /** Number of CPUs per node. */
   readonly cpus: number;
 }

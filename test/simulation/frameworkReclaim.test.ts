@@ -29,6 +29,7 @@ import { nodeOf } from '../support/operatorWorld.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { startOperatorIn } from '../support/testOperator.ts';
+import { waitFor } from '../support/waitFor.ts';
 
 /** A framework in role `spark` and jobs in role `batch` share three nodes of two CPUs. */
 
@@ -147,7 +148,7 @@ describe('a framework on a full cluster', () => {
       guarantee('spark', '2');
       await arrive('Guarantee', 9);
       killsAfter = () => records()[0]?.phase === phase;
-      expect(await clock.runUntil(killsAfter, 20_000)).toBe(true);
+      await waitFor(clock, killsAfter, 20_000);
       await restart();
       await clock.advance(15_000);
       expect(outcomes()).toEqual(['Completed ReclaimGuarantee 2']);
@@ -161,7 +162,7 @@ describe('a framework on a full cluster', () => {
       guarantee('spark', '4');
       framework.isSilent = how === 'ignores';
       await arrive('Guarantee', 0);
-      await clock.runUntil(() => records()[0]?.phase === 'Abandoned', 90_000);
+      await waitFor(clock, () => records()[0]?.phase === 'Abandoned', 90_000);
       framework.isSilent = false;
       await restart();
       await clock.advance(20_000);
@@ -209,9 +210,7 @@ describe('a framework on a full cluster', () => {
     await addJob(3, { name: 'long', cpus: '1200m', kind: ADHOC_JOBS });
     await addJob(1, { name: 'large', cpus: '2' });
     await addJob(2, { name: 'small', cpus: '800m', kind: ADHOC_JOBS });
-    expect(await clock.runUntil(() => jobStatus('large')?.gathering !== undefined, 60_000)).toBe(
-      true,
-    );
+    await waitFor(clock, () => jobStatus('large')?.gathering !== undefined, 60_000);
     guarantee('spark', '800m');
     Object.assign(framework, { wanted: 1, cpus: 0.8 });
     await framework.subscribe(operator);
@@ -238,7 +237,7 @@ describe('a framework beside an unused guarantee', () => {
     async (isKilled) => {
       await borrow('preemptible');
       await addJob(1);
-      expect(await clock.runUntil(isAsked, 10_000)).toBe(true);
+      await waitFor(clock, isAsked, 10_000);
       const { startedAt = '', graceDeadline = '' } = jobStatus()?.preemptions?.[0] ?? {};
       const grace = podsOf('spark')[0]?.spec.terminationGracePeriodSeconds ?? 30;
       expect(Date.parse(graceDeadline) - Date.parse(startedAt)).toBe((30 + grace) * 1000);
@@ -255,7 +254,7 @@ describe('a framework beside an unused guarantee', () => {
   test.each([0, 1])('loses no other task if it stops task %d of the agent itself', async (at) => {
     await borrow('preemptible');
     await addJob(1);
-    await clock.runUntil(isAsked, 10_000);
+    await waitFor(clock, isAsked, 10_000);
     const agent = jobStatus()?.preemptions?.[0]?.agent;
     const here = framework
       .updates()

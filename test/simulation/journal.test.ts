@@ -16,6 +16,7 @@ import { silentLog } from '../support/frameworkHarness.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { startOperatorIn } from '../support/testOperator.ts';
+import { waitFor } from '../support/waitFor.ts';
 
 let folder: string;
 let clock: FakeClock;
@@ -122,7 +123,7 @@ test('the journal records a gap when an operator stops while the journal is unav
 test('a job and a Pod that were removed while no operator ran each get one last entry', async () => {
   const first = await start('operator-1');
   for (const name of ['removed', 'kept']) createReport(name);
-  await clock.runUntil(() => [...api.all(PODS)].length === 2, 60_000);
+  await waitFor(clock, () => [...api.all(PODS)].length === 2, 60_000);
   await clock.advance(1_500);
   await first.stop();
   const user = directClient(api, 'user');

@@ -5,12 +5,11 @@ import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';
-import { silentLog } from '../support/frameworkHarness.ts';
 import { nodeOf, OperatorWorld } from '../support/operatorWorld.ts';
-import { Kubelets } from './kubelet.ts';
+import { waitFor } from '../support/waitFor.ts';
+import { SeededKubelets } from './kubelet.ts';
 import { isTerminal } from './podFacts.ts';
-import { seededIds } from './process.ts';
-import { realOperator } from './realOperator.ts';
+import { startRealOperator } from './realOperator.ts';
 
 export const SHOP = { name: 'shop', namespace: 'apps' };
 
@@ -23,11 +22,7 @@ export class OneJobWorld {
   readonly all = new OperatorWorld(this.clock);
 
   constructor() {
-    const kubelets = new Kubelets({
-      api: this.all.api,
-      clock: this.clock,
-      rng: createSeededRng('kubelets'),
-    });
+    const kubelets = new SeededKubelets(this.all.api, createSeededRng('kubelets'));
     kubelets.addNode(nodeOf('node-1', { cpu: '4', memory: '8Gi', pods: '110' }));
     this.all.make(ROLES, 'eng', { path: 'eng' });
     const template = { image: 'shop:1', resources: { cpus: '1', mem: '64Mi' } };
@@ -35,14 +30,7 @@ export class OneJobWorld {
   }
 
   operator(identity: string, kube: KubeApi = directClient(this.all.api)): ProcessClock {
-    const clock = this.clock.forProcess();
-    const rng = createSeededRng(identity);
-    const ports = { identity, kube, clock, rng, ids: seededIds(rng), log: silentLog };
-    const illegalTransition = (from: string, to: string): void => {
-      throw new Error(`a task that was ${from} is ${to}`);
-    };
-    void realOperator({ ...ports, illegalTransition }).start();
-    return clock;
+    return startRealOperator(this.clock, { identity, kube });
   }
 
   get pods(): readonly Pod[] {
@@ -54,6 +42,6 @@ export class OneJobWorld {
   }
 
   async until(what: string, holds: () => boolean): Promise<void> {
-    if (!(await this.clock.runUntil(holds, 60_000))) throw new Error(`never: ${what}`);
+    await waitFor(this.clock, holds, 60_000, () => what);
   }
 }

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { waitFor } from '../support/waitFor.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
 
 test('a job stops blaming a hold within 10 s of the start of the task that it was for', async () => {
@@ -10,9 +11,9 @@ test('a job stops blaming a hold within 10 s of the start of the task that it wa
   await world.clock.advance(3_000);
   world.batch('small', 'rival', 2);
   const says = (cause: string) => () => world.pendingOf('small')?.summary.includes(cause) === true;
-  expect(await world.clock.runUntil(says('held for another job'), 3_000)).toBe(true);
+  await waitFor(world.clock, says('held for another job'), 3_000);
   await world.untilStarts(3, 10_000);
-  expect(await world.clock.runUntil(says('too little cpus free'), 10_000)).toBe(true);
+  await waitFor(world.clock, says('too little cpus free'), 10_000);
   expect(world.starts.slice(2)).toEqual(['vip']);
 });
 

@@ -15,6 +15,7 @@ import { FakeClock } from '../support/fakeClock.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { startOperatorIn } from '../support/testOperator.ts';
+import { waitFor } from '../support/waitFor.ts';
 
 const KEY = { namespace: 'web', name: 'shop' };
 
@@ -94,7 +95,7 @@ test('when a job with a host port is updated, its surge instance starts on the a
   await clock.advance(30_000);
   addNode('node-3');
   api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { podTemplate: webServer('shop:2') } });
-  expect(await clock.runUntil(() => live().length !== 2, 10_000)).toBe(true);
+  await waitFor(clock, () => live().length !== 2, 10_000);
   expect(places()).toEqual(['shop:1 on node-1', 'shop:1 on node-2', 'shop:2 on node-3']);
 });
 

@@ -16,6 +16,7 @@ import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { pretendScheduler } from '../support/pretendScheduler.ts';
 import { startOperatorIn } from '../support/testOperator.ts';
+import { waitFor } from '../support/waitFor.ts';
 
 /** Jobs in a cluster whose webhooks change each new Pod. */
 
@@ -70,7 +71,7 @@ test('if a webhook that does not support dry runs adds a sidecar, kube-scheduler
   });
   const sidecar = { name: 'mesh', image: 'mesh:1', resources: { requests: { cpu: '300m' } } };
   await startWith((spec) => ({ ...spec, containers: [...spec.containers, sidecar] }), kube);
-  expect(await clock.runUntil(runs, 60_000)).toBe(true);
+  await waitFor(clock, runs, 60_000);
   expect(pods()).toMatchObject([
     { spec: { nodeName: 'node-1' }, status: { nominatedNodeName: 'node-1' } },
   ]);
@@ -83,7 +84,7 @@ test('a sidecar added by a webhook does not cause the Pod to be replaced', async
     containers: [...spec.containers, sidecar],
   });
   await startWith(withSidecar, directClient(api, 'operator'));
-  expect(await clock.runUntil(runs, 60_000)).toBe(true);
+  await waitFor(clock, runs, 60_000);
   const before = pods().map(({ metadata }) => metadata.uid);
   await clock.advance(600_000);
   expect(pods().map(({ metadata }) => metadata.uid)).toEqual(before);
@@ -101,12 +102,12 @@ test("a Pod with another controller's scheduling gate waits, and the job reports
   const report = (): string =>
     (api.get(SERVICE_JOBS, KEY) as ServiceJobObject).status?.conditions?.[0]?.message ?? '';
   const isReported = (): boolean => report().includes(`its scheduling gate ${gate.name}`);
-  expect(await clock.runUntil(isReported, 60_000)).toBe(true);
+  await waitFor(clock, isReported, 60_000);
   await clock.advance(60_000);
   const [waiting, ...others] = pods();
   expect([waiting?.spec.nodeName, others]).toEqual([undefined, []]);
   api.patch(PODS, { ...KEY, name: waiting?.metadata.name ?? '' }, 'merge', {
     spec: { schedulingGates: null },
   });
-  expect(await clock.runUntil(runs, 60_000)).toBe(true);
+  await waitFor(clock, runs, 60_000);
 });

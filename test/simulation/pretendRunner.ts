@@ -3,7 +3,7 @@ import { type Playback, play } from '../../common/model/processes/play.ts';
 import { exitCodeOf, terminationMessage } from '../../common/model/processes/report.ts';
 import { PLAN_VARIABLE } from '../../common/model/processes/runnerLayout.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import type { PodStep } from '../support/pretendKubelet.ts';
+import type { PodStep } from '../support/kubelets/kubelets.ts';
 
 /** Plays a Pod's plan with the real planner. Each command is `[seconds, exit code]`. */
 function played(pod: Pod, stopAtMs?: number): Playback | undefined {

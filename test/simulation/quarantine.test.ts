@@ -3,6 +3,7 @@ import { type KubeApi, KubeApiError } from '../../common/ports/kubeApi.ts';
 import { LEASES, PODS } from '../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
+import { waitFor } from '../support/waitFor.ts';
 import { OneJobWorld, SHOP } from './oneJobWorld.ts';
 
 /**
@@ -48,7 +49,7 @@ test('no task is killed for five minutes after a backup is restored, even if the
   world.all.api.patch(SERVICE_JOBS, SHOP, 'merge', { spec: { instances: 0 } });
   await world.clock.advance(200_000);
   expect(world.live).toHaveLength(1);
-  expect(await world.clock.runUntil(() => world.live.length === 0, 600_000)).toBe(true);
+  await waitFor(world.clock, () => world.live.length === 0, 600_000);
 });
 
 test('if a standby detects a restored backup, the next leader also observes the quarantine and kills no task', async () => {
@@ -67,7 +68,7 @@ test('if a standby detects a restored backup, the next leader also observes the 
   world.all.api.patch(SERVICE_JOBS, SHOP, 'merge', { spec: { instances: 0 } });
   await world.clock.advance(200_000);
   expect(world.live).toHaveLength(1);
-  expect(await world.clock.runUntil(() => world.live.length === 0, 600_000)).toBe(true);
+  await waitFor(world.clock, () => world.live.length === 0, 600_000);
 });
 
 test('an administrator can start the restore quarantine by annotating the lease, even while an operator is the leader', async () => {
@@ -82,5 +83,5 @@ test('an administrator can start the restore quarantine by annotating the lease,
   world.all.api.patch(SERVICE_JOBS, SHOP, 'merge', { spec: { instances: 0 } });
   await world.clock.advance(200_000);
   expect(world.live).toHaveLength(1);
-  expect(await world.clock.runUntil(() => world.live.length === 0, 600_000)).toBe(true);
+  await waitFor(world.clock, () => world.live.length === 0, 600_000);
 });

@@ -11,6 +11,7 @@ import { FakeClock } from '../support/fakeClock.ts';
 import { OperatorWorld } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { type ConfigChanges, startOperatorIn } from '../support/testOperator.ts';
+import { waitFor } from '../support/waitFor.ts';
 import { isTerminal } from './podFacts.ts';
 
 /** A task of one CPU. It ends after `seconds`, or never with 0. */
@@ -77,7 +78,7 @@ export class QueueWorld {
   }
 
   async untilStarts(count: number, withinMs: number): Promise<void> {
-    if (!(await this.clock.runUntil(() => this.starts.length >= count, withinMs)))
-      throw new Error(`only ${this.starts.length} of ${count} tasks have started`);
+    const explain = () => `only ${this.starts.length} of ${count} tasks have started`;
+    await waitFor(this.clock, () => this.starts.length >= count, withinMs, explain);
   }
 }

@@ -1,7 +1,10 @@
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
+import type { FakeClock, ProcessClock } from '../support/fakeClock.ts';
+import { silentLog } from '../support/frameworkHarness.ts';
 import { NO_METRICS } from '../support/operatorWorld.ts';
 import { createTestOperator } from '../support/testOperator.ts';
-import type { LaunchOperator } from './process.ts';
+import { type LaunchOperator, type ProcessPorts, seededIds } from './process.ts';
 
 /** Runs the real operator, without its sockets, on simulated dependencies. */
 export const realOperator: LaunchOperator = ({ identity, illegalTransition, ...ports }) =>
@@ -24,3 +27,18 @@ export const realOperator: LaunchOperator = ({ identity, illegalTransition, ...p
       noticeWebhooks: ['https://gate.test'],
     },
   });
+
+/** Starts an operator for an example test. The clock that it returns can pause and kill it. */
+export function startRealOperator(
+  world: FakeClock,
+  ports: Pick<ProcessPorts, 'identity' | 'kube' | 'webhook'>,
+): ProcessClock {
+  const clock = world.forProcess();
+  const rng = createSeededRng(ports.identity);
+  const illegalTransition = (from: string, to: string): void => {
+    throw new Error(`a task that was ${from} is ${to}`);
+  };
+  const given = { ...ports, clock, rng, ids: seededIds(rng), log: silentLog, illegalTransition };
+  void realOperator(given).start();
+  return clock;
+}

@@ -1,4 +1,3 @@
-import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
 import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
@@ -8,13 +7,13 @@ import { SlowTransport } from '../support/fakeApi/directTransport.ts';
 import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
 import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
 import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';
-import { silentLog } from '../support/frameworkHarness.ts';
+import type { PodStep } from '../support/kubelets/kubelets.ts';
 import { nodeOf, OperatorWorld } from '../support/operatorWorld.ts';
-import { type PodStep, pretendKubelet } from '../support/pretendKubelet.ts';
+import { pretendKubelet } from '../support/pretendKubelet.ts';
+import { waitFor } from '../support/waitFor.ts';
 import { isTerminal } from './podFacts.ts';
 import { runnerSteps, runnerStopMs } from './pretendRunner.ts';
-import { seededIds } from './process.ts';
-import { realOperator } from './realOperator.ts';
+import { startRealOperator } from './realOperator.ts';
 import { startDisruptionController } from './untidy/disruptionController.ts';
 
 /** The simulated behaviour of a task, keyed by its image name. */
@@ -139,8 +138,6 @@ export class Shop {
   }
 
   start(identity: string): ProcessClock {
-    const clock = this.clock.forProcess();
-    const rng = createSeededRng(identity);
     const refusal = (what: string) => this.refusal(what, identity);
     const transport = new SlowTransport(this.clock, refusal, () => this.callMs);
     const kube = new FakeKubeClient(this.all.api, 'test', transport);
@@ -150,12 +147,7 @@ export class Shop {
         return this.gate(question, url);
       },
     };
-    const ports = { identity, kube, clock, rng, ids: seededIds(rng), log: silentLog, webhook };
-    const illegalTransition = (from: string, to: string): void => {
-      throw new Error(`a task that was ${from} is ${to}`);
-    };
-    void realOperator({ ...ports, illegalTransition }).start();
-    return clock;
+    return startRealOperator(this.clock, { identity, kube, webhook });
   }
 
   /**
@@ -225,10 +217,11 @@ export class Shop {
   }
 
   async until(what: string, holds: () => boolean, withinMs = 120_000): Promise<void> {
-    if (!(await this.clock.runUntil(holds, withinMs)))
-      throw new Error(
-        `never: ${what}; ${this.images.join(' ')}; ${this.report}; ${JSON.stringify(this.job.status?.update)}`,
+    const explain = () =>
+      [what, this.images.join(' '), this.report, JSON.stringify(this.job.status?.update)].join(
+        '; ',
       );
+    await waitFor(this.clock, holds, withinMs, explain);
   }
 
   state(state: string): () => boolean {

@@ -15,6 +15,7 @@ import { FakeClock } from '../support/fakeClock.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { startOperatorIn } from '../support/testOperator.ts';
+import { waitFor } from '../support/waitFor.ts';
 
 /** Node names. Each node has capacity for four instances. */
 const NAMES = ['node-1', 'node-2', 'node-3'];
@@ -83,7 +84,7 @@ test('a node whose node agent stops reporting keeps its tasks, but gets no new t
   expect(whyPending()).toContain('1 agent may be down, since its node agent has stopped reporting');
 
   reporting.add('node-3');
-  expect(await clock.runUntil(() => running().length === MAX_INSTANCES, 15_000)).toBe(true);
+  await waitFor(clock, () => running().length === MAX_INSTANCES, 15_000);
   expect(running('node-3')).toEqual(expect.arrayContaining([...before]));
   expect(closedFor('node-3')).toBeUndefined();
 });
@@ -94,7 +95,7 @@ test('a node that is still Ready two minutes after its node agent stopped report
   scale(MAX_INSTANCES);
   await clock.advance(60_000);
   expect(running().length).toBeLessThan(MAX_INSTANCES);
-  expect(await clock.runUntil(() => running().length === MAX_INSTANCES, 60_000)).toBe(true);
+  await waitFor(clock, () => running().length === MAX_INSTANCES, 60_000);
 });
 
 test('while no agent can reach the operator, tasks still start on every node', async () => {
@@ -102,5 +103,5 @@ test('while no agent can reach the operator, tasks still start on every node', a
   await clock.advance(25_000);
   expect(NAMES.map(closedFor)).toEqual([undefined, undefined, undefined]);
   scale(MAX_INSTANCES);
-  expect(await clock.runUntil(() => running().length === MAX_INSTANCES, 15_000)).toBe(true);
+  await waitFor(clock, () => running().length === MAX_INSTANCES, 15_000);
 });

@@ -12,7 +12,7 @@ import { FakeClock } from '../support/fakeClock.ts';
 import { type ConfigChanges, createTestOperator } from '../support/testOperator.ts';
 import { StoryGuests } from './guests/storyGuests.ts';
 import { History } from './history.ts';
-import { Kubelets } from './kubelet.ts';
+import { SeededKubelets } from './kubelet.ts';
 import { type Safety, watchSafety } from './safety/safety.ts';
 import { applyChange, type Change } from './untidy/changes.ts';
 import { startDisruptionController } from './untidy/disruptionController.ts';
@@ -49,7 +49,7 @@ export class Stage {
   faultOf: (what: string) => WriteFault | undefined = () => undefined;
   readonly #options: StoryOptions;
   readonly #config: ConfigChanges;
-  readonly #kubelets: Kubelets;
+  readonly #kubelets: SeededKubelets;
   readonly #safety: Safety;
   #stopOperator: () => void = () => undefined;
   #operators = 0;
@@ -66,7 +66,7 @@ export class Stage {
         this.changedMs = clock.monotonicMs();
       for (const line of lines) this.history.record('   ', line);
     });
-    this.#kubelets = new Kubelets({ api, clock, rng: createSeededRng(`${options.seed}/kubelets`) });
+    this.#kubelets = new SeededKubelets(api, createSeededRng(`${options.seed}/kubelets`));
     void new GarbageCollector(api, clock, () => 200);
     startDisruptionController(api);
     this.guests = options.hasGuests ? new StoryGuests(this.#safety.books) : undefined;

@@ -18,7 +18,7 @@ import { isGated } from './guests/guestFacts.ts';
 import { watchGuestWrites } from './guests/guestOracles.ts';
 import { GuestWorkload } from './guests/guestWorkload.ts';
 import { History } from './history.ts';
-import { Kubelets } from './kubelet.ts';
+import { SeededKubelets } from './kubelet.ts';
 import { Oracles, STALE_VIEW_MS, type Violation } from './oracles.ts';
 import type { LaunchOperator } from './process.ts';
 import { Replica } from './replica.ts';
@@ -80,7 +80,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   });
   const history = new History(clock, keepsHistory);
   api.onCommit((commit) => history.record(commit.by, describeCommit(commit)));
-  const kubelets = new Kubelets({ api, clock, rng: stream('kubelets') });
+  const kubelets = new SeededKubelets(api, stream('kubelets'));
   const { nodes, cpus, foreignShare, isTight } = drawFleet(plan);
   const fleet = new Fleet({ api, clock, rng: stream('fleet'), kubelets, cpus });
   const oracles = new Oracles(api, clock, { disruptedMs: fleet.disruptedMs, startedMs });

@@ -9,7 +9,7 @@ import { ANNOTATION } from '../../common/model/labels.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { silentLog } from './frameworkHarness.ts';
-import type { PodProcess } from './pretendKubelet.ts';
+import type { PodProcess } from './kubelets/kubelets.ts';
 
 /**
  * Starts the real executor relay for each node, on loopback. This is the only part of the node

@@ -7,7 +7,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../operator/src/tasks/podRequests.ts';
 import type { HttpFrontOptions } from '../../support/fakeApi/httpFront.ts';
-import type { PodStep } from '../../support/pretendKubelet.ts';
+import type { PodStep } from '../../support/kubelets/kubelets.ts';
 import type { WholeOperator } from '../../support/wholeOperator.ts';
 
 /** Simulates the programs in the demo's containers: their exits, resource usage and logs. */

@@ -7,7 +7,7 @@ import { isEvicted, isGated, isRelease } from '../guests/guestFacts.ts';
 import { isMezzo, isTerminal } from '../podFacts.ts';
 import { hasFinished } from '../sharing/scene.ts';
 
-// These tests aim the kills of the leader. They judge nothing, so they may read the operator's records.
+// These predicates aim the kills of the leader. They judge nothing, so they may read the operator's records.
 
 type Test = (commit: Commit) => boolean;
 

@@ -61,10 +61,9 @@ class StoryRun {
   }
 
   get hasFailed(): boolean {
-    const { guests } = this.#stage;
-    return [this.#findingsAtRest, this.#chronicle.findings, guests?.findings].some(
-      (findings) => findings?.length,
-    );
+    const { findings, guests } = this.#stage;
+    const lists = [findings, guests?.findings, this.#chronicle.findings, this.#findingsAtRest];
+    return lists.some((list) => list?.length);
   }
 
   async play({ changes, frameworkTasks = 0, seconds, startsFaults }: Step): Promise<void> {
@@ -131,7 +130,7 @@ class StoryRun {
       const quietMs = nowMs - stage.changedMs;
       if (quietMs < QUIET_MS) continue;
       const scene = this.#scene();
-      if (stage.guests?.judgeState() || isInMotion(scene)) continue;
+      if (stage.isWaiting() || isInMotion(scene)) continue;
       const findings = judgeRest(scene, this.#chronicle);
       if (findings.length === 0) return;
       if (quietMs >= PATIENCE_MS) this.#findingsAtRest = findings;

@@ -9,7 +9,7 @@ const EFFECTS = {
   'an update needs victims':
     /edit (\w+) .*template[^]*for ServiceJob\/apps\/\1 .* is Completed: \[apps/,
   'an update replaces an instance':
-    /Pod (\w+-\w+-\d+)-0 is terminating \(restart\)[^]*Pod \1-1 is placed/,
+    /Pod (\w+-\w+-\d+)-0 is terminating \(restart\)[^]*Pod \1-\d is placed/,
   'a gang gathers room and starts': /gang\S* gathers phase[^]*Pod gang\S+ is placed/,
   'a gang is a victim': /is Evicting: \[.*apps\/gang/,
   'a guest preempts': /for PodSet\S+ .* is Completed/,
@@ -30,7 +30,7 @@ const EFFECTS = {
   'a leader is killed while room is held':
     /for (\S+ #\d+) .* is Held.*\n(?:(?!.*\1 .*(?:Completed|Abandoned)).*\n)*.*is killed/,
   'a leader is killed between an instance and its successor':
-    /Pod (\w+-\w+-\d+)-0 is terminating \(restart\).*\n(?:(?!.*\1-1).*\n)*.*is killed/,
+    /Pod (\w+-\w+-\d+)-0 is terminating \(restart\).*\n(?:(?!.*\1-\d is placed).*\n)*.*is killed/,
   'the cluster has twelve nodes': /node node-12/,
 };
 

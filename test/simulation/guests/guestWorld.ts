@@ -19,8 +19,9 @@ import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
 import { type Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { FakeClock, type ProcessClock } from '../../support/fakeClock.ts';
 import { createTestOperator, type TestOperatorOptions } from '../../support/testOperator.ts';
+import { waitFor } from '../../support/waitFor.ts';
 import { keyOf, NAMESPACE } from '../jobs.ts';
-import { Kubelets } from '../kubelet.ts';
+import { SeededKubelets } from '../kubelet.ts';
 import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
 import { watchSafety } from '../safety/safety.ts';
 import { applyChange, type Change, type JobPlan } from '../untidy/changes.ts';
@@ -54,11 +55,7 @@ export class GuestWorld {
   readonly #safety = watchSafety(this.api, this.#forbid);
   readonly network = new ScriptedNetwork();
   readonly scheduler = hostGuests(this.api);
-  readonly kubelets = new Kubelets({
-    api: this.api,
-    clock: this.clock,
-    rng: createSeededRng('guests'),
-  });
+  readonly kubelets = new SeededKubelets(this.api, createSeededRng('guests'));
   readonly #plan: WorldPlan;
   readonly #processes: { readonly operator: Operator; readonly clock: ProcessClock }[] = [];
 
@@ -222,26 +219,30 @@ export class GuestWorld {
   }
 
   async pass(seconds: number): Promise<void> {
-    await this.#advance(() => false, seconds);
+    await this.clock.advance(seconds * 1000);
+    this.#checkWrites();
   }
 
   /** Advances time until the condition holds. Otherwise throws, with the Pods and their events. */
   async until(condition: () => boolean, withinSeconds = 10): Promise<void> {
-    if (await this.#advance(condition, withinSeconds)) return;
-    const lines = this.pods
+    const explain = () => [String(condition), ...this.#describePods()].join('\n');
+    await waitFor(this.clock, condition, withinSeconds * 1000, explain).finally(() =>
+      this.#checkWrites(),
+    );
+  }
+
+  #describePods(): readonly string[] {
+    return this.pods
       .filter((pod) => !isTerminal(pod))
       .slice(0, 25)
       .map(
         (pod) =>
           `${podKey(pod)} ${isGated(pod) ? 'gated' : pod.status?.phase} ${placeOf(pod)} ${this.events(pod).split('\n').at(-1)}`,
       );
-    throw new Error(`not within ${withinSeconds} s: ${String(condition)}\n${lines.join('\n')}`);
   }
 
-  async #advance(condition: () => boolean, seconds: number): Promise<boolean> {
-    const isMet = await this.clock.runUntil(condition, seconds * 1000);
+  #checkWrites(): void {
     if (this.#forbiddenWrites.length > 0) throw new Error(this.#forbiddenWrites.join('\n'));
-    return isMet;
   }
 
   #put(ref: ResourceRef, name: string, spec: object): void {

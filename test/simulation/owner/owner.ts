@@ -1,7 +1,7 @@
 import { PODS, SECRETS } from '../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
-import type { Kubelets } from './kubelets.ts';
+import type { VersionKubelets } from './kubelets.ts';
 import { isGood, readyOf, type Scene } from './scene.ts';
 import {
   type Action,
@@ -48,7 +48,7 @@ export const askedOf = ({ rollback, template }: Notes): Version => rollback?.ver
 
 export interface OwnerOptions {
   readonly api: FakeApiServer;
-  readonly kubelets: Kubelets;
+  readonly kubelets: VersionKubelets;
   readonly story: Story;
 }
 
@@ -220,7 +220,7 @@ export class Owner {
   #lose({ kind, pick }: Extract<Action, { pick: number }>, scene: Scene): string | undefined {
     const { api, kubelets } = this.#options;
     const candidates = scene.instances.filter(
-      ({ pod, isStopping }) => !isStopping && !kubelets.isDead(pod.spec.nodeName ?? ''),
+      ({ pod, isStopping }) => !isStopping && kubelets.isUp(pod.spec.nodeName ?? ''),
     );
     const { name, pod } = candidates[pick % candidates.length] ?? {};
     const node = pod?.spec.nodeName;

@@ -20,7 +20,7 @@ import type { RunResult } from '../world.ts';
 import { judgeOutcome, judgeStalledReason, numbersOf } from './judgeOutcome.ts';
 import { isScaledAway, judgePorts, judgeScaling, judgeStop } from './judgeService.ts';
 import { judgeConditions, judgeFigures } from './judgeStatus.ts';
-import { Kubelets } from './kubelets.ts';
+import { VersionKubelets } from './kubelets.ts';
 import { describeJob, describePods, describeState, stateOf } from './narrate.ts';
 import { Owner } from './owner.ts';
 import { Observer, type Scene } from './scene.ts';
@@ -94,7 +94,7 @@ class StoryRun {
     const behaviourOf = (pod: Pod) => this.#observer.versionOf(pod).behaviour;
     const rng = createSeededRng(`${options.seed}/kubelets`);
     const watchMs = settings.update.watchSeconds * 1000;
-    const kubelets = new Kubelets({ api, rng, watchMs, behaviourOf });
+    const kubelets = new VersionKubelets({ api, rng, watchMs, behaviourOf });
     this.#owner = new Owner({ api, kubelets, story });
     refusePods(api, (pod) => behaviourOf(pod) === 'invalid');
     kubelets.addNode();

@@ -9,6 +9,7 @@ import {
   SERVICES,
 } from '../../../common/schema/kubeKinds.ts';
 import { API_VERSION, ROLES, SERVICE_JOBS, STAGES } from '../../../common/schema/mezzoKinds.ts';
+import { waitFor } from '../../support/waitFor.ts';
 import { StageCluster, serviceSpec } from './stageCluster.ts';
 
 const ANN = { base: 'shared', owner: 'ann', role: 'dev' };
@@ -92,7 +93,7 @@ describe('creation', () => {
       cluster.clock.setTimer(1, () => cluster.startOperator());
     });
     cluster.add(STAGES, 'stage-ann', ANN);
-    await cluster.clock.runUntil(() => reason() === 'Ready', 300_000);
+    await waitFor(cluster.clock, () => reason() === 'Ready', 300_000);
     expect([killAfter.size, reason(), cluster.leadsTo('stage-ann/db')]).toEqual([
       0,
       'Ready',
@@ -333,6 +334,6 @@ describe('an incomplete upgrade', () => {
     await cluster.settle();
     expect([cluster.leadsTo('shared/cart'), reason('shared')]).toEqual(['shared', undefined]);
     cluster.forbidden = undefined;
-    expect(await cluster.clock.runUntil(() => reason('shared') === 'Ready', 900_000)).toBe(true);
+    await waitFor(cluster.clock, () => reason('shared') === 'Ready', 900_000);
   });
 });

@@ -14,7 +14,7 @@ import { nodeOf } from '../../support/operatorWorld.ts';
 import { setNodeReady } from '../fleet.ts';
 import { isReleased } from '../guests/guestFacts.ts';
 import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
-import { type Kubelets, NEVER_STOPS } from '../kubelet.ts';
+import { NEVER_STOPS, type SeededKubelets } from '../kubelet.ts';
 import { type Labels, readCluster, sum } from './cluster.ts';
 
 export const TOPOLOGY = { host: 'kubernetes.io/hostname', zone: 'topology.kubernetes.io/zone' };
@@ -106,7 +106,7 @@ export const taintsFor = (key: string | undefined): readonly object[] =>
 const keyFor = (ref: ResourceRef, name: string) =>
   ref.namespaced ? { name, namespace: NAMESPACE } : { name };
 
-export function applyChange(api: FakeApiServer, kubelets: Kubelets, change: Change): void {
+export function applyChange(api: FakeApiServer, kubelets: SeededKubelets, change: Change): void {
   const { name } = change;
   const create = (ref: ResourceRef, spec: object, metadata: object = {}): void => {
     const type = ref.group === 'mezzo.dev' && { apiVersion: API_VERSION, kind: ref.kind };
