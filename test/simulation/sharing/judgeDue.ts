@@ -28,6 +28,8 @@ export const due: SharingOracle = {
       if (owed !== undefined) yield owed;
       if (mustGather(moment, job))
         yield { kind: 'no room is gathered for an overtaken job', job, seconds: NOTICE_SECONDS };
+      if (gathersEarly(job))
+        yield { kind: 'room is gathered for a job that has not waited 30 s', job, seconds: 0 };
       if (scene.nowMs > Date.parse(job.status.gathering?.startsBy ?? ''))
         yield { kind: 'a gatherer has not started by startsBy', job, seconds: START_MS / 1000 };
     }
@@ -45,6 +47,12 @@ export const due: SharingOracle = {
     if (!isKept && !hasCause(change)) yield 'startsBy is postponed without a cause';
   },
 };
+
+/** A gang holds its places whenever it starts. A hold that is older than the wait is from an earlier one. */
+function gathersEarly({ gang, status, waitsSinceMs }: SharedJob): boolean {
+  const waitedMs = Date.parse(status.gathering?.since ?? '') - waitsSinceMs;
+  return gang === undefined && waitedMs > 0 && waitedMs < GATHER_AFTER_MS - 2 * NOTICE_MS;
+}
 
 /** Returns the dominant share of the role's branch, by weight, where it parts from the other role. */
 function shareOf(scene: Scene, role: string, other: string): number {

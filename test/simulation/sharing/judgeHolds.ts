@@ -12,9 +12,11 @@ import {
   dropping,
   heldPlaces,
   isBackingOff,
+  nextCount,
   openRecords,
   ownerOf,
   policyBetween,
+  quorum,
   type Scene,
   type SharedJob,
 } from './scene.ts';
@@ -28,15 +30,21 @@ import { roomFor } from './taskClasses.ts';
 function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boolean {
   if (outranks(job, gatherer)) return true;
   if (job.role === gatherer.role) return false;
-  const isGuaranteed = branch(job.role, gatherer.role).some(
-    (path) => roomFor(job.amounts, guarantee(scene, path), used(scene, path)) > 0,
-  );
   const view = { scene, entitled: entitlements(scene) };
+  const isGuaranteed = (taker: SharedJob, other: SharedJob, count: number): boolean =>
+    branch(taker.role, other.role).some(
+      (path) => roomFor(taker.amounts, guarantee(scene, path), used(scene, path)) >= count,
+    );
+  // Room that a preemption holds counts as used, and may take the gatherer beyond its bounds.
+  const isSettled = scene.jobs.every((other) => other === job || openRecords(other).length === 0);
+  if (isSettled && isGuaranteed(gatherer, job, quorum(gatherer))) return false;
+  if (isGuaranteed(job, gatherer, 1)) return true;
+  const need = { job: gatherer, count: nextCount(scene, gatherer) };
   return (
-    isGuaranteed ||
-    (gatherer.tier !== 'production' &&
-      policyBetween(scene, job.role, gatherer.role).reclaim === 'FairShare' &&
-      staysWithin(view, 'entitled', { job, count: 1 }, gatherer.role))
+    gatherer.tier !== 'production' &&
+    policyBetween(scene, job.role, gatherer.role).reclaim === 'FairShare' &&
+    staysWithin(view, 'entitled', { job, count: 1 }, gatherer.role) &&
+    !(isSettled && staysWithin(view, 'entitled', need, job.role))
   );
 }
 

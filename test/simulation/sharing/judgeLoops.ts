@@ -1,8 +1,8 @@
 import { outranks } from '../untidy/reference.ts';
 import type { SharingOracle } from './oracle.ts';
 import { placing } from './room.ts';
-import { dropping, ownerOf, policyBetween } from './scene.ts';
-import { exceeds } from './standings.ts';
+import { dropping, ownerOf } from './scene.ts';
+import { coversInForce, exceeds } from './standings.ts';
 
 /** A victim may start elsewhere and be preempted again, but not more often than this. */
 const MAX_EVICTIONS_PER_INSTANCE = 3;
@@ -12,16 +12,19 @@ export const loops: SharingOracle = {
     const victims = records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
     if (victims.flatMap((pod) => ownerOf(scene, pod) ?? []).some((owner) => !outranks(job, owner)))
       yield 'a victim does not have a lower rank';
-    const hasRival = scene.jobs.some(
-      ({ role }) => policyBetween(scene, job.role, role).reclaim === 'FairShare',
+    if (job.tier === 'production' || victims.length === 0) return;
+    // A priority does not reach into a bound that would not cover the preemptor.
+    const placed = { scene: placing(scene, job, records[0]?.agent ?? ''), entitled };
+    const cover = coversInForce(scene, job.role).findLast((bound) =>
+      exceeds(placed, job, bound, 'must'),
     );
-    if (!hasRival || job.tier === 'production' || victims.length === 0) return;
-    const placed = placing(scene, job, records[0]?.agent ?? '');
-    if (!exceeds({ scene: placed, entitled }, job, 'entitled', 'must')) return;
     for (const [at, pod] of victims.entries()) {
-      const rest = dropping(scene, (other) => victims.slice(0, at).includes(other));
-      if (!exceeds({ scene: rest, entitled }, ownerOf(scene, pod) ?? job, 'entitled', 'may'))
-        yield 'a borrowed instance preempts an entitled task';
+      const rest = {
+        scene: dropping(scene, (other) => victims.slice(0, at).includes(other)),
+        entitled,
+      };
+      if (cover && !exceeds(rest, ownerOf(scene, pod) ?? job, cover, 'may'))
+        yield `a task within the ${cover} amount is preempted for one beyond it`;
     }
   },
 

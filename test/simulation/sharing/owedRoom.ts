@@ -2,11 +2,10 @@ import type { Agent, LivePod } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
 import { COVERS } from './entitlements.ts';
 import { type Moment, SLACK_SECONDS, type Suspicion } from './oracle.ts';
-import { hasRoom, withGatheredRoom } from './room.ts';
+import { backedByBorrowers, hasRoom, withGatheredRoom } from './room.ts';
 import {
   dropping,
   isBackingOff,
-  lineage,
   nextCount,
   openRecords,
   ownerOf,
@@ -14,7 +13,14 @@ import {
   type Scene,
   type SharedJob,
 } from './scene.ts';
-import { exceeds, findVictims, type Standing, standingsOf, staysWithin } from './standings.ts';
+import {
+  coversInForce,
+  exceeds,
+  findVictims,
+  type Standing,
+  standingsOf,
+  staysWithin,
+} from './standings.ts';
 
 /** Reclaim of fair shares may pause after this many victims in a minute. */
 const VICTIMS_PER_MINUTE = 10;
@@ -55,7 +61,10 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
   if (isBackingOff(scene, job) || awaitsOtherGang(scene, job)) return undefined;
   const who = nextCount(scene, job) > 1 ? 'a gang' : 'an instance';
   const agents = unheldAgents(scene, job);
-  const fitsIn = (after: Scene): boolean => hasRoom(withGatheredRoom(after, job), job, agents);
+  const fitsIn = (after: Scene): boolean => {
+    const held = withGatheredRoom(after, job);
+    return hasRoom(job.tier === 'production' ? backedByBorrowers(held) : held, job, agents);
+  };
   if (fitsIn(scene)) return { kind: `${who} does not get free room`, job, seconds: SLACK_SECONDS };
   const suspect = (kind: string, victims: readonly LivePod[], waitSeconds = 0): Suspicion => ({
     kind: `${who} ${kind}`,
@@ -97,9 +106,8 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
 
 /** Whether no guarantee or entitlement protects these tasks of its own role from the job. */
 function areUnprotected({ scene, entitled }: Moment, job: SharedJob, victims: readonly LivePod[]) {
-  const policies = ['', ...lineage(job.role)].map((path) => scene.roles.get(path)?.policy.reclaim);
-  if (!policies.includes('FairShare') && !policies.includes('Guarantee')) return true;
-  const cover = policies.includes('FairShare') ? 'entitled' : 'guaranteed';
+  const cover = coversInForce(scene, job.role).at(-1);
+  if (cover === undefined) return true;
   return victims.every((pod, at) => {
     const rest = dropping(scene, (other) => victims.slice(0, at).includes(other));
     return exceeds({ scene: rest, entitled }, ownerOf(scene, pod) ?? job, cover, 'must');

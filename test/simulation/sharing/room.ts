@@ -4,6 +4,7 @@ import {
   type Cluster,
   isWithin,
   perResource,
+  sum,
   waitingCount,
 } from '../untidy/cluster.ts';
 import { fits, outranks, withTask } from '../untidy/reference.ts';
@@ -96,6 +97,24 @@ export function withGatheredRoom(scene: Scene, job: SharedJob): Scene {
     }
   }
   return held;
+}
+
+/**
+ * Returns the scene with the room of borrowers as one more, empty agent. That room comes back, so it
+ * backs a lent guarantee as free room does. A task counts only if every lender can reclaim it.
+ */
+export function backedByBorrowers(scene: Scene): Scene {
+  const lenders = scene.quotas.filter(({ guarantees }) => guarantees.cpus);
+  const borrowers = scene.pods.filter(
+    ({ task, node, state }) =>
+      task !== undefined &&
+      state === 'running' &&
+      scene.agents.some(({ name, isCordoned }) => name === node && !isCordoned) &&
+      lenders.every(({ role }) => mayBorrow(scene, task, role)),
+  );
+  const allocatable = perResource((name) => sum(borrowers, ({ amounts }) => amounts[name]));
+  const lent = { name: '', labels: {}, allocatable, isReady: true, isCordoned: false, taints: [] };
+  return { ...scene, agents: [...scene.agents, lent] };
 }
 
 export const withoutGuarantees = (scene: Scene): Scene => ({

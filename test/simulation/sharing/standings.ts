@@ -8,8 +8,10 @@ import {
   dropping,
   isActive,
   leafOf,
+  lineage,
   ownerOf,
   quorum,
+  ROOT,
   type Scene,
   type SharedJob,
 } from './scene.ts';
@@ -55,6 +57,13 @@ export function exceeds({ scene, entitled }: View, job: SharedJob, cover: Cover,
   for (const inner of COVERS.slice(0, COVERS.indexOf(cover) + 1))
     covered = fill(entitled.ofTasks(inner, job.role), classes, covered);
   return countOf(classes, key) > countOf(covered, key);
+}
+
+/** Returns the bounds that protect the tasks of a role: those that it could reclaim at some level. */
+export function coversInForce({ roles }: Scene, role: string): readonly Cover[] {
+  const policies = [ROOT, ...lineage(role)].map((path) => roles.get(path)?.policy.reclaim);
+  if (policies.includes('FairShare')) return COVERS;
+  return policies.includes('Guarantee') ? ['guaranteed'] : [];
 }
 
 /** Returns the standing of one task of `owner` against a taker of another role. */

@@ -12,7 +12,7 @@ import { type Cluster, type PreemptionRecord, waitingCount } from './cluster.ts'
 import type { Finding } from './finding.ts';
 import { type Decision, findingAbout, judgeDecision, victimsIn } from './judgePreemption.ts';
 import type { Observer } from './observer.ts';
-import { fits, outranks, without } from './reference.ts';
+import { fits, outranks, waysToMakeRoom, without } from './reference.ts';
 
 /** Observes the preemptions of one step, and judges them when the cluster has come to rest. */
 export class PreemptionLog {
@@ -141,6 +141,10 @@ export class PreemptionLog {
   #judgeUpdate(name: string, before: Cluster, after: Cluster): readonly Finding[] {
     const job = before.jobs.find((candidate) => candidate.name === name);
     if (job === undefined || waitingCount(before, job) > 0) return [];
+    // The successor of a task needs no more than the task holds, so no guarantee keeps it waiting.
+    const quotas = before.quotas.map((quota) =>
+      job.isGuest ? quota : { ...quota, guarantees: {} },
+    );
     const keepsPlaces = before.pods
       .filter((pod) => pod.task?.job === name && pod.state !== 'lost')
       .every((pod) =>
@@ -148,12 +152,15 @@ export class PreemptionLog {
           (agent) =>
             agent.name === pod.node &&
             !this.#disturbed.has(pod.node) &&
-            fits(without(before, [pod]), job, agent),
+            fits(without({ ...before, quotas }, [pod]), job, agent),
         ),
       );
     // A job that outranks this one may take the place, as it could have by a preemption.
     const hasRival = before.jobs.some(
-      (other) => outranks(other, job) && waitingCount(before, other) > 0,
+      (other) =>
+        outranks(other, job) &&
+        waitingCount(before, other) > 0 &&
+        !waysToMakeRoom(before, { ...other, mayPreempt: true }).next().done,
     );
     if (!keepsPlaces || hasRival) return [];
     const own = this.#decisions.find(

@@ -1,0 +1,223 @@
+import { expect, test } from '@jest/globals';
+import type { LivePod } from '../untidy/cluster.ts';
+import { entitlements } from './entitlements.ts';
+import { due } from './judgeDue.ts';
+import { loops } from './judgeLoops.ts';
+import { reclaim } from './judgeReclaim.ts';
+import type { Decision, Moment, Past } from './oracle.ts';
+import { owedRoom } from './owedRoom.ts';
+import { placing } from './room.ts';
+import { type Policy, ROOT, type Scene, type SharedJob } from './scene.ts';
+
+// Made-up scenes on two agents of 4 CPUs. Amounts in the tests are whole CPUs.
+
+const NOW_MS = 100_000;
+const GIB = 2 ** 30;
+const iso = (ms: number): string => new Date(ms).toISOString();
+
+type Setting = Partial<Pick<Scene, 'quotas' | 'budgets'>>;
+
+/** A job with the agents of its running tasks. */
+type Placed = SharedJob & { readonly on: readonly string[] };
+
+const job = (role: string, cpus: number, on: string, more: Partial<SharedJob> = {}): Placed => ({
+  name: `${role}-${cpus}`,
+  role,
+  tier: 'preemptible',
+  priority: 0,
+  mayPreempt: true,
+  instances: Math.max(1, on.length),
+  amounts: { cpus: cpus * 1000, mem: 1 },
+  labels: { app: `${role}-${cpus}` },
+  ports: [],
+  tolerates: [],
+  affinity: [],
+  antiAffinity: [],
+  maxPerValue: [],
+  status: {},
+  isAdhoc: false,
+  finished: 0,
+  runSecondsLeft: Infinity,
+  retryMs: -Infinity,
+  waitsSinceMs: 0,
+  gang: undefined,
+  places: [],
+  on: on.split(''),
+  ...more,
+});
+
+const guaranteeing = (role: string, cpus: number): Setting => ({
+  quotas: [{ role, guarantees: { cpus: cpus * 1000 }, limits: {}, tierLimits: {} }],
+});
+
+function moment(
+  jobs: readonly Placed[],
+  more: Setting = {},
+  { reclaim: kind = 'FairShare', ...past }: Partial<Past & Policy> = {},
+): Moment {
+  const policy = { reclaim: kind, afterSeconds: 0, minRunSeconds: 0 };
+  const allocatable = { cpus: 4000, mem: 8 * GIB };
+  let scene: Scene = {
+    nowMs: NOW_MS,
+    agents: ['1', '2'].map((name) => ({
+      name,
+      labels: {},
+      allocatable,
+      isReady: true,
+      isCordoned: false,
+      taints: [],
+    })),
+    roles: new Map(
+      [ROOT, 'a', 'a/x', 'a/y', 'b', 'c'].map((path) => [path, { weight: 1, policy }]),
+    ),
+    jobs,
+    pods: [],
+    quotas: [],
+    reservations: [],
+    pools: [],
+    budgets: [],
+    createdMs: new Map(jobs.map(({ name }) => [`${name}-next`, NOW_MS - 10_000])),
+    ...more,
+  };
+  for (const owner of jobs) for (const node of owner.on) scene = placing(scene, owner, node);
+  scene = {
+    ...scene,
+    pods: scene.pods.map((pod, at) => ({ ...pod, uid: `${at}`, state: 'running' })),
+  };
+  const times = { editedMs: 0, reconfiguredMs: 0, leaderSinceMs: 0 };
+  const lists = { edits: [], finishedMs: [], launches: [], evictions: [] };
+  return { scene, entitled: entitlements(scene), past: { ...times, ...lists, ...past } };
+}
+
+test("sub-roles inherit their parent's guarantee in whole tasks", () => {
+  const wanting = ['a/x', 'a/y'].map((role) => job(role, 1, '', { instances: 4 }));
+  const { ofTasks } = moment(wanting, guaranteeing('a', 3)).entitled;
+  expect(['a/x', 'a/y'].map((role) => ofTasks('guaranteed', role).cpus)).toEqual([2000, 1500]);
+});
+
+test('roles get equal dominant shares of different resources', () => {
+  const { ofBranch } = moment([
+    job('a', 1, '', { instances: 8 }),
+    job('b', 0.5, '', { instances: 8, amounts: { cpus: 500, mem: 2 * GIB } }),
+  ]).entitled;
+  // Two thirds of the CPUs for `a`, and two thirds of the memory for `b`.
+  expect(['a', 'b'].map((role) => ofBranch('entitled', role).cpus)).toEqual([5333, 2666]);
+});
+
+const gang = (minCount: number): Partial<SharedJob> => ({ gang: { minCount } });
+const PRODUCTION = { tier: 'production' };
+const budget = (app: string, allowed: number): Setting => ({
+  budgets: [{ name: app, labels: { app }, allowed }],
+});
+
+test.each<[string, Moment, string | undefined]>([
+  [
+    'a gang that is larger than its entitlement',
+    moment([job('a', 2, '1122', gang(4)), job('b', 1, '')]),
+    'fair share',
+  ],
+  [
+    'a gang, for production',
+    moment([job('a', 2, '1122', gang(4)), job('b', 1, '', PRODUCTION)]),
+    'does not preempt',
+  ],
+  [
+    'a task whose budget allows it',
+    moment([job('a', 2, '1122'), job('b', 1, '')], budget('a-2', 1)),
+    'fair share',
+  ],
+  [
+    'no task whose budget forbids it',
+    moment([job('a', 2, '1122'), job('b', 1, '')], budget('a-2', 0)),
+    undefined,
+  ],
+  [
+    'a task, for an inherited guarantee',
+    moment([job('b', 1, '1112222'), job('a/y', 1, '1'), job('a/x', 1, '')], guaranteeing('a', 2), {
+      reclaim: 'Guarantee',
+    }),
+    'guarantee back',
+  ],
+  [
+    'a borrower, for production, while another borrower backs the guarantee',
+    moment([job('a', 4, '12'), job('b', 4, '', PRODUCTION)], guaranteeing('c', 4)),
+    'does not preempt',
+  ],
+  [
+    'no borrower that a guarantee needs, for production',
+    moment([job('a', 4, '12'), job('b', 4, '', PRODUCTION)], guaranteeing('c', 5)),
+    undefined,
+  ],
+])('the reference demands %s', (_name, now, kind) => {
+  const owed = owedRoom(now, now.scene.jobs.at(-1) as SharedJob);
+  expect(owed?.kind).toEqual(kind && expect.stringContaining(kind));
+});
+
+/** Judges a preemption for the last job, whose victim is the first task of the named job. */
+function faultsOfReclaim(
+  now: Moment,
+  victim: string,
+  rule = 'ReclaimFairShare',
+): readonly string[] {
+  const pod = now.scene.pods.find(({ task }) => task?.job === victim) as LivePod;
+  const records = [{ rule, agent: pod.node, tasks: [pod] }] as unknown as Decision['records'];
+  return [
+    ...(reclaim.onDecision?.({ ...now, job: now.scene.jobs.at(-1) as SharedJob, records }) ?? []),
+  ];
+}
+
+test('an entitled victim is allowed only if the borrowed tasks do not suffice', () => {
+  // `a` is entitled to 2 CPUs, and holds them. `b` is entitled to 5 and holds 6.
+  const jobs = [job('a', 2, '1'), job('b', 1, '112222'), job('c', 1, '')];
+  const judge = (more: Setting) =>
+    faultsOfReclaim(moment(jobs, { ...guaranteeing('c', 1), ...more }), 'a-2', 'ReclaimGuarantee');
+  expect(judge(budget('b-1', 0))).toEqual([]);
+  expect(judge(budget('b-1', 1))).toEqual([expect.stringContaining('would have sufficed')]);
+});
+
+test("a task within its part of a parent's guarantee is no victim", () => {
+  const jobs = [job('a/x', 2, '1'), job('a/y', 1, '112222'), job('b', 1, '')];
+  const now = moment(jobs, guaranteeing('a', 4));
+  expect(faultsOfReclaim(now, 'a/y-1')).toEqual([]);
+  expect(faultsOfReclaim(now, 'a/x-2')).toContain('a guaranteed task is reclaimed');
+});
+
+const eviction = (node: string, atMs = NOW_MS) => ({ job: 'a-1', node, rule: undefined, atMs });
+
+test.each([
+  ['1', []],
+  ['2', ['startsBy is postponed without a cause']],
+])('a hold on agent 1 is postponed after an eviction on agent %s', (node, faults) => {
+  const hold = (startsByMs: number) => ({
+    phase: 'Gathering' as const,
+    places: [{ agent: '1', instances: '0' }],
+    resources: {},
+    since: iso(0),
+    until: iso(10 * NOW_MS),
+    startsBy: iso(startsByMs),
+  });
+  const big = job('b', 4, '', { status: { gathering: hold(3 * NOW_MS) } });
+  const now = moment([job('a', 1, '12'), big], {}, { evictions: [eviction(node)] });
+  const change = { ...now, job: big, before: hold(2 * NOW_MS), beforeMs: 0, isAfterRestart: false };
+  expect([...(due.onHoldChange?.(change) ?? [])]).toEqual(faults);
+});
+
+test('an overtaken job must gather room although it has run before', () => {
+  const big = job('a', 4, '1', { instances: 2 });
+  const { scene } = moment([big]);
+  const launches = [{ job: big, node: '1', scene: { ...scene, nowMs: 0 } }];
+  const now = moment([job('a', 1, '2', { isAdhoc: true }), big], {}, { launches });
+  const kinds = [...(due.onState?.(now) ?? [])].map(({ kind }) => kind);
+  expect(kinds).toEqual(['no room is gathered for an overtaken job']);
+});
+
+test('a task that finishes does not hide a loop', () => {
+  const countLoops = (evictions: number): number => {
+    const past = {
+      evictions: Array.from({ length: evictions }, () => eviction('1', 1000)),
+      finishedMs: [2000],
+    };
+    return [...(loops.onState?.(moment([job('a', 1, '1')], {}, past)) ?? [])].length;
+  };
+  expect([countLoops(4), countLoops(5)]).toEqual([0, 1]);
+});
