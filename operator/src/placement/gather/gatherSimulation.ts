@@ -19,10 +19,10 @@ export interface SimulationSources
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
   /**
-   * If set, the room that is being gathered for this workload does not count against the role's
-   * quota. The simulated task will use that room, so it would otherwise count twice.
+   * If set, the holds of this workload do not count against the role's quota. The simulated task
+   * will use that room, so it would otherwise count twice.
    */
-  readonly gatheredFor?: string | undefined;
+  readonly holder?: string | undefined;
   /** The agents on which tasks may be placed. Default: all. */
   readonly agents?: readonly AllocatorAgent[] | undefined;
 }
@@ -48,25 +48,21 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     cluster,
     podSlots,
     occupancy: gatherOccupancy(sources),
-    quota: withoutGathered(quotaUseOf(snapshot, kept), sources),
+    quota: withoutOwnHolds(quotaUseOf(snapshot, kept), sources),
   });
 }
 
-function withoutGathered(
-  use: QuotaUse,
-  { snapshot, role, gatheredFor }: SimulationSources,
-): QuotaUse {
-  if (gatheredFor === undefined) return use;
+function withoutOwnHolds(use: QuotaUse, { snapshot, role, holder }: SimulationSources): QuotaUse {
+  if (holder === undefined) return use;
   const { roomOn } = clusterFigures(snapshot);
-  const isOwn = ({ yieldsToHolds, heldFor }: Allocation) =>
-    yieldsToHolds === true && heldFor === gatheredFor;
+  const isOwn = ({ heldFor }: Allocation) => heldFor === holder;
   const charges = snapshot.agents
     .filter((agent) => roomOn(agent).taken.some(isOwn))
     .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
     .filter(isOwn);
-  const gathered = sumOf(charges.map(({ unreserved }) => unreserved));
+  const held = sumOf(charges.map(({ unreserved }) => unreserved));
   const consumed = new Map(use.consumed);
   for (const path of pathAndAncestors(role))
-    consumed.set(path, subtract(consumed.get(path) ?? {}, gathered));
+    consumed.set(path, subtract(consumed.get(path) ?? {}, held));
   return { ...use, consumed };
 }

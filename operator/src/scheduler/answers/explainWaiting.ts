@@ -62,8 +62,8 @@ export function explainWaiting(
 ): PendingReport {
   const { world, nowMs } = sources;
   const beingMade = roomBeingMade(preemptions);
-  const gatheredFor = gathering && group.jobKey;
-  const simulation = simulate(sources, group, sources.snapshot().snapshot, { gatheredFor });
+  const holder = (gathering ?? beingMade) === undefined ? undefined : group.jobKey;
+  const simulation = simulate(sources, group, sources.snapshot().snapshot, { holder });
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
   const why = whyNotPreempting(role, { sinceMs, nowMs });
   const noPlan = preemption?.whyNot(group.jobKey);
@@ -119,7 +119,7 @@ export function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
   { role, jobUid }: TaskGroup,
   snapshot: AllocatorSnapshot,
-  only: Pick<SimulationSources, 'agents' | 'podSlots' | 'gatheredFor'> = {},
+  only: Pick<SimulationSources, 'agents' | 'podSlots' | 'holder'> = {},
 ): Simulation {
   const gathered = current();
   return gatherSimulation({
