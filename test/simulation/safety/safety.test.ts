@@ -155,6 +155,29 @@ describe('successors', () => {
     await cluster.lead(30);
     expect([cluster.found, cluster.safety.isWaiting()]).toEqual([expected, false]);
   });
+
+  test.each([
+    { limit: 4, expected: [] },
+    { limit: 5, expected: NO_ROOM },
+  ])(
+    'waits for a task that is deleted later only if its quota is needed: limit $limit',
+    async ({ limit, expected }) => {
+      cluster.quota('eng', { limits: { cpus: limit } });
+      for (const name of ['web', 'slow']) cluster.job(name);
+      for (const name of ['web-0', 'slow-0']) cluster.launch(name);
+      await cluster.lead(10);
+      cluster.edit(SERVICE_JOBS, 'web', { template: { resources: { cpus: 3 } } });
+      cluster.stop('web-0', 'restart');
+      cluster.end('web-0');
+      await cluster.lead(2);
+      cluster.stop('slow-0', 'kill');
+      await cluster.lead(60);
+      expect(cluster.found).toEqual(expected);
+      cluster.end('slow-0');
+      await cluster.lead(30);
+      expect(cluster.found).toEqual(NO_ROOM);
+    },
+  );
 });
 
 describe('victims', () => {

@@ -1,8 +1,12 @@
+import type { Node } from '../../../common/schema/kubeObjects.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
-import { outranks, ranksOf } from './facts/demand.ts';
+import { isWithin, namesIn, type Resource, readAmounts, sum } from './facts/amounts.ts';
+import { outranks, ranksOf, sizeOf } from './facts/demand.ts';
 import { type Edit, type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
 import { instanceOf, isActive, isOperator, type PodRecord, stopIntent } from './facts/podRecord.ts';
+import type { Quota } from './facts/quotas.ts';
+import { totalOf } from './facts/reservations.ts';
 
 /** The room of a stopped instance is held for 10 to 15 s after its end. */
 const PATIENCE_MS = 20_000;
@@ -12,6 +16,8 @@ interface Gap {
   readonly job: string;
   readonly old: PodRecord;
   readonly stoppedMs: number;
+  /** Whether the successor has been seen to lack room while other Pods were terminating. */
+  lackedRoom?: boolean;
 }
 
 /**
@@ -19,7 +25,8 @@ interface Gap {
  * user's change or a fault took its room in between.
  * Source: docs/guide/updates.md, "Room and availability".
  */
-export function successors({ facts }: Books): Check {
+export function successors(books: Books): Check {
+  const { facts } = books;
   const gaps = new Set<Gap>();
   return {
     onPod(change) {
@@ -36,10 +43,11 @@ export function successors({ facts }: Books): Check {
 
     *overdue() {
       for (const gap of gaps) {
+        if (!gap.lackedRoom && facts.hasHad(PATIENCE_MS, lastEndMs(awaitedPods(facts, gap))))
+          gap.lackedRoom = !hasRoom(books, gap);
         const awaited = awaitedPods(facts, gap);
-        const endedMs = Math.max(...awaited.map((record) => record.endedMs ?? Infinity));
         if (awaited.some((record) => facts.stuckMs(record) < facts.nowMs)) gaps.delete(gap);
-        if (!facts.hasHad(PATIENCE_MS, endedMs) || !gaps.delete(gap)) continue;
+        if (!facts.hasHad(PATIENCE_MS, lastEndMs(awaited)) || !gaps.delete(gap)) continue;
         if (isClosed(facts, gap) || EXCUSES.some((excuses) => excuses(facts, gap))) continue;
         yield {
           kind: 'an update stops an instance whose successor gets no room',
@@ -65,16 +73,48 @@ function isClosed(facts: Facts, { job, old, stoppedMs }: Gap): boolean {
   );
 }
 
+const lastEndMs = (pods: readonly PodRecord[]): number =>
+  Math.max(...pods.map(({ endedMs }) => endedMs ?? Infinity));
+
+/** Whether the amounts of the successor fit a node and the limits, and did so a moment ago. */
+function hasRoom({ facts, quotas, reservations }: Books, { job, old }: Gap): boolean {
+  const latest = facts.jobs.get(job)?.latest;
+  const size = latest === undefined ? old.amounts : sizeOf(latest);
+  const pods = facts.aliveSince(facts.nowMs - facts.lagMs - REACTION_MS);
+  const fits = (room: (name: Resource) => number, isInside: (record: PodRecord) => boolean) =>
+    namesIn(size).every(
+      (name) =>
+        sum(pods.filter(isInside), ({ amounts }) => amounts[name]) + (size[name] ?? 0) <=
+        room(name),
+    );
+  const fitsNode = ({ metadata, status }: Node): boolean =>
+    fits(
+      (name) =>
+        (readAmounts(status?.allocatable)[name] ?? 0) -
+        totalOf(reservations.possibleOn(metadata.name), name),
+      ({ node }) => node === metadata.name,
+    );
+  const fitsLimit = ({ role, limits }: Quota): boolean =>
+    !isWithin(old.role, role) ||
+    fits(
+      (name) => limits[name] ?? Infinity,
+      (record) => isWithin(record.role, role),
+    );
+  return facts.nodes.filter(isOpen).some(fitsNode) && quotas.possible().every(fitsLimit);
+}
+
 /**
  * Returns the Pods whose room the successor may wait for: the old one, the Pods that were already
- * terminating, and the victims that were evicted until soon after the old one's end.
+ * terminating, and the victims that were evicted until soon after the old one's end. A successor
+ * that lacks room also waits for other Pods that were stopped by then, instead of preempting.
  */
-function awaitedPods(facts: Facts, { old, stoppedMs }: Gap): readonly PodRecord[] {
+function awaitedPods(facts: Facts, { old, stoppedMs, lackedRoom }: Gap): readonly PodRecord[] {
   const { endedMs = Infinity } = facts.recordOf(old.pod) ?? {};
   const ledMs = Math.max(endedMs, facts.leader?.sinceMs ?? 0);
   return facts.pods.filter((record) => {
     const atMs = record.stopped?.atMs ?? Infinity;
-    if (atMs > stoppedMs) return stopIntent(record) === 'preempt' && atMs <= ledMs + PATIENCE_MS;
+    if (atMs > stoppedMs)
+      return (lackedRoom || stopIntent(record) === 'preempt') && atMs <= ledMs + PATIENCE_MS;
     return (record.endedMs ?? Infinity) >= stoppedMs && facts.stuckMs(record) >= stoppedMs;
   });
 }

@@ -52,7 +52,7 @@ const RULES =
   /"(affinity|hostPort|nodeSelector|topologySpreadConstraints|constraints|topologyKey|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims)"/;
 const hasRules = (spec: object): boolean => RULES.test(JSON.stringify(spec));
 
-const sizeOf = ({ spec }: JobObject): Amounts =>
+export const sizeOf = ({ spec }: JobObject): Amounts =>
   spec.podTemplate === undefined
     ? readAmounts(spec.template?.resources)
     : readRequests(spec.podTemplate.spec as unknown as Pod['spec']);
