@@ -140,7 +140,10 @@ test.each<[string, Moment, string | undefined]>([
   ],
   [
     'a borrower, for production, while another borrower backs the guarantee',
-    moment([job('a', 4, '12'), job('b', 4, '', PRODUCTION)], guaranteeing('c', 4)),
+    moment([job('a', 4, '12'), job('b', 4, '', PRODUCTION)], {
+      ...guaranteeing('c', 4),
+      ...budget('a-4', 1),
+    }),
     'does not preempt',
   ],
   [
