@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../common/model/labels.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { KEY, Shop } from './shop.ts';
 import { Stage } from './stage.ts';
 import type { JobPlan } from './untidy/changes.ts';
@@ -69,6 +70,7 @@ test('a gang starts once a domain is large enough, and stays in it', async () =>
 });
 
 const HOST = 'kubernetes.io/hostname';
+const PORT = { ports: [{ containerPort: 80, hostPort: 8080 }] };
 const OWN_PODS = { labelSelector: { matchLabels: { app: 'shop' } }, topologyKey: HOST };
 const required = { requiredDuringSchedulingIgnoredDuringExecution: [OWN_PODS] };
 const spread = (more: object = {}) => ({
@@ -95,7 +97,7 @@ const labelHost = ({ all }: Shop, name: string) =>
   all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { [HOST]: name } } });
 
 test.each<[string, number, object, object?]>([
-  ['a host port', 2, {}, { ports: [{ containerPort: 80, hostPort: 8080 }] }],
+  ['a host port', 2, {}, PORT],
   ['anti-affinity to itself', 2, { affinity: { podAntiAffinity: required } }],
   ['affinity to itself', 8, { affinity: { podAffinity: required } }],
   ['a spread over more domains than exist', 2, spread({ minDomains: 3 })],
@@ -106,6 +108,55 @@ test.each<[string, number, object, object?]>([
   expect(shop.report).toContain(`could hold at most ${room} even when empty, given its `);
   shop.change({ instances: room, gang: { minCount: room } });
   await reports(shop, 'AllInstancesRunning');
+});
+
+const LARGE = { resources: { requests: { cpu: '5', memory: '64Mi' } } };
+const ONE_PER_NODE = { attribute: 'hostname', operator: 'MaxPerValue', limit: 1 } as const;
+
+test.each<[string, string, object, object, object?]>([
+  ['host port', 'host ports; change that rule, lower minCount, or', {}, PORT],
+  [
+    'anti-affinity',
+    'podAntiAffinity; change that rule',
+    { affinity: { podAntiAffinity: required } },
+    {},
+  ],
+  [
+    'constraint',
+    'constraint on `hostname`; change that rule',
+    {},
+    {},
+    { constraints: [ONE_PER_NODE] },
+  ],
+  ['size', 'empty; lower minCount or the requests', {}, LARGE],
+  ['port, in steps,', 'host ports', {}, PORT, { update: { steps: [{ instances: 1 }] } }],
+])('a gang that is too large starts once its %s is corrected', async (...row) => {
+  const [, advice, spec, container, more] = row;
+  const podTemplate = templateWith(spec, container);
+  const shop = new Shop({ instances: 5, gang: { minCount: 5 }, podTemplate, ...more });
+  for (const name of ['node-1', 'node-2']) labelHost(shop, name);
+  await reports(shop, 'GangTooLarge');
+  expect(shop.report).toContain(advice);
+  // After 10 s without room, an update may fall back to the former template.
+  await shop.clock.advance(15_000);
+  shop.all.api.patch(SERVICE_JOBS, KEY, 'json', [
+    { op: 'add', path: '/spec/podTemplate', value: templateWith({}) },
+    { op: 'add', path: '/spec/constraints', value: [] },
+  ]);
+  await shop.until('five run', () => shop.ready().length === 5, 5_000);
+  await shop.until('updated', shop.state('ROLLED_FORWARD'));
+  expect(shop.job.status?.numbers).toBe('0-4');
+});
+
+test('a gang that has run and lost its room starts once its template asks for less', async () => {
+  const shop = gangWith(2, {}, LARGE);
+  await shop.untilRolledOut('good:1');
+  shop.all.api.patch(NODES, { name: 'node-2' }, 'merge', { spec: { unschedulable: true } });
+  await shop.lose(2);
+  await shop.clock.advance(15_000);
+  expect(shop.live).toEqual([]);
+  shop.change({ podTemplate: templateWith({}) });
+  await shop.until('two run', () => shop.ready().length === 2, 5_000);
 });
 
 test('a small domain caps a spread gang, until a Pod of another job fills that domain', async () => {

@@ -43,8 +43,7 @@ export const gangExcess = (
   policy: GangPolicy,
   words: Words,
 ): JobFault | undefined =>
-  group.gang &&
-  (exceedsLimit(group, policy, words) ?? exceedsCluster(group, policy.gangRoom(group), words));
+  group.gang && (exceedsLimit(group, policy, words) ?? exceedsCluster(group, policy, words));
 
 function exceedsLimit(group: TaskGroup, policy: GangPolicy, words: Words): JobFault | undefined {
   const count = group.gang?.minCount ?? 1;
@@ -71,11 +70,8 @@ function exceedsLimit(group: TaskGroup, policy: GangPolicy, words: Words): JobFa
   );
 }
 
-function exceedsCluster(
-  group: TaskGroup,
-  room: number | undefined,
-  words: Words,
-): JobFault | undefined {
+function exceedsCluster(group: TaskGroup, policy: GangPolicy, words: Words): JobFault | undefined {
+  const room = policy.gangRoom(group);
   const { minCount = 0, topologyKey } = group.gang ?? {};
   if (room === undefined)
     return {
@@ -84,14 +80,21 @@ function exceedsCluster(
     };
   if (room >= minCount) return undefined;
   const where = topologyKey === undefined ? '' : ` within one value of \`${topologyKey}\``;
+  const rules = limitingRules(group);
+  const given = rules.length === 0 ? '' : `, given its ${rules.join(' and ')}`;
+  const change =
+    rules.length === 0 ? '' : `change ${rules.length === 1 ? 'that rule' : 'those rules'}, `;
+  const doRequestsMatter =
+    rules.length === 0 || policy.gangRoom({ ...group, resources: {} }) !== room;
+  const lower = `lower ${words.count}${doRequestsMatter ? ' or the requests' : ''}`;
   return {
     reason: 'GangTooLarge',
-    message: `${words.field}: ${minCount} ${words.members} must run together, but the agents that match the job could hold at most ${room}${where} even when empty${describePodRules(group)}; lower ${words.count} or the requests, or add nodes`,
+    message: `${words.field}: ${minCount} ${words.members} must run together, but the agents that match the job could hold at most ${room}${where} even when empty${given}; ${change}${lower}, or add nodes`,
   };
 }
 
-/** Names the rules of the Pod template that limit how many members can share a node or a domain. */
-function describePodRules({ placement }: TaskGroup): string {
+/** Names the rules that limit how many members can share a node or a domain. */
+function limitingRules({ placement, constraints }: TaskGroup): readonly string[] {
   const rules = {
     'host ports': placement?.hostPorts,
     podAffinity: placement?.podAffinity,
@@ -99,7 +102,8 @@ function describePodRules({ placement }: TaskGroup): string {
     topologySpreadConstraints: placement?.spread,
   };
   const names = Object.entries(rules).flatMap(([name, list]) => (list?.length ? name : []));
-  return names.length === 0 ? '' : `, given its ${names.join(' and ')}`;
+  const limits = constraints.filter(({ operator }) => operator === 'MaxPerValue');
+  return [...names, ...limits.map(({ attribute }) => `MaxPerValue constraint on \`${attribute}\``)];
 }
 
 const RECHECK_MS = 60_000;

@@ -62,6 +62,10 @@ export const hasWorked = ({ status }: ServiceJobFacts, hash: string): boolean =>
     (entry) => (entry.worked ?? entry.good) === true && isSameRevision(entry.hash, hash),
   ) === true;
 
+/** Whether the job is a gang without a live task, whose members must all start together. */
+export const isIdleGang = ({ group, tasks }: Pick<SharedFacts, 'group' | 'tasks'>): boolean =>
+  group.gang !== undefined && tasks.every((task) => task.terminal);
+
 export const watchMsOf = ({ spec }: Pick<ServiceJobFacts, 'spec'>): number =>
   (spec.update?.watchSeconds ?? 10) * 1000;
 

@@ -14,7 +14,7 @@ import type { Prepared } from '../shared/gatherJob.ts';
 import { groupOf } from '../shared/groupOf.ts';
 import type { JobContext } from '../shared/jobContext.ts';
 import { replaceableWithState } from '../state/replaceableWithState.ts';
-import { fallsBackAtMs, watchMsOf } from './currentUpdate.ts';
+import { fallsBackAtMs, isIdleGang, watchMsOf } from './currentUpdate.ts';
 import type { ReadinessWatch } from './readinessWatch.ts';
 import { restoreTimes } from './restoreTimes.ts';
 import type { ServiceJobFacts, ServiceJobReads, SharedFacts } from './types.ts';
@@ -105,6 +105,8 @@ function hasRoomOnlyForFormer(cluster: ClusterSources, facts: SharedFacts): bool
   const { former, tasks, templateHash, nowMs } = facts;
   if (former === undefined || nowMs < (fallsBackAtMs(facts) ?? Number.POSITIVE_INFINITY))
     return false;
+  // Room for one task of the former template does not show that the whole gang could start.
+  if (isIdleGang(facts)) return false;
   if (tasks.some((task) => !task.terminal && task.templateHash === templateHash)) return false;
   return explainWaiting(cluster, { group: former.group, sinceMs: nowMs, preemptions: [] }).fits;
 }

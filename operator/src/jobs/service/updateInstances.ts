@@ -1,6 +1,6 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { isStopped, isStoppedByAgents, ownUpdate } from './currentUpdate.ts';
+import { hasWorked, isIdleGang, isStopped, isStoppedByAgents, ownUpdate } from './currentUpdate.ts';
 import { maxExtraInstances } from './extraInstances.ts';
 import { givenUp } from './slowStops.ts';
 import type { JobNumbers, ServiceJobFacts } from './types.ts';
@@ -51,8 +51,14 @@ export function behindOf(
   return new Set(vacant.filter((instance) => !isNew(instance) && !extra.has(instance)));
 }
 
-const hasFormer = (facts: ServiceJobFacts): boolean =>
-  facts.former !== undefined && ownUpdate(facts)?.finishedAt === undefined;
+/**
+ * Whether instances without a task may get the former template. A gang without tasks does not mix
+ * in a template that never worked, because one member that cannot start holds back all the others.
+ */
+function hasFormer(facts: ServiceJobFacts): boolean {
+  if (facts.former === undefined || ownUpdate(facts)?.finishedAt !== undefined) return false;
+  return !isIdleGang(facts) || isStopped(facts) || hasWorked(facts, facts.former.hash);
+}
 
 /**
  * Returns a test for the instances that start with the new template: those that had it, those that
