@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { job, nodes, quota, role } from '../../bench/fairness/trial.ts';
+import { job, nodes, quota, reclaiming, role, Trial } from '../../bench/fairness/trial.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import { ADHOC_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { Stage } from './stage.ts';
@@ -51,3 +51,30 @@ test('a preemptor does not start above a limit that others have filled since its
   expect(peak).toBe(4000);
   expect(readCluster(stage.api).pods.map(({ task }) => task?.job)).toContain('owed');
 });
+
+test.each([
+  { reclaim: 'Never', running: { low: 0, high: 1 }, summary: /^$/ },
+  {
+    reclaim: 'FairShare',
+    running: { low: 2, high: 0 },
+    summary: /^role a is at its limit: .*; tasks of role a with a lower priority are not preempted/,
+  },
+] as const)(
+  'under $reclaim, an instance above the base share preempts by priority or says why it does not',
+  async ({ reclaim, running, summary }) => {
+    const trial = new Trial(reclaiming(reclaim));
+    // Three roles share 8 CPUs, so the base share of role a covers one task of `low`, but not `high`.
+    await trial.play([
+      ...nodes(1),
+      ...['a', 'b', 'c'].map((path) => role(path)),
+      quota('a', { limits: { cpus: 4 } }),
+      job('low', 2, { role: 'a', cpus: 2 }),
+      job('b', 1),
+      job('c', 1),
+    ]);
+    await trial.play([job('high', 1, { role: 'a', cpus: 4, priority: 10 })], 120);
+    expect({ low: trial.running('low'), high: trial.running('high') }).toEqual(running);
+    const high = readCluster(trial.api).jobs.find(({ name }) => name === 'high');
+    expect(high?.status.pending?.summary ?? '').toMatch(summary);
+  },
+);

@@ -40,7 +40,8 @@ const KINDS_PER_STEP = 50;
 export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
   const rights = new Rights(state, group, { ...terms, isLastResort: true });
   const now = rights.hasKinds();
-  return { now, changesAtMs: rights.changesAtMs, isPaced: rights.isPaced };
+  const { changesAtMs, isPaced, sparesLowerPriority } = rights;
+  return { now, changesAtMs, isPaced, sparesLowerPriority };
 }
 
 /**
@@ -53,6 +54,8 @@ export class Rights {
   changesAtMs = Number.POSITIVE_INFINITY;
   /** True once a task was ruled out only by the rate limit, `Terms.fairShareVictims`. */
   isPaced = false;
+  /** True once a task of the group's own role was ruled out only by `Taker.outranks`. */
+  sparesLowerPriority = false;
   /**
    * Compares the group's role with its guarantees and fair shares. Unset if the group cannot
    * reclaim.
@@ -210,7 +213,9 @@ export class Rights {
     const { times, fairShareVictims = 1, isLastResort = false } = this.#terms;
     if (victim.role === this.#group.role) {
       const rule = ruleFor(this.#group, victim);
-      return rule !== undefined && taker.outranks(victim) ? rule : undefined;
+      if (rule === undefined || taker.outranks(victim)) return rule;
+      this.sparesLowerPriority = true;
+      return undefined;
     }
     const dueMs = times && times.sinceMs + taker.levelTo(victim.role).sharing.afterMs;
     // The delay before reclaim is not over, and this victim cannot lower `changesAtMs` either.

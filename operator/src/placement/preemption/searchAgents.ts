@@ -13,7 +13,7 @@ export interface NoPlan {
    * - `blocked`: victims would make room, but they may not be evicted now.
    * - `noVictims`: the tasks that may be preempted do not make enough room.
    * - `noAgent`: no agent could run the task even when empty, so only a change of the agents helps.
-   * - `waiting`: a gang waits for room for all its members, or reclaim has reached its rate limit.
+   * - `waiting`: a gang waits for room for all its members, or a rule of reclaim protects the tasks.
    */
   readonly kind: 'blocked' | 'noVictims' | 'noAgent' | 'waiting';
   /** The sentence for the workload's status. */

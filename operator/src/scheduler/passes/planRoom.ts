@@ -90,7 +90,7 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
     due: plans.map((plan, at) => ({ plan, task: tasks[at] as PendingTask })).filter(isDue),
     isWhole,
     hasPlans: plans.length > 0,
-    noPlan: isExplained ? noPlan : victims.isPaced ? PACED : withoutVictims(group, terms),
+    noPlan: isExplained ? noPlan : withoutVictims(group, terms, victims),
     changesAtMs: Math.min(changesAtMs, victims.changesAtMs),
     awaitsOffers,
     hasChangedState: ownRoom.length > 0,
@@ -137,10 +137,20 @@ const PACED: NoPlan = {
 };
 
 /**
- * Explains that there is nothing to preempt. Only production groups get this message, because only
- * they expect to preempt.
+ * Explains why there is nothing to preempt, if the group can expect to preempt: it is production,
+ * or a rule of reclaim protects its possible victims.
  */
-function withoutVictims({ tier, role }: TaskGroup, { stopsNothing }: Terms): NoPlan | undefined {
+function withoutVictims(
+  { tier, role }: TaskGroup,
+  { stopsNothing }: Terms,
+  { isPaced, sparesLowerPriority }: ReturnType<typeof hasVictims>,
+): NoPlan | undefined {
+  if (isPaced) return PACED;
+  if (sparesLowerPriority)
+    return {
+      kind: 'waiting',
+      why: `tasks of role ${role} with a lower priority are not preempted while they are within its guarantee, base share or entitlement and this instance would be beyond it; make the instance smaller, or stop those tasks`,
+    };
   if (tier !== 'production' || stopsNothing) return undefined;
   const why = `${NO_HELP}: no running task has a lower tier, or a lower priority in role ${role}`;
   return { kind: 'noVictims', why };
