@@ -233,6 +233,16 @@ export const STEPS: readonly Step[] = [
   seeds('long', 'all', 232, 8),
   seeds('long', 'faults', 0, 200),
   {
+    tier: 'simulation',
+    suite: 'long',
+    name: 'planted faults',
+    lane: 'compute',
+    after: [...AFTER_GATES, ...AFTER_BUILDS],
+    command: ['node', 'test/simulation/cli.ts', '--planted'],
+    counts: 'lastLine',
+    timeoutMinutes: PATIENT_MINUTES,
+  },
+  {
     tier: 'integration',
     suite: 'long',
     name: "the web console's pages",

@@ -13,6 +13,7 @@ import { drawStory as drawSharingStory } from './sharing/drawStory.ts';
 import { SHARING_PLANTS } from './sharing/plants.ts';
 import { runStory as runSharingStory } from './sharing/runStory.ts';
 import type { StoryOptions } from './stage.ts';
+import { drawDuel } from './untidy/drawDuel.ts';
 import { drawStory } from './untidy/drawStory.ts';
 import { UNTIDY_PLANTS } from './untidy/plants.ts';
 import { runStory } from './untidy/runStory.ts';
@@ -42,7 +43,10 @@ export const SCENARIOS = {
   /** Quotas, reservations and preemption on small, untidy clusters, judged by a reference. */
   untidy: {
     plants: UNTIDY_PLANTS,
-    run: (options) => runStory(drawStory(createSeededRng(`${options.seed}/story`)), options),
+    run: (options) => {
+      const story = drawStory(createSeededRng(`${options.seed}/story`));
+      return runStory([...story, ...drawDuel(createSeededRng(`${options.seed}/duel`))], options);
+    },
   },
   /** An owner changes one ServiceJob in any order, and every order must end well. */
   owner: {

@@ -1,8 +1,13 @@
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { SchedulerEvent } from '../../../common/schema/mesos/event.ts';
 import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
+import { isTerminal } from '../podFacts.ts';
+import type { Finding } from '../untidy/finding.ts';
 import type { FrameworkPlan } from './story.ts';
 
 const ENDED = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN)$/;
@@ -33,6 +38,17 @@ export class StoryFramework extends PretendFramework {
   addTasks(count: number): void {
     this.instances += count;
     this.wanted += count;
+  }
+
+  /** Finds the tasks that have no live Pod, although the framework was never told of their end. */
+  judgeUpdates(): readonly Finding[] {
+    const live = ([...this.#api.all(PODS)] as Pod[])
+      .filter((pod) => !isTerminal(pod))
+      .map(({ metadata }) => metadata.annotations?.[ANNOTATION.taskId]);
+    const kind = 'a framework is not told that its task has ended';
+    return [...this.taskIds]
+      .filter((id) => !this.#ended.has(id) && !live.includes(id))
+      .map((id) => ({ oracle: 'status', kind, message: `${kind}: ${id}` }));
   }
 
   /** Takes the framework's next action. The story calls this every second. */

@@ -131,7 +131,7 @@ class StoryRun {
       if (quietMs < QUIET_MS) continue;
       const scene = this.#scene();
       if (stage.isWaiting() || isInMotion(scene)) continue;
-      const findings = judgeRest(scene, this.#chronicle);
+      const findings = [...judgeRest(scene, this.#chronicle), ...this.#framework.judgeUpdates()];
       if (findings.length === 0) return;
       if (quietMs >= PATIENCE_MS) this.#findingsAtRest = findings;
     }

@@ -66,6 +66,12 @@ export class Deployment extends RollingOwner {
 
 /** Has the policy OrderedReady. A successor gets the name of its predecessor once that is gone. */
 export class StatefulSet extends RollingOwner {
+  /** Deletes a gated Pod, and creates its successor without the usual delay. */
+  recreate(pod: Pod): void {
+    this.deletePod(pod);
+    this.sync();
+  }
+
   protected sync(): void {
     const revision = `${this.name}-${this.hash}`;
     const members: Pod[] = [];

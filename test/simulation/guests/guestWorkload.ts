@@ -1,5 +1,7 @@
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { POD_SETS, type PodSetObject, QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import type { Shortfall } from '../convergence.ts';
@@ -87,6 +89,8 @@ export class GuestWorkload {
       },
       1,
     );
+    if (api.clearsNominations && !isFull) this.#addBarePod();
+    this.#replaceWhileReleased(activeMs);
     for (let atMs = 5000; atMs < activeMs; atMs += rng.int(12_000))
       api.clock.setTimer(atMs, () => this.#changeMind());
   }
@@ -111,6 +115,43 @@ export class GuestWorkload {
       ...judgeGuests(this.#api),
       ...[...owners, ...sets].map((message): Shortfall => ({ oracle: 'convergence', message })),
     ];
+  }
+
+  /** A Pod without a controller fills its role's limit, and a higher priority waits in vain. */
+  #addBarePod(): void {
+    const api = this.#api;
+    const [role, cpus] = ['bare', 0.05];
+    api.create(ROLES, { metadata: { name: role }, spec: { path: role } } as KubeObject);
+    const spec = { role, limits: { cpus: '50m' } };
+    api.create(QUOTAS, { metadata: { name: role }, spec } as KubeObject);
+    const optionsFor = (name: string, plan: GuestPlan): OwnerOptions => ({
+      api,
+      name,
+      namespace: 'admitted',
+      replicas: 1,
+      template: guestTemplate(name, { role, cpus, ...plan }),
+    });
+    void new Buildbot(optionsFor('bare', {}));
+    api.clock.setTimer(
+      15_000,
+      () => void new Deployment(optionsFor('rival', { tier: 'production', priority: 5 })),
+    );
+  }
+
+  /** Deletes each Pod of a StatefulSet once, just after its nomination. Its successor has the same name. */
+  #replaceWhileReleased(activeMs: number): void {
+    const replaced = new Set<string>();
+    this.#api.onCommit(({ change }) => {
+      const pod = change.object as Pod;
+      const { name, uid } = pod.metadata;
+      if (!pod.status?.nominatedNodeName || replaced.has(name)) return;
+      const owner = [...this.#owners.keys()].find(({ gated }) =>
+        gated.some(({ metadata }) => metadata.uid === uid),
+      );
+      if (!(owner instanceof StatefulSet) || this.#api.clock.monotonicMs() >= activeMs) return;
+      replaced.add(name);
+      this.#api.clock.setTimer(0, () => owner.recreate(pod));
+    });
   }
 
   #changeMind(): void {

@@ -1,7 +1,7 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { matches } from '../untidy/cluster.ts';
 import type { Finding } from '../untidy/finding.ts';
-import type { Notes } from './owner.ts';
+import { askedOf, type Notes } from './owner.ts';
 import { type Instance, isGood, names, readyOf, type Scene } from './scene.ts';
 
 // The oracles for what the job's clients notice: ready instances, and their ports.
@@ -40,6 +40,24 @@ export function judgeStop(stopped: Instance, scene: Scene, notes: Notes): readon
       message: `the stop of ${names([stopped])} leaves ${ready} ready, and ${least} are promised`,
     },
   ];
+}
+
+/** An update stops no further ready instance while a whole batch of new ones is still being watched. */
+export function judgePace(stopped: Instance, scene: Scene, notes: Notes): readonly Finding[] {
+  const asked = askedOf(notes);
+  const { batchSize, watchSeconds } = notes.settings.update;
+  const isReplaced = stopped.pod.metadata.annotations?.[ANNOTATION.intent] === 'restart';
+  // Only a good version that has lost no node is certain to be the target of the update.
+  const isTarget = isGood(asked) && !notes.onDeadNodes.has(asked);
+  if (!isReplaced || !isTarget || stopped.version === asked) return [];
+  const askedMs = Math.max(notes.askedMs, notes.restart?.atMs ?? 0, notes.rotatedMs ?? 0);
+  const sinceMs = Math.max(askedMs + SCALING_MS, scene.nowMs - (watchSeconds - 1) * 1000);
+  const watched = scene.instances.filter(
+    ({ version, isStopping, createdMs }) => version === asked && !isStopping && createdMs > sinceMs,
+  );
+  if (watched.length < batchSize || isScaling(notes, sinceMs)) return [];
+  const message = `${names([stopped])} is stopped while ${names(watched)} must still be watched`;
+  return [{ oracle: 'availability', kind: 'a stop does not wait for watchSeconds', message }];
 }
 
 /** Whether the operator stopped this instance to scale down, and not to replace it. */

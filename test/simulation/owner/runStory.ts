@@ -18,7 +18,7 @@ import type { StoryOptions } from '../stage.ts';
 import type { Finding } from '../untidy/finding.ts';
 import type { RunResult } from '../world.ts';
 import { judgeOutcome, judgeStalledReason, numbersOf } from './judgeOutcome.ts';
-import { isScaledAway, judgePorts, judgeScaling, judgeStop } from './judgeService.ts';
+import { isScaledAway, judgePace, judgePorts, judgeScaling, judgeStop } from './judgeService.ts';
 import { judgeConditions, judgeFigures } from './judgeStatus.ts';
 import { VersionKubelets } from './kubelets.ts';
 import { describeJob, describePods, describeState, stateOf } from './narrate.ts';
@@ -68,7 +68,7 @@ class StoryRun {
   violations: readonly Violation[] = [];
   readonly #options: StoryOptions;
   readonly #api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
-  readonly #safety = watchSafety(this.#api, (finding) => this.#fail([finding]));
+  readonly #safety = watchSafety(this.#api, (finding) => this.#fail([finding]), OPERATOR_CONFIG);
   readonly #observer: Observer;
   readonly #owner: Owner;
   readonly #lease: typeof SHORT_LEASE;
@@ -196,7 +196,7 @@ class StoryRun {
     this.#owner.observe(scene);
     if (!isByOperator || before?.isReady !== true) return;
     const stopped = after ?? before;
-    this.#fail(judgeStop(stopped, scene, notes));
+    this.#fail([...judgeStop(stopped, scene, notes), ...judgePace(stopped, scene, notes)]);
     if (!isScaledAway(stopped, scene, notes)) return;
     const { scaled } = notes;
     this.clock.setTimer(STOPS_MS, () => {

@@ -1,4 +1,5 @@
 import { type Books, type Check, isLaunch, isStop } from './check.ts';
+import { copiesIn, perResource, readAmounts, sum } from './facts/amounts.ts';
 import { REACTION_MS } from './facts/facts.ts';
 import { type Gang, isPartial, readGang } from './facts/gang.ts';
 import { isActive, isOperator, type PodRecord, stopIntent } from './facts/podRecord.ts';
@@ -54,6 +55,20 @@ export function gangs({ facts }: Books): Check {
     return new Set(domains).size > 1;
   }
 
+  /** Whether the nodes cannot take the missing members now. The members of a job have one size. */
+  function lacksRoom({ members, quorum }: Gang, { kind, amounts, placed }: PodRecord): boolean {
+    const known = facts.knownTo(placed?.by ?? '');
+    const copies = sum(facts.nodes, ({ metadata, status }) => {
+      const pods = known.filter(({ node }) => node === metadata.name);
+      const allocatable = readAmounts(status?.allocatable);
+      const free = perResource(
+        (name) => (allocatable[name] ?? 0) - sum(pods, (pod) => pod.amounts[name]),
+      );
+      return copiesIn(free, amounts);
+    });
+    return kind === 'task' && copies < quorum - members.length;
+  }
+
   return {
     *onPod(change) {
       const { owner } = change.after;
@@ -63,6 +78,16 @@ export function gangs({ facts }: Books): Check {
         yield {
           kind: 'a gang spans several domains',
           message: `${gang.name} has members with different values of ${gang.topologyKey}`,
+        };
+      const isFirst = isLaunch(change) && gang.members.length === 1;
+      if (
+        isFirst &&
+        lacksRoom(gang, change.after) &&
+        !isDisturbed({ cause: 'launch', sinceMs: facts.nowMs })
+      )
+        yield {
+          kind: 'a gang starts before there is room for all members',
+          message: `${gang.name} starts at ${facts.nowMs / 1000} s, when fewer than ${gang.quorum} members fit`,
         };
       const intent = isStop(change) ? stopIntent(change.after) : undefined;
       const loses =

@@ -3,6 +3,7 @@ import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { EVENTS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import { QUOTAS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
+import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import type { Lag } from './facts/facts.ts';
@@ -11,9 +12,9 @@ import { watchSafety } from './safety.ts';
 const keyFor = ({ namespaced }: ResourceRef, name: string) =>
   namespaced ? { name, namespace: 'apps' } : { name };
 
-const nodeStatus = (ready: string, pods = '110') => ({
+const nodeStatus = (ready: string, nowMs: number, pods = '110') => ({
   allocatable: { cpu: '4', memory: '8Gi', pods },
-  conditions: [{ type: 'Ready', status: ready }],
+  conditions: [{ type: 'Ready', status: ready, lastTransitionTime: new Date(nowMs).toISOString() }],
 });
 
 interface Launch {
@@ -44,14 +45,14 @@ export class MadeUpCluster {
     for (const name of ['node-1', 'node-2'])
       this.api.create(NODES, {
         metadata: { name, labels: { zone: name } },
-        status: nodeStatus('True'),
+        status: nodeStatus('True', this.clock.nowMs()),
       } as KubeObject);
     for (const path of ['eng', 'eng/web', 'ops'])
       this.create(ROLES, path.replace('/', '-'), { path });
   }
 
   setNode(name: string, ready: string, pods?: string): void {
-    const status = nodeStatus(ready, pods);
+    const status = nodeStatus(ready, this.clock.nowMs(), pods);
     this.api.patch(NODES, { name }, 'merge', { status }, { subresource: 'status' });
   }
 
@@ -103,7 +104,9 @@ export class MadeUpCluster {
   stop(name: string, intent: 'restart' | 'preempt' | 'kill'): void {
     const preemption = intent === 'preempt' && { [ANNOTATION.preemptedBy]: 'first' };
     this.annotate(name, { [ANNOTATION.intent]: intent, ...preemption });
-    this.api.delete(PODS, keyFor(PODS, name), { by: this.operator, gracePeriodSeconds: 100 });
+    const options = { by: this.operator, gracePeriodSeconds: 100 };
+    if (intent === 'preempt') evictPod(this.api, keyFor(PODS, name), options);
+    else this.api.delete(PODS, keyFor(PODS, name), options);
   }
 
   end(name: string): void {

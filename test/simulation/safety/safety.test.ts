@@ -106,24 +106,38 @@ describe('limits', () => {
 });
 
 describe('instances', () => {
+  const [DOUBLED, EARLY] = ['a task is doubled', 'a task is declared lost too early'];
+
   test.each([
-    { state: 'terminating', isMarked: false, ready: 'True', expected: ['a task is doubled'] },
+    { state: 'terminating', isMarked: false, ready: 'True', seconds: 300, expected: [DOUBLED] },
     {
       state: 'marked as lost on a ready node',
       isMarked: true,
       ready: 'True',
-      expected: ['a task is doubled'],
+      seconds: 300,
+      expected: [EARLY, DOUBLED],
     },
-    { state: 'lost with its node', isMarked: true, ready: 'Unknown', expected: [] },
-  ])('judges a second Pod while the first is $state', ({ isMarked, ready, expected }) => {
-    cluster.job('web');
-    cluster.launch('web-0');
-    cluster.setNode('node-1', ready);
-    cluster.stop('web-0', 'kill');
-    if (isMarked) cluster.annotate('web-0', { [ANNOTATION.lost]: 'true' });
-    cluster.launch('web-0-b', ON_NODE_2);
-    expect(cluster.found).toEqual(expected);
-  });
+    {
+      state: 'marked as lost after a minute',
+      isMarked: true,
+      ready: 'Unknown',
+      seconds: 60,
+      expected: [EARLY],
+    },
+    { state: 'lost with its node', isMarked: true, ready: 'Unknown', seconds: 300, expected: [] },
+  ])(
+    'judges a second Pod while the first is $state',
+    async ({ isMarked, ready, seconds, expected }) => {
+      cluster.job('web');
+      cluster.launch('web-0');
+      cluster.setNode('node-1', ready);
+      await cluster.lead(seconds);
+      cluster.stop('web-0', 'kill');
+      if (isMarked) cluster.annotate('web-0', { [ANNOTATION.lost]: 'true' });
+      cluster.launch('web-0-b', ON_NODE_2);
+      expect(cluster.found).toEqual(expected);
+    },
+  );
 });
 
 describe('successors', () => {

@@ -1,5 +1,6 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../../common/schema/mezzoKinds.ts';
+import { isEvicted } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import {
@@ -48,9 +49,13 @@ export const victims = (books: Books): Check => ({
   *onPod(change) {
     const { facts } = books;
     const victim = change.after;
-    if (!isStop(change) || stopIntent(victim) !== 'preempt' || followsItsGang(facts, victim))
-      return;
-    if (isOverLimit(books, victim)) return;
+    if (!isStop(change) || stopIntent(victim) !== 'preempt') return;
+    if (!isEvicted(victim.pod) && !hasOwnBudget(facts, victim))
+      yield {
+        kind: 'a victim is deleted instead of evicted',
+        message: `${change.by} deleted ${podKey(victim.pod)}, so no budget could refuse that`,
+      };
+    if (followsItsGang(facts, victim) || isOverLimit(books, victim)) return;
     const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS + REACTION_MS);
     const ranks = ranksOf(facts, victim, sinceMs);
     const mayTake = (taker: Rank): boolean =>
@@ -78,6 +83,13 @@ export const victims = (books: Books): Check => ({
       };
   },
 });
+
+/** A preemption overrides the budget that Mezzo keeps for `sla.minAvailable`, by a deletion. */
+const hasOwnBudget = ({ jobs }: Facts, { owner = '' }: PodRecord): boolean =>
+  jobs
+    .get(owner)
+    ?.since(0)
+    .some(({ spec }) => 'sla' in spec) === true;
 
 const mayReclaim = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.role !== rank.role;

@@ -48,6 +48,7 @@ class Author {
   readonly #theme: Theme;
   /** Whether the big job of a story about gathering has run before it is overtaken. */
   readonly #isScaledUp: boolean;
+  readonly #hasSplitGuarantee: boolean;
   readonly #tree: readonly string[];
   readonly #roles: readonly string[];
   readonly #contendsMemory: boolean;
@@ -59,6 +60,7 @@ class Author {
     this.#rng = rng;
     const roll = rng.next();
     this.#isScaledUp = roll < 0.04;
+    this.#hasSplitGuarantee = roll > 0.94;
     this.#theme = roll < 0.12 ? 'gathering' : this.#pick(['reclaim', 'reclaim', 'gangs']);
     this.#tree = this.#pick(TREES);
     const paths = this.#tree.flatMap((path) =>
@@ -69,6 +71,7 @@ class Author {
   }
 
   story(): Story {
+    if (this.#hasSplitGuarantee) return this.#splitGuarantee();
     const isGathering = this.#theme === 'gathering';
     const setting = [
       ...this.#some(isGathering ? [1, 1, 2] : [1, 2, 2, 2, 3], () => this.#node()),
@@ -88,7 +91,7 @@ class Author {
       steps.push(
         { changes: [], breaksGang: 'closingItsNode' },
         { changes: [], opensNodes: true, seconds: 2 },
-        { changes: [], breaksGang: 'closingAllNodes', seconds: 16 },
+        { changes: [], breaksGang: 'closingAllNodes', seconds: 30 },
         { changes: [], opensNodes: true },
       );
     // A last rest lets the minimum run times pass, so that a wrong reclaim has time to happen.
@@ -134,6 +137,36 @@ class Author {
       ...this.#some([0, 0, 1], () => this.#job({ role: this.#pick(others) })),
     ];
     return [{ changes: early, seconds: 2 }, this.#step(rivals)];
+  }
+
+  /**
+   * Role `a` has one task on each of two nodes, and `c` borrows the rest. The guaranteed task of `b`
+   * needs a whole node, which it may take only if `a` runs more than its own guarantee.
+   */
+  #splitGuarantee(): Story {
+    const nodes = [1, 2].map((number) => ({ name: `node-${number}`, cpus: 2, zone: 'a' }));
+    const guarantee = (role: string, cpus: number): Change => ({
+      kind: 'create',
+      of: 'quota',
+      name: role,
+      spec: { role, guarantees: { cpus } },
+    });
+    const job = (role: string, cpus: number, instances: number) =>
+      ({ kind: 'job', name: `job-${role}`, role, cpus, instances }) as const;
+    const setting = [
+      ...nodes.map((node): Change => ({ kind: 'node', ...node })),
+      ...['a', 'b', 'c'].map((path) => this.#role('create', path)),
+      guarantee('a', this.#pick([1, 2, 2])),
+      guarantee('b', 2),
+    ];
+    const steps: Step[] = [
+      { changes: setting, seconds: 2 },
+      { changes: [{ ...job('a', 1, 2), onePer: 'host' }], seconds: 2 },
+      { changes: [job('c', 1, 2)], seconds: 2 },
+      { changes: [job('b', 2, 1)], seconds: 10 },
+      { changes: [] },
+    ];
+    return { policy: this.#policy(), steps, kills: [] };
   }
 
   /** Small tasks end at different times, so that no agent becomes empty by itself. */

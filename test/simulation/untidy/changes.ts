@@ -91,10 +91,11 @@ export type Change =
 export interface Step {
   readonly changes: readonly Change[];
   /** An event during the step's first preemption, when its record is written or at its eviction. */
-  readonly interruption?: {
-    readonly kind: 'killOperator' | 'cordonAgent';
-    readonly at: 'record' | 'eviction';
-  };
+  readonly interruption?: { readonly at: 'record' | 'eviction' } & (
+    | { readonly kind: 'killOperator' | 'cordonAgent' }
+    /** The service is scaled to 0, so that it no longer needs the room. */
+    | { readonly kind: 'withdraw'; readonly job: string }
+  );
 }
 
 /** A history: the cluster comes to rest after each step. */

@@ -1,5 +1,13 @@
 import { freeOn } from './books.ts';
-import { type Agent, type Cluster, matches, RESOURCES, type Reservation, sum } from './cluster.ts';
+import {
+  type Agent,
+  type Cluster,
+  matches,
+  RESOURCES,
+  type Reservation,
+  type Resource,
+  sum,
+} from './cluster.ts';
 import type { Finding } from './finding.ts';
 
 // The operator chooses the agents of a Reservation, as it chooses those of tasks. The reference
@@ -54,3 +62,22 @@ export const judgeReservations = (cluster: Cluster): readonly Finding[] =>
     const message = `Reservation ${reservation.name} on [${reservation.nodes.join(' ')}] ${fault}`;
     return [{ oracle: 'waiting', kind: `a Reservation ${fault}`, message }];
   });
+
+/** Judges a Reservation that has just been bound to a node: the room must have been free. */
+export function judgeBinding(cluster: Cluster, name: string, node: string): readonly Finding[] {
+  const { parent, amounts = {} } = cluster.reservations.find((kept) => kept.name === name) ?? {};
+  const agent = cluster.agents.find((candidate) => candidate.name === node);
+  if (agent === undefined || parent !== undefined) return [];
+  // Tasks that were charged to a deleted Reservation may now be charged to this one.
+  const used = (resource: Resource): number =>
+    sum(cluster.pods, (pod) =>
+      pod.node === node ? (pod.amounts[resource] ?? 0) - (pod.reserved[resource] ?? 0) : 0,
+    );
+  const lacking = RESOURCES.find(
+    (resource) =>
+      (amounts[resource] ?? 0) > Math.max(0, (agent.allocatable[resource] ?? 0) - used(resource)),
+  );
+  if (lacking === undefined) return [];
+  const message = `Reservation ${name} is bound to ${node}, whose ${lacking} are in use`;
+  return [{ oracle: 'placement', kind: 'a Reservation takes room that Pods use', message }];
+}

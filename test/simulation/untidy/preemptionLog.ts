@@ -8,11 +8,14 @@ import { isLaunch, jobNameOf, recordedJobOf } from '../guests/guestJobs.ts';
 import { NEVER_STOPS } from '../kubelet.ts';
 import { isLost, isMezzo, placeOf } from '../podFacts.ts';
 import type { Change } from './changes.ts';
-import { type Cluster, type PreemptionRecord, waitingCount } from './cluster.ts';
+import { type Cluster, isOpen, type PreemptionRecord, waitingCount } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { type Decision, findingAbout, judgeDecision, victimsIn } from './judgePreemption.ts';
 import type { Observer } from './observer.ts';
 import { fits, outranks, waysToMakeRoom, without } from './reference.ts';
+
+/** A task starts within this time once its held room is ready. */
+const START_MS = 2000;
 
 /** Observes the preemptions of one step, and judges them when the cluster has come to rest. */
 export class PreemptionLog {
@@ -26,6 +29,9 @@ export class PreemptionLog {
   #evicting = new Set<Decision>();
   /** The nodes that were closed or got a stuck Pod after the step's changes. */
   #disturbed = new Set<string>();
+  #delays: Finding[] = [];
+  /** Set if the leader was killed in this step, which may delay any start. */
+  hasLostLeader = false;
   /** Called when a record is first written, and when a victim is evicted. */
   onProgress: (at: 'record' | 'eviction', record: PreemptionRecord) => void = () => undefined;
 
@@ -54,6 +60,7 @@ export class PreemptionLog {
       .toReversed()
       .toSorted((left, right) => isCompleted(right) - isCompleted(left));
     const findings = [
+      ...this.#delays,
       ...decisions.flatMap((decision) => judgeDecision(decision, decisions)),
       ...completedFirst.flatMap((decision) => this.#judgeOutcome(decision)),
       ...changes.flatMap(({ kind, name }) =>
@@ -62,6 +69,8 @@ export class PreemptionLog {
     ];
     this.#decisions = [];
     this.#launches = [];
+    this.#delays = [];
+    this.hasLostLeader = false;
     this.#evicting = new Set();
     this.#disturbed = new Set();
     return findings;
@@ -69,13 +78,36 @@ export class PreemptionLog {
 
   #jobChanged(job: string, { status }: ServiceJobObject): void {
     for (const record of status?.preemptions ?? []) {
-      const isNew = !this.#records.has(keyOf(record));
+      const former = this.#records.get(keyOf(record));
       this.#records.set(keyOf(record), record);
-      if (!isNew) continue;
+      if (record.phase === 'Held' && former?.phase !== 'Held') this.#awaitStart(job, record);
+      if (former !== undefined) continue;
       const [cluster, atMs] = [this.#observer.cluster, this.#api.clock.monotonicMs()];
       this.#decisions.push({ job, record, cluster, atMs });
       this.onProgress('record', record);
     }
+  }
+
+  /** A task must start soon if it fits in its held room, and no other job holds any. */
+  #awaitStart(name: string, record: PreemptionRecord): void {
+    const isReady = (): boolean => {
+      const { cluster } = this.#observer;
+      const job = cluster.jobs.find((candidate) => candidate.name === name);
+      const agent = cluster.agents.find((candidate) => candidate.name === record.agent);
+      const open = cluster.jobs.flatMap(({ status }) => status.preemptions ?? []).filter(isOpen);
+      const hasOtherHolds = cluster.jobs.some(({ update, status }) => update ?? status.gathering);
+      if (!job || !agent || hasOtherHolds || open.map(keyOf).join() !== keyOf(record)) return false;
+      const isPlaced = cluster.pods.some(
+        ({ task, instance }) => task?.job === name && instance === record.instance,
+      );
+      return !isPlaced && waitingCount(cluster, job) > 0 && fits(cluster, job, agent);
+    };
+    if (!isReady()) return;
+    this.#api.clock.setTimer(START_MS, () => {
+      if (this.hasLostLeader || !isReady()) return;
+      const detail = `its task has not started ${START_MS / 1000} s after the room was ready`;
+      this.#delays.push(findingAbout({ job: name, record }, 'held room is used late', detail));
+    });
   }
 
   #podChanged({ change }: Commit): void {

@@ -1,6 +1,6 @@
 import { Stage, type StoryOptions } from '../stage.ts';
 import type { RunResult } from '../world.ts';
-import type { Step, Story } from './changes.ts';
+import type { Change, Step, Story } from './changes.ts';
 import { type Cluster, isOpen } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { judgeReasons } from './judgeReasons.ts';
@@ -8,6 +8,7 @@ import { judgeReservations } from './judgeReservations.ts';
 import { judgeWaiting } from './judgeWaiting.ts';
 import { describeCluster } from './narrate.ts';
 import { Observer } from './observer.ts';
+import { PlacementLog } from './placementLog.ts';
 import { PreemptionLog } from './preemptionLog.ts';
 
 const CHECK_EVERY_MS = 1000;
@@ -35,11 +36,13 @@ class StoryRun {
   readonly #stage: Stage;
   readonly #observer: Observer;
   readonly #preemptions: PreemptionLog;
+  readonly #placements: PlacementLog;
 
   constructor(stage: Stage) {
     this.#stage = stage;
     this.#observer = new Observer(stage.api);
     this.#preemptions = new PreemptionLog(this.#observer);
+    this.#placements = new PlacementLog(this.#observer);
   }
 
   async play({ changes, interruption }: Step): Promise<readonly Finding[]> {
@@ -47,27 +50,29 @@ class StoryRun {
     let pending = interruption;
     this.#preemptions.onProgress = (at, { agent }) => {
       if (pending?.at !== at) return;
-      const { kind } = pending;
+      const due = pending;
       pending = undefined;
-      this.#interrupt(kind, agent);
+      this.#interrupt(due, agent);
     };
     this.#stage.apply(changes);
     const { cluster, findings } = await this.#rest();
     if (this.#stage.history.keepsLines)
       for (const line of describeCluster(cluster)) this.#stage.history.note('at rest', line);
-    return [...this.#preemptions.close(before, changes, cluster), ...findings];
+    const ofPreemptions = this.#preemptions.close(before, changes, cluster);
+    return [...ofPreemptions, ...this.#placements.findings, ...findings];
   }
 
-  #interrupt(kind: NonNullable<Step['interruption']>['kind'], agent: string): void {
-    if (kind === 'cordonAgent') {
-      this.#preemptions.disturb(agent);
-      const spec = { unschedulable: true };
-      this.#stage.clock.setTimer(1, () =>
-        this.#stage.apply([{ kind: 'edit', of: 'node', name: agent, spec }]),
-      );
-      return;
+  #interrupt(interruption: NonNullable<Step['interruption']>, agent: string): void {
+    if (interruption.kind === 'killOperator') {
+      this.#preemptions.hasLostLeader = true;
+      return this.#stage.killOperator();
     }
-    this.#stage.killOperator();
+    this.#preemptions.disturb(agent);
+    const change: Change =
+      interruption.kind === 'withdraw'
+        ? { kind: 'edit', of: 'service', name: interruption.job, spec: { instances: 0 } }
+        : { kind: 'edit', of: 'node', name: agent, spec: { unschedulable: true } };
+    this.#stage.clock.setTimer(1, () => this.#stage.apply([change]));
   }
 
   /** Waits until the cluster is at rest, and returns the findings that have lasted. */

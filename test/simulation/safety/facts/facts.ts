@@ -13,6 +13,8 @@ export interface Lag {
   readonly lagMs?: number;
   /** When each operator process started. A process lists all objects at its start. */
   readonly startedMs?: ReadonlyMap<string, number>;
+  /** The operator's `--lost-after-seconds`, if the scenario changes it. */
+  readonly lostAfterMs?: number;
 }
 
 /** A change of what a user wrote, or of a Node. */
@@ -50,6 +52,7 @@ export const isOpen = (node: Node | undefined): boolean =>
 export class Facts {
   readonly api: FakeApiServer;
   readonly lagMs: number;
+  readonly lostAfterMs: number;
   /** The readable specs of each job, by uid. */
   readonly jobs = new Map<string, Versions<JobObject>>();
   readonly edits: Edit[] = [];
@@ -64,9 +67,10 @@ export class Facts {
   readonly #byOwner = new Map<string | undefined, Map<string | undefined, PodRecord>>();
   readonly #nodes = new Map<string, Versions<Node>>();
 
-  constructor(api: FakeApiServer, { lagMs = 0, startedMs }: Lag) {
+  constructor(api: FakeApiServer, { lagMs = 0, startedMs, lostAfterMs = 300_000 }: Lag) {
     this.api = api;
     this.lagMs = lagMs;
+    this.lostAfterMs = lostAfterMs;
     this.#startedMs = startedMs;
   }
 

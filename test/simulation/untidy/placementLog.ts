@@ -1,0 +1,74 @@
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import type { Commit } from '../../support/fakeApiServer.ts';
+import { isLaunch } from '../guests/guestJobs.ts';
+import type { Cluster, Job } from './cluster.ts';
+import type { Finding } from './finding.ts';
+import { judgeBinding } from './judgeReservations.ts';
+import type { Observer } from './observer.ts';
+import { faultsOn, without } from './reference.ts';
+
+/** The Pods of one decision are created within this time, in any order. */
+const SAME_DECISION_MS = 50;
+/** The safety checks judge amounts and limits. A node may close, or a Pod end, during a launch. */
+const RULES = /^(NodeTainted|Constraint|HostPort|PodAntiAffinity|AvoidedByPods):/;
+
+/** Held room was compared with the guarantees when it was promised, so only other launches count. */
+const mayHaveHold = ({ tier, update, status }: Job): boolean =>
+  tier === 'production' || (update ?? status.preemptions ?? status.gathering) !== undefined;
+
+/** Returns the reasons for which the Pod could not start where it is. */
+function faultsOfPod(cluster: Cluster, uid: string | undefined): readonly string[] {
+  const pod = cluster.pods.find((candidate) => candidate.uid === uid);
+  const job = cluster.jobs.find(({ name }) => name === pod?.task?.job);
+  const agent = cluster.agents.find(({ name }) => name === pod?.node);
+  if (pod === undefined || job === undefined || agent === undefined) return [];
+  return faultsOn(without(cluster, [pod]), job, agent).filter(
+    (fault) => RULES.test(fault) || (fault.startsWith('HeldForGuarantee') && !mayHaveHold(job)),
+  );
+}
+
+/** Judges each task and each Reservation when the operator gives it an agent. */
+export class PlacementLog {
+  readonly findings: Finding[] = [];
+  readonly #observer: Observer;
+
+  constructor(observer: Observer) {
+    this.#observer = observer;
+    observer.api.onCommit(({ ref, change }) => {
+      if (ref.plural === PODS.plural && isLaunch(change)) this.#judgeLaunch(change.object as Pod);
+      if (ref.plural === RESERVATIONS.plural) this.#judgeBinding(change);
+    });
+  }
+
+  /** A launch is wrong if it breaks a rule both before and after the others of its decision. */
+  #judgeLaunch({ metadata: { uid, name } }: Pod): void {
+    const faults = faultsOfPod(this.#observer.cluster, uid);
+    if (faults.length === 0) return;
+    this.#observer.api.clock.setTimer(SAME_DECISION_MS, () => {
+      const fault = faultsOfPod(this.#observer.cluster, uid).find((code) => faults.includes(code));
+      if (fault === undefined) return;
+      const kind = `a task starts in spite of ${fault.split(':')[0]}`;
+      this.findings.push({
+        oracle: 'placement',
+        kind,
+        message: `${name} starts in spite of ${fault}`,
+      });
+    });
+  }
+
+  #judgeBinding({ object, previous }: Commit['change']): void {
+    const [now = [], before = []] = [object, previous].map(
+      (version) => (version as ReservationObject | undefined)?.status?.agents,
+    );
+    const { metadata, spec } = object as ReservationObject;
+    // No story deletes a node or shrinks its capacity, and a refinement follows its parent.
+    if (spec.parent === undefined && before.some((name) => !now.includes(name))) {
+      const message = `Reservation ${metadata.name} moves from [${before.join(' ')}] to [${now.join(' ')}]`;
+      this.findings.push({ oracle: 'placement', kind: 'a Reservation leaves its agent', message });
+    }
+    for (const node of now.filter((name) => !before.includes(name)))
+      this.findings.push(...judgeBinding(this.#observer.cluster, metadata.name, node));
+  }
+}
