@@ -64,6 +64,17 @@ describe('an update to a larger size on a full node', () => {
     return shop;
   }
 
+  test('moves at once to a node that opens, although its old room uses up its limit', async () => {
+    const shop = await besideTraining();
+    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
+    await shop.clock.advance(5_000);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.until('the instance is stopped', () => readyImages(shop).length === 0);
+    shop.all.api.patch(NODES, { name: 'node-2' }, 'merge', { spec: { unschedulable: false } });
+    expect(await secondsShort(shop, 30)).toBeLessThan(5);
+    expect([readyImages(shop), readyImages(shop, 'train').length]).toEqual([['good:2'], 2]);
+  });
+
   test('preempts a task that its budget allows to go', async () => {
     const shop = await besideTraining();
     protect(shop, 'train', 1);

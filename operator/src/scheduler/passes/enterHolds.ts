@@ -8,6 +8,9 @@ import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../placement/preemption/obstacle.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { sentenceAbout } from '../../placement/vetoes.ts';
+import type { World } from '../../runtime/world.ts';
+import { isReplaced } from '../../tasks/successor.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GatheredHolds } from '../holds/gatheredHolds.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Verdict } from '../holds/holds.ts';
@@ -38,6 +41,7 @@ export interface EnteredHolds {
 }
 
 interface Sources {
+  readonly world: Pick<World, 'pods'>;
   readonly workloads: Workloads;
   readonly gathered: GatheredHolds;
 }
@@ -55,7 +59,7 @@ export function enterHolds(
   const { whole = [], parts = [] } = Object.groupBy(requests, (request) =>
     isWhole(request) ? 'whole' : 'parts',
   );
-  const verdicts = enterWhole(forecast, whole, workloads);
+  const verdicts = enterWhole(forecast, successorsFirst(sources.world, whole), workloads);
   const [partial, yielding] = [new Map<string, Placed>(), new Map<string, Placed>()];
   const hasWaited = new Set<string>();
   for (const request of parts) {
@@ -68,6 +72,28 @@ export function enterHolds(
   const gathered = enterGatherers(forecast, requests, sources);
   verdicts.push(...verdictsOn(gathered));
   return { verdicts, whole, partial, yielding, hasWaited, gathered };
+}
+
+/**
+ * Puts the holds of the instances that an update has stopped first, whatever their purpose is. These
+ * instances had quota before, so later work of their role must not keep them down.
+ */
+function successorsFirst(
+  { pods }: Pick<World, 'pods'>,
+  requests: readonly HoldRequest[],
+): readonly HoldRequest[] {
+  const jobKeys = new Set(requests.map(({ jobKey }) => jobKey));
+  if (jobKeys.size < 2) return requests;
+  const stopped = new Set(
+    [...jobKeys].flatMap((jobKey) =>
+      pods
+        .byIndex('job', jobKey)
+        .filter(isReplaced)
+        .map((pod) => holdKey({ jobKey, instance: taskViewOf(pod).instance })),
+    ),
+  );
+  const rankOf = (request: HoldRequest): number => (stopped.has(holdKey(request)) ? 0 : 1);
+  return requests.toSorted((left, right) => rankOf(left) - rankOf(right));
 }
 
 function enterWhole(

@@ -56,7 +56,10 @@ export function gatherPreemption(
   const victims = requests.flatMap((request) => request.victims);
   for (const task of [...leavingTasks(world, nowMs), ...victims])
     if (willEnd(forecast, task, nowMs)) expectEnd(state, task);
-  return { ...state, ...enterHolds(forecast, requests, { workloads, gathered: holds.gathered }) };
+  return {
+    ...state,
+    ...enterHolds(forecast, requests, { world, workloads, gathered: holds.gathered }),
+  };
 }
 
 /** Returns the terminating tasks whose room is worth waiting for. */

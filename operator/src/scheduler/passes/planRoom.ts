@@ -60,7 +60,8 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
   // The room of terminating tasks is held only for a group that would otherwise preempt the task
   // that takes this room.
   const mayHold = victims.now || (group.tier === 'production' && !terms.stopsNothing);
-  const needsHold = isWhole || usable.length > 0;
+  // A partial hold uses up quota, so offers of other agents may be too small until it is replaced.
+  const needsHold = isWhole || usable.length > 0 || hasWaited;
   const mayRescind = forecast.hasOffers && !terms.stopsNothing;
   const awaitsOffers = !(
     needsHold ||
