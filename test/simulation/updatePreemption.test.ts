@@ -104,6 +104,16 @@ describe('an update to a larger size on a full node', () => {
     expect(shop.report).toMatch(/^UpdateHeld: .*refused to evict apps\/train/);
   });
 
+  test('does not fall back to the former template while a slow pass prepares the preemption', async () => {
+    const shop = await besideTraining();
+    await addJob(shop, 'waiting', { instances: 4, template: template(1) });
+    shop.change({ template: template(8, 'good:2') });
+    await shop.until('it is stopped', () => readyImages(shop).length === 0);
+    shop.callMs = 500;
+    await shop.until('it is back', () => readyImages(shop).length === 1);
+    expect(readyImages(shop)).toEqual(['good:2']);
+  });
+
   test('tries refused evictions again after a restart of the job', async () => {
     const shop = await besideTraining();
     shop.refusal = refuseEvictions;

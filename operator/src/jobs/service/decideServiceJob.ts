@@ -14,7 +14,7 @@ import { extraForDrain } from './extraInstances.ts';
 import { decideJobNumbers } from './jobNumbers.ts';
 import { overdueAtMs } from './progressDeadline.ts';
 import { factsForRolling } from './refusedUpdate.ts';
-import { restoreTimes } from './restoreTimes.ts';
+import { LATE_PREEMPTION_MS, restoreTimes } from './restoreTimes.ts';
 import { hasFailedBefore } from './rules/readiness.ts';
 import { statusOf } from './serviceJobStatus.ts';
 import { givenUp, nextGivenUpMs } from './slowStops.ts';
@@ -104,7 +104,10 @@ export function decideServiceJob(facts: ServiceJobFacts): ServiceJobPlan {
 
 /** Returns the times at which the facts themselves call for another reconcile. */
 function dueTimes(facts: ServiceJobFacts): readonly (number | undefined)[] {
-  const formerAtMs = [fallsBackAtMs(facts) ?? 0, ...restoreTimes(facts).values()];
+  const formerAtMs = [
+    fallsBackAtMs(facts) ?? 0,
+    ...[...restoreTimes(facts).values()].flatMap((ms) => [ms, ms + LATE_PREEMPTION_MS]),
+  ];
   return [
     nextGivenUpMs(facts),
     formerAtMs.filter((ms) => ms > facts.nowMs).toSorted((left, right) => left - right)[0],

@@ -16,7 +16,7 @@ import type { JobContext } from '../shared/jobContext.ts';
 import { replaceableWithState } from '../state/replaceableWithState.ts';
 import { fallsBackAtMs, isIdleGang, watchMsOf } from './currentUpdate.ts';
 import type { ReadinessWatch } from './readinessWatch.ts';
-import { restoreTimes } from './restoreTimes.ts';
+import { LATE_PREEMPTION_MS, restoreTimes } from './restoreTimes.ts';
 import type { ServiceJobFacts, ServiceJobReads, SharedFacts } from './types.ts';
 
 interface GatheredJob {
@@ -81,9 +81,8 @@ function successorsWithoutRoom(
 ): ReadonlySet<number> {
   const { former, group, nowMs } = facts;
   if (former === undefined) return new Set();
-  const overdue = [...restoreTimes(facts)].flatMap(([instance, atMs]) =>
-    atMs <= nowMs ? instance : [],
-  );
+  const times = restoreTimes(facts);
+  const overdue = [...times].flatMap(([instance, atMs]) => (atMs <= nowMs ? instance : []));
   const restoring = decodeIndexRanges(
     overdue.length === 0 ? '' : (facts.status.update?.behind ?? ''),
   );
@@ -94,6 +93,9 @@ function successorsWithoutRoom(
         former: withClaims(former.group, claims),
         target: withClaims(group, claims),
         isRestoring: instances.some((instance) => restoring.has(instance)),
+        isOverdue: instances.some(
+          (instance) => nowMs >= (times.get(instance) ?? nowMs) + LATE_PREEMPTION_MS,
+        ),
       };
       return hasRoomOnlyFor(cluster, groups) ? instances : [];
     }),

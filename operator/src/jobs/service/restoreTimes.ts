@@ -7,6 +7,8 @@ import type { ServiceJobFacts } from './types.ts';
  * on the old task's room, so that waiting tasks cannot take that room from the former template.
  */
 const SUCCESSOR_WAIT_MS = 5_000;
+/** The additional time for a successor that can preempt. Its hold lasts longer than that too. */
+export const LATE_PREEMPTION_MS = 25_000;
 
 /**
  * Returns, for each instance that the update has stopped and whose successor is waiting, the time

@@ -135,6 +135,8 @@ interface Templates {
   readonly target: TaskGroup;
   /** True if the instance already waits with the former template, which may be preempting. */
   readonly isRestoring: boolean;
+  /** True if the successor has waited so long that a possible preemption no longer counts. */
+  readonly isOverdue: boolean;
 }
 
 /**
@@ -143,7 +145,7 @@ interface Templates {
  */
 export function hasRoomOnlyFor(
   sources: ClusterSources & Pick<UpdateSources, 'preemption'>,
-  { former, target, isRestoring }: Templates,
+  { former, target, isRestoring, isOverdue }: Templates,
 ): boolean {
   const simulation = simulateWithout(sources, target, { victims: [], holdsOf: target.jobKey });
   const hasRoom = (group: TaskGroup): boolean =>
@@ -151,6 +153,8 @@ export function hasRoomOnlyFor(
   const canPreempt = (group: TaskGroup): boolean =>
     (sources.preemption?.propose(group, []).plans.length ?? 0) > 0;
   if (hasRoom(target)) return false;
+  // The pass that starts the preemption may be late, for example because the API server is slow.
+  if (!isRestoring && !isOverdue && canPreempt(target)) return false;
   return hasRoom(former) || ((isRestoring || canPreempt(former)) && !canPreempt(target));
 }
 

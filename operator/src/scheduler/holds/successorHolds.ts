@@ -23,6 +23,8 @@ import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 
 /** Maximum time for which room is held for the successor after the old task has ended. */
 const MAX_VACANT_MS = 10_000;
+/** Replaces `MAX_VACANT_MS` for a successor that must preempt, because a pass may be late. */
+const MAX_PREEMPTING_VACANT_MS = 40_000;
 /** Replaces `MAX_VACANT_MS` for the Pod of a StatefulSet, whose controller may be slow. */
 const MAX_GUEST_VACANT_MS = 60_000;
 /**
@@ -184,7 +186,7 @@ export class SuccessorHolds implements HoldSource {
   }
 
   #isOver(
-    { old, endedMs }: Replacement,
+    { old, successor, endedMs }: Replacement,
     workload: Workload | undefined,
     isPending: boolean,
   ): boolean {
@@ -196,7 +198,8 @@ export class SuccessorHolds implements HoldSource {
     }
     if (workload === undefined || workload.uid !== old.jobUid) return true;
     if (endedMs === undefined) return false;
-    return vacantMs >= MAX_VACANT_MS || !(isPending || workload.needs(old.instance));
+    const maxMs = successor.needsVictims === true ? MAX_PREEMPTING_VACANT_MS : MAX_VACANT_MS;
+    return vacantMs >= maxMs || !(isPending || workload.needs(old.instance));
   }
 
   /** False if the successor cannot start on the agent. A hold there would only use up its quota. */

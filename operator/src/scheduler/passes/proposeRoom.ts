@@ -21,6 +21,8 @@ export function proposeRoom(
   const imagined = { group, tasks: besides.length + tasks };
   const state = gatherPreemption(tools, tools.refusedEvictions.current(), imagined);
   const { forecast } = state;
+  for (const placed of state.partial.values())
+    if (placed.group.jobKey === group.jobKey) forecast.unplace(placed);
   for (const agent of besides.flatMap((id) => forecast.agents.get(id) ?? []))
     forecast.place(group, agent);
   const { usable, kept } = splitGatherers(tools, state, group);
