@@ -39,7 +39,7 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly pace: ReclaimPace;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
   readonly delayMs: number;
-  /** After this long, a pass lets other work run before its next search. Default: never. */
+  /** The longest time that a pass should run without letting other work run. Default: no limit. */
   readonly sliceMs?: number | undefined;
 }
 
@@ -49,9 +49,9 @@ export interface PlannedTask {
 }
 
 /**
- * Carries out the plans for one workload, as far as the API server would allow them. It records the
+ * Carries out those plans of one workload that the API server accepts in a dry run. It records the
  * preemptions in one write and changes no Pod; the preemption controller evicts the victims later.
- * Output: the cause, if the API server has refused an eviction.
+ * Output: the reason, if the API server has refused an eviction.
  */
 export async function applyPlans(
   tools: PlanTools,
@@ -118,8 +118,9 @@ export async function applyWhole(
 }
 
 /**
- * Merges plans if there are more than `most`, so that one record evicts the victims of several
- * members. The members without a record of their own still have their holds in `status.gathering`.
+ * Each plan becomes one preemption record. If there are more than `most` plans, merges them, so
+ * that one record evicts the victims of several gang members. A member that is left without a
+ * record still has a hold, because `status.gathering` stores its agent.
  */
 function inFewRecords(planned: readonly PlannedTask[], most: number): readonly PlannedTask[] {
   if (planned.length <= most) return planned;
@@ -205,8 +206,9 @@ export async function record(
 }
 
 /**
- * True if the record was abandoned for an earlier gated Pod, which its controller has replaced by
- * this task's Pod. Such a record counts as an earlier attempt for the task.
+ * True if the record is an abandoned preemption for an earlier gated Pod of the same instance. The
+ * Pod's controller has since replaced that Pod with the Pod of `task`. Such a record counts as an
+ * earlier attempt for `task`.
  */
 const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
   task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
@@ -218,9 +220,11 @@ function newRecord(
   nowMs: number,
 ): Preemption {
   const { agent, victims, rule = victims.length > 0 ? 'TierAboveVictims' : 'NoVictims' } = plan;
-  // An id may be no longer than the longest name of a Pod.
+  // A record's id is `<podName>.<attempt>` and may have at most 253 characters, so leave room for
+  // the suffix.
   const podName = task.podName.slice(0, 245);
-  // Attempts are not counted but read from the ids, because older records may have been dropped.
+  // The next attempt number follows the highest one in the stored ids. Counting the records would
+  // be wrong, because older records may have been dropped.
   const attempts = workload.records.preemptions
     .filter((former) => podNameOf(former) === podName || isForPredecessor(former, task))
     .map(attemptOf);

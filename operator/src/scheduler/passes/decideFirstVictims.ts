@@ -16,10 +16,13 @@ interface GuaranteeFacts {
 }
 
 /**
- * Returns the victims that must end before the others are evicted: those whose end takes another
- * role below its guarantee. The allocator keeps room for a guarantee only while it is unmet. If the
- * other victims ended first, their replacements could take the room that this guarantee is about to
- * need.
+ * Returns the victims that must end before the other victims are evicted. These are the victims of
+ * each role that falls below its guarantee by losing them, except the preemptor's role and its
+ * ancestors.
+ *
+ * The order matters because the allocator keeps room for a guarantee only while the guarantee is
+ * unmet. If the other victims ended first, their replacements could take the room that the role is
+ * about to need.
  */
 export function decideFirstVictims<V extends Victim>(
   victims: readonly V[],

@@ -32,9 +32,9 @@ export interface Revocation<Task extends BorrowingTask> {
  * they requested go first. After that, the order is: lowest priority, highest use of the scarce
  * resource (so that few evictions are enough), newest task.
  *
- * Guarantees: only tasks of tier `revocable` are chosen. For CPU, no further task is evicted while
- * a task is terminating, because its exit may free enough. For memory, the next eviction does not
- * wait for a long grace period to end.
+ * Guarantees: only tasks of tier `revocable` are chosen. If CPU is scarce, no task is chosen while
+ * a revocable task is terminating, because its exit may free enough. If memory is scarce, the next
+ * task is chosen without waiting for that exit.
  */
 export function decideRevocation<Task extends BorrowingTask>(
   need: RevocationNeed,

@@ -3,8 +3,8 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
 
 /**
- * Waiting instances of one group. The preemption decision is the same for all of them, so if it
- * fails for one instance, the others are skipped.
+ * The waiting instances of one task group, for which a pass searches room. The instances have the
+ * same needs, so if the search fails for one instance, the others are skipped.
  */
 export interface Contender {
   /** The waiting tasks, most urgent first. */
@@ -27,7 +27,7 @@ export function queuesOf(group: TaskGroup): readonly string[] {
   return queues;
 }
 
-/** Returns a key that groups share if they have the same role, tier, priority and requirements. */
+/** Returns a key that is equal for groups with the same role, tier, priority and requirements. */
 export const requirementsOf = (group: TaskGroup): string => queuesOf(group).at(-2) as string;
 
 function readQueues(group: TaskGroup): readonly string[] {
@@ -41,10 +41,12 @@ function readQueues(group: TaskGroup): readonly string[] {
 }
 
 /**
- * Returns the order in which a pass evaluates groups until its budget is used up.
+ * Returns the order in which a pass evaluates the waiting groups. The order matters because a pass
+ * has a work limit and may not reach them all.
  *
- * Queues alternate at every level: first the queues that never had a turn, then the queues whose
- * last turn is oldest. Urgency breaks ties.
+ * At each level of the nested queues (`queuesOf`), the queues contribute one group each, round
+ * robin. Queues that were never evaluated go first, then the queues that were evaluated longest
+ * ago. Urgency breaks ties.
  * Guarantees: a backlog in one queue, however long, delays a neighbouring queue no more than a
  * single group would.
  */

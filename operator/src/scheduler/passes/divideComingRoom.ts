@@ -8,12 +8,17 @@ import type { PlannedTask } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 
-/** The number of agents and tasks that one division may visit. The rest of the room goes by turns. */
+/**
+ * Maximum number of agents and tasks that one call of `divideComingRoom` may examine. Any room that
+ * is left is assigned later in the pass, when each waiting group searches for itself.
+ */
 const MAX_VISITS = 50_000;
 
 /**
- * Returns the production contenders if they are in several roles. A role stays out if any of its
- * contenders is a gang or `hasOwnRoom`, because its other tasks would overtake that one.
+ * Returns the waiting production groups that compete for the room of terminating tasks. The list is
+ * empty unless at least two roles compete. A role is left out if one of its groups is a gang or
+ * belongs to a workload in `hasOwnRoom`. Otherwise the role's other groups would overtake that
+ * group.
  */
 export function productionRivals(
   contenders: readonly Contender[],
@@ -30,9 +35,11 @@ export function productionRivals(
 }
 
 /**
- * Divides the room of terminating tasks among production roles by their weighted shares, as offers
- * would. Production work holds such room before it is free, so it is never offered.
- * Output: the plans, which are promised in the forecast. Those that await tasks need a hold.
+ * Divides the room of terminating tasks among production roles by their weighted shares, as the
+ * allocator would. The allocator never gets to divide this room, because production tasks hold the
+ * room before it is free.
+ * Output: the plans, which are already entered in the forecast. The caller must create a hold for
+ * each plan that waits for tasks to end.
  */
 export function divideComingRoom(
   state: GatheredState,

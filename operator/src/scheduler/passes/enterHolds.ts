@@ -18,24 +18,29 @@ import { STUCK } from '../records/decidePause.ts';
 import { pendingGroupOf, type Workloads } from '../workload.ts';
 import { GatheredPlaces } from './gathering/gatheredPlaces.ts';
 
-/** A verdict, and the findings on which a pass acts. */
+/** The result of checking one hold: the state that the hold may have, and further findings. */
 export interface CheckedHold extends Verdict {
-  /** True if the instance waits for no task to end. */
+  /** True if the held room is already free, so that no task has to end first. */
   readonly isFree?: boolean;
-  /** Set if the room will not come. It completes a sentence about the instance. */
+  /**
+   * Why the held room will never become usable, if so. The text follows the instance's name in a
+   * message, as in "cannot start on node-1, which no longer exists".
+   */
   readonly whyBroken?: string;
 }
 
-/** The holds as they stand in the forecast of a pass. The maps and the set use `holdKey`. */
+/**
+ * The holds that a pass has entered in its forecast. `holdKey` gives the keys of the collections.
+ */
 export interface EnteredHolds {
   readonly verdicts: readonly CheckedHold[];
   /** The whole holds whose instance has no task yet. */
   readonly whole: readonly HoldRequest[];
-  /** The room of partial holds that only their own instances may count on. */
+  /** The room of the partial holds that no other work may take. */
   readonly partial: ReadonlyMap<string, Placed>;
   /** The room of partial holds that work of a higher rank may take. */
   readonly yielding: Map<string, Placed>;
-  /** The instances with a partial hold that need not wait again before they preempt. */
+  /** The instances that have a partial hold and have already waited for the preemption delay. */
   readonly hasWaited: ReadonlySet<string>;
   readonly gathered: GatheredPlaces;
 }
@@ -47,8 +52,9 @@ interface Sources {
 }
 
 /**
- * Places the held room in the forecast, and judges each hold beside the holds before it: first the
- * whole holds, then the partial ones, then the gathered room.
+ * Enters the held room in the forecast, and checks whether each hold can still be used. Each check
+ * takes the holds that were entered earlier into account. Whole holds go first, then partial holds,
+ * then the room that is being gathered for large tasks and gangs.
  */
 export function enterHolds(
   forecast: Forecast,
@@ -108,7 +114,8 @@ function enterWhole(
     const needs = pending ?? standInFor(workloads, request);
     const group = replaces === undefined ? needs : { ...needs, replaces };
     groups.add(group);
-    // The members of a gang that need no victims are entered later, and its spread depends on them.
+    // Topology spread cannot be checked yet for a starting gang. The spread depends on the members
+    // that need no victims, and those members are entered in the forecast later.
     const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';
     const instance = { group, isPending: pending !== undefined, ignoresSpread };
     const verdict = placeWhole(forecast, request, instance);
@@ -124,18 +131,22 @@ function enterWhole(
 
 interface HeldInstance {
   readonly group: TaskGroup;
-  /** False if `group` is only a stand-in. */
+  /** False if the instance is not pending. `group` is then a substitute from `standInFor`. */
   readonly isPending: boolean;
   readonly ignoresSpread: boolean;
 }
 
-/** Places the instance like a running task, unless its room will not come. */
+/**
+ * Enters the instance in the forecast as if it were running. If the instance will not be able to
+ * start on the held agent, returns the reason instead.
+ */
 function placeWhole(
   forecast: Forecast,
   request: HoldRequest,
   { group, isPending, ignoresSpread }: HeldInstance,
 ): Omit<CheckedHold, 'target'> {
-  // A broken hold keeps its room until its record is abandoned, and must not be used meanwhile.
+  // A hold that can no longer work keeps its room until its preemption record is abandoned. The
+  // state `waiting` keeps the instance from starting there in the meantime.
   const broken = (whyBroken: string) => ({ state: 'waiting', whyBroken }) as const;
   const agent = forecast.agents.get(request.agent);
   if (agent === undefined)
@@ -168,7 +179,8 @@ function enterPart(
   if (agent === undefined) return { state: request.purpose.unchecked };
   const place = (resources: HoldRequest['resources']) =>
     forecast.place(standInFor(workloads, { ...request, resources }), agent, { isWhole: false });
-  // The source of such a hold knows that the role already had the room and its quota.
+  // A hold that is usable without a check keeps the room of a task that an update replaces. The
+  // role already had that room and the quota for it, so neither is checked again.
   if (request.purpose.unchecked === 'usable')
     return { state: 'usable', placed: place(request.resources) };
   const { needs = request.resources } = request;
@@ -197,7 +209,10 @@ function enterGatherers(
   );
 }
 
-/** Gathered room is usable once it is free. The room of a new gang is usable only as a whole. */
+/**
+ * Returns the state of each hold that gathers room. Such a hold is usable once its room is free.
+ * The holds of a gang that has not started stay unusable while any member lacks room.
+ */
 const verdictsOn = ({ gatherers }: GatheredPlaces): readonly Verdict[] =>
   gatherers.flatMap(({ places, open }) =>
     places.map(({ hold, state }) => ({

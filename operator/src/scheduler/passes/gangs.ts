@@ -4,8 +4,8 @@ import { max } from '../../../../common/model/resources.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 
 /**
- * Returns one agent for each task of a workload that keeps running, and for each instance with a
- * hold.
+ * Returns the agents of a workload's members, with one entry per member. A member is a task that
+ * keeps running, or an instance that has a whole hold.
  */
 export const membersOf = (
   { forecast, whole }: GatheredState,
@@ -16,8 +16,9 @@ export const membersOf = (
   );
 
 /**
- * Gives all waiting members of a gang the same group, so that they can be planned together. If
- * their sizes differ, as during an update, that group has the largest amount of each resource.
+ * Gives all waiting members of a gang the same `TaskGroup`, so that they can be planned together.
+ * If the members differ in size, as during an update, the shared group has the largest amount of
+ * each resource.
  */
 export function inOneGroup(tasks: readonly PendingTask[]): readonly PendingTask[] {
   const groups = [...new Set(tasks.map(({ group }) => group))];

@@ -33,8 +33,8 @@ export interface PreemptionSources extends IndexSources {
 export type GatheredState = PreemptionState & EnteredHolds;
 
 /**
- * Builds the state from which preemptions are decided. Terminating tasks count as gone, and each
- * hold whose room will still come counts as a running task.
+ * Builds the state from which preemptions are decided. In its forecast, terminating tasks count as
+ * gone. Each hold counts as a running task, unless the hold can no longer be used.
  */
 export function gatherPreemption(
   sources: PreemptionSources,
@@ -117,8 +117,8 @@ function quotaOf(
 ): QuotaUse | undefined {
   if (!roles.some(hasQuota)) return undefined;
   const { agents, sums, roles: actual } = gathered.snapshot;
-  // The running sums track preemptible tasks only while reclaim is on, so a preview that switches
-  // it cannot use them.
+  // The running sums track preemptible tasks only while reclaim is on. So a preview that turns
+  // reclaim on or off cannot use the sums.
   const ofTasks =
     sums && hasReclaim(roles) === hasReclaim(actual)
       ? sums.withoutHolds()

@@ -8,11 +8,17 @@ import type { Pass } from './pass.ts';
 /** Gathered room has deadlines, so it is checked at this interval even if nothing changes. */
 const REVIEW_MS = 10_000;
 
-/** The first step of each pass. It judges all holds, and gives up the room that will not come. */
+/**
+ * The first step of each pass. It checks all holds, and gives up the holds whose instance can no
+ * longer start in the held room.
+ */
 export class HoldChecks {
   readonly #tools: PlanTools;
   readonly #gathering: GatheringPasses;
-  /** The last check that ended without a failed or unseen write. */
+  /**
+   * The cluster version and the time of the last check. Undefined if a write of that check failed
+   * or changed a gathering record, so that the next pass checks again.
+   */
   #checked: { readonly version: number; readonly atMs: number } | undefined;
 
   constructor(tools: PlanTools, gathering: GatheringPasses) {
@@ -48,7 +54,10 @@ export class HoldChecks {
     return errors;
   }
 
-  /** Releases the coming room of each instance that has started or is no longer pending. */
+  /**
+   * Releases the holds on room that is coming free without evictions, for each instance that has
+   * started or is no longer pending.
+   */
   #releaseUnneeded(): void {
     const { holds, allocation, workloads } = this.#tools;
     const requests = holds.comingRoom.requests();

@@ -5,16 +5,17 @@ import type { Contender } from './decideTurns.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 
 /**
- * The weight of a pass among background work. It is high, because production tasks wait for passes.
+ * How much time a pass gets relative to other background work. The weight is high, because
+ * production tasks wait for passes.
  */
 const PASS_WEIGHT = 4;
 
 /**
  * Caches the cluster state and the waiting groups (*contenders*) for one preemption pass.
  *
- * A pass runs in *slices*, and lets other work run between them. It keeps deciding from the cached
- * data, which may then be outdated. Before it applies a plan from such data, it must call `refresh`
- * and decide again.
+ * A pass runs in time *slices*, and lets other work run between them. The cache is kept across
+ * slices, so it may be outdated. A plan from outdated data must not be applied: call `refresh` and
+ * decide again first.
  */
 export class Pass {
   readonly #tools: PlanTools;
@@ -85,7 +86,7 @@ export class Pass {
   /**
    * True if the pass should let other work run. That is the case once half of `sliceMs` is used,
    * because the next decision may take the other half. Slices after the first last longer if the
-   * `TurnBudget` has time left.
+   * time budget that all background work shares (`TurnBudget`) is not used up.
    */
   get isSliceOver(): boolean {
     const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;

@@ -15,12 +15,13 @@ import type { GatheredState } from './gatherPreemption.ts';
 import { decideWithoutYielding } from './yieldingHolds.ts';
 
 /**
- * Maximum number of visits for a group that keeps finding room. It is high, so that the victims of
- * many instances are evicted together and their grace periods overlap.
+ * Maximum number of agents and tasks that the search for one group may examine while it keeps
+ * finding room. The limit is high, so that the victims of many instances are evicted together and
+ * their grace periods overlap.
  */
 export const MAX_GROUP_VISITS = 500_000;
 
-/** The result of one group's turn in a pass. */
+/** The result of searching room for one waiting group in a pass. */
 export interface Turn extends Omit<Decision, 'plans'> {
   /**
    * The plans that need a preemption record or a hold. The other plans use free room, which the
@@ -43,7 +44,8 @@ export interface Turn extends Omit<Decision, 'plans'> {
 export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
   const { forecast, gathered } = state;
   const { group, sinceMs } = contender.tasks[0];
-  // An update has already waited for the delay before reclaim, before it stopped the old task.
+  // An update waits for the delay of reclaim before it stops the old task. The successor therefore
+  // does not wait for that delay again.
   const hasWaited = contender.tasks.some((task) =>
     state.hasWaited.has(holdKey({ ...group, ...task })),
   );
@@ -57,8 +59,8 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
   const isWhole = wanted.whole !== undefined;
   const victims = hasVictims(state, group, terms);
   const { usable, kept } = splitGatherers(tools, state, group);
-  // The room of terminating tasks is held only for a group that would otherwise preempt the task
-  // that takes this room.
+  // Without a hold, another task could take the room of terminating tasks. The room is held only if
+  // this group would then preempt that other task anyway.
   const mayHold = victims.now || (group.tier === 'production' && !terms.stopsNothing);
   // A partial hold uses up quota, so offers of other agents may be too small until it is replaced.
   const needsHold = isWhole || usable.length > 0 || hasWaited;
@@ -84,7 +86,8 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
     plan.victims.length > 0 ||
     inHeldRoom !== undefined ||
     (plan.awaitsTasks ? mayHold || isWhole : needsHold || plan.rescind.length > 0);
-  // The failure is not final if further tasks become possible victims after their minimum run time.
+  // A failed search is not final if more tasks can be preempted later, once they have reached their
+  // minimum run time.
   const isFinal = !Number.isFinite(changesAtMs) || noPlan?.kind === 'blocked';
   const isExplained = isWhole || (victims.now && isFinal) || plans.length === wanted.tasks;
   return {
@@ -107,8 +110,9 @@ export function withoutPlace(tasks: readonly PendingTask[], own: JudgedGatherer 
 }
 
 /**
- * Returns how many tasks the search should find room for. A gang below its minimum needs room for
- * all missing members together. Its further instances get room only once it runs.
+ * Returns how many tasks the search should find room for. A gang with fewer than `minCount` running
+ * members needs room for all missing members together. Instances beyond `minCount` get room only
+ * once the gang runs.
  */
 export function wantedOf(
   tools: PlanTools,

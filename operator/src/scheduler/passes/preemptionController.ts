@@ -53,15 +53,13 @@ export interface PreemptionController extends Controller {
   consider(): Promise<void>;
   /** Returns why the last pass found no preemption for a workload, if it found none. */
   whyNot(key: string): NoPlan | undefined;
-  /**
-   * Returns the entitlements of the roles and their use of resources. It may be a few seconds old.
-   */
+  /** Returns the roles' entitlements and use of resources. The data may be a few seconds old. */
   shares(): ShareBook;
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
   /**
-   * Returns the plans that a pass would make for tasks of a group, and changes nothing. `besides`
-   * has one agent for each other task of the group that is assumed to start now. Waiting times and
-   * minimum run times do not apply.
+   * Returns the plans that a pass would make for tasks of a group, and changes nothing. The answer
+   * assumes that one more task of the group starts now on each agent in `besides`. Waiting times
+   * and minimum run times do not apply.
    */
   propose(group: TaskGroup, besides: readonly AgentId[], tasks?: number): Decision;
   /** Returns the tasks that the successors of an update would preempt now, and changes nothing. */
@@ -103,7 +101,8 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     async consider() {
       if (isConsidering) return;
       isConsidering = true;
-      // The inherited records must be read before this leader writes a record of its own.
+      // Read the former leader's preemption records now, before this leader adds records of its
+      // own.
       inherited();
       try {
         await tryEach([passes, frameworkPasses], async (each) => await each?.run());
@@ -137,9 +136,12 @@ const recordKey = ({ uid }: Workload, { id, startedAt }: Preemption): string =>
   `${uid} ${id} ${startedAt}`;
 
 /**
- * Returns the preemptions that a former leader recorded and that this leader may decide again. It
- * leaves out frameworks, which would have to wait anew, and the plans for a whole gang, whose records
- * belong together. It reads only stored records, because a new leader may not know the gangs yet.
+ * Returns the preemptions that a former leader recorded and that this leader may drop and decide
+ * again. Two sorts are left out:
+ * - Preemptions for frameworks, because a framework would have to wait for the delay again.
+ * - Preemptions that start a whole gang, because a gang's records work only together.
+ *
+ * A gang is recognized by its stored status, because a new leader may not know the gangs yet.
  */
 function intendedIn(workloads: PlanTools['workloads']): ReadonlySet<string> {
   const single = workloads
@@ -159,7 +161,10 @@ function isUntouched(world: PlanTools['world'], record: Preemption): boolean {
   return running.length > 0 && running.length === record.victims.length;
 }
 
-/** Takes the next step of each open preemption of a workload, and stores them in one write. */
+/**
+ * Takes the next step of each unfinished preemption of a workload, and stores the updated records
+ * in one write.
+ */
 async function drive(
   tools: PlanTools & Pick<PreemptionOptions, 'frameworks'>,
   key: string,
@@ -192,8 +197,9 @@ async function drive(
       const { evict, next } = decideStep(record, {
         nowMs: clock.nowMs(),
         placedOn: agents.get(record.instance) ?? ranOn(world, record),
-        // A Pending Pod does not wait for other victims, because its disruption budget would
-        // protect it once it runs.
+        // The victims in `first` are evicted before the others. But a victim whose Pod is Pending
+        // is evicted without waiting for them, because its disruption budget would protect the Pod
+        // once it runs.
         isDue: (task) =>
           !tools.frameworks?.warnings.protects(record, task) &&
           (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),

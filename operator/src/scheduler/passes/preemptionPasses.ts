@@ -19,9 +19,10 @@ import { Pass } from './pass.ts';
 import { planRoom, type Turn } from './planRoom.ts';
 
 /**
- * A pass serves the waiting groups in these *lanes*, in this order. Each lane has its own budget of
- * `Forecast.visits`, which bounds the time of a pass and keeps one lane from starving the next. The
- * lane `retried` has the production groups that got no room in their last turn.
+ * A pass sorts the waiting groups into these *lanes*, and serves the lanes in this order. Each lane
+ * may examine at most `maxVisits` agents and tasks. That bounds the time of a pass, and keeps one
+ * lane from starving the next. The lane `retried` has the production groups whose last search found
+ * no room.
  */
 const LANES = [
   { lane: 'production', maxVisits: 150_000 },
@@ -29,12 +30,12 @@ const LANES = [
   { lane: 'preemptible', maxVisits: 25_000 },
 ] as const;
 
-/** The result of a group's last turn. It decides when the group needs another turn. */
+/** The result of the last search for room for a group. It decides when the group searches again. */
 interface Outcome {
   readonly jobKey: string;
   /**
-   * The cluster version that the turn saw. Undefined if the group needs a turn in the next pass,
-   * even if nothing changes.
+   * The cluster version at the time of the search. Undefined if the group must search again in the
+   * next pass, even if nothing changes.
    */
   readonly version: ClusterVersion | undefined;
   readonly noPlan: NoPlan | undefined;
@@ -71,7 +72,10 @@ interface Outcome {
 export class PreemptionPasses {
   readonly #tools: PlanTools;
   readonly #versions: VersionWatch;
-  /** The number of the last pass in which each queue had a turn. */
+  /**
+   * For each queue (see `queuesOf`), the number of the last pass that searched for one of its
+   * groups.
+   */
   readonly #turns = new Map<string, number>();
   /** The last outcome of each waiting group. The key is the last entry of `Contender.queues`. */
   readonly #outcomes = new Map<string, Outcome>();
@@ -120,16 +124,16 @@ export class PreemptionPasses {
   }
 
   /**
-   * Postpones the error of a write to the end of the pass, so that it does not delay other
-   * workloads.
+   * Catches the error of a write, so that the pass goes on with the other workloads. `run` throws
+   * the first such error at the end of the pass.
    */
   async #tolerate<T>(write: Promise<T>): Promise<T | undefined> {
     return await write.catch((error: unknown) => void this.#errors.push(error));
   }
 
   /**
-   * Returns the groups whose tasks need room, and forgets the turns and outcomes of all other
-   * groups.
+   * Returns the groups whose tasks need room. Also deletes the entries of all other groups from
+   * `#turns` and `#outcomes`.
    */
   #contenders(waiting: readonly PendingTask[]): readonly Contender[] {
     const { world, clock, holds, delayMs } = this.#tools;
@@ -192,8 +196,8 @@ export class PreemptionPasses {
   }
 
   /**
-   * Gives a turn to each group whose last outcome may be outdated, until its lane's budget is used
-   * up.
+   * Searches for room for each group whose last result may be outdated. The groups of a lane are
+   * skipped once the lane has reached its `maxVisits`.
    */
   async #decide(pass: Pass, version: ClusterVersion): Promise<void> {
     const hasOffers = rescindableOffers(this.#tools).length > 0;
@@ -227,7 +231,8 @@ export class PreemptionPasses {
   async #takeTurn(pass: Pass, next: Contender, version: ClusterVersion): Promise<void> {
     const contender = pass.latest(next);
     if (contender === undefined || this.#isPaused(contender)) return;
-    // The turn is recorded before any write, so a workload whose writes fail does not stay first.
+    // Move the group to the back of its queues before any write. Otherwise a workload whose writes
+    // fail would be first in every pass.
     for (const queue of contender.queues) this.#turns.set(queue, this.#pass);
     const state = pass.state();
     const turn = planRoom(this.#tools, state, contender);
@@ -239,7 +244,10 @@ export class PreemptionPasses {
     } else if (!(await this.#serve(contender, turn, { state, version }))) pass.dropState();
   }
 
-  /** Returns the open preemptions of a gang whose turn found no room for its other members. */
+  /**
+   * If the search found no room for the missing members of a gang, returns the gang's unfinished
+   * preemptions. They are useless, because the gang cannot start without those members.
+   */
   #uselessOf({ tasks }: Contender, turn: Turn) {
     return turn.isWhole && turn.noPlan
       ? openPreemptions(this.#tools.workloads, tasks[0].group.jobKey)
@@ -277,7 +285,8 @@ export class PreemptionPasses {
   }
 
   /**
-   * Records the outcome of a turn, and applies its plans. Returns false if that outdates `state`.
+   * Records the result of a group's search, and applies the plans that it found. Returns false if
+   * `state` is outdated afterwards.
    */
   async #serve(
     contender: Contender,
@@ -288,8 +297,8 @@ export class PreemptionPasses {
     const { group } = tasks[0];
     const { jobKey } = group;
     const { due, noPlan, awaitsOffers, changesAtMs } = turn;
-    // An agent's refusal of a task expires without changing the version, so such a group is
-    // retried.
+    // If an agent has refused a task of the group, the group searches again in every pass. The
+    // refusal expires with time, and the cluster version does not show that.
     const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
     const queue = queues.at(-1) ?? '';
     this.#outcomes.set(queue, {

@@ -28,8 +28,9 @@ import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
  * Returns the tasks that would be reclaimed if a role, or the top level, had the given policy. It
  * assumes that all delays and minimum run times are over, and it changes nothing.
  *
- * The search ends after `MAX_GROUP_VISITS`. It yields before each group. If the running tasks
- * change in the meantime, it starts again and no longer yields.
+ * The search ends once it has examined `MAX_GROUP_VISITS` agents and tasks. The generator yields
+ * before each waiting group. If the running tasks change during a yield, the search starts again
+ * and runs to its end without yielding.
  * Does not: predict what frameworks would reclaim, because their demand is unknown.
  */
 export function* previewReclaim(

@@ -10,9 +10,11 @@ import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS } from './planRoom.ts';
 
-/** The tasks that an update wants to replace, and that have no room for their successors. */
+/** Describes an update that wants to replace tasks, but has no room for their successors. */
 export interface VictimQuestion {
-  /** The needs of the successors. `groupOf` gives them for each task, if they differ. */
+  /**
+   * What each successor needs. If the successors differ, `groupOf` gives the needs per old task.
+   */
   readonly group: TaskGroup;
   readonly groupOf?: ((old: TaskView) => TaskGroup) | undefined;
   /** The old tasks, in the order in which to replace them. At most `count` are replaced. */
@@ -26,7 +28,7 @@ export interface VictimQuestion {
 
 export interface ProposedVictims {
   readonly victims: readonly TaskView[];
-  /** Why further tasks cannot be preempted now, if they would make room. */
+  /** Set if preempting more tasks would make room but is not allowed now. It gives the reason. */
   readonly whyNotMore: string | undefined;
 }
 
@@ -38,7 +40,7 @@ const MAX_FAILURES = 64;
  * preemption. It decides for one old task after the other, and changes nothing.
  *
  * A Pod whose eviction was refused since the update began is never a victim. Otherwise the update
- * would stop its instance again and again for the same Pod.
+ * would stop an old task again and again, each time counting on an eviction that is refused.
  */
 export function proposeVictims(tools: PlanTools, question: VictimQuestion): ProposedVictims {
   const { group, groupOf, candidates, count, sinceMs, planned } = question;
@@ -58,7 +60,8 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
     const successor = groupOf?.(old) ?? group;
     const terms = { times, fairShareVictims };
     if (!hasVictims(state, successor, terms).now && usable.length === 0) break;
-    // After one search has failed on all agents, the end of another old task changes only its own.
+    // Once a search has failed on all agents, later searches examine only the old task's agent.
+    // Ending the old task frees room on no other agent.
     const only = failures.length > 0 && groupOf === undefined && { agents: new Set([old.agent]) };
     const ending = inForecast(state, [old]);
     for (const task of ending) expectEnd(state, task);
@@ -78,7 +81,10 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
   return { victims, whyNotMore: whyNotMore(failures) };
 }
 
-/** Finds tasks in the forecast, which may have read another version of their Pods. */
+/**
+ * Returns the forecast's own objects for these tasks. They are matched by key, because the forecast
+ * may have read another version of their Pods.
+ */
 const inForecast = ({ forecast }: GatheredState, tasks: readonly TaskView[]): readonly TaskView[] =>
   tasks.flatMap(({ agent, key }) =>
     forecast.tasksOn(agent).filter((task) => task.key === key && !forecast.isGone(task)),

@@ -31,7 +31,7 @@ export class RefusedEvictions {
     this.#current = { ...this.#current, answers: new Map(this.#current.answers).set(uid, answer) };
   }
 
-  /** Like `current`, but also takes every refusal since `sinceMs` as final. */
+  /** Like `current`, but also includes the expired refusals that happened at or after `sinceMs`. */
   since(sinceMs: number): Refusals {
     const { answers, wasRefused } = this.current();
     const later = [...this.#ever.values()].filter(({ atMs }) => atMs >= sinceMs);

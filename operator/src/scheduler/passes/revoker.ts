@@ -52,8 +52,8 @@ const STATIC_POD_HASH = 'kubernetes.io/config.hash';
 const RETRY_MS = 200;
 
 /**
- * Reports to the actuators which Pods use revocable capacity. Evicts such a Pod if throttling it
- * did not free enough for the Pods that own the capacity.
+ * Tells the actuator on each node which Pods borrow revocable capacity. Evicts a borrowing Pod if
+ * throttling the borrowers did not free enough for the Pods that own the capacity.
  */
 export class Revoker {
   readonly #options: RevokerOptions;
@@ -87,8 +87,8 @@ export class Revoker {
   }
 
   /**
-   * Annotates tasks that have a health check as CPU-limited. Their health check may then fail for
-   * lack of CPU, which does not count as a task failure.
+   * Annotates the node's revocable tasks as CPU-limited, if they have a health check. The check may
+   * fail for lack of CPU, and the annotation keeps that from counting as a task failure.
    */
   async #noteLimits(node: string): Promise<void> {
     const { kube, clock } = this.#options;
@@ -100,8 +100,8 @@ export class Revoker {
     await tryEach(checked, async ({ task: { pod } }) => {
       const { uid, resourceVersion } = pod.metadata;
       try {
-        // The precondition ensures that the task has not ended. A Pod that has changed is annotated
-        // after the next report.
+        // With `resourceVersion`, the patch fails if the Pod has changed, so a task that has ended
+        // is never annotated. After such a failure, the actuator's next report causes a retry.
         await kube.patch(PODS, keyOf(pod), 'merge', {
           metadata: { uid, resourceVersion, annotations },
         });
@@ -127,8 +127,9 @@ export class Revoker {
   }
 
   /**
-   * Evicts the first candidate that no PodDisruptionBudget protects. Stops after any other error,
-   * because the eviction may have succeeded, and the actuator will ask again if needed.
+   * Evicts the first candidate that no PodDisruptionBudget protects. If an eviction fails for any
+   * other reason, no further candidate is tried, because the eviction may have taken effect anyway.
+   * The actuator will ask again if needed.
    */
   async #revoke(node: string, need: Need): Promise<void> {
     const { log } = this.#options;

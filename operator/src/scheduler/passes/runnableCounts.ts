@@ -7,15 +7,18 @@ import { Simulation } from '../../placement/simulation.ts';
 import { requirementsOf } from './decideTurns.ts';
 
 /**
- * Maximum number of agents that are examined per second. Once the budget is used up, a group gets
- * its last known count. If it has none, all of its tasks count as runnable.
+ * Maximum number of agents that are examined per second. Beyond this limit, `of` returns the
+ * group's cached count, even if outdated. Without a usable cached count, all tasks of the group
+ * count as runnable.
  */
 const MAX_VISITS = 100_000;
 const MAX_ENTRIES = 20_000;
 
 interface Entry {
   readonly agents: readonly AllocatorAgent[];
-  /** The number of tasks at which counting stopped. A lower `count` is exact. */
+  /**
+   * Counting stops at this number of tasks. So `count` is exact only if it is below this number.
+   */
   readonly countedUpTo: number;
   readonly count: number;
 }

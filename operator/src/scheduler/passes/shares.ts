@@ -44,8 +44,8 @@ export interface ClassDemand extends CountedClass {
 }
 
 /**
- * How long `now` reuses a `ShareBook`. The time grows with the number of task classes, because each
- * class makes the book more expensive to compute.
+ * How long the method `now` reuses a `ShareBook`. The time grows with the number of task classes,
+ * because each class makes the book more expensive to compute.
  */
 const MAX_AGE = { shortestMs: 1_000, perClassMs: 2, longestMs: 10_000 } as const;
 const AGENTS_PER_STEP = 25;
@@ -85,7 +85,8 @@ export class Shares {
    * Builds a new `ShareBook` from the task index as of the last `refresh`.
    * Input: `imagined` adds waiting tasks that do not exist, for a what-if question. `roles`
    * replaces the snapshot's roles, and may differ from them only in the reclaim policies.
-   * Guarantees: `entitlements` is the same object as in the last book if its input is unchanged.
+   * Guarantees: if the input of `decideEntitlements` is unchanged, the new book has the same
+   * `entitlements` object as the last book.
    */
   read(
     snapshot: AllocatorSnapshot,
@@ -190,9 +191,9 @@ export class Shares {
   }
 
   /**
-   * Returns the capacity that is divided among the roles. A schedulable agent counts in full. An
-   * unschedulable agent counts only with the tasks that already run on it. A tainted agent also
-   * counts with the demand that tolerates its taints.
+   * Returns the capacity that is divided among the roles. A schedulable agent counts in full. Of an
+   * unschedulable agent, only the resources of its running tasks count. Of a tainted agent, the
+   * resources that tasks with matching tolerations demand count too, up to the agent's size.
    */
   #capacity(agents: readonly AllocatorAgent[], demand: readonly ClassDemand[]): Resources {
     const { index } = this.#options;

@@ -26,16 +26,16 @@ export interface IndexSources {
 }
 
 /**
- * Returns a function that reads the current `Standing` of a task from its workload. A changed tier
- * or priority applies immediately, even to running tasks. The exception is whether a task is
- * revocable, which is fixed when its Pod is created.
+ * Returns a function that reads a task's current rank (its `Standing`) from the task's workload. So
+ * a changed tier or priority applies immediately, even to running tasks. The exception is whether a
+ * task is revocable, which is fixed when its Pod is created.
  */
 export function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => Standing {
   const byJob = new Map<string, Standing | undefined>();
   const ofJob = (jobKey: string, jobUid: string): Standing | undefined => {
     const workload = workloads.get(jobKey);
     if (workload?.uid !== jobUid) return undefined;
-    // A stored PodSet does not show its gang until this leader has read its Pods.
+    // This leader does not know whether a PodSet is a gang until it has read the PodSet's Pods.
     if (workload.isPendingKnown === false && isPodSetKey(jobKey)) return undefined;
     const { role, tier, priority, gang, minAvailable = 0 } = workload;
     const serving = () => world.pods.byIndex('jobUid', jobUid).map(taskViewOf).filter(isServing);
@@ -49,7 +49,8 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
       byJob.set(jobUid, job);
     }
     if (job === undefined) {
-      // A new leader may not have read the PodSet of a gang yet.
+      // A new leader may not have read the PodSet of a gang yet, so take the gang's size from the
+      // Pod.
       const { size, childResources } = pod.guest?.gang ?? {};
       const gang = size && !childResources ? { gang: { minCount: size } } : {};
       return { role, tier, priority, spare: Number.POSITIVE_INFINITY, ...gang };

@@ -7,8 +7,10 @@ import { ruleFor } from '../../placement/preemption/rules.ts';
 import type { PreemptionState } from '../../placement/preemption/state.ts';
 
 /**
- * Decides again without the yielding holds of the instances that the group could preempt. If that
- * finds no room either, it puts the holds back into the forecast and returns undefined.
+ * Searches for room again, this time also in room that is held for lower-ranked instances.
+ * `yielding` has the holds that give way to higher ranks. A hold is removed from the forecast if
+ * `group` could preempt the hold's instance. If `decide` still finds no room, the holds are put
+ * back and the result is undefined.
  */
 export function decideWithoutYielding(
   state: PreemptionState,

@@ -26,10 +26,14 @@ interface Attempt {
 }
 
 /**
- * Returns a framework's new back-off in a role after an attempt to make room for it has ended. If
- * the framework used at least half of any resource in the offer, there is no back-off. If it used
- * less, the back-off restarts at its first step. If it used nothing, the back-off grows. An attempt
- * that ended before any eviction or offer changes nothing.
+ * Returns a framework's new back-off in a role: the time during which no room is made for the
+ * framework. It is decided when an attempt to make room has ended, from how much of the offered
+ * room the framework used:
+ * - At least half of any one resource: there is no back-off.
+ * - Less than that: the back-off restarts at its shortest duration.
+ * - Nothing: the back-off grows.
+ *
+ * An attempt that ended before any eviction or offer changes nothing.
  */
 export function decideBackOff(
   before: BackOff | undefined,

@@ -21,7 +21,8 @@ export interface ReachRules {
 
 /**
  * A framework's *reach* is the set of agents that it may be offered in one role. `total` and `unit`
- * contain CPU, memory and disk. They contain a device only if the role has a guarantee for it.
+ * contain CPU, memory and disk. They contain a device, such as GPUs, only if the role or an
+ * ancestor has a guarantee for that device.
  */
 export interface Reach {
   readonly agents: ReadonlySet<string>;

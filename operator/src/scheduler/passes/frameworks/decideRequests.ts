@@ -16,8 +16,8 @@ const guaranteesOf = ({ roles }: ShareBook, path: string) =>
   guaranteedRoles(roles).specs.get(path)?.guarantees ?? {};
 
 /**
- * Returns the group's role and those of its ancestors whose unused guarantee is large enough for
- * one more task of the group.
+ * Returns the roles whose unused guarantee is large enough for one more task of the group. Only the
+ * group's role and its ancestors are considered.
  */
 export const guarantorsOf = (book: ShareBook, { role, resources }: TaskGroup): readonly string[] =>
   pathAndAncestors(role).filter(
@@ -28,10 +28,11 @@ export const guarantorsOf = (book: ShareBook, { role, resources }: TaskGroup): r
 const MAX_AGENTS = 64;
 
 /**
- * Returns inverse offers for a task that waits although its role's guarantee covers it. They ask
- * frameworks to stop enough production tasks on one agent for the waiting task to fit. Mezzo never
- * evicts production tasks, so the frameworks may ignore the requests. The requests begin only after
- * the delays of reclaim have passed, because reclaim may make room first.
+ * Returns inverse offers (Mesos's requests to give resources back) for a task that waits although
+ * its role's guarantee covers it. The inverse offers ask frameworks to stop enough production tasks
+ * on one agent for the waiting task to fit. Mezzo does not evict these tasks, so the frameworks may
+ * ignore the requests. The requests begin only after the delays of reclaim have passed, because
+ * reclaim may make room first.
  * Guarantees: the forecast is unchanged afterwards.
  */
 export function decideRequests(

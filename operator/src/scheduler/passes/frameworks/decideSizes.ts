@@ -14,7 +14,10 @@ const MIN_OFFER: Resources = { cpus: 100, mem: 32 * 2 ** 20 };
  * tasks that cannot be preempted may occupy a part of every agent.
  */
 const FRACTIONS = [1, 3 / 4, 1 / 2, 1 / 4, 1 / 8];
-/** Sizes are rounded down to multiples of these amounts, and other resources to whole units. */
+/**
+ * CPU, memory and disk are rounded down to multiples of these amounts. Other resources are rounded
+ * down to whole units.
+ */
 const STEPS: Resources = { cpus: 10, mem: 2 ** 20, disk: 2 ** 20 };
 
 export interface SizeInput {
@@ -44,8 +47,8 @@ export function decideSizes(input: SizeInput): readonly Resources[] {
   const guaranteed = mapBound(inProportion(unit, guarantee), (amount, name) =>
     Math.min(amountOf(unit, name), guarantee[name] ?? amount),
   );
-  // An entitlement may include much of a resource that no role wants. Keeping the proportions of a
-  // typical agent ensures that no task is preempted just for that resource.
+  // An entitlement may include a large amount of a resource that no role wants. So the offer keeps
+  // the proportions of a typical agent, and no task is preempted just to free that resource.
   const entitled = within(inProportion(unit, entitlement), entitlement);
   return [guaranteed, entitled]
     .map((size) => limits.reduce(within, size))

@@ -40,9 +40,9 @@ export class EvictionWarnings {
   }
 
   /**
-   * Returns `requests`, and one warning for each framework and agent that has victims. A warning
-   * has the resources of all those victims and the time of the first eviction. Every allocation
-   * cycle calls this method.
+   * Returns the inverse offers to send: `requests`, and one warning for each pair of framework and
+   * agent that has victims. A warning names the summed resources of those victims and the time of
+   * the first eviction. Every allocation cycle calls this method.
    */
   list(): readonly InverseRequest[] {
     this.#leadsSinceMs ??= this.#sources.clock.nowMs();

@@ -68,7 +68,7 @@ const RETRY_MS = 5_000;
 /** Maximum number of searches in one pass. The frameworks that were tried longest ago go first. */
 const MAX_SEARCHES = 4;
 
-/** A framework whose role is owed room, and the time since which that has been so. */
+/** A framework whose role has less than its guarantee or entitlement, and since when. */
 interface Owed {
   readonly want: Want;
   readonly sinceMs: number;
@@ -152,8 +152,9 @@ export class FrameworkPasses {
   }
 
   /**
-   * Searches for room for the frameworks that are due. Stops after the first plan, because a plan
-   * changes the cluster state and the wants from which the other searches would start.
+   * Searches for room for the frameworks that have waited long enough. Stops after the first plan,
+   * because a plan changes the cluster state and the frameworks' demand. Further searches would
+   * start from outdated data.
    */
   async #search(): Promise<void> {
     const tools = this.#tools;
@@ -169,8 +170,8 @@ export class FrameworkPasses {
   }
 
   /**
-   * Tries the owed sizes in order, and applies the first plan that it finds. Returns false if no
-   * size can get room.
+   * Tries the offer sizes from `sizesOwed` in order, and applies the first plan that it finds.
+   * Returns false if room can be made for none of the sizes.
    */
   async #trySizes(pass: Pass, owed: Owed): Promise<boolean> {
     const tools = this.#tools;

@@ -18,8 +18,8 @@ import { decideReach, type Reach, type ReachRules } from './decideReach.ts';
 import { openRecordOf, tierOf } from './frameworkWorkloads.ts';
 
 /**
- * A *want* is a framework that seems to need more room in one role. Frameworks do not declare their
- * demand, so Mezzo assumes a want unless the framework suppresses or ignores its offers.
+ * A framework that seems to need more room in one role. Frameworks do not declare their demand, so
+ * Mezzo assumes that a framework needs more unless it suppresses or ignores its offers.
  */
 export interface Want {
   readonly id: FrameworkId;
@@ -63,8 +63,8 @@ export class FrameworkWants {
   }
 
   /**
-   * Computes the wants again. The list is empty if no role has reclaim turned on and no room is
-   * being gathered, because no decision needs the wants then.
+   * Lists the frameworks that seem to need more room. The list is empty if no role has reclaim
+   * turned on and no room is being gathered, because no decision reads the list then.
    */
   refresh(isGathering: boolean): readonly Want[] {
     const { world, allocation } = this.#options;
@@ -81,8 +81,9 @@ export class FrameworkWants {
   }
 
   /**
-   * Returns the wants of the last `refresh` as demand for the entitlements. Each want demands the
-   * whole capacity of the agents that its framework may be offered.
+   * Returns the demand of the frameworks that the last `refresh` listed, as input for computing the
+   * entitlements. Each framework is assumed to demand the whole capacity of the agents that it may
+   * be offered.
    */
   demand(): readonly ClassDemand[] {
     return this.#wants.map(({ object, role, reach, tolerations }) => {
@@ -107,8 +108,9 @@ export class FrameworkWants {
     const rules = this.#rulesOf(member, role);
     if (rules.guaranteed.length === 0 && !hasReclaim(allocation.roles())) return undefined;
     const reach = this.#reachOf(rules);
-    // An unanswered offer suggests that the framework has enough room. That does not apply during a
-    // preemption for the framework, when the offer may be the room that was freed for it.
+    // An unanswered offer suggests that the framework has enough room, so the offer counts as
+    // unused. The exception is while a preemption for the framework is in progress: the offer may
+    // then be the room that the preemption has just freed.
     for (const offer of openRecordOf(object) ? [] : allocation.offersOf(id))
       if (offer.role === role) unused.push(offer.resources);
     if (isEmpty(reach.unit) || unused.some((offer) => fits(reach.unit, offer))) return undefined;

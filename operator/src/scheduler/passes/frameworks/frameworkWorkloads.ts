@@ -86,8 +86,9 @@ export class FrameworkWorkloads implements WorkloadSource {
   }
 
   /**
-   * Omits a framework as soon as it has answered the offer of its held room. Otherwise the hold
-   * would last until the record is updated, and the room would be offered a second time.
+   * Returns the frameworks that have a preemption in progress and may still want the room. A
+   * framework is omitted as soon as it has answered the offer of its held room. Otherwise the hold
+   * would last until the preemption record is updated, and the room would be offered a second time.
    */
   preempting(): readonly Workload[] {
     return reclaimingAmong(this.#options.world.frameworks.list())
@@ -99,9 +100,7 @@ export class FrameworkWorkloads implements WorkloadSource {
     return [];
   }
 
-  /**
-   * Returns a watch that enqueues a framework if it changes while it has an unfinished preemption.
-   */
+  /** Returns a watch that enqueues each changed framework that has an unfinished preemption. */
   watch(): Watch {
     const { frameworks } = this.#options.world;
     return watch(frameworks, ({ object }) => (openRecordOf(object) ? [frameworkKey(object)] : []));
@@ -140,8 +139,9 @@ export class FrameworkWorkloads implements WorkloadSource {
   }
 
   /**
-   * True unless the framework has completed, has changed its tier, or has left or suppressed the
-   * role. A disconnected framework keeps its hold, because it may be reconnecting to a new leader.
+   * True if the framework may still want the room that is being made for it. False if the framework
+   * has completed, has changed its tier, or has left or suppressed the role. A disconnected
+   * framework keeps its hold, because it may be reconnecting to a new leader.
    */
   #mayWant(object: FrameworkObject): boolean {
     const { completed, reclaim } = object.status ?? {};

@@ -5,14 +5,12 @@ import type { PlanTools } from '../applyPlans.ts';
 import { gatherPreemption } from '../gatherPreemption.ts';
 import { decideRequests, guarantorsOf } from './decideRequests.ts';
 
-/**
- * Maximum number of waiting roles for which frameworks are asked to stop tasks at the same time.
- */
+/** Frameworks are asked to stop tasks on behalf of at most this many waiting roles at a time. */
 const MAX_ROLES = 8;
 
 /**
- * Returns the inverse offers that ask frameworks to stop production tasks voluntarily. For each
- * role that is below its guarantee, they would make room for the role's oldest waiting task.
+ * Returns the inverse offers that ask frameworks to stop production tasks voluntarily. The aim is
+ * to make room for the oldest waiting task of each role that is below its guarantee.
  */
 export function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
   const { world, scheduler, shares, clock, holds, allocation } = tools;

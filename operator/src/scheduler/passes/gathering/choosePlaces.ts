@@ -14,15 +14,15 @@ import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { placesInput } from './runTimes.ts';
 
 /**
- * At most a tenth of the agents gather room for tasks outside gangs. This constant caps that
- * number, and one agent is always allowed.
+ * The upper limit on the agents that gather room for tasks outside gangs. Below this limit, a tenth
+ * of the cluster's agents may gather, and always at least one.
  */
 const MAX_AGENTS = 100;
 
 interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
   /**
-   * The number of instances to gather room for. A gang that has not started uses its minimum
-   * instead.
+   * The number of instances to gather room for. For a gang that has not started, the gang's
+   * `minCount` is used instead.
    */
   readonly tasks: number;
   /** True if the group's role may not preempt now. */
@@ -43,9 +43,9 @@ export interface Choice extends Places {
 }
 
 /**
- * Narrows a large cluster down to the agents that `choosePlaces` should read. Returns undefined if
- * it should read all. The cluster may change while this generator yields; that is safe, because
- * `choosePlaces` checks each agent again.
+ * In a large cluster, preselects the agents that `choosePlaces` should examine. Returns undefined
+ * if `choosePlaces` should examine all agents. The cluster may change while this generator yields;
+ * that is safe, because `choosePlaces` checks each agent again.
  */
 export function* shortlistAgents(
   state: GatheredState,
@@ -69,7 +69,8 @@ export function* shortlistAgents(
 
 /**
  * Chooses the agents on which to gather room for a group. It first tries the agents on which no
- * other workload gathers. If that fails, it may displace workloads that the group `precedes`.
+ * other workload gathers. If that fails, the group may take over the agents of workloads that rank
+ * below it (see `precedes`).
  */
 export function choosePlaces(
   state: GatheredState,
@@ -103,7 +104,7 @@ export function choosePlaces(
   return { ...places, displaced: [...new Set([...here, ...rivals])] };
 }
 
-/** Returns how many more agents may gather for single tasks. */
+/** Returns how many more agents may gather room for tasks other than those of an unstarted gang. */
 function agentsLeft(state: GatheredState, gatherers: readonly JudgedGatherer[]): number {
   const most = Math.min(MAX_AGENTS, Math.max(1, Math.floor(state.forecast.agents.size / 10)));
   const singles = gatherers.filter(({ group }) => !isForming(state, group));
@@ -111,8 +112,9 @@ function agentsLeft(state: GatheredState, gatherers: readonly JudgedGatherer[]):
 }
 
 /**
- * Chooses agents without displacing any of `gatherers`. Each agent gathers for one workload at a
- * time. A gang gets no agents while another gang gathers on an agent that it could use.
+ * Chooses agents without taking any from the workloads in `gatherers`. Each agent gathers room for
+ * one workload at a time. An unstarted gang gets no agents at all if another unstarted gang already
+ * gathers on any agent that would suit it.
  */
 function placesBeside(
   state: GatheredState,

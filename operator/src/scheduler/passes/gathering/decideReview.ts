@@ -4,9 +4,12 @@ import { formatResources, parseResources } from '../../../../../common/schema/qu
 import { encodePlaces, type Place } from '../../records/gatheringRecords.ts';
 import type { Gathering } from '../../workload.ts';
 
-/** A hold moves to other agents if it has not grown for this long, and no start time is known. */
+/**
+ * A workload gives up its gathered room and tries other agents if the room has not grown for this
+ * long and no start time is known.
+ */
 export const PROGRESS_MS = 1_800_000;
-/** A stored start time is moved forward only if the new time is earlier by more than this. */
+/** An earlier estimate replaces the stored start time only if it is earlier by more than this. */
 const MIN_GAIN_MS = 10_000;
 
 export interface ReviewFacts {
@@ -17,7 +20,10 @@ export interface ReviewFacts {
   readonly minPlaces: number;
   /** The resources that have been gathered so far. */
   readonly held: Resources;
-  /** The latest start time, or infinity if the time limits of the running tasks do not give one. */
+  /**
+   * When the waiting instances will start at the latest. It is infinity if the time limits of the
+   * running tasks give no such bound.
+   */
   readonly startsByMs: number;
 }
 

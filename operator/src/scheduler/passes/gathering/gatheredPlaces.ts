@@ -19,7 +19,8 @@ export interface JudgedPlace {
    */
   readonly state: 'free' | 'coming' | 'short';
   /**
-   * True if the room suffices, but is for a member of a started gang whose Pod does not exist yet.
+   * True if there is enough room, but the instance's Pod does not exist yet. This applies only to a
+   * member of a gang that has started.
    */
   readonly isIdle?: boolean;
 }
@@ -29,17 +30,18 @@ export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
   readonly group: TaskGroup;
   readonly places: readonly JudgedPlace[];
   /**
-   * The entries of `places` that are still `short`, or idle. If one member of a new gang is short,
-   * all its entries are open, because the members start only together.
+   * The entries of `places` whose instance cannot start yet, because they are `short` or `isIdle`.
+   * If a gang has not started and one member is `short`, this lists all entries, because the
+   * members start only together.
    */
   readonly open: readonly JudgedPlace[];
 }
 
 /**
- * Adds the gathered room to the forecast of a pass. An instance whose room suffices counts as a
- * running task. The room of the other instances is *open*: it is in the forecast only during
- * `beside`. Each gatherer is therefore checked without the open room of the others, and no two of
- * them wait for each other.
+ * Adds the gathered room to the forecast of a pass. An instance that has gathered enough room
+ * counts as a running task. The room of the other instances (`JudgedGatherer.open`) is left out of
+ * the forecast, except during a call of `beside`. So each workload is checked without the room that
+ * other workloads are still gathering, and no two workloads wait for each other.
  */
 export class GatheredPlaces {
   readonly gatherers: readonly JudgedGatherer[];
@@ -59,8 +61,8 @@ export class GatheredPlaces {
   }
 
   /**
-   * Calls `decide` while the open room of these gatherers is in the forecast, so it cannot be
-   * taken.
+   * Marks the room that these workloads are still gathering as occupied, calls `decide`, and
+   * removes the marks. So `decide` cannot give that room to other work.
    */
   beside<T>(gatherers: readonly JudgedGatherer[], decide: (held: Resources) => T): T {
     const forecast = this.#forecast;
@@ -99,8 +101,8 @@ export class GatheredPlaces {
       places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
       return true;
     });
-    // Idle room has no task that could be preempted. It is left out of the forecast, so that more
-    // important work can take it.
+    // Room for a Pod that does not exist yet has no task that could be preempted. So the room is
+    // left out of the forecast, and more important work can take it.
     for (const task of idle) forecast.unplace(task);
     for (const group of new Set(groups.values())) forecast.forget(group);
     const group = places[0]?.group ?? standIn;

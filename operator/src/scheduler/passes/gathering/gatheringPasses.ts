@@ -28,8 +28,8 @@ const MAX_VISITS = 50_000;
 /** A workload that found no agents searches again after this time, if the cluster has changed. */
 const RETRY_MS = 5_000;
 /**
- * A workload searches again after this time even if the cluster's version is unchanged. The version
- * does not reflect every input, such as a job's time limit.
+ * A workload that found no agents searches again after this time, even if `ClusterVersion` shows no
+ * change. That version misses some inputs, such as a job's time limit.
  */
 const REST_RETRY_MS = 300_000;
 
@@ -63,8 +63,9 @@ export class GatheringPasses {
   }
 
   /**
-   * Updates the gathering records. Returns false if it wrote a record, which outdates `state`.
-   * Errors: the first failed write, after all others were tried.
+   * Updates `status.gathering` of each workload that gathers room. Returns false if it wrote a
+   * status, because `state` is then outdated.
+   * Errors: the first failed write, after all other writes were tried.
    */
   async review(state: GatheredState): Promise<boolean> {
     const { holds, scheduler, workloads, clock, recorder } = this.#tools;
@@ -87,8 +88,8 @@ export class GatheringPasses {
     await tryEach(changes, ({ workload, gathering }) =>
       holds.gathered.save(workload, { gathering }),
     );
-    // A gang's instances above its minimum declined offers while the gang waited, so they need new
-    // ones.
+    // While a gang waited, offers were declined for its instances beyond `minCount`. Those
+    // instances now need new offers.
     for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
     return changes.length === 0;
   }
@@ -153,8 +154,8 @@ export class GatheringPasses {
   }
 
   /**
-   * Returns the waiting group that is first in line, or undefined if its workload already runs
-   * tasks.
+   * Returns the waiting group that is first in line. Returns undefined if that group's workload
+   * already runs tasks.
    */
   #firstInLine(state: GatheredState, contenders: readonly Contender[]): Contender | undefined {
     const first = contenders
@@ -165,7 +166,10 @@ export class GatheringPasses {
       : undefined;
   }
 
-  /** A workload gathers for as many instances as its role is entitled to, and for at least one. */
+  /**
+   * Returns how many instances to gather room for: as many as fit in the unused part of the role's
+   * entitlement, and at least one.
+   */
   #count(tasks: Contender['tasks']): number {
     if (tasks.length === 1) return 1;
     const { role, resources } = tasks[0].group;
@@ -209,10 +213,10 @@ export class GatheringPasses {
 }
 
 /**
- * Whether gathering is worth the idle room. `isStarving` means that smaller tasks overtake the job.
- * - If the start time is unknown, only a starving job gathers.
- * - If it is known, any job gathers, and its status can then show that time.
- * - If the job also waits for quota, it must be starving, and must start within `PROGRESS_MS`.
+ * Whether gathering is worth leaving room idle. A job is *starving* if smaller tasks overtake it.
+ * - If the job's start time is unknown, the job gathers only if it is starving.
+ * - If the start time is known, any job gathers, and its status can then show that time.
+ * - But a job that also waits for quota must be starving, and must start within `PROGRESS_MS`.
  */
 function isWorthIt({ freeAtMs, awaitsQuota }: Choice, isStarving: boolean, nowMs: number): boolean {
   if (!Number.isFinite(freeAtMs)) return isStarving;

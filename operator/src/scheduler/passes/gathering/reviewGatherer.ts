@@ -9,8 +9,8 @@ import type { JudgedGatherer, JudgedPlace } from './gatheredPlaces.ts';
 import { placesInput, START_MARGIN_MS } from './runTimes.ts';
 
 /**
- * Decides whether a workload goes on gathering. It keeps the hold of an instance if the instance
- * still waits and its room will still come free.
+ * Decides whether a workload goes on gathering room. An instance keeps its hold if the instance
+ * still waits and enough room will still come free on its agent.
  */
 export function reviewGatherer(
   state: GatheredState,
@@ -25,8 +25,8 @@ export function reviewGatherer(
   // A gang in phase Starting waits only for terminating tasks, so no run times need checking.
   const awaiting = record.phase === 'Starting' ? [] : [...open].filter(isWaiting);
   const agents = awaiting.flatMap(({ hold }) => forecast.agents.get(hold.agent) ?? []);
-  // If another task has a hold on one of these agents, the check is postponed until that task
-  // exists. Only then is its run time known.
+  // Another instance may have a whole hold on one of these agents. Its run time is unknown until
+  // its task exists, so `checkPlaces` is skipped until then.
   const isLent = state.whole.some((hold) => agents.some(({ id }) => id === hold.agent));
   const checked = isLent
     ? { agents, freeAtMs: 0 }

@@ -9,14 +9,15 @@ import type { TaskView } from '../../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../../tasks/terminating.ts';
 import type { Workload, Workloads } from '../../workload.ts';
 
-/**
- * The time that is allowed for placing and starting a task, in estimates of start and end times.
- */
+/** Estimates of start and end times allow this long for placing and starting a task. */
 export const START_MARGIN_MS = 10_000;
 
 const graceMsOf = ({ spec }: Pod): number => (spec.terminationGracePeriodSeconds ?? 30) * 1000;
 
-/** Returns the function `PlacesInput.endOf`. It caches the deadlines of workloads for one pass. */
+/**
+ * Returns a function that tells when a task will have ended at the latest (`PlacesInput.endOf`).
+ * The function caches the deadlines of workloads, so use it for one pass only.
+ */
 export function endsIn(
   workloads: Workloads,
   nowMs: number,
@@ -37,9 +38,12 @@ const endingBy = memoize((endOf: PlacesInput['endOf']) =>
 );
 
 /**
- * Returns the input for `decidePlaces`. A service task that the group may reclaim counts as a task
- * that will end. Otherwise the group could never get an agent that such a service shares with short
- * tasks, if these always end and are replaced before their minimum run time allows reclaim.
+ * Returns the input for `decidePlaces`. A service task never ends by itself, but counts as ending
+ * if the group may reclaim it.
+ *
+ * This matters on an agent that runs both a service and short tasks. The short tasks may always be
+ * replaced before they have run long enough to be reclaimed. Reclaim alone then never frees the
+ * agent, so the group must be able to gather there.
  */
 export function placesInput(
   state: PreemptionState,
@@ -51,8 +55,8 @@ export function placesInput(
   }: Pick<PlacesInput, 'nowMs' | 'endOf'> & Pick<Terms, 'stopsNothing'>,
 ): PlacesInput {
   const rights = new Rights(state, group, { isLastResort: true, stopsNothing });
-  // This is not cached: once the search has removed a role's borrowed tasks, its other tasks may no
-  // longer be reclaimed.
+  // The answer is not cached, because it changes during the search. Once the search has removed a
+  // role's borrowed tasks, the role's remaining tasks may no longer be reclaimed.
   const mayReclaim = (task: TaskView): boolean =>
     rights.isOwed && rights.ruleFor(task) !== undefined && !state.budgets.limitOf(task.pod);
   const { forecast } = state;
@@ -71,8 +75,8 @@ export function placesInput(
 }
 
 /**
- * Returns the latest time at which another task could start in the room of a pending task, if the
- * pending task were placed now. It is infinity if the workload has no time limit.
+ * Assumes that a pending task of the workload is placed now, and returns the latest time at which
+ * another task could start in the same room. Returns infinity if the workload has no time limit.
  */
 export function goneByMs(workload: Workload | undefined, nowMs: number): number {
   const deadlineMs = workload?.deadlineMs?.(nowMs + START_MARGIN_MS);

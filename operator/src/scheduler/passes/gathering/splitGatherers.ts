@@ -9,8 +9,8 @@ import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { goneByMs } from './runTimes.ts';
 
 /**
- * Splits the workloads that are still gathering room into two lists. The group may use the gathered
- * room of those in `usable`, and must leave the room of those in `kept` alone.
+ * Splits the workloads that are still gathering room into two lists. `group` may use the room of
+ * the workloads in `usable`, and must not use the room of the workloads in `kept`.
  */
 export function splitGatherers(
   { workloads, clock }: Pick<PreemptionSources, 'workloads' | 'clock'>,
@@ -41,8 +41,9 @@ export function splitGatherers(
 }
 
 /**
- * Whether the workload had all its tasks at the time `ms`. It must have existed then, and have
- * begun to wait only later. A workload that waits because it was preempted does not count.
+ * Whether all tasks of the workload were running at the time `ms`. This is assumed if the workload
+ * existed then and began to wait only later. The result is false for a workload that waits because
+ * it was preempted.
  */
 function hasRunWholeSince({ createdAtMs, pending, records }: Workload, ms: number): boolean {
   const sinceMs = pending[0]?.task.sinceMs ?? 0;
