@@ -16,7 +16,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 export interface Workload<Task extends Demand = Demand> {
   /** `kind/namespace/name`. */
   readonly key: string;
-  /** The name by which the events on its victims refer to this workload. Default: `key`. */
+  /** The name of this workload in the events that are recorded on its victims. Default: `key`. */
   readonly title?: string;
   /** Tells this workload apart from an earlier workload that had the same key. */
   readonly uid: string;
@@ -30,7 +30,8 @@ export interface Workload<Task extends Demand = Demand> {
    */
   readonly framework?: FrameworkId;
   /**
-   * The workload's current tier. The tier and the priority also apply to tasks that already run.
+   * The workload's current tier. A change of `tier` or `priority` also applies to the tasks that
+   * already run.
    */
   readonly tier: Tier;
   readonly priority: number;
@@ -96,7 +97,10 @@ export interface Workloads {
 
 /** Provides the workloads of some kinds. `combineWorkloads` joins several sources. */
 export interface WorkloadSource extends Workloads {
-  /** The kinds with which the keys of these workloads begin, such as `ServiceJob`. */
+  /**
+   * The kinds of workload that this source provides, such as `ServiceJob`. A workload's key begins
+   * with its kind.
+   */
   readonly kinds: readonly string[];
 }
 

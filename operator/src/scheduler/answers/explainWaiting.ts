@@ -47,7 +47,7 @@ export interface WaitingGroup {
   readonly preemptions: readonly Preemption[];
   readonly gathering?: Gathering | undefined;
   readonly preemption?: PreemptionAnswers | undefined;
-  /** True if the report may be postponed, because the workload runs and is not being updated. */
+  /** True if the workload has running tasks and no update, so its report may be postponed. */
   readonly isRoutine?: boolean;
 }
 
@@ -79,8 +79,8 @@ export function explainWaiting(
   const ofGang = group.gang && (noPlan?.why ?? beingMade);
   if (report.fits && held === undefined && ofGang === undefined) return report;
   const isServed = beingMade !== undefined || gathering?.phase === 'Starting';
-  // The summary describes the role's fair share only if reclaiming tasks from other roles could
-  // help. It cannot help if one of these conditions holds.
+  // The summary mentions the role's fair share only if reclaiming tasks from other roles could let
+  // the task start. Each condition below means that reclaiming would not help.
   const isHindered =
     why !== undefined ||
     noPlan?.kind === 'noVictims' ||
@@ -114,7 +114,7 @@ export function hasEvidentRoom(sources: ClusterSources, waiting: WaitingGroup): 
   return decidePendingReport(simulate(sources, group, snapshot, { agents: sample }), group).fits;
 }
 
-/** Starts a simulation from a snapshot, in which tasks of the group can be placed. */
+/** Builds a model of the cluster from the snapshot, for trying out where the group's tasks fit. */
 export function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
   { role, jobUid }: TaskGroup,

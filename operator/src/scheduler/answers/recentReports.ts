@@ -15,24 +15,25 @@ import {
 } from './explainWaiting.ts';
 
 /**
- * The maximum age of a cached report is this time multiplied by the number of agents, which gives
- * five minutes for 5,000 agents. Reports must expire because a few of their inputs are not part of
- * the snapshot, such as the time and the labels of Pods that Mezzo does not manage.
+ * A cached report expires after this time per agent in the cluster: five minutes for 5,000 agents.
+ * Reports must expire because they also depend on inputs that the snapshot lacks, such as the time
+ * and the labels of Pods that Mezzo does not manage.
  */
 const MAX_AGE_MS_PER_AGENT = 60;
 /** In a cluster with fewer agents than this, a report is cheap and is never cached. */
 const MIN_AGENTS = 200;
 /**
- * A report examines every agent, and these limits cap the agents that all reports together examine
- * per second. Without them, a slow operator would compute more reports and become even slower. The
- * limit for refreshes is lower, so that the first report of a job takes precedence.
+ * How many agents all reports together may examine per second. One report examines every agent, so
+ * without a limit a slow operator would compute more reports and become even slower. Refreshing a
+ * report has the lower limit, so that a job's first report takes precedence.
  */
 const VISITS_PER_SECOND = { first: 40_000, refresh: 10_000 };
 /** Limits how long a report is postponed. The limit grows with the number of agents. */
 const PATIENCE = { shortestMs: 10_000, perAgentMs: 12 };
 /**
- * An overloaded operator may postpone a report until the task has waited this long. It must not
- * postpone it further, because an update needs the report to learn that a task does not fit.
+ * An overloaded operator may postpone any report until the task has waited this long. After that,
+ * overload alone does not postpone the first report for an update, because the update learns from
+ * that report that its new task does not fit.
  */
 const OVERLOAD_PATIENCE_MS = 5_000;
 const MAX_REPORTS = 10_000;

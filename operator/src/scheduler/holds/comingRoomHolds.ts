@@ -6,8 +6,8 @@ import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 const HOLD_MS = 10_000;
 
 /**
- * Holds room that becomes free without an eviction: other tasks are terminating, or offers were
- * rescinded. These holds exist only in memory, and a new leader decides them again.
+ * Holds room that becomes free without an eviction, because other tasks are already terminating or
+ * offers were rescinded. These holds exist only in memory, so a new leader creates its own.
  */
 export class ComingRoomHolds implements HoldSource {
   readonly #clock: Clock;
@@ -17,7 +17,7 @@ export class ComingRoomHolds implements HoldSource {
     this.#clock = clock;
   }
 
-  /** The hold lasts until `noteFree` is called for it, and then for `HOLD_MS`. */
+  /** Adds a hold. The hold expires `HOLD_MS` after `noteFree` is first called for its instance. */
   add(request: HoldRequest): void {
     this.#entries.set(holdKey(request), { request, untilMs: Number.POSITIVE_INFINITY });
   }

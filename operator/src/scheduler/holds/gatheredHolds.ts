@@ -18,24 +18,33 @@ interface Options {
   readonly allocation: () => Pick<AllocationState, 'agent' | 'unspent'>;
 }
 
-/** A workload for which room is gathered. Each request names the full size of its instance. */
+/**
+ * A workload for which room is being gathered as other tasks end. Each of its hold requests states
+ * the full size of one instance, even if less room has been gathered so far.
+ */
 export interface Gatherer {
   readonly workload: Workload;
   readonly record: Gathering;
-  /** The requests of the instances that have no task and no other hold. */
+  /**
+   * The hold requests for the instances that have neither a task nor a hold from another source.
+   */
   readonly places: readonly HoldRequest[];
   /** The requests of the instances that have another hold, such as the hold of a preemption. */
   readonly superseded: readonly HoldRequest[];
 }
 
 /**
- * Holds room on the agents that `status.gathering` names, so a new leader holds it before its first
- * offer. Each hold takes the room that tasks and all other holds leave on its agent, up to the size
- * of its instance.
+ * Holds the room that is being gathered for large tasks and gangs. The agents are stored in the
+ * workload's `status.gathering`, so a new leader restores these holds before it makes any offer.
+ * Each hold takes whatever room on its agent is not used by tasks or other holds, up to the size of
+ * one instance.
  */
 export class GatheredHolds implements HoldSource {
   readonly #options: Options;
-  /** The records that are being written. They count already, or other work would take the room. */
+  /**
+   * The `status.gathering` values that are still being written, by workload key. Their room is held
+   * already, because other work could otherwise take it during the write.
+   */
   readonly #assumed = new Map<string, Gathering>();
 
   constructor(options: Options) {
@@ -56,7 +65,10 @@ export class GatheredHolds implements HoldSource {
     }
   }
 
-  /** Returns the gatherers in the order in which they get room: starting gangs, then the oldest. */
+  /**
+   * Returns the workloads that gather room, in the order in which they get it. Gangs in the phase
+   * `Starting` come first. Otherwise, the workload that began to gather earlier comes first.
+   */
   gatherers(hasOtherHold: (request: HoldRequest) => boolean): readonly Gatherer[] {
     if (this.isEmpty) return [];
     const { workloads, allocation } = this.#options;

@@ -17,11 +17,11 @@ export interface HoldRequest extends HoldTarget {
   readonly needs?: Resources;
   /** The live tasks that must end before the instance can start. */
   readonly victims: readonly TaskView[];
-  /** The resources of the task that the instance succeeds: see `TaskGroup.replaces`. */
+  /** The resources of the old task that this instance replaces in an update. */
   readonly replaces?: Resources | undefined;
 }
 
-/** Reads one kind of object, and requests the holds that follow from it. */
+/** One reason to hold room, such as preemptions. It adds its hold requests to a `HoldBook`. */
 export interface HoldSource {
   addTo(book: HoldBook): void;
 }
@@ -40,7 +40,7 @@ export class HoldBook {
     return [...this.#requests.values()];
   }
 
-  /** The holds so far, without the idle ones. */
+  /** The holds that were added so far, except those in the state `idle`, which keep no room. */
   get holds(): readonly Hold[] {
     return this.#holds;
   }
@@ -49,7 +49,10 @@ export class HoldBook {
     return this.#requests.has(holdKey(instance));
   }
 
-  /** Returns the new hold. An instance has at most one, so a second request for it is ignored. */
+  /**
+   * Turns the request into a hold, and returns the hold. An instance has at most one hold, so a
+   * second request for the same instance is ignored and returns undefined.
+   */
   add(request: HoldRequest): Hold | undefined {
     if (this.has(request)) return undefined;
     this.#requests.set(holdKey(request), request);
@@ -60,13 +63,14 @@ export class HoldBook {
 }
 
 /**
- * Returns the room that is held now. The resources that victims still use on the agent are left
- * out, so that the agent is not charged twice for them.
+ * Builds the hold for a request. The hold excludes the resources that victims still use on the
+ * agent, because those resources would otherwise count twice: for the victim and for the hold.
  */
 function holdOf(request: HoldRequest, verdict: HoldState): Hold {
   const { victims, needs: _needs, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
-  // The reserved resources of another role's victim may be unavailable to this role.
+  // If the victim is in another role, its reserved resources do not count as room for this hold,
+  // because the hold's role may not be allowed to use them.
   const used = here.map(({ role, resources, reserved }) =>
     role === request.role ? resources : subtract(resources, reserved),
   );

@@ -15,8 +15,9 @@
  *   3. All victims have ended, and the last pass found that the quota admits the instance.
  *   4. A pass found that the instance must wait for quota, or that its room will not come.
  *
- * The findings of a pass are its *verdicts*. They exist only in this leader's memory, so each hold
- * that a new leader inherits starts again in the `unchecked` state of its purpose.
+ * The state that a pass decides for a hold is called a *verdict*. Verdicts exist only in the
+ * leader's memory. A hold without a verdict, such as one that a new leader has just restored,
+ * starts in the state that `purpose.unchecked` names.
  */
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -37,7 +38,10 @@ export interface HoldsOptions {
   readonly allocation: () => Pick<AllocationState, 'agent' | 'lastFigures' | 'unspent'>;
 }
 
-/** The state that a pass allows a hold to have. Live victims still keep the hold waiting. */
+/**
+ * The state that a pass has decided for a hold. Even if that state is `usable`, the hold stays
+ * `waiting` until all of its victims have ended.
+ */
 export interface Verdict {
   readonly target: HoldTarget;
   readonly state: HoldState;
@@ -48,11 +52,17 @@ export class Holds {
   readonly comingRoom: ComingRoomHolds;
   readonly successors: SuccessorHolds;
   readonly gathered: GatheredHolds;
-  /** Each source gets the room and the instances that the earlier sources leave. */
+  /**
+   * The sources, in order of precedence. A source cannot hold room that an earlier source holds, or
+   * add a hold for an instance that already has one.
+   */
   readonly #sources: readonly HoldSource[];
   #verdicts = new Map<string, HoldState>();
 
-  /** `laterSources` know kinds of jobs that the scheduler does not. Gathered room comes last. */
+  /**
+   * `laterSources` are extra sources that depend on a kind of job, such as the holds for local
+   * volumes. Their precedence is below the scheduler's own sources, but above gathered room.
+   */
   constructor(options: HoldsOptions, laterSources: readonly HoldSource[] = []) {
     this.comingRoom = new ComingRoomHolds(options.clock);
     this.successors = new SuccessorHolds(options);
@@ -67,19 +77,28 @@ export class Holds {
     return book.holds;
   }
 
-  /** Returns the requests, also the idle ones. Gathered room is left out: see `gatherers`. */
+  /**
+   * Returns all hold requests, including those whose holds are `idle`. Requests for gathered room
+   * are not included; `GatheredHolds.gatherers` returns them.
+   */
   requests(): readonly HoldRequest[] {
     return this.#read().requests;
   }
 
-  /** Replaces all verdicts by those of a pass. Returns the roles whose holds have changed state. */
+  /**
+   * Stores the hold states that a pass has decided, and forgets all earlier ones. Returns the roles
+   * of the holds for which the decided state has changed.
+   */
   judge(verdicts: readonly Verdict[]): ReadonlySet<RolePath> {
     const changed = verdicts.filter(({ target, state }) => state !== this.#verdictOn(target));
     this.#verdicts = new Map(verdicts.map(({ target, state }) => [verdictKey(target), state]));
     return new Set(changed.map(({ target }) => target.role));
   }
 
-  /** Adds verdicts for the holds that a pass is about to create. They last until the next `judge`. */
+  /**
+   * Sets the states of holds that a pass is about to create. The next call of `judge` replaces
+   * these states.
+   */
   expect(verdicts: readonly Verdict[]): void {
     for (const { target, state } of verdicts) this.#verdicts.set(verdictKey(target), state);
   }

@@ -6,19 +6,24 @@ import type { RoomOnAgent } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 
-/** A successor that an update has planned, and that has no hold yet for all that it needs. */
+/**
+ * A new task with which an update will replace an old task. No hold covers all of the new task's
+ * room yet.
+ */
 export interface PlannedSuccessor {
   readonly group: TaskGroup;
-  /** The room that the successor needs beyond its old task and its hold. */
+  /** The room that the successor needs and that neither the old task nor a hold occupies. */
   readonly room: RoomOnAgent;
-  /** The tasks that the successors of its batch will preempt. */
+  /** The tasks that will be preempted for this successor or for others in the same update batch. */
   readonly victims: readonly TaskView[];
 }
 
 /** The part of a job's plan that concerns its successors. */
 interface UpdateStep {
   readonly group: TaskGroup;
-  /** The agent on which the successor of each chosen task fits. */
+  /**
+   * Maps each old task that the update wants to replace to the agent on which its successor fits.
+   */
   readonly agents: ReadonlyMap<TaskView, AgentId>;
   readonly victims: readonly TaskView[];
   /** The tasks that the plan stops. */
@@ -33,10 +38,11 @@ interface Planned extends Pick<UpdateStep, 'group' | 'victims'> {
 }
 
 /**
- * Remembers the room and the victims that updates count on until a hold protects them, so that two
- * updates do not count on the same. A hold begins when the old task is being stopped. If the
- * successor needs victims, the hold begins with its preemption.
- * Does not: keep the room from waiting tasks, or survive a change of leader.
+ * Remembers which room each update plans to use and which tasks it plans to preempt, so that two
+ * updates do not plan with the same room or victims. An entry is needed only until the successor
+ * has a hold. That hold begins when the old task starts to terminate or, if the successor needs
+ * victims, when the preemption begins.
+ * Does not: stop waiting tasks from taking the room, or survive a change of leader.
  */
 export class PlannedSuccessors {
   readonly #pods: World['pods'];
@@ -47,7 +53,10 @@ export class PlannedSuccessors {
     this.#pods = pods;
   }
 
-  /** Records the successors of the tasks that a job stops now, and forgets those that are done. */
+  /**
+   * Records a successor for each task that the job is stopping now. Forgets the job's earlier
+   * successors whose replacement is no longer in progress.
+   */
   record(job: string, { group, agents, victims, stopped, waiting }: UpdateStep): void {
     const added = stopped.flatMap((old) => {
       const agent = agents.get(old);

@@ -11,7 +11,10 @@ interface Options {
   readonly workloads: Workloads;
 }
 
-/** Holds room for each open preemption. The records are stored, so a new leader finds them too. */
+/**
+ * Holds room for each unfinished preemption. Preemptions are recorded in Kubernetes, so a new
+ * leader restores these holds.
+ */
 export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
   addTo(book) {
     for (const workload of workloads.preempting())

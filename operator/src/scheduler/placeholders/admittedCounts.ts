@@ -11,14 +11,15 @@ const MAX_CHECKS = 16;
 export class AdmittedCounts {
   readonly #options: AdmissionOptions;
   /**
-   * This check is separate from the scheduler's, because a refusal in that check pauses preemption.
+   * A separate instance from the scheduler's own `AdmissionCheck`. If the two were shared, a
+   * refusal found for placeholders would also pause the workload's preemptions.
    */
   readonly #check: AdmissionCheck;
   readonly #entries = new Map<string, { count: number; readonly dueMs: number }>();
   readonly #charges = new Map<string, readonly QuotaCharge[]>();
   /**
-   * The free amount of each ResourceQuota entry: the last value read, minus the launches since
-   * then.
+   * The free amount of each ResourceQuota entry. It is the value that was last read, minus what the
+   * Pods launched since then use.
    */
   readonly #free = new Map<string, number>();
 
@@ -53,8 +54,8 @@ export class AdmittedCounts {
   }
 
   /**
-   * Repeats the checks that are due, for the `wanted` workloads and for all workloads in the cache.
-   * Removes the workloads that have no waiting tasks from the cache.
+   * Checks each workload that is in `wanted` or in the cache, unless its last check is still
+   * recent. Workloads that have no waiting tasks are removed from the cache.
    */
   async refresh(waiting: readonly PendingTask[], wanted: readonly string[]): Promise<void> {
     const { clock, workloads } = this.#options;

@@ -10,7 +10,7 @@ import { HOSTNAME_LABEL, labelFor } from './rules/nodeTerms.ts';
 
 /** Maximum number of demands that are simulated in one pass. */
 const MAX_SIMULATIONS = 32;
-/** The reasons for which Mezzo uses no agent although Kubernetes considers its node schedulable. */
+/** The reasons for which Mezzo places no tasks on a node that Kubernetes considers schedulable. */
 const CLOSED_BY_MEZZO: ReadonlySet<string | undefined> = new Set(['AgentFrozen', 'InMaintenance']);
 const OPEN_CHECKS = checksReading('agent', 'podCount', 'otherPods');
 const CLOSED_CHECKS = OPEN_CHECKS.filter(({ name }) => name !== 'AgentSchedulable');
@@ -54,9 +54,10 @@ export function decideHeldRoom(
 }
 
 /**
- * Fills the free room with tasks of the group, and subtracts them from `free`. The room that the
- * tasks may use is filled first. Returns undefined if that room is enough for the demand. Otherwise
- * returns how many more tasks fit in the room that they may not use, up to `spare`.
+ * Simulates placing the group's tasks in the free room, and subtracts their resources from `free`.
+ * 1. Fills the room that the tasks may use. If all `count` tasks fit there, returns undefined.
+ * 2. Fills the room that looks free but that the tasks may not use, with at most `spare` tasks.
+ * Returns the number of tasks that step 2 has placed.
  */
 function fillFreeRoom(
   simulation: Simulation,
@@ -93,9 +94,10 @@ function fillFreeRoom(
 }
 
 /**
- * Returns node requirements that exclude the topology domains which have room, but already have too
- * many tasks of the group. A spread constraint on the placeholders cannot do this, because it does
- * not count the running tasks, which are in another namespace.
+ * Returns node requirements that keep placeholders out of crowded topology domains, such as zones.
+ * A domain is crowded if it has room but already runs too many tasks of the group. A spread
+ * constraint on the placeholders would not work: it counts only Pods in the placeholders'
+ * namespace, and the running tasks are in another namespace.
  */
 function crowdedDomains(simulation: Simulation, group: TaskGroup): readonly NodeRequirement[] {
   const context = simulation.contextOf(group);

@@ -15,8 +15,8 @@ export interface NodeDemand {
   readonly group: TaskGroup;
   readonly count: number;
   /**
-   * The resources of the old task that each task replaces. Only the difference counts against
-   * limits.
+   * Set for an update: the resources of the old task that each new task replaces. Only what the new
+   * task needs beyond these resources counts against the role's limits.
    */
   readonly replaced?: Resources;
   readonly hasLiveTasks?: boolean;
@@ -30,8 +30,8 @@ export interface Applicant {
   /** The number of further Pods that the API server would admit for the applicant. */
   readonly admitted: number;
   /**
-   * The amounts that each Pod needs from the ResourceQuotas. Applicants in one namespace share
-   * them.
+   * What one Pod needs from each entry of the namespace's ResourceQuotas. All applicants in a
+   * namespace draw on the same ResourceQuotas.
    */
   readonly charges: readonly QuotaCharge[];
   /** The smallest number of tasks that can start: the missing members of a gang, or otherwise 1. */

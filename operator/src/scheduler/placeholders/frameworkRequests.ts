@@ -49,7 +49,10 @@ export class FrameworkRequests {
     this.#tasks.set(framework, tasks.slice(0, MAX_TASKS), REQUEST_TTL_MS);
   }
 
-  /** Removes one requested task that has the launched size. If none has, removes the first task. */
+  /**
+   * Removes one requested task of the same size as the launched task. If no size matches, removes
+   * the first requested task.
+   */
   noteLaunch(framework: string, launched: Resources): void {
     const tasks = this.#tasks.get(framework) ?? [];
     tasks.splice(

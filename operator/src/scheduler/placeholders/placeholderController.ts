@@ -153,7 +153,7 @@ export class PlaceholderController implements Controller {
     cancel();
   }
 
-  /** Updates the counts after a launch, and returns the key of the task's workload or framework. */
+  /** Records that a task was launched, and returns the key of its workload or framework. */
   #noteLaunch(task: Pod): string {
     const { jobKey, framework, resources } = taskViewOf(task);
     const object =

@@ -20,8 +20,8 @@ interface Options {
 }
 
 /**
- * How long the placeholders' PriorityClass is cached. Its uid changes if it is deleted and created
- * again.
+ * How long the placeholders' PriorityClass is cached. Placeholders name it as their owner by uid,
+ * and the uid changes if the PriorityClass is deleted and created again.
  */
 const OWNER_TTL_MS = 10_000;
 

@@ -2,10 +2,11 @@
 export const TURN_MINUTES = 15;
 
 /**
- * Rotates the order in which workloads and frameworks (the *owners*) get placeholders. Placeholders
- * count against the limits of the owner's role and namespace. Without rotation, an owner that fits
- * on no type of node would use up those limits for ever. An owner's *turn* ends after
- * `TURN_MINUTES` without a launch, and the owner then moves to the back.
+ * Rotates the order in which workloads and frameworks (the *owners*) get placeholders. An owner
+ * gets placeholders only within the limits of its role and namespace, which other owners share.
+ * Without rotation, an owner whose tasks fit on no type of node would use up those limits for ever.
+ * So an owner moves to the back of the order when it has had placeholders for `TURN_MINUTES`
+ * without launching a task. That period is the owner's *turn*.
  */
 export class Turns {
   /** The time since which each owner has had placeholders without launching a task. */
@@ -22,14 +23,14 @@ export class Turns {
     this.#startedMs.delete(key);
   }
 
-  /** Forgets the ranks of the owners that no longer wait. */
+  /** Forgets the place in the order of every owner that is not in `waiting`. */
   keep(waiting: ReadonlySet<string>): void {
     for (const key of this.#endedMs.keys()) if (!waiting.has(key)) this.#endedMs.delete(key);
   }
 
   /**
-   * Ends the turns that have lasted too long, and returns their owners. `asking` lists the owners
-   * that currently have placeholders.
+   * Finds the owners that have had placeholders for `TURN_MINUTES` without a launch. Moves them to
+   * the back of the order, and returns them. `asking` lists the owners that have placeholders now.
    */
   advance(asking: ReadonlySet<string>, nowMs: number): readonly string[] {
     for (const key of this.#startedMs.keys()) if (!asking.has(key)) this.#startedMs.delete(key);

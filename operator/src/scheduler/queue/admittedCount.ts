@@ -25,8 +25,8 @@ export interface AdmissionOptions {
   readonly workloads: Workloads;
   readonly priorityClasses?: PriorityClasses | undefined;
   /**
-   * If set, receives the amounts that one Pod of the checked workload needs from each
-   * ResourceQuota.
+   * Called during a check with the workload's key, and with what one of the workload's Pods needs
+   * from each ResourceQuota entry.
    */
   readonly onCharges?: (key: string, charges: readonly QuotaCharge[]) => void;
 }
@@ -141,8 +141,8 @@ export class AdmissionCheck {
   }
 
   /**
-   * Returns the future Pods of other workloads in the namespace that are preempting tasks. These
-   * Pods will use the same ResourceQuotas.
+   * Returns the Pods that other workloads in the same namespace will create when their preemptions
+   * finish. Those Pods will use the same ResourceQuotas as this workload.
    */
   #promisedToOthers({ key, object }: Workload): readonly Pod[] {
     return this.#options.workloads.preempting().flatMap((other) => {

@@ -3,8 +3,8 @@ import { add, min } from '../../../../common/model/resources.ts';
 import type { RoleDemand } from '../../allocator/types.ts';
 
 /**
- * Maximum number of attribute values and sizes in one demand. The allocator compares every free
- * agent with the demand, so the demand must be short.
+ * A role's demand tells the allocator which agents to offer. It lists at most this many attribute
+ * values and task sizes, because the allocator compares every free agent with the whole list.
  */
 const MAX_VALUES = 32;
 

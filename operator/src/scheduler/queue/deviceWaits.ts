@@ -8,20 +8,25 @@ import type { SpreadInput } from '../../placement/decideSpreadWaits.ts';
 import { SpreadWaits } from './spreadWaits.ts';
 
 /**
- * How long a task may skip agents with scarce devices. The time grows with the number of such
- * agents, because a role that is close to its limit is offered only one agent per cycle.
+ * How long a task that needs no scarce device, such as a GPU, may skip the agents that have one.
+ * The time grows with the number of such agents. The reason is that a role close to its limit is
+ * offered only one agent per allocation cycle, so skipping them all takes many cycles.
  */
 const WAIT = { shortestMs: 2_000, perAgentMs: 30, longestMs: 15_000 } as const;
 /**
- * How long a skipped offer is refused if the better agent is currently offered to another role or
- * framework. The time is short, because the better agent's room may be taken at any moment.
+ * A task skips an offer to wait for an agent without scarce devices. If that other agent is on
+ * offer to another role or framework, the skipped offer is refused only for this short time,
+ * because the other agent's room may be taken at any moment.
  */
 const UNCERTAIN_MS = 100;
 
 export interface TimedAnswer extends Answer {
   /** Maps each offer that a task has skipped to the time for which the scheduler refuses it. */
   readonly passedOver?: ReadonlyMap<OfferId, number>;
-  /** The roles whose filters the scheduler must clear after it has answered the offers. */
+  /**
+   * The roles for which the scheduler must request offers again after it has sent this answer. The
+   * request clears their filters, so the agents that they declined are offered again.
+   */
   readonly revived?: readonly RolePath[];
 }
 
@@ -47,9 +52,9 @@ export class DeviceWaits {
     if (answer.placements.length === 0) return answer;
     const revised = this.#withoutWaiting(input, answer);
     if (this.#refusing.size === 0 || !leavesBacklog(input, revised)) return revised;
-    // Not all pending tasks were placed, so the agents without devices may be full. Clear the
-    // filters, so that the allocator divides the declined agents among all roles by their shares
-    // again.
+    // Some pending tasks were not placed, so the agents without devices may be full. Clear the
+    // filters of the roles that have declined agents with devices. The allocator then offers those
+    // agents to all roles again, in the order of their shares.
     const revived = [...this.#refusing];
     this.#refusing.clear();
     return { ...revised, revived };
@@ -70,8 +75,8 @@ export class DeviceWaits {
       shared.delete(offer);
       if (isUncertain) passedOver.set(offer, UNCERTAIN_MS);
     }
-    // Match again, because a task may have been placed only through its affinity to a task that now
-    // waits.
+    // Place the remaining tasks again. One of them may have been placed only because of its
+    // affinity to a task that was just removed from the placements.
     const placements = decideMatch({ ...input, pending: [...starting] });
     return { ...answer, placements, passedOver, shared };
   }

@@ -8,9 +8,10 @@ import type { World } from '../../runtime/world.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 
 /**
- * Returns the lookups that matching needs: the attributes of an agent, the agents that run a job's
- * tasks, and the agents that have refused them. Each lookup reads the caches when it is called.
- * `launching` holds the tasks whose Pods are still being created.
+ * Returns the functions that the scheduler needs to match tasks to offers. They look up an agent's
+ * attributes, the agents that run a job's tasks, and the agents that have refused a job's tasks.
+ * Each function reads the caches when it is called. `launching` holds the tasks whose Pods are
+ * still being created.
  */
 export function gatherJobAgents(
   { nodes, agents, pods }: World,

@@ -15,8 +15,8 @@ export interface JobShareSources {
 type Launch = { readonly task: PendingTask };
 
 /**
- * Returns the lookups for the shares of jobs. A job's share includes its tasks in `launching`,
- * whose Pods are not in the cache yet.
+ * Returns functions that look up how much of the cluster each job uses, for roles that order their
+ * jobs fairly. A job's use includes its tasks in `launching`, whose Pods are not in the cache yet.
  */
 export function gatherJobShares(
   { world, shareTree, jobUse }: JobShareSources,

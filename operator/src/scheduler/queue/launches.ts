@@ -65,7 +65,10 @@ export class Launches {
     return MAX_IN_FLIGHT - this.#inFlight.size;
   }
 
-  /** Records the task at which placing stopped because of `capacity`; undefined if it did not stop. */
+  /**
+   * Records the last task that was placed before the scheduler reached `MAX_IN_FLIGHT`. Pass
+   * undefined if the scheduler did not reach that limit.
+   */
   setCutOff(task: PendingTask | undefined): void {
     this.#cutOff = task;
   }
@@ -119,8 +122,9 @@ export class Launches {
     const { resources, revocable, constraints } = task.group;
     const pod = this.nodeNames.fit(built);
     const added = subtract(resources, taskViewOf(pod).resources);
-    // If kube-scheduler binds the Pod, it respects the Pod's claims but does not know the workload's
-    // constraints. A task that has constraints is therefore pinned to the offered agent.
+    // When kube-scheduler binds a Pod, it respects the Pod's volume and device claims. It does not
+    // know the constraints that the user wrote in the workload, so a task with such constraints is
+    // pinned to the offered agent.
     const isOnlyHere = constraints.some(isWritten);
     const more = isEmpty(added) ? {} : { added };
     return { task: taskId(taskKey(task)), resources, revocable, pod, isOnlyHere, ...more };

@@ -2,18 +2,22 @@ import type { RolePath } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 
 /**
- * Each answered offer lengthens the pause by this time. Making and declining an offer takes less
- * than 0.1 ms, so offers use at most a fifth of the time.
+ * The scheduler pauses between its requests for offers, and each offer that it answers adds this
+ * time to the pause. Making and declining an offer takes less than 0.1 ms, so handling offers takes
+ * at most a fifth of the operator's time.
  */
 const PAUSE_MS_PER_OFFER = 0.5;
-/** A pause shorter than this is skipped, because a hundred offers cost very little. */
+/**
+ * A pause shorter than this is skipped. Such a pause stems from fewer than 100 offers, which cost
+ * very little.
+ */
 const MIN_PAUSE_MS = 50;
 /** The pause never exceeds this time, after which declined resources are offered again anyway. */
 const MAX_PAUSE_MS = 5_000;
 /**
- * In a large cluster, a request is offered only some spare agents beyond those that its tasks need.
- * All requests of one second share `perSecond` spare agents, and each request gets between `fewest`
- * and `most`.
+ * In a large cluster, the scheduler does not ask for all agents. It asks for as many agents as its
+ * tasks need, plus some spare agents to choose from. `perSecond` spare agents are divided among all
+ * requests of one second, but each request gets at least `fewest` and at most `most`.
  * Source: kube-scheduler's `minFeasibleNodesToFind`.
  */
 const CHOICES = { most: 100, fewest: 4, perSecond: 200 };
@@ -49,8 +53,8 @@ export class OfferPace {
   }
 
   /**
-   * Returns how many spare agents a request should be offered now. Returns undefined if the cluster
-   * is small enough to offer all agents.
+   * Returns how many agents to ask for beyond those that the tasks need, so that the scheduler has
+   * a choice. Returns undefined if the cluster is small enough to offer all agents.
    */
   choicesAmong(agents: number): number | undefined {
     if (agents <= CHOICES.most) return undefined;
@@ -66,9 +70,9 @@ export class OfferPace {
   ask(role: RolePath): void {
     const nowMs = this.#clock.monotonicMs();
     this.#rate = { value: this.#rateAt(nowMs) + 1, atMs: nowMs };
-    // Jobs that fit nowhere are offered all agents every few seconds without any request. The pause
-    // that those offers cause must not delay a new job, so the first request after a quiet period
-    // cancels the pause.
+    // While some job fits nowhere, the allocator offers all agents every few seconds without being
+    // asked. Answering those offers starts a pause, which must not delay a new job. So a request
+    // cancels the pause if no other request was sent in the last `MAX_PAUSE_MS`.
     if (nowMs - this.#requestedMs >= MAX_PAUSE_MS)
       this.#pausedUntilMs = Math.min(this.#pausedUntilMs, nowMs);
     const pauseMs = this.#pausedUntilMs - nowMs;

@@ -7,8 +7,8 @@ import { byShare, type JobShares, nextTurnOf, type Turn } from '../../placement/
 /** With up to this many workloads, the queues are sorted again for every lookup. */
 const FEW_WORKLOADS = 20;
 /**
- * With more workloads, the sorted queues are reused for this long, unless the number of workloads
- * changes by a tenth.
+ * With more than `FEW_WORKLOADS` workloads, the sorted queues are reused for this long. They are
+ * sorted again earlier if the number of workloads changes by a tenth.
  */
 const MAX_AGE_MS = 1_000;
 

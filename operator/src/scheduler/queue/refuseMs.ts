@@ -3,15 +3,15 @@ import { fits } from '../../../../common/model/resources.ts';
 import type { Offer } from '../../offers/types.ts';
 
 /**
- * How long the scheduler refuses an offer that it declined although the offer was large enough. The
- * time is short, because the obstacle may go away while the agent's resources stay the same, for
- * example when a label changes.
+ * How long the allocator must not repeat a declined offer that was large enough for a pending task.
+ * The time is short, because the reason for declining may go away without any change in the agent's
+ * resources, for example when a label changes.
  */
 const REFUSE_MS = 5_000;
 /**
- * How long the scheduler refuses an offer that is too small for every pending task. The long time
- * delays no task: the allocator still sends a larger offer of the same agent, and a new task clears
- * the role's filters.
+ * How long the allocator must not repeat a declined offer that is too small for every pending task.
+ * The long time delays no task. The allocator still offers the agent when it has more free room,
+ * and a new task clears the role's filters.
  */
 const TOO_SMALL_REFUSE_MS = 600_000;
 
@@ -34,8 +34,8 @@ export function refuseMsFor(
 }
 
 /**
- * Returns the groups in `now` that might fit in an offer which was too small for every group in
- * `before`.
+ * Returns the groups in `now` that are smaller, in some resource, than each group of their role in
+ * `before`. Such a group might fit in an offer that was declined as too small.
  */
 export const smallerGroups = <Group extends Size>(
   now: Iterable<Group>,

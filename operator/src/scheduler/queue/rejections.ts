@@ -13,13 +13,13 @@ const REJECTION_BASE_MS = 2_000;
  */
 const PROBE_MAX_MS = 10_000;
 /**
- * Maximum back-off of the probe while the API server or a webhook is unavailable. Together with the
- * shorter first delays, this value allows 60 attempts in the first hour.
+ * Maximum back-off of a workload's first refused task while the API server or a webhook is
+ * unavailable. The first delays are shorter, so this value gives 60 attempts in the first hour.
  */
 const UNAVAILABLE_MAX_MS = 66_000;
 /**
- * Maximum back-off of the refused tasks other than the probe. They are retried earlier if any
- * refused task of their workload starts.
+ * Maximum back-off of all refused tasks of a workload except the first. The back-off ends early if
+ * any refused task of the same workload starts.
  */
 const REJECTION_MAX_MS = 120_000;
 

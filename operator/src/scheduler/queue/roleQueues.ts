@@ -6,8 +6,8 @@ import { decideRoleDemand } from './decideRoleDemand.ts';
 import { tolerationsOf } from './tolerationsOf.ts';
 
 /**
- * A role with more pending tasks than this asks for any offer. Computing the exact demand of so
- * long a queue after each launch would cost more than the needless offers do.
+ * If a role has more pending tasks than this, it asks for offers of all agents. Working out after
+ * each launch which agents so many tasks can use would cost more than declining useless offers.
  */
 const MAX_DESCRIBED = 1_000;
 const ANY_OFFER: RoleDemand = { smallest: {} };

@@ -13,7 +13,7 @@ export interface SubscriptionOptions {
 
 /**
  * Maximum number of roles that stay subscribed although they have no pending tasks. The limit keeps
- * a revive cheap, because the allocator reads all subscribed roles for each revive.
+ * requests for offers (`revive`) cheap, because each makes the allocator read all subscribed roles.
  */
 const MAX_IDLE_ROLES = 32;
 const NO_TOLERATIONS = JSON.stringify([]);
@@ -21,8 +21,9 @@ const NO_TOLERATIONS = JSON.stringify([]);
 type Queues = Pick<RoleQueues, 'roles' | 'has' | 'tolerations'>;
 
 /**
- * Tells the allocator in which roles the scheduler wants offers. A role is subscribed when it gets
- * a pending task, revived when it needs new offers, and suppressed when it has no pending task left.
+ * Tells the allocator in which roles the scheduler wants offers. The scheduler subscribes to a role
+ * when the role gets a pending task. It *revives* the role to be offered declined agents again. It
+ * *suppresses* the role, which stops its offers, when no pending task is left.
  */
 export class RoleSubscription {
   readonly pace: OfferPace;
@@ -38,7 +39,8 @@ export class RoleSubscription {
     this.#queues = queues;
     this.#framework = framework;
     this.pace = new OfferPace(options.clock, (roles) => {
-      // A delayed request must not revive a role that was suppressed in the meantime.
+      // A role may have lost its last pending task while its request was delayed. Do not turn the
+      // offers for such a role back on.
       const waiting = roles.filter((role) => queues.has(role));
       if (waiting.length > 0) options.scheduling.revive(JOBS_FRAMEWORK, waiting);
     });
@@ -54,7 +56,8 @@ export class RoleSubscription {
   requestOffers(roles: Iterable<RolePath>): void {
     for (const role of roles) {
       if (!this.#subscribed.has(role)) continue;
-      // Holds are on few agents, so offering them is cheap and bypasses the rate limit.
+      // Ask at once for the agents on which the role has holds. These agents are few, so this
+      // request is cheap and needs no rate limit.
       this.#options.offerHolds?.(role);
       this.pace.ask(role);
     }

@@ -26,9 +26,9 @@ export class SpreadWaits {
   }
 
   /**
-   * Records that the tasks of the `waiting` placements skip their offers. Returns how long to
-   * refuse each of those offers. The allocator offers other agents in the meantime, and repeats the
-   * skipped offer when the first of its tasks stops waiting.
+   * Records that each task in `waiting` skips its offer to wait for a better agent. Returns how
+   * long to refuse each skipped offer: until the earliest time at which one of the tasks that
+   * skipped it must stop waiting. In the meantime, the allocator offers other agents.
    */
   record(
     waiting: readonly Placement[],

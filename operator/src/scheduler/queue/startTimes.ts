@@ -27,7 +27,10 @@ export class StartTimes {
   readonly #tools: Tools;
   /** The time from which each pending task could have started, by job key and Pod name. */
   readonly #waiting = new Map<string, ReadonlyMap<string, number>>();
-  /** The same time for each Pod that was created but does not run yet, by `namespace/name`. */
+  /**
+   * For each Pod that was created but does not run yet, the time from which its task could have
+   * started. The keys are `namespace/name`.
+   */
   readonly #starting = new BoundedMap<string, number>(MAX_STARTING);
 
   constructor(tools: Tools) {

@@ -24,8 +24,9 @@ interface Options
 }
 
 /**
- * Removes the resources from a hold for an external framework. The scheduler's offers never contain
- * those resources, so the scheduler must not subtract them. The hold's `guard` still applies.
+ * Empties the resources of a hold that belongs to an external framework. Offers to this scheduler
+ * already exclude those resources, so the scheduler must not subtract them again. The hold stays in
+ * the list because its `guard`, which stops other tasks from taking its quota, still applies.
  */
 const withoutFrameworkRoom = (hold: Hold): Hold =>
   hold.framework === undefined ? hold : { ...hold, resources: {} };
@@ -45,8 +46,8 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     clock,
     log,
     starts,
-    // `unspent` drops the holds whose instance is already placed. Their stored records may not show
-    // that yet.
+    // `unspent` drops each hold whose instance is already placed. Such a hold can still be listed,
+    // because the status from which it is derived is updated later.
     holds: () => allocation.unspent(holds()).map(withoutFrameworkRoom),
     onUnusable,
     offerHolds: (role) => options.loop.offerHolds(role),
@@ -71,9 +72,9 @@ export function wireScheduler(options: Options): WorkloadScheduler {
 }
 
 /**
- * Returns the input of `GuaranteeGuard`, or undefined if no offer can contain room that a guarantee
- * needs. An offer can contain such room only if guarantees are lent, or while a preemption by tier
- * stops tasks of another role.
+ * Returns the data with which `GuaranteeGuard` checks that a launch leaves enough room for the
+ * guarantees of other roles. Returns undefined if no check is needed. A check is needed only if
+ * roles may borrow unused guarantees, or while a task preempts lower-tier tasks of another role.
  */
 function guaranteesAtRisk({
   world,

@@ -52,7 +52,7 @@ export interface WorkloadScheduler {
   sync(key: string): void;
   /** Returns the tasks that may start now but have no agent yet. The list is not sorted. */
   waiting(): readonly PendingTask[];
-  /** The successors for which updates find no room, by `namespace/name` of their job. */
+  /** The new tasks that updates cannot start for lack of room, by `namespace/name` of their job. */
   readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
   /**
    * Returns the time at which the workload's instances became pending, as of its last `sync`.
@@ -148,7 +148,8 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
   waiting(): readonly PendingTask[] {
     const tasks = this.#launches.withoutUntried(this.#queue.ready());
     const kept = tasks.length === 0 ? undefined : this.#options.kept?.();
-    // Preemption cannot help a task that is blocked by quota that an update keeps for its rollback.
+    // Leave out the tasks that are blocked by rollback quota, which an update keeps in case it must
+    // roll back. Preemption cannot help those tasks.
     return kept === undefined
       ? tasks
       : tasks.filter(({ group }) => !isKeptForRollback(kept, group));
@@ -306,8 +307,9 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /**
-   * Returns the ready tasks that the matching must see. In a long backlog, most workloads are too
-   * large for all of the offers. One task represents each such workload, which keeps matching fast.
+   * Returns the ready tasks to match against these offers. In a long backlog, most workloads have
+   * tasks that are too large for every offer. Only the first ready task of such a workload is
+   * returned, which keeps matching fast.
    */
   #readyFor(offers: readonly Offer[], holds: readonly Hold[]): readonly PendingTask[] {
     const mayUse = mayUseOffers(offers);

@@ -6,8 +6,9 @@ import type { Preemption } from '../workload.ts';
 /** After this many abandoned preemptions for one task, each further attempt is delayed. */
 const FREE_ATTEMPTS = 3;
 /**
- * The last words of the message for a preemption that was abandoned because a victim does not end.
- * Such a preemption causes no pause: the victim is never chosen again, so no loop can follow.
+ * If a preemption is abandoned because a victim does not terminate, its message ends with these
+ * words. The workload may then preempt again without a pause. That cannot cause a loop, because the
+ * stuck victim is never chosen again.
  */
 export const STUCK = 'which does not end';
 const PAUSE = { firstMs: 30_000, longestMs: 600_000 };

@@ -29,8 +29,8 @@ export interface Step<Victim> {
 /** Time after which the hold on freed capacity is released if the capacity is still unused. */
 const HOLD_MS = 180_000;
 /**
- * A preemption that a former leader recorded longer ago than this, and did not begin, is decided
- * again. Room may have come free in the meantime.
+ * A new leader may find a preemption that was recorded but has evicted nothing yet. If the record
+ * is older than this, the leader abandons it and decides again, because room may have become free.
  */
 const MAX_INHERITED_MS = 3_000;
 
@@ -68,19 +68,22 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   };
 }
 
-/** The words for a task of these kinds of workload. Users do not know their instance numbers. */
+/**
+ * How messages refer to a task of a Framework or PodSet. Messages omit the instance number for
+ * these kinds, because it means nothing to users.
+ */
 const SUBJECTS: Readonly<Record<string, string>> = {
   Framework: 'a task of the framework',
   PodSet: 'a Pod',
 };
 
-/** Returns the words by which a message refers to the task that room is made for. */
+/** Returns how messages refer to the preempting task, for example "instance 3" or "a Pod". */
 export const subjectOf = (preemptor: string, instance: number): string =>
   SUBJECTS[parseJobKey(preemptor).kind] ?? `instance ${instance}`;
 
 /**
- * Returns the record in a final phase. `outcome` is the rest of a sentence that begins with the
- * instance, such as "is no longer needed".
+ * Returns a copy of the record with a final phase and a message. The message is the name of the
+ * preempting task followed by `outcome`, for example "instance 3" and "is no longer needed".
  */
 export function finished(
   record: Preemption,

@@ -8,13 +8,19 @@ import type { Preempted, Preemption, Workloads } from '../workload.ts';
 import { podNameOf } from './decidePause.ts';
 import { finished, subjectOf } from './decideStep.ts';
 
-/** A list drops its oldest finished records beyond this length, so that the object stays small. */
+/**
+ * If a workload's status lists more records than this, the oldest finished records are dropped, so
+ * that the object stays small.
+ */
 const MAX_RECORDS = 10;
 /**
- * Maximum number of open preemptions of a workload. Further instances wait until some have ended.
+ * Maximum number of open (unfinished) preemptions of one workload. Further instances may preempt
+ * only after some of these preemptions have finished.
  */
 export const MAX_OPEN = 100;
-/** No further preemption of a workload starts while its open ones have this many victims. */
+/**
+ * A workload starts no new preemption while its unfinished ones have this many victims in total.
+ */
 export const MAX_OPEN_VICTIMS = 500;
 
 const OPEN: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting', 'Held']);
@@ -73,8 +79,8 @@ export interface RecordTools {
 }
 
 /**
- * Stores the records whose phase has changed, and emits their events and metrics. It ignores a
- * record that is not stored as open.
+ * Stores the records whose phase has changed, and emits their events and metrics. A record is
+ * ignored unless the workload's status already lists it as an unfinished preemption.
  */
 export async function saveChanges(
   { world, workloads, metrics, recorder }: RecordTools,
@@ -102,8 +108,8 @@ export async function saveChanges(
 }
 
 /**
- * Abandons the open preemptions of some instances. `reasons` maps each instance to the rest of a
- * sentence that begins with the instance.
+ * Abandons the unfinished preemptions of the instances in `reasons`. Each reason completes a
+ * message such as "instance 3 is no longer needed", and is the part after "instance 3".
  */
 export async function abandon(
   tools: RecordTools,

@@ -27,8 +27,9 @@ export const PLACEHOLDER_LABEL = 'mezzo.dev/placeholder';
 /** The annotation that holds the key of a placeholder's workload or framework. */
 export const PLACEHOLDER_FOR = 'mezzo.dev/placeholder-for';
 /**
- * Anti-affinity can allow only one Pod per topology domain. To allow N per domain, the placeholders
- * are split into N *lanes* by this label, and anti-affinity applies within each lane.
+ * This label expresses the rule "at most N tasks per topology domain". Anti-affinity alone allows
+ * only one Pod per domain. So the label splits the placeholders into N sets, called *lanes*, and
+ * anti-affinity applies only between placeholders of the same lane.
  */
 const LANE_LABEL = 'mezzo.dev/placeholder-lane';
 
@@ -119,8 +120,9 @@ const domainLimits = ({ constraints, placement }: TaskGroup) => [
 ];
 
 /**
- * Returns the number of lanes (see `LANE_LABEL`). A Pod is in only one lane, so if the group has
- * several limits above 1, only the lowest is expressed.
+ * Returns into how many sets the placeholders are split (see `LANE_LABEL`). With N sets, N
+ * placeholders may share a topology domain. Only one such N can be expressed, so if the group has
+ * several per-domain limits above 1, the lowest is used.
  */
 function lanesOf(group: TaskGroup): number {
   const limits = domainLimits(group)

@@ -3,15 +3,18 @@ import { LABEL } from '../../../../../common/model/labels.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { Workload } from '../../workload.ts';
 
-/** Cluster Autoscaler evicts a Pod of an unknown controller only if the Pod has this annotation. */
+/**
+ * Cluster Autoscaler does not know Mezzo's kinds of jobs, so it evicts their Pods only if they have
+ * this annotation.
+ */
 const SAFE_TO_EVICT = 'cluster-autoscaler.kubernetes.io/safe-to-evict';
 /** Karpenter may evict any Pod that does not have this annotation. */
 const DO_NOT_DISRUPT = 'karpenter.sh/do-not-disrupt';
 
 /**
- * True if the task has placement rules that an autoscaler cannot see in its Pod. Such a task must
- * not be moved: the autoscaler would evict it, expecting it to fit on a node that the rules forbid.
- * It would then add a node for the task's placeholder, and repeat the cycle.
+ * True if the task has placement rules that are not visible in its Pod. An autoscaler must not
+ * evict such a task, or this loop could follow: the autoscaler expects the task to fit on another
+ * node and evicts it, the rules forbid that node, and the autoscaler adds a node again.
  */
 const hasHiddenRules = ({ gang, constraints }: TaskGroup): boolean =>
   !constraints.some(({ perAgent }) => perAgent) &&
