@@ -36,8 +36,8 @@ export interface Places {
    */
   readonly freeAtMs: number;
   /**
-   * True if an instance also needs quota that tasks on other agents use. Its room would be idle
-   * until they end.
+   * True if an instance also needs quota that tasks on other agents use. The room kept for the
+   * instance would stay idle until those tasks end.
    */
   readonly awaitsQuota: boolean;
 }
@@ -48,9 +48,9 @@ const MAX_FAILURES = 32;
 const CHECK_VISITS = 20;
 
 /**
- * Chooses agents for up to `count` instances, such that tasks that end by themselves will free
- * enough room. It prefers the agents on which that happens first, and then the agents that lack the
- * least.
+ * Chooses agents for up to `count` instances, without preemption: the room must be free already, or
+ * come from tasks that end by themselves. It prefers the agents that will have room soonest, and
+ * then those with the smallest shortage of resources.
  */
 export function decidePlaces(
   input: PlacesInput,
@@ -62,8 +62,8 @@ export function decidePlaces(
 }
 
 /**
- * Returns the agents that `decidePlaces` would try, and `spare` further agents. It yields after
- * each agent, so that the caller can let other work run.
+ * Narrows `agents` down to the best ones: as many as `decidePlaces` may try for `count` instances,
+ * plus `spare` more. It yields after each agent, so that the caller can let other work run.
  */
 export function* shortlistPlaces(
   input: PlacesInput,
@@ -131,8 +131,8 @@ export function checkPlaces(
 type InTheWay = (obstacle: Obstacle, agent: AllocatorAgent) => readonly TaskView[];
 
 /**
- * Removes tasks from the forecast, those that end first before the others, until one instance fits
- * on the agent. Returns the removed tasks. If the instance never fits, it puts them back and
+ * Removes running tasks from the forecast, in the order of their expected end, until one instance
+ * fits on the agent. Returns the removed tasks. If the instance never fits, puts the tasks back and
  * returns undefined.
  */
 function awaitOn(
@@ -161,9 +161,12 @@ function awaitOn(
 }
 
 /**
- * Returns a function that lists the tasks whose end an instance may wait for. These are the tasks
- * on its agent, or all tasks if quota is the obstacle: a hold is charged to its role, so it keeps
- * quota that comes free anywhere. A hold cannot keep conflicting Pods out of other agents.
+ * Returns a function that lists the tasks whose end an instance may wait for.
+ *
+ * Normally these are only the tasks on the instance's agent. Waiting for a conflicting Pod on
+ * another agent is useless, because a hold cannot stop a new one from starting there. If quota is
+ * the obstacle, tasks on all agents are listed: a hold is charged to the instance's role, so it
+ * keeps quota that is freed anywhere.
  */
 function tasksInTheWay(input: PlacesInput): InTheWay {
   const { forecast } = input;
@@ -213,8 +216,8 @@ interface Slot {
   /** How much of the scarcest resource is missing now, as a multiple of one instance's request. */
   readonly lack: number;
   /**
-   * When the oldest task in the way was created. Younger is better: it suggests that tasks there
-   * end often.
+   * The creation time of the oldest task that must end first. Agents with a later time are
+   * preferred, because young tasks suggest that tasks on the agent end often.
    */
   readonly oldestMs: number;
 }

@@ -1,9 +1,9 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 
 /**
- * Calls `tryPlace` for each item, and repeats that for the items that failed as long as the last
- * round placed any. Only a group with topology spread gets further rounds: its second task on an
- * agent may fit only after tasks have been placed on the other agents.
+ * Calls `tryPlace` once for each item. If the group has a topology spread constraint, it retries
+ * the failed items in further rounds, until a round places nothing. The reason is that a second
+ * task on one agent may be allowed only after other agents have got tasks.
  */
 export function inRounds<Item>(
   { placement }: TaskGroup,

@@ -9,8 +9,11 @@ import type { PreemptionState } from '../preemption/state.ts';
 
 /**
  * Whether a smaller task has started since `sinceMs` although the waiting group should have come
- * first. The group comes before a lower tier, before a role with a higher share, and before tasks
- * of its own role that have no higher priority. Revocable tasks do not count.
+ * first. The group should come before:
+ * - tasks of a lower tier;
+ * - tasks of the same tier in another role that has a higher share;
+ * - tasks of the same tier and role that have no higher priority.
+ * Revocable tasks do not count.
  */
 export function isOvertaken(
   { forecast, order }: PreemptionState,
@@ -19,7 +22,8 @@ export function isOvertaken(
 ): boolean {
   const { index } = forecast;
   const needed = times(group.resources, group.gang?.minCount ?? 1);
-  // A task of the same role overtakes the job only if it started after the job's own latest task.
+  // Another task of the same role counts as overtaking only if it was created after the waiting
+  // job's own newest task.
   const ownTurnMs = index
     .tasksOfJob(group.jobUid)
     .reduce((latest, task) => Math.max(latest, task.createdAtMs), sinceMs);
@@ -36,7 +40,10 @@ export function isOvertaken(
   });
 }
 
-/** A waiting `group` that wants room which is being gathered for another group, the `gatherer`. */
+/**
+ * Two groups that compete for room. The room is being kept for `gatherer` as other tasks end, and
+ * the waiting `group` wants to use it.
+ */
 interface Rivalry {
   readonly state: PreemptionState;
   readonly group: TaskGroup;
@@ -63,8 +70,8 @@ const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boole
 };
 
 /**
- * Whether the group may use the room that is gathered for the gatherer.
- * Assumes: the gathered room is not in the forecast, so that no role is charged for it.
+ * Whether `rivalry.group` may use the room that is being kept for `rivalry.gatherer`.
+ * Assumes: the forecast shows that room as free, so that no role is charged for it.
  */
 export const mayUseGathered = (rivalry: Rivalry): boolean =>
   Object.values(MAY_USE_GATHERED).some((applies) => applies(rivalry));
@@ -77,7 +84,8 @@ export const precedes = (state: PreemptionState, group: TaskGroup, gatherer: Tas
   mayUseGathered({ state, group, gatherer, startsByMs: undefined, goneByMs: () => 0 });
 
 /**
- * Whether the group fits into an unused guarantee of a role that does not contain the other group.
+ * Whether `group` fits into the unused guarantee of its role or of an ancestor role. A role that
+ * also contains `other` does not count, because its guarantee covers both groups.
  */
 function isGuaranteed({ forecast }: PreemptionState, group: TaskGroup, other: TaskGroup): boolean {
   const { quota } = forecast;

@@ -25,7 +25,10 @@ export class Anchors {
   readonly #byJob = new Map<string, Set<PlannedTask>>();
   readonly #withAffinity = new Set<PlannedTask>();
 
-  /** `rulesOf` returns rules that count the planned tasks, and that do not count the victims. */
+  /**
+   * `rulesOf` returns a group's placement rules as they apply in the forecast, where the planned
+   * tasks exist and the victims are gone.
+   */
   constructor(cluster: SeenCluster, rulesOf: (group: TaskGroup) => PlacementRules | undefined) {
     this.#cluster = cluster;
     this.#rulesOf = rulesOf;
@@ -47,7 +50,7 @@ export class Anchors {
     return this.#withAffinity.size > 0 || dependsOnPods(group);
   }
 
-  /** Whether the affinity or spread rules of the group count the task, wherever it runs. */
+  /** Whether a Pod affinity or spread selector of the group matches the task, on any agent. */
   countsFor(task: TaskView, { placement }: TaskGroup): boolean {
     if (placement === undefined) return false;
     const pod = seenPodOf(task.pod).placement;
@@ -59,9 +62,12 @@ export class Anchors {
   }
 
   /**
-   * Whether the task is an anchor during the search for victims of `searching`. The answer is exact
-   * for the planned tasks of that job. For other jobs, whose rules are no longer kept up to date,
-   * every task in the domain that matches an affinity term is an anchor.
+   * Whether a planned task depends on this running task, which therefore must not be a victim.
+   * `searching` is the group for which victims are being sought.
+   *
+   * For the planned tasks of that group's job, the rules are checked exactly. The rules of other
+   * jobs are no longer kept up to date, so the check is cautious: the running task is an anchor if
+   * it matches a planned task's affinity term and is in the same topology domain.
    * Assumes: the task has not been chosen as a victim already.
    */
   has(task: TaskView, searching: TaskGroup): boolean {
@@ -88,7 +94,10 @@ export class Anchors {
 const dependsOnPods = ({ placement }: TaskGroup): boolean =>
   placement !== undefined && placement.podAffinity.length + placement.spread.length > 0;
 
-/** Whether the planned task passes its rules only while the Pod exists. The rules end up unchanged. */
+/**
+ * Whether the planned task passes its placement rules now, but would fail them without `pod`.
+ * `rules` is changed during the check and then restored.
+ */
 function breaksWithout(pod: SeenPod, { group, agent }: PlannedTask, rules: PlacementRules) {
   const placement = groupPlacement(group);
   const itself = { node: agent.id, leaving: false, isNominated: true, placement };

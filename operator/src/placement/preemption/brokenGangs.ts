@@ -17,9 +17,9 @@ function strandedBy({ forecast, order }: PreemptionState, victim: TaskView): rea
 }
 
 /**
- * Returns the victims together with the other members of each gang that they break, and removes
- * those members from the forecast. The result has at most `maxVictims` tasks; the controller of a
- * gang stops the members beyond that number.
+ * A gang that falls below its minimum size is stopped entirely. Returns the victims plus the
+ * remaining members of such gangs, and removes those members from the forecast. Members are added
+ * only up to a total of `maxVictims` tasks; the gang's controller stops the rest.
  */
 export function withBrokenGangs(
   state: PreemptionState,
@@ -36,8 +36,9 @@ export function withBrokenGangs(
 }
 
 /**
- * Returns an obstacle if the victims break a gang whose other members are needed, either by the
- * waiting task on this agent or as the anchors of tasks that were planned earlier.
+ * If the victims take a gang below its minimum size, its other members stop too. Returns an
+ * obstacle if one of those members is needed for a Pod affinity or topology spread rule. The rule
+ * may belong to the waiting task, or to a task that was planned earlier.
  * Assumes: the victims are already removed from the forecast. The forecast ends up unchanged.
  */
 export function obstacleAfterGangs(

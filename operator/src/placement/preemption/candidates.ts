@@ -38,9 +38,12 @@ const BATCH = 200;
 const TASK_VISITS = 2;
 /** Maximum number of possible victims on other agents that are considered for one obstacle. */
 const MAX_SHORTLIST = 2 * MAX_VICTIMS;
-/** Each role and each disruption budget may contribute at least this many of those victims. */
+/**
+ * `#shortlist` divides `MAX_SHORTLIST` evenly among roles and disruption budgets. This is the
+ * smallest share that the division may give to one of them.
+ */
 const MIN_PER_GROUP = 16;
-/** `freeAgent` gives up after this many agents that have the resources but are not ideal. */
+/** `freeAgent` gives up after it has rejected this many agents that had enough free resources. */
 const MAX_FREE_FAILURES = 32;
 
 const OF_PODS = checksReading('podCount', 'otherPods');
@@ -75,7 +78,8 @@ export class Candidates {
   readonly group: TaskGroup;
   readonly forecast: Forecast;
   /**
-   * True once a possible victim was found to be under a disruption budget or a refused eviction.
+   * True once the search has met a possible victim whose eviction is restricted, either by a
+   * disruption budget or because the API server recently refused it.
    */
   hasMetLimit = false;
   readonly #state: PreemptionState;
@@ -131,9 +135,9 @@ export class Candidates {
   }
 
   /**
-   * Returns the damage of using the agent with these victims. If there are no victims, the wait
-   * decides: free room is best, then room that must be rescinded from offers, then room that
-   * terminating tasks will free.
+   * Returns the damage of placing the task on the agent with these victims. Agents that need no
+   * victims are ranked by how long the task must wait. Free room is best. Next is room in offers
+   * that must be rescinded, and last is room that terminating tasks will free.
    */
   damageOn(agent: AllocatorAgent, victims: readonly TaskView[]): Damage {
     const { forecast, group } = this;
@@ -187,9 +191,9 @@ export class Candidates {
   }
 
   /**
-   * Yields the agents on which victims may free enough resources, the most promising first. It
-   * calls `fail` for the agents on which they cannot. An agent is left out if `isSkipped` returns
-   * true for it.
+   * Yields the agents on which victims may free enough resources, the most promising first. Agents
+   * on which even all possible victims free too little are reported to `fail`. Agents for which
+   * `isSkipped` returns true are left out.
    */
   *promisingAgents(
     fail: (failure: Failure, agents?: number) => void,
@@ -231,7 +235,7 @@ export class Candidates {
     return [...here, ...staying].filter((task) => obstacle.isFutile?.(task) !== true);
   }
 
-  /** Returns an obstacle that appears only once the gangs of the victims have stopped. */
+  /** Stopping the victims may stop their whole gangs. Returns an obstacle that this would cause. */
   obstacleAfter(victims: readonly TaskView[], agent: AllocatorAgent): Obstacle | undefined {
     return obstacleAfterGangs(this.#state, victims, { group: this.group, agent });
   }
@@ -256,9 +260,9 @@ export class Candidates {
   }
 
   /**
-   * Whether a member of a gang of guests may be evicted. If that breaks the gang, every member must
-   * be a possible victim: the members can differ in tier and priority, and some may not be
-   * evictable.
+   * Whether a guest Pod that belongs to a gang may be evicted. If the gang would fall below
+   * `minCount`, all its members stop, so each of them must be a possible victim. Each is checked,
+   * because guests in one gang can differ in tier, priority and whether they are evictable.
    */
   #mayBreakGuests({ jobUid, tier, priority }: TaskView, minCount: number): boolean {
     const members = this.forecast.stayingOf(jobUid);
@@ -328,9 +332,9 @@ export class Candidates {
   }
 
   /**
-   * Shortens a long list of possible victims to the most promising ones. Each role and each
-   * disruption budget gets only a part of the list, because a guarantee or the budget may protect
-   * most of its tasks.
+   * Shortens a long list of possible victims to the most promising ones. The tasks of one role, or
+   * under one disruption budget, may fill only a part of the list. Otherwise the list could consist
+   * of tasks that the role's guarantee or the budget turns out to protect.
    */
   #shortlist(tasks: readonly TaskView[], lacks: Obstacle['lacks']): TaskView[] {
     if (tasks.length <= MAX_VICTIMS) return [...tasks];

@@ -22,8 +22,9 @@ export interface PreemptionPlan extends Delay {
   readonly victims: readonly TaskView[];
   readonly rule: PreemptionRule | undefined;
   /**
-   * Set if quota is scarce. Until the task has started, no task that it could preempt may start in
-   * this role or its sub-roles, because such a task could take the quota.
+   * If quota is scarce, the role whose quota must be kept for the waiting task. Until the waiting
+   * task has started, tasks that it could preempt may not start in this role or its sub-roles,
+   * because they could use up the freed quota.
    */
   readonly quotaRole: string | undefined;
 }
@@ -72,7 +73,8 @@ export function decidePreemption(
       : draftGang(state, group, wanted, domainsOf(forecast, agents, wanted.whole));
   spareVictims(state, group, drafts);
   for (const draft of drafts) draft.victims = withBrokenGangs(state, draft.victims, MAX_VICTIMS);
-  // `planOf` needs a forecast that lacks all victims, and that does not have its own task yet.
+  // `planOf` expects all victims to be removed from the forecast, but the task that it plans not to
+  // be placed yet. So take the tasks out here; `planOf` places each one again.
   for (const { placed } of drafts) forecast.unplace(placed);
   const placed = drafts.map((draft) => planOf(forecast, group, draft, rules));
   const quotaRole = contestedQuota(forecast, group, placed);
@@ -96,8 +98,9 @@ function planOf(
 }
 
 /**
- * Returns the group's topmost role that has a quota, if quota is scarce. Quota is scarce if a plan
- * waits for it, or if one more task would exceed a limit.
+ * If quota is scarce, returns the topmost role with a quota among the group's role and its
+ * ancestors. Quota is scarce if a planned task must wait for quota, or if one more task would
+ * exceed a limit.
  */
 function contestedQuota(
   { quota }: Forecast,

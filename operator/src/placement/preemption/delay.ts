@@ -46,8 +46,8 @@ function offersInTheWay(forecast: Forecast, group: TaskGroup, agent: AllocatorAg
 }
 
 /**
- * Returns the offers, on any agent, that must be rescinded because they use quota that the task
- * needs.
+ * Outstanding offers count against quota. Returns the offers, on any agent, that must be rescinded
+ * to leave enough quota for one task of the group.
  */
 export function offersUnderQuota(
   forecast: Forecast,
@@ -79,8 +79,9 @@ const unreservedOf = ({ resources, reserved = {} }: RescindableOffer): Resources
   subtract(resources, reserved);
 
 /**
- * Describes an offer as a task for the quota checks. Offers have no tier, so they count as
- * revocable: revocable tasks never preempt, so the limit of that tier is never checked here.
+ * Describes an offer as a task, because the quota checks accept only tasks. An offer has no tier,
+ * so `revocable` is a placeholder. It is harmless: only the limit of the waiting task's tier is
+ * checked, and a task that preempts is never revocable.
  */
 const chargeOf = (role: string, resources: Resources): ChargedTask => ({
   role,

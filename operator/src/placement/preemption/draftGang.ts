@@ -14,7 +14,7 @@ import type { Draft } from './spareVictims.ts';
 import type { PreemptionState } from './state.ts';
 import { compareDamage } from './victimOrder.ts';
 
-/** The search compares at most this many domains in which the whole gang would get room. */
+/** The search stops once it has found this many topology domains that fit the whole gang. */
 const MAX_DOMAINS_COMPARED = 4;
 
 /**
@@ -47,8 +47,9 @@ export function draftGang(
   wanted: Wanted,
   allowed: readonly (readonly AllocatorAgent[])[],
 ): Drafted {
-  // If the members have an affinity to each other, the first member decides the domain for all.
-  // That domain might be too small, so each domain of the affinity is also tried by itself.
+  // If the members have a Pod affinity to each other, all must follow the first member into its
+  // topology domain, which might be too small. So besides each whole list of agents, also try the
+  // part of the list in each domain of that affinity.
   const near = { topologyKey: group.placement?.podAffinity[0]?.topologyKey, members: [] };
   const domains = allowed.flatMap((agents) =>
     near.topologyKey === undefined
@@ -141,8 +142,8 @@ function draftFreeRoom(
         compareDamage(left.rank, right.rank) || comparePaths(left.agent.id, right.agent.id),
     )
     .map(({ agent }) => agent);
-  // Agents with scarce devices that the gang does not use are filled last, unless the gang prefers
-  // them to all other agents.
+  // Leave agents with scarce devices, such as GPUs, for last if the gang does not use those
+  // devices. The exception is an agent that ranks above every agent without such devices.
   const isPlain = (agent: AllocatorAgent): boolean =>
     forecast.unusedDevicesOn(agent.id, group) === 0;
   const firstPlain = ranked.findIndex(isPlain);

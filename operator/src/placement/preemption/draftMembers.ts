@@ -14,13 +14,15 @@ const MAX_FIRST_AGENTS = 4;
 const UNBOUNDED = { maxVictims: Number.POSITIVE_INFINITY, maxVisits: Number.POSITIVE_INFINITY };
 
 /**
- * Finds victims for the members of a gang. A partial result is useless, so the search ignores the
- * usual bounds on victims and visits.
+ * Finds victims for the members of a gang. Room for only some members is useless, so the search
+ * ignores the usual limits on victims and on work (`maxVictims`, `maxVisits`).
  *
- * A small gang first uses `draftRoom`, which compares the agents for each member. A large gang
- * ranks the agents once, and takes all possible room on one agent before it moves to the next. That
- * method wastes the least of the freed room, so a small gang also tries it if `draftRoom` found
- * room for only some members.
+ * There are two methods:
+ * 1. Compare the agents anew for each member (`draftRoom`).
+ * 2. Rank the agents once, and fill one agent after another. This wastes the least freed room.
+ *
+ * A large gang uses only method 2. A small gang (see `MAX_EXACT`) starts with method 1, and tries
+ * method 2 if that placed some members but not all.
  */
 export function draftMembers(
   state: PreemptionState,
@@ -58,8 +60,9 @@ export function draftMembers(
 }
 
 /**
- * Takes all possible room on one agent before it moves to the next. The first round reclaims only
- * borrowed tasks. If `isLastResort` is set, a second round may also reclaim entitled tasks.
+ * Places as many members as possible on each agent in order, choosing victims as needed. In the
+ * first round, reclaim takes only tasks beyond their role's entitlement. If `isLastResort` is set,
+ * a second round may also take tasks within the entitlement.
  */
 function emptyInTurn(
   state: PreemptionState,

@@ -23,15 +23,21 @@ export interface Wanted extends Terms {
 export interface Whole {
   /** Set if the tasks must share a value of this attribute. */
   readonly topologyKey?: string | undefined;
-  /** The agents on which other members run or have a hold. New members must join their domain. */
+  /**
+   * The agents on which other members of the gang already run or have a hold. New members must be
+   * placed in the same topology domain as these agents.
+   */
   readonly members: readonly AgentId[];
-  /** The number of all waiting instances. A domain that could run them all is preferred. */
+  /**
+   * How many instances of the gang wait in total. The search prefers a topology domain that could
+   * run all of them.
+   */
   readonly waiting?: number;
 }
 
 /**
- * The provisional result of a search. Its tasks are already placed in the forecast, and its victims
- * are removed. `spareVictims` may still drop some victims.
+ * The provisional result of a search. The forecast already includes the waiting tasks that got
+ * room, and no longer includes their victims. `spareVictims` may still drop some victims.
  */
 export interface Drafted {
   readonly drafts: readonly Draft[];
@@ -78,8 +84,8 @@ export function draftRoom(
         terms = { ...terms, fairShareVictims: terms.fairShareVictims - paced.length };
     }
     rights = new Rights(state, group, terms);
-    // Stop once the role has reached its guarantee or fair share. Its further tasks get no hold,
-    // even if the victims leave room for them.
+    // Stop once the tasks placed so far bring the role up to its guarantee or fair share. No room
+    // is held for the role's remaining tasks, even if the victims free enough for them too.
     if (isOwed && !rights.isOwed && wanted.whole === undefined) break;
     if (found instanceof Map) candidates = new Candidates(state, group, { agents, rights });
     else candidates.refresh([found.agent.id, ...found.victims.map(({ agent }) => agent)], rights);
@@ -87,7 +93,10 @@ export function draftRoom(
   return { drafts, rules, noPlan: undefined, changesAtMs };
 }
 
-/** Reverts drafts: removes their tasks from the forecast, and puts their victims back. */
+/**
+ * Undoes provisional placements: takes the placed tasks out of the forecast, and puts their victims
+ * back.
+ */
 export function undraft(state: PreemptionState, drafts: readonly Draft[]): void {
   for (const { placed, victims } of drafts.toReversed()) {
     state.forecast.unplace(placed);

@@ -37,13 +37,17 @@ export interface ForecastInput
   readonly offers: readonly RescindableOffer[];
   readonly possibleAgents?: PossibleAgents;
   /**
-   * Returns the roles' entitlements and use. It is set only while reclaim is on, and is called on
-   * first need. The forecast updates the returned book as tasks are removed and placed.
+   * Returns the `ShareBook`, which has each role's entitlement and use. This function is set only
+   * while reclaim is enabled, and is called when the book is first needed. The forecast then
+   * updates the book as tasks are removed and placed.
    */
   readonly shares?: (() => ShareBook) | undefined;
 }
 
-/** The minimum number of visits that a group costs in a large cluster, even if all is cached. */
+/**
+ * The least work that `agentsFor` adds to `Forecast.visits` in a large cluster, even if its result
+ * is cached.
+ */
 const MIN_GROUP_VISITS = 200;
 
 export interface RescindableOffer extends Allocation {
@@ -56,7 +60,8 @@ export interface Placed {
   readonly agent: AllocatorAgent;
   readonly allocation: Allocation;
   /**
-   * True if only a part of the task's room is held. Such a task does not count in its role's share.
+   * False if the task has only a partial hold, which keeps just a part of the room it needs. Such a
+   * task does not count in its role's share.
    */
   readonly isWhole: boolean;
 }
@@ -85,10 +90,13 @@ export class Forecast {
   readonly #placedOn = new Map<AgentId, readonly Allocation[]>();
   readonly #gone = new Set<TaskView>();
   readonly #steps: TaskView[] = [];
-  /** The use of quota if the placed tasks started now, while the removed tasks still run. */
+  /**
+   * The use of quota if the placed tasks started now, before the victims and terminating tasks have
+   * ended.
+   */
   #quotaNow: QuotaUse | undefined;
   #shares: ShareBook | undefined;
-  /** The changes that must be applied to `#shares` once it is read. */
+  /** Changes to the roles' use, queued until `#shares` is first needed and created. */
   readonly #unbooked: (readonly [TaskClass, 1 | -1])[] = [];
 
   constructor(input: ForecastInput) {
@@ -179,8 +187,8 @@ export class Forecast {
   }
 
   /**
-   * Whether a task was ever removed from the agent or placed on it. If not, the index's sums for
-   * the agent are still valid.
+   * Whether this forecast has ever removed a task from the agent or placed one on it. If not, the
+   * resource sums that `TaskIndex` has for the agent can be used as they are.
    */
   isChanged(agent: AgentId): boolean {
     return this.#changed.has(agent);
@@ -190,7 +198,7 @@ export class Forecast {
     return this.#gone.has(task);
   }
 
-  /** Returns the tasks that stay on an agent. */
+  /** Returns the tasks on an agent, except those that the forecast has removed. */
   tasksOn(agent: AgentId): readonly TaskView[] {
     const { tasks } = this.index.stockOn(agent);
     return this.isChanged(agent) ? tasks.filter((task) => !this.#gone.has(task)) : tasks;
@@ -234,7 +242,7 @@ export class Forecast {
     return { ...task, reserved: subtract(task.resources, freed) };
   }
 
-  /** Removes a task that stays, or puts back a task that was removed. */
+  /** Removes the task from the forecast, or puts it back if it is already removed. */
   toggle(task: TaskView): void {
     this.#steps.push(task);
     this.#changed.add(task.agent);
@@ -306,8 +314,8 @@ export class Forecast {
   }
 
   /**
-   * Whether a task that fits in the forecast would exceed a quota until the removed tasks have
-   * ended.
+   * Whether a new task of the group must wait for quota: it would exceed a quota if it started now,
+   * while the victims and terminating tasks still run.
    */
   awaitsQuota(agent: AllocatorAgent, group: TaskGroup): boolean {
     return (
@@ -344,8 +352,8 @@ export class Forecast {
 }
 
 /**
- * Marks agents as schedulable that are closed only by their Pod limit, because a victim would free
- * a slot. The `PodLimit` fit check still applies the limit.
+ * Treats an agent as schedulable if its only problem is that it has reached its Pod limit, because
+ * evicting a victim makes room for another Pod. The `PodLimit` fit check still applies the limit.
  */
 const withoutPodLimits = memoize((agents: readonly AllocatorAgent[]) =>
   agents.map((agent) => (agent.unschedulableReason === POD_LIMIT ? opened(agent) : agent)),

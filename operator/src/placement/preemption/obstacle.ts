@@ -9,33 +9,43 @@ import { type Sentence, sentenceOf, type Veto, type VetoCode, vetoText } from '.
 import type { Forecast } from './forecast.ts';
 
 /**
- * The first check that a task fails on an agent, and the running tasks whose end can change that.
+ * Why a waiting task does not fit on an agent: the first check that fails there. It also tells
+ * which running tasks could be stopped to pass that check.
  */
 export interface Obstacle {
   readonly veto: Veto;
-  /** True if victims could remove the obstacle, but more of them than one task may have. */
+  /** True if removing the obstacle would take more than `MAX_VICTIMS` victims. */
   readonly needsTooMany?: boolean;
-  /** If two obstacles have the same id, the same victims on other agents help to remove them. */
+  /**
+   * A cache key. Obstacles with the same id are helped by the same victims on other agents, so the
+   * search lists those victims only once.
+   */
   readonly id: string;
   readonly sentence: Sentence;
   /** The role whose limit is in the way. On other agents, only tasks within that role can help. */
   readonly limitOf?: string | undefined;
   /** Whether the end of the task helps to remove the obstacle. */
   readonly isEasedBy: (task: TaskView) => boolean;
-  /** Whether stopping the task is useless, because its room would be kept for a guarantee. */
+  /**
+   * Whether stopping this running task is useless, because the freed resources would be kept for a
+   * role's guarantee and not go to the waiting task.
+   */
   readonly isFutile?: (task: TaskView) => boolean;
   /** The missing resources. The search prefers victims that free more of them. */
   readonly lacks: Resources;
   /**
-   * Where helpful victims can be: on the agent, anywhere, or on agents with the same value of a
-   * label.
+   * Where the tasks run whose end can remove the obstacle: on this agent, anywhere in the cluster,
+   * or on the agents that have the same value of `label` as this agent.
    */
   readonly reach: 'agent' | 'cluster' | { readonly label: string };
 }
 
 const CHECKS = checksReading('agent', 'resources', 'podCount', 'otherPods');
 
-/** The vetoes that other Pods cause in a topology domain. Their detail is the topology key. */
+/**
+ * The vetoes that other Pods in the same topology domain, such as a zone, can cause. The `detail`
+ * field of these vetoes holds the topology key.
+ */
 const IN_DOMAIN: ReadonlySet<VetoCode> = new Set([
   'PodAntiAffinity',
   'AvoidedByPods',
@@ -105,7 +115,10 @@ function atLimit({ code, limitOf, resource }: QuotaVeto, { tier }: TaskGroup): S
   return [`has room only beyond ${limit}`, `have room only beyond ${limit}`];
 }
 
-/** Whether removing a victim can create this obstacle. If so, other victims may avoid it. */
+/**
+ * Whether stopping a victim can itself cause this obstacle, for example if the waiting task has an
+ * affinity to that victim. A different choice of victims may then succeed.
+ */
 export const mayBeCausedByVictims = ({ veto: { code } }: Obstacle): boolean =>
   code === 'PodAffinity' || code === 'TopologySpread' || code === 'HeldForGuarantee';
 

@@ -5,7 +5,7 @@ import type { FitContext } from '../fitChecks.ts';
 import { groupPlacement } from '../groupPlacement.ts';
 import { fitsWhenEmpty } from '../roomWhenEmpty.ts';
 
-/** Bounds the cache. Each cached shape takes up to 9 bytes for each agent. */
+/** Maximum number of cache entries (see `shapeOf`). An entry takes up to 9 bytes per agent. */
 const MAX_SHAPES = 256;
 
 interface Verdicts {
@@ -15,7 +15,7 @@ interface Verdicts {
   readonly possible: readonly AllocatorAgent[];
 }
 
-/** Returns the group's *shape*: a key made of all its fields that `fitsWhenEmpty` reads. */
+/** Returns the group's cache key, or *shape*. It has every field that `fitsWhenEmpty` reads. */
 function shapeOf(group: TaskGroup): string {
   const { tolerations, nodeSelector, nodeAffinity, os, labels } = groupPlacement(group);
   const rules = [tolerations, nodeSelector, nodeAffinity, os, labels['kubernetes.io/os']];
@@ -31,8 +31,8 @@ export class PossibleAgents {
   readonly #byShape = new BoundedMap<string, Verdicts>(MAX_SHAPES);
 
   /**
-   * Empties the cache. Call it when the labels or taints of a node change, because the agent object
-   * may stay the same.
+   * Empties the cache. Call it when the labels or taints of a node change. The cache cannot notice
+   * such a change by itself, because the agent object may stay the same.
    */
   clear(): void {
     this.#byShape.clear();

@@ -27,15 +27,15 @@ export interface Terms {
   readonly isLastResort?: boolean;
 }
 
-/** While the rate limit of reclaim blocks an instance, its search is repeated at this interval. */
+/** How often to repeat the search for an instance that the rate limit of reclaim holds back. */
 const PACE_CHECK_MS = 2_000;
 /** The cost of reading a role's entitlements. `Forecast.visits` explains the unit. */
 const TAKER_VISITS = 20;
 const KINDS_PER_STEP = 50;
 
 /**
- * Checks cheaply whether the group has any possible victim, without examining single tasks. The
- * result's `now` is the answer; its other fields are those of `Rights`.
+ * Checks cheaply whether the group has any possible victim, without examining single tasks. Returns
+ * the answer as `now`, together with `Rights.changesAtMs` and `Rights.isPaced`.
  */
 export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
   const rights = new Rights(state, group, { ...terms, isLastResort: true });
@@ -93,17 +93,18 @@ export class Rights {
   }
 
   /**
-   * Whether the search may go on with `Terms.isLastResort`. Reclaim for a guarantee always may.
-   * Reclaim for a fair share must wait if further borrowed tasks become possible victims at
-   * `changesAtMs`.
+   * Whether the search may also reclaim tasks that are within their role's entitlement
+   * (`Terms.isLastResort`). Reclaim for a guarantee always may. Reclaim for a fair share may do so
+   * only if waiting would bring no further victims, that is, if `changesAtMs` is infinite.
    */
   hasLastResort(changesAtMs: number): boolean {
     return this.isGuaranteed || (this.isOwed && !Number.isFinite(changesAtMs));
   }
 
   /**
-   * Returns the kinds of tasks that may contain victims. `within` restricts them to a role and its
-   * sub-roles. If the group can reclaim, the list is computed once and then reused.
+   * Returns each `TaskKind` (the tasks with one role, tier and priority) that may contain victims.
+   * `within` restricts the result to a role and its sub-roles. If the group can reclaim, the list
+   * is computed once and then reused.
    */
   kinds(within?: string): readonly TaskKind[] {
     if (this.taker === undefined && within !== undefined) {
@@ -134,7 +135,7 @@ export class Rights {
     }
   }
 
-  /** Returns the kinds that may contain victims and that have the same tier as the group. */
+  /** Like `kinds`, but returns only those with the same tier as the waiting group. */
   kindsInTier(): readonly TaskKind[] {
     const { role, tier } = this.#group;
     return this.kinds(this.taker ? undefined : role).filter(({ rank }) => rank.tier === tier);
@@ -147,8 +148,8 @@ export class Rights {
   }
 
   /**
-   * Whether any kind may contain victims. If the group can reclaim, all kinds are examined, because
-   * each of them may lower `changesAtMs`.
+   * Whether any `TaskKind` may contain victims. If the group can reclaim, the check does not stop
+   * at the first match, because examining each kind also updates `changesAtMs`.
    */
   hasKinds(): boolean {
     if (this.taker !== undefined) return this.kinds().length > 0;
@@ -156,9 +157,11 @@ export class Rights {
   }
 
   /**
-   * Returns the kinds that are worth examining. Production may preempt in all roles. Other groups
-   * find victims in their own role, or below the parent of the topmost role for which they may
-   * reclaim.
+   * Returns each `TaskKind` in the roles from which the group could take victims:
+   * - A production group may preempt in all roles.
+   * - A group may reclaim for its role or for an ancestor. Take the topmost role for which it may;
+   *   the victims are in the subtree of that role's parent.
+   * - Any other group finds victims only in its own role.
    */
   #kindsInReach(): readonly TaskKind[] {
     const { forecast } = this.#state;
@@ -179,8 +182,9 @@ export class Rights {
   }
 
   /**
-   * Sets `changesAtMs` if a task on one of the agents is protected only by its minimum run time.
-   * `hasLastResort` depends on that time.
+   * Looks on these agents for a task that cannot be reclaimed only because it has not yet run for
+   * its minimum time. If there is one, sets `changesAtMs` to when that protection ends.
+   * `hasLastResort` reads `changesAtMs` to decide whether to wait.
    */
   noteYoungOn(agents: readonly { readonly id: AgentId }[]): void {
     const { forecast } = this.#state;
@@ -218,7 +222,8 @@ export class Rights {
       return undefined;
     }
     const dueMs = times && times.sinceMs + taker.levelTo(victim.role).sharing.afterMs;
-    // The delay before reclaim is not over, and this victim cannot lower `changesAtMs` either.
+    // A shortcut: this victim cannot be reclaimed before `changesAtMs`, which is in the future. So
+    // it is no victim now, and checking it could not make `changesAtMs` earlier.
     if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;
     const rule = taker.ruleFor(victim);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
@@ -229,7 +234,7 @@ export class Rights {
     return undefined;
   }
 
-  /** Whether the time has been reached. If it has not, `changesAtMs` is lowered to it. */
+  /** Whether `atMs` has been reached. If not, lowers `changesAtMs` to at most `atMs`. */
   #hasCome(atMs: number): boolean {
     if (atMs <= (this.#terms.times?.nowMs ?? atMs)) return true;
     this.changesAtMs = Math.min(this.changesAtMs, atMs);

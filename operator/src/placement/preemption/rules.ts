@@ -1,8 +1,8 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 
 /**
- * The rules that allow a preemption. If several apply to the victims of one preemption, its record
- * names the first in this list.
+ * The rules that allow a preemption. The victims of one preemption may fall under different rules.
+ * The preemption's record then names the rule that comes first in this list.
  */
 export const PREEMPTION_RULES = [
   'ReclaimFairShare',

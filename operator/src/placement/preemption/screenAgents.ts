@@ -7,20 +7,21 @@ import { type PreemptionState } from './state.ts';
 /** A rough classification of the agents, which decides the order of the search for victims. */
 export interface Screening {
   /**
-   * The agents to examine first. They may have room without victims, or they have reservations or
-   * changes in the forecast that the index's sums do not show.
+   * The agents to examine first: those that may have room without victims, and those that the sums
+   * in `TaskIndex` cannot judge. The sums ignore reservations and the forecast's changes.
    */
   readonly first: readonly AllocatorAgent[];
   /**
-   * The agents that need victims. Those that need the fewest come first; among them, those that run
-   * tasks of the roles furthest above their share.
+   * The agents that need victims, ordered by the estimated number of victims, fewest first. On a
+   * tie, an agent comes first if it runs a task of a role that is further above its share.
    */
   readonly rest: () => Iterable<AllocatorAgent>;
   /**
-   * Counts, for each resource, the agents on which even all possible victims free too little of it.
+   * For each resource, the number of agents that would still have too little of that resource after
+   * all possible victims were stopped.
    */
   readonly lacking: ReadonlyMap<string, number>;
-  /** The agents that `lacking` counts and that have possible victims in the group's own tier. */
+  /** The agents counted in `lacking` that run possible victims of the waiting task's own tier. */
   readonly short: readonly AllocatorAgent[];
 }
 
@@ -29,8 +30,8 @@ interface ScreenOptions {
   /** True if the tasks below production may be victims. */
   readonly takesLower: boolean;
   /**
-   * The role whose limit the task would exceed, if any. An agent that runs no task of that role
-   * needs one more victim elsewhere.
+   * The role whose quota limit the waiting task would exceed, if any. A task of that role must then
+   * be stopped. So an agent that runs no such task costs one more victim, on another agent.
    */
   readonly limitOf: string | undefined;
 }

@@ -23,8 +23,8 @@ export interface NoPlan {
 /** Once the search has found room, it compares at most this many further agents. */
 const MAX_AGENTS_COMPARED = 16;
 /**
- * After a shared obstacle has ruled out this many agents, the other agents that have it are
- * skipped.
+ * Many agents can share one obstacle, such as a role's limit. Once the search has failed at such an
+ * obstacle on this many agents, it skips the other agents that share the obstacle.
  */
 const MAX_SAME_FAILURES = 8;
 
@@ -34,9 +34,7 @@ interface Found {
   readonly damage: Damage;
 }
 
-/**
- * Counts, for each obstacle that no victim removes, the agents on which the search failed at it.
- */
+/** The obstacles that victims could not remove, each with the number of agents it ruled out. */
 type Failures = Map<string, { readonly failure: Failure; agents: number }>;
 
 /**
@@ -102,7 +100,8 @@ class Walls {
   }
 
   /**
-   * Returns a shared obstacle that applies to the agent and has failed too often, if there is one.
+   * Returns an obstacle that has already ruled out `MAX_SAME_FAILURES` agents like this one, if
+   * there is any. The search then skips this agent.
    */
   before(agent: AllocatorAgent): Obstacle | undefined {
     for (const obstacle of this.#obstacles.values())
@@ -112,9 +111,9 @@ class Walls {
   }
 
   /**
-   * Returns the same key for agents on which the obstacle has the same effect. These are the agents
-   * of one domain for a Pod rule. For a quota they are the agents with equal taints and no
-   * reservations.
+   * Returns the key under which failures are counted. Agents share a key if the obstacle affects
+   * them alike. For a Pod rule, these are the agents of one topology domain. For a quota, they are
+   * the agents with equal taints and no reservations.
    */
   #keyOf({ id, reach }: Obstacle, agent: AllocatorAgent): string {
     if (typeof reach === 'object')
@@ -136,8 +135,8 @@ export function explain(candidates: Candidates, failures: Failures): NoPlan {
     .filter((task, at) => !isAllowed(limits, victims.slice(0, at), task))
     .map((task) => candidates.limitOf(task)?.cause);
   const why = `preemption is blocked ${[...new Set(causes)].slice(0, 2).join('; it is also blocked ')}`;
-  // The budgets may allow all these victims, because the first search is bounded and can miss a
-  // set.
+  // `causes` can be empty: the search that respected the budgets has a step limit, so it may have
+  // missed a set of victims that the budgets allow.
   return causes.length === 0
     ? { kind: 'blocked', why: 'preemption has found no victims within the disruption budgets' }
     : { kind: 'blocked', why };

@@ -21,7 +21,7 @@ export interface VictimSearch {
   readonly forecast: Forecast;
   /** Returns the first obstacle on the agent, given the tasks that are removed so far. */
   readonly obstacle: () => Obstacle | undefined;
-  /** Returns an obstacle that appears only once the gangs of the victims have stopped. */
+  /** Stopping the victims may stop their whole gangs. Returns an obstacle that this would cause. */
   readonly obstacleAfter: (victims: readonly TaskView[]) => Obstacle | undefined;
   /** Returns the tasks that may be preempted and whose end helps to remove the obstacle. */
   readonly candidates: (obstacle: Obstacle) => readonly TaskView[];
@@ -86,8 +86,9 @@ export function searchVictims(search: VictimSearch): SearchResult {
     forecast.visits += STEP_VISITS + easing.length;
     if (allowed.length === 0 || chosen.length === MAX_VICTIMS) {
       deadEnd ??= allowed.length === 0 ? obstacle : withTooMany(obstacle);
-      // No further task can help, so other sets would fail too. The search goes on briefly only if
-      // a chosen victim may have caused this obstacle.
+      // If no remaining task helps with this obstacle, other sets of victims would fail too, so
+      // stop. The exception is an obstacle that a chosen victim may have caused: then search a
+      // little longer.
       if (easing.length + excluded.size === 0)
         stepsLeft = Math.min(stepsLeft, mayBeCausedByVictims(obstacle) ? MAX_STEPS.improving : 0);
       return;
@@ -158,16 +159,18 @@ export const COUNT = 5;
 const ROLES = 6;
 
 /**
- * Returns a function that gives the least damage that a complete set can have if a task is its next
- * victim. If a resource is short, the bound includes the further victims that are needed to free
- * it. That lets the search skip most sets.
+ * Returns the bound function of the search. Given a task as the next victim, it returns a lower
+ * bound on the damage of any sufficient set of victims with that task. If a resource is short, the
+ * bound includes the further victims needed to free enough of it. That lets the search skip most
+ * sets.
  */
 function lowerBounds(
   { veto: { code, detail: name = '' }, lacks }: Obstacle,
   options: readonly Option[],
   chosen: { readonly count: number; readonly roles: number },
 ): (task: TaskView, damage: Damage) => Damage {
-  // A victim that breaks a gang counts as several victims, and the estimate below is then invalid.
+  // The estimate below assumes that each victim adds 1 to the count. That is false for a victim
+  // that takes its gang below the minimum size, because the whole gang then counts.
   const isAdditive = options.every(({ damage }) => damage[COUNT] === chosen.count + 1);
   if (code !== 'Insufficient' || !isAdditive) return (_task, damage) => damage;
   const largest = Math.max(...options.map(({ task }) => amountOf(task.resources, name)));
@@ -196,8 +199,9 @@ export function optionOf(task: TaskView, lacks: Resources, damage: Damage): Opti
 }
 
 /**
- * Orders options with the best first. The criteria of `Damage` that precede the number of victims
- * decide first. Then the task that frees more wins, because fewer further victims will be needed.
+ * Sorts possible victims, the best first. It first compares the criteria of `Damage` that matter
+ * more than the number of victims, such as the tier. On a tie, the task that frees more of the
+ * missing resources wins, because fewer further victims will be needed.
  */
 export function byPromise(left: Option, right: Option): number {
   for (let at = 0; at < COUNT; at++) {

@@ -17,8 +17,9 @@ export interface Draft {
 const MAX_OTHER_AGENTS = 32;
 
 /**
- * Removes unnecessary victims from the drafts, the most damaging first. A victim can become
- * unnecessary if the victim of a later task frees enough room for an earlier task too.
+ * Removes unnecessary victims from the provisional plans (`drafts`), the most damaging first. Tasks
+ * are planned one by one. A victim chosen for a later task may free enough room for an earlier task
+ * too, which then no longer needs its own victim.
  */
 export function spareVictims(
   state: PreemptionState,
@@ -32,8 +33,8 @@ export function spareVictims(
     )
     .sort((left, right) => compareDamage(right.damage, left.damage));
   if (drafts.length < 2 || worstFirst.length < 2) return;
-  // A victim on another agent can make any agent usable, for example by ending a conflict in a
-  // zone.
+  // A victim that runs on another agent than its waiting task can help on many agents, for example
+  // by ending an anti-affinity conflict in a zone. Tasks may then move to any agent.
   const isAnyRemote = worstFirst.some(({ draft, task }) => task.agent !== draft.placed.agent.id);
   const agents = new Set([
     ...drafts.map(({ placed }) => placed.agent),
@@ -61,8 +62,9 @@ export function spareVictims(
 }
 
 /**
- * Distributes the remaining victims among the drafts again, because tasks may have moved to other
- * agents. Each draft gets the victims that it needs, and the last draft gets all that are left.
+ * Decides again which of the remaining victims belongs to which waiting task, because tasks may
+ * have moved to other agents. Each task gets the victims that it needs, and the last task gets all
+ * that are left.
  */
 function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: readonly Draft[]): void {
   let rest = drafts.flatMap(({ victims }) => victims);
@@ -83,8 +85,9 @@ function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: reado
 }
 
 /**
- * Tries to put a victim back. That succeeds if each affected draft still fits, either on its agent
- * or on one of the `roomy` agents. Returns whether the victim was spared.
+ * Tries to keep the victim `task` running. That succeeds if each waiting task in `affected` still
+ * fits, either on its planned agent or on one of the `roomy` agents. Returns whether the victim was
+ * spared.
  */
 function trySparing(
   state: PreemptionState,

@@ -40,9 +40,9 @@ export interface RunningClass extends CountedClass {
 }
 
 /**
- * All tasks that have the same current role, tier and priority, and whose Pods are charged to the
- * same tier. The rules of preemption treat them alike, so a search can rule out a whole kind in one
- * step.
+ * A *kind* is the set of all tasks with the same current role, tier and priority, and the same tier
+ * for quota accounting (`chargedTier`). The rules of preemption treat these tasks alike, so a
+ * search can rule out all of them in one step.
  */
 export interface TaskKind {
   readonly rank: Rank;
@@ -61,16 +61,17 @@ export interface Stock {
   readonly used: Resources;
   /** The total resources of the tasks that are below production and not terminating. */
   readonly lower: Resources;
-  /** The largest amount of each resource that one of the tasks in `lower` uses. */
+  /** For each resource, the most that any single task summed in `lower` uses. */
   readonly largest: Resources;
-  /** The roles of the tasks in `lower`, leaving out tasks whose job has `sla.minAvailable`. */
+  /** The roles of the tasks summed in `lower`, except tasks whose job has `sla.minAvailable`. */
   readonly roles: readonly string[];
   /** One entry for each of `tasks`, in the same order. */
   readonly entries: readonly Entry[];
 }
 
 /**
- * Links a task to its kind and class. An entry is replaced when the task or its `Standing` changes.
+ * The index's record of one task: the `TaskKind` and the `RunningClass` that count the task. The
+ * entry is replaced when the task or its `Standing` changes.
  */
 interface Entry {
   readonly task: TaskView;
@@ -94,8 +95,9 @@ export class TaskIndex {
     [];
   #kindList: readonly TaskKind[] | undefined;
   /**
-   * The entries whose class became empty during the current update. Such a class is deleted only at
-   * the end of the update, so that it keeps `newestMs` if it gets another task.
+   * The entries whose `RunningClass` lost its last task during the current update. Empty classes
+   * are deleted only at the end of the update. So a class keeps its `newestMs` if the same update
+   * adds another task to it.
    */
   readonly #emptied: Entry[] = [];
   #standingsVersion: number | undefined;
@@ -138,8 +140,9 @@ export class TaskIndex {
   }
 
   /**
-   * Returns a function that tests whether an agent runs a task of one of the kinds. `calls` is the
-   * expected number of tests; it decides whether building a set of agents is worth the cost.
+   * Returns a function that tests whether an agent runs a task of one of `kinds`. `calls` is how
+   * often the caller expects to call that function. If the kinds have at most that many tasks, the
+   * set of their agents is built in advance.
    */
   agentsWith(kinds: readonly TaskKind[], calls: number): (agent: AgentId) => boolean {
     if (kinds.length === 0) return () => false;
@@ -182,10 +185,12 @@ export class TaskIndex {
   }
 
   /**
-   * Returns a short list of allocations that gives the same consumption and free resources as all
-   * tasks would. Each agent gets one allocation without a role, and each kind gets one without an
-   * agent. Tasks are listed singly only on agents that have reservations or taints, or that are
-   * closed.
+   * Summarizes all tasks in a few allocations. Each role's consumption and each agent's free
+   * resources come out the same as with one allocation per task.
+   *
+   * The summary has one allocation per agent, with no role, and one per `TaskKind`, with no agent.
+   * On an agent that has reservations or taints, or is unschedulable, each task keeps an allocation
+   * of its own.
    */
   condensed(agents: readonly AllocatorAgent[]): readonly Allocation[] {
     const base = { framework: JOBS_FRAMEWORK, revocable: NO_RESOURCES, kind: 'task' } as const;
@@ -207,7 +212,7 @@ export class TaskIndex {
     return allocations;
   }
 
-  /** Indexes those tasks again whose `Standing` has changed. */
+  /** Re-indexes each task whose `Standing` (role, tier, priority, gang) has changed. */
   #rerank(standingOf: (task: TaskView) => Standing): void {
     const outdated: TaskView[] = [];
     for (const entries of this.#byJob.values()) {

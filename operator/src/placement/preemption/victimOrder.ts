@@ -17,7 +17,10 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { Forecast } from './forecast.ts';
 import type { Standing, TaskKind } from './taskIndex.ts';
 
-/** A task that takes longer than this to stop is slow. A waiting task prefers any other room. */
+/**
+ * A task that may take longer than this to stop counts as slow. Preemption avoids waiting for slow
+ * tasks if it can find room elsewhere.
+ */
 export const MAX_WAIT_MS = 120_000;
 
 /**
@@ -35,8 +38,9 @@ export function compareDamage(left: Damage, right: Damage): number {
 }
 
 /**
- * The roles are sorted again after one victim for every this many roles. With up to this many
- * roles, that is after each victim; with more roles, the cost for each victim stays about the same.
+ * Limits how often the roles are sorted by share: once per `number of roles / ROLES_PER_LOSS`
+ * victims. With few roles, that is after every victim. With many roles, sorting is rarer, so its
+ * cost per victim stays about the same.
  */
 const ROLES_PER_LOSS = 20;
 
@@ -188,7 +192,8 @@ export class VictimOrder {
   }
 
   /**
-   * Returns the position of a role in the order of victims. Position 0 is furthest above its share.
+   * Returns a role's position when the roles are sorted by share, highest first. Victims are
+   * preferably taken from the role at position 0.
    */
   placeOf(role: string): number {
     this.#places ??= this.#orderRoles();
