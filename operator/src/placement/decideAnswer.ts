@@ -11,9 +11,9 @@ import { servedHolds } from './servedHolds.ts';
 export interface Answer {
   readonly placements: readonly Placement[];
   /**
-   * The offers of the roles that leave some room to other roles. The scheduler declines their
-   * unused resources without a filter, so that they can be offered again at once if the other roles
-   * do not use them.
+   * The offers of the roles that had to leave some room to other roles (`decideWithheld`). The
+   * scheduler declines the unused part of these offers without a filter. So if the other roles do
+   * not use the room, the original role can be offered it again at once.
    */
   readonly shared?: ReadonlySet<OfferId>;
   /**
@@ -21,7 +21,10 @@ export interface Answer {
    * better.
    */
   readonly waiting?: readonly Placement[];
-  /** The holds that were offered to their task, although the task cannot run on that agent. */
+  /**
+   * The holds that turned out to be useless: the held room was on offer, but the task that it is
+   * held for cannot run on that agent.
+   */
   readonly unusable?: readonly Hold[];
 }
 
@@ -37,20 +40,22 @@ export function decideAnswer(
 ): Answer {
   const input = { ...offered, pending: withoutWaitingGangs(offered) };
   const all = decideMatch(input);
-  // The answer has its maximum size, so it covers many agents. The allocator has already divided
-  // those fairly among the roles.
+  // Skip steps 2 to 4 if the maximum number of tasks was placed. So many tasks cover many agents,
+  // and the allocator has already divided those agents fairly among the roles.
   if (all.length === input.most) return { placements: all };
   const placed = new Set(all.map(({ task }) => task));
-  // A partial hold stays: the rest of the offer may be held for another task of the same role.
+  // Do not report a hold that covers only a part of its task. The task may have failed to start
+  // only because the rest of the offer is held for another task of the same role.
   const unusable = [...servedHolds(input)].flatMap(([hold, task]) =>
     placed.has(task) || !fits(task.group.resources, hold.resources) ? [] : hold,
   );
   const withheld = decideWithheld({ ...input, placements: all });
-  // If other roles compete for the room, no task waits for a better agent: it could get none.
+  // If other roles compete for the room, no task waits for a better agent. A task that waited might
+  // end up with no agent at all.
   const waiting = withheld.length === 0 ? decideSpreadWaits(input, all) : [];
   if (withheld.length + waiting.length === 0) return { placements: all, unusable };
   for (const { task } of [...withheld, ...waiting]) placed.delete(task);
-  // Match again, because a task may have been placed by its affinity to a withheld task.
+  // Match again, because a remaining task may have affinity to a task that was just taken out.
   const placements = decideMatch({ ...input, pending: [...placed] });
   const roles = new Set(withheld.map(({ task }) => task.group.role));
   const shared = [...placements, ...withheld].filter(({ task }) => roles.has(task.group.role));

@@ -15,8 +15,8 @@ const MAX_AGENTS = 1_000;
 
 export interface DeviceWait extends Placement {
   /**
-   * True if the better agent is part of an outstanding offer, so its room may be taken at any
-   * moment.
+   * True if the agent that the task waits for is currently on offer. The receiver of that offer may
+   * take the room at any moment.
    */
   readonly isUncertain: boolean;
 }
@@ -24,12 +24,12 @@ export interface DeviceWait extends Placement {
 type FreeHost = Host & { readonly isOnOffer: boolean };
 
 /**
- * Returns the placements that should wait. A placement waits if its agent has scarce devices that
- * the task does not use, and an agent with fewer such devices has room. Room in outstanding offers
- * counts as free, because most offers are declined.
+ * Returns the placements that should wait for a better agent. A placement waits if its agent has
+ * scarce devices that the task does not use, and an agent with fewer such devices has room. Room
+ * that is currently on offer counts as free, because most offers are declined.
  * Guarantees: a task does not wait if it has a hold, or if its template prefers the offered agent.
- * Does not: check that the allocator will offer the better agent. If it never does, `mayWait` ends
- * the wait.
+ * Does not: check that the allocator will offer the better agent. If no such offer comes, the wait
+ * ends after a maximum time (`mayWait`).
  */
 export function decideDeviceWaits(
   input: SpreadInput,
@@ -53,7 +53,7 @@ export function decideDeviceWaits(
       if (host !== undefined) simulation.place(task.group, host);
     }
     return [...Map.groupBy(own, ({ task }) => task.group)].flatMap(([group, ofGroup]) => {
-      // The hosts' free room already excludes the holds, so the ranking gets none.
+      // Pass no holds, because held room is already subtracted from the hosts' free resources.
       const ranking = new JobPlaces(simulation, group, []);
       const unusedOn = (agent: string): number => unusedDevices(scarce, agent, group);
       return ofGroup.flatMap((placement) => {
@@ -66,8 +66,8 @@ export function decideDeviceWaits(
 }
 
 /**
- * Returns the hosts to compare: the agents of the `candidates`, and the agents that have room and
- * fewer kinds of scarce devices.
+ * Returns the hosts to compare. These are the agents on which the `candidates` are placed, plus
+ * other agents with fewer kinds of scarce devices. Agents that are too full are left out.
  */
 function hostsFor(
   input: SpreadInput,

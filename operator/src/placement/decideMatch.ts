@@ -32,15 +32,15 @@ export interface MatchInput extends Omit<SimulationInput<Host>, 'hosts' | 'quota
   /** The resources that each role uses in each tier. Unset if no role has a limit for a tier. */
   readonly tiers?: Pick<TierMeter, 'roles' | 'use'> | undefined;
   /**
-   * The resources that each role uses, and the quota that updates keep for their rollbacks. Unset
-   * if no update keeps any.
+   * The resources that each role uses, and the quota that is kept so that running updates of jobs
+   * can roll back. Unset if no update keeps such quota.
    */
   readonly kept?: QuotaUse | undefined;
   /** The input of `GuaranteeGuard`. Unset if no offer can contain room that a guarantee needs. */
   readonly guarantees?: GuaranteeInput | undefined;
   /**
-   * The shares that order the jobs in a role. If unset, every role serves its jobs in the order of
-   * arrival.
+   * The data for ordering a role's jobs by their dominant shares. If unset, every role serves its
+   * jobs in the order of arrival.
    */
   readonly jobShares?: JobShares;
 }
@@ -94,7 +94,8 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   for (const task of new Set([...served.values(), ...queue])) {
     if (placements.length === input.most) break;
     if (withoutRoom.has(task.group)) continue;
-    // A task that fits in its hold adds nothing to its role's consumption.
+    // A role is already charged for its holds. So a task that fits in its hold adds nothing to the
+    // role's consumption.
     const replaces = withRoom.get(task)?.resources;
     const request = replaces === undefined ? task.group : { ...task.group, replaces };
     if (quotaVeto(simulation.quota, request, CHECKS_AFTER_OFFER) !== undefined) continue;
@@ -120,8 +121,8 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
 }
 
 /**
- * Returns a test that is true for the agents which a task should skip, because it is better to wait
- * for the offer of its held room.
+ * Returns a predicate that tells whether a task with a hold should skip an agent. The task skips
+ * the agent if it is better to wait until its held room is offered.
  */
 function holdPreference(
   ranking: JobPlaces<Host>,
@@ -132,15 +133,15 @@ function holdPreference(
   if (hold === undefined) return () => false;
   // A gang member uses only its held room, because the agents of all members were chosen together.
   if (gang !== undefined) return () => true;
-  // The held room may come in the next batch of offers. Until then, the task skips the agents that
-  // would spread its job worse than the hold's agent does.
+  // The held room may come in the next batch of offers. Until then, the task skips each agent on
+  // which the job's tasks would be spread less evenly than on the hold's agent.
   const isAwaited = !isOffered && fits(resources, hold.resources);
   return (agent) => isAwaited && ranking.spreadsLess(agent, hold.agent);
 }
 
 /**
- * Drops the tasks that are larger than every offer for their role. In a long backlog most tasks
- * are, so this saves most of the work.
+ * Drops the tasks that are larger than every offer for their role. In a long backlog this drops
+ * most tasks, and so saves most of the work.
  */
 function smallEnough({ offers, pending }: MatchInput): PendingTask[] {
   const largest = new Map<RolePath, Resources>();
@@ -163,8 +164,9 @@ export const hostOf = ({ id, agent, role, resources, revocable }: MatchOffer) =>
 });
 
 /**
- * True if the hold forbids a task of this group to start, because the task could take the quota
- * that the hold's instance needs. This applies only to tasks that the instance could preempt.
+ * True if the hold forbids a task of `group` to start. A hold with a `guard` protects the quota
+ * that its own task will need. It blocks a task that runs in the role `guard.role` or below, but
+ * only if the hold's task could preempt that task.
  */
 export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Rank): boolean =>
   guard !== undefined &&
@@ -186,9 +188,9 @@ function nominationsOf({ holds, pending }: MatchInput): ReadonlyMap<PendingTask,
 }
 
 /**
- * Returns the free Pod slots minus the slots of the holds whose task is not pending yet. That
- * happens, for example, while a job has not seen its old task end. The holds of pending tasks need
- * no subtraction, because their nominations take the slots.
+ * Returns how many more Pods each agent accepts, after subtracting one for each hold whose task is
+ * not pending yet. For example, a successor is not pending until its job has seen the old task end.
+ * Holds of pending tasks are not subtracted here, because `Simulation.nominate` counts them.
  */
 function slotsOf({ podSlots, holds, pending }: MatchInput): MatchInput['podSlots'] {
   if (podSlots === undefined || holds.length === 0) return podSlots;
@@ -210,8 +212,9 @@ function quotaOf(
   // tiers' use here.
   const { tierUse = tiers.use } = holds
     .filter((hold) => !served.has(hold))
-    // While a usable hold is on offer, ignore the waiting holds that yield to other holds.
-    // Otherwise two holds could each wait for the tier quota that the other one has.
+    // While some hold can be used on these offers (`served`), do not count the holds that are not
+    // usable yet and that give way to other holds. Otherwise two holds could block each other, each
+    // taking the part of the tier's limit that the other needs.
     .filter((hold) => isUsable(hold) || !yieldsToHolds(hold) || served.size === 0)
     .reduce<QuotaUse>(
       (sum, { role, tier, resources, revocable = {} }) =>

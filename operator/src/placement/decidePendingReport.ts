@@ -23,8 +23,9 @@ export interface PendingReport {
   readonly fits: boolean;
   readonly summary: string;
   /**
-   * Has one entry for each reason for which agents reject the task. An entry counts the agents that
-   * reject it first for this reason, and names the one that comes closest to fitting.
+   * Has one entry for each reason for which agents reject the task. Each agent is counted once,
+   * under the first check that it fails. If resources are missing, the entry also names the agent
+   * that comes closest to fitting.
    */
   readonly heldBack: readonly {
     readonly check: string;
@@ -50,8 +51,8 @@ export interface PreemptionNotes {
 interface Verdict extends Shortage {
   readonly host: AgentHost;
   /**
-   * The veto of the failed fit check. It is set only if `veto` gives a more precise cause, such as
-   * a reservation that takes the missing resources.
+   * The general veto of the failed fit check, such as `Insufficient`. It is set only if a more
+   * precise cause was found, such as `ReservedForRole`. The field `veto` then holds that cause.
    */
   readonly check?: Veto;
   /** The missing amounts, if resources are the reason. */
@@ -113,9 +114,9 @@ export function decidePendingReport(
 }
 
 /**
- * Describes the limits that the task would exceed, or returns undefined if there is an agent on
- * which it exceeds none. Agents differ because the part of a task that fits in a reservation is not
- * charged to its role again.
+ * Describes the quota limits that the task would exceed. Returns undefined if the task stays within
+ * the limits on at least one agent. The agent matters because of reservations: a role is already
+ * charged for its reserved resources, so a task is not charged for using them.
  */
 function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): string | undefined {
   const veto = quotaVeto(quota, group);
@@ -124,7 +125,8 @@ function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): strin
     !isEmpty(host.reserved ?? {}) &&
     quotaVeto(quota, requestOn(host, group))?.summary === undefined;
   if (hosts.some(isExempt)) return undefined;
-  // A reservation may avoid some of the limits. The shortest text leaves those limits out.
+  // On an agent with a reservation, the task may exceed fewer limits. Choose the shortest text, so
+  // that the message omits the limits that the task can avoid.
   const requests = hosts
     .filter(({ reserved = {} }) => !isEmpty(reserved))
     .map((host) => requestOn(host, group));
@@ -134,8 +136,9 @@ function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): strin
 }
 
 /**
- * Returns advice for a role whose reservations count against the exceeded limit. Stopping the tasks
- * in a reservation would not help, because it counts as consumed even when it is idle.
+ * Returns advice to shrink the role's reservations, if they count against the exceeded limit.
+ * Stopping the tasks in a reservation would not help, because the reservation counts as consumed
+ * even when it is idle.
  */
 function reservedRemark(
   hosts: readonly AgentHost[],
@@ -173,8 +176,9 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
 }
 
 /**
- * Returns a cached function that gives the quota veto on a host. Hosts without reservations share a
- * result if they count towards guarantees in the same way (`freeBackingOf`).
+ * Returns a function that gives the quota veto on a host, and caches its results. For a host
+ * without reservations, the veto depends only on whether and how guarantees can use the agent's
+ * free room (`freeBackingOf`). So that value is the cache key for such hosts.
  */
 function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
   const known = new Map<AgentHost | string, ReturnType<typeof quotaVeto>>();
@@ -185,7 +189,10 @@ function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
   };
 }
 
-/** Groups verdicts by code and then by detail, which is much faster than building a key for each. */
+/**
+ * Groups verdicts by code and then by detail. That is much faster than building a combined string
+ * key for each verdict.
+ */
 const groupedBy =
   (field: 'veto' | 'check') =>
   (verdicts: readonly Verdict[]): readonly (readonly Verdict[])[] =>

@@ -33,7 +33,10 @@ export interface Replaceable<Task> {
    * Explains why the update must wait, if fewer than `count` candidates have room for a successor.
    */
   readonly held?: string;
-  /** The successors that are next in turn but fit on no agent. A new node could help them. */
+  /**
+   * The successors that the update would start next, but that fit on no agent. A new node could
+   * make room for them.
+   */
   readonly unplaced?: readonly UnplacedSuccessor[];
 }
 
@@ -93,8 +96,9 @@ export function decideReplaceable<Task extends ExistingTask>(
       simulation.undo();
     }
   }
-  // Prefer the reason of a task whose agent could take the successor. A task on any other agent,
-  // such as a cordoned one, frees no usable room, so its reason overstates the shortage.
+  // Prefer the explanation for an old task whose agent is open to the successor. Stopping a task on
+  // another agent, such as a cordoned one, frees no usable room. The explanation for such a task
+  // would overstate the shortage.
   const held = reasons.onOpenAgent ?? reasons.onClosedAgent;
   const found = { tasks: [...agents.keys()], agents };
   return agents.size >= count || held === undefined
@@ -110,8 +114,9 @@ function isOpenTo(simulation: Simulation, agent: AgentId, group: TaskGroup): boo
 }
 
 /**
- * Explains why a successor does not fit. The simulation leaves out the old task, so a message about
- * a limit warns that its figures are lower than those in the Quota's status.
+ * Explains why a successor does not fit. The old task was removed from the simulation, so the
+ * role's consumption here is lower than in the Quota's status. If the message is about a limit, it
+ * gets a note that says so.
  */
 function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
   const { summary } = decidePendingReport(simulation, group);
@@ -135,7 +140,8 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
       failedCheck(host, context) === undefined &&
       quotaVeto(simulation.quota, requestOn(host, successor)) === undefined;
     const own = old && simulation.hostOn(old.agent);
-    // Rules that count tasks are the exception: removing one task can open other agents too.
+    // Search all agents anyway if a placement rule depends on other tasks or Pods. Under such a
+    // rule, removing one task can make other agents eligible too.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
     const host = own && fits(own) ? own : maySearch ? simulation.hosts.find(fits) : undefined;
     isFull = host === undefined && quotaVeto(simulation.quota, successor) === undefined;

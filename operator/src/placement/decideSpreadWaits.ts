@@ -10,13 +10,13 @@ import { JobPlaces, ZONE } from './jobPlaces.ts';
 import { Simulation } from './simulation.ts';
 
 /**
- * A job with more instances than this never waits, because waiting takes one allocation cycle per
- * agent.
+ * A job with more instances than this never waits for a better agent. Each agent that a job waits
+ * for costs one allocation cycle, which would be too slow for a large job.
  */
 const MAX_INSTANCES = 20;
 /**
- * Maximum number of agents that are compared with the offers. It bounds the cost in a large
- * cluster.
+ * Maximum number of agents that are considered as alternatives to the offered agents. It bounds the
+ * cost in a large cluster.
  */
 const MAX_AGENTS = 200;
 
@@ -31,12 +31,12 @@ export interface SpreadInput extends MatchInput {
 
 /**
  * Returns the placements that should wait, because an agent that was not offered would spread their
- * job better. Offers show only a part of the free room: the role's limit caps them, other roles get
- * some of the agents, and a cycle sends its offers in batches.
+ * job better. Offers show only a part of the free room, for three reasons: the role's limit caps
+ * the offers, other roles get some of the agents, and a cycle sends its offers in batches.
  * Guarantees: a task with a hold never waits. No task waits for room that is offered to another
- * framework, or to another role that competes for it.
- * Does not: check that the allocator will offer the better agent. If it never does, `mayWait` ends
- * the wait.
+ * framework, or to a competing role.
+ * Does not: check that the allocator will offer the better agent. If no such offer comes, the wait
+ * ends after a maximum time (`mayWait`).
  */
 export function decideSpreadWaits(
   input: SpreadInput,
@@ -96,8 +96,8 @@ function unofferedHosts(
   role: RolePath,
   doRolesCompete: boolean,
 ): readonly Host[] {
-  // If no roles compete, room in the scheduler's offers for other roles counts as free, because the
-  // scheduler is about to decline it.
+  // The job scheduler may hold offers for other roles. If no roles compete, the room in those
+  // offers counts as free, because the scheduler is about to decline them.
   const isTaken = (allocation: Allocation): boolean =>
     doRolesCompete ||
     allocation.kind !== 'offer' ||

@@ -16,7 +16,7 @@ export function decideStarts(
 ): readonly AgentId[] {
   const group = pending[0]?.group;
   if (group === undefined) return [];
-  // The hosts' free room already excludes the holds, so the ranking gets none.
+  // Pass no holds, because held room is already subtracted from the hosts' free resources.
   const ranking = new JobPlaces(simulation, group, []);
   const isAllowed = (host: AgentHost): boolean =>
     quotaVeto(simulation.quota, requestOn(host, group)) === undefined;

@@ -21,8 +21,8 @@ interface Room {
 }
 
 /**
- * The tasks of one role that have not been considered yet, with and without a placement. In both
- * lists the most urgent task comes last.
+ * The tasks of one role that `divide` has not considered yet. The tasks in `placed` were matched to
+ * an offer, and those in `unplaced` were not. In both lists the most urgent task comes last.
  */
 interface Queue {
   readonly role: RolePath;
@@ -31,20 +31,22 @@ interface Queue {
 }
 
 /**
- * Decides which placements are withheld, because fairness gives their room to waiting tasks of
- * other roles. An offer contains all free resources of an agent, so one role could otherwise fill
- * it.
- * 1. Add up the offers that the placements use, and subtract them from the shares of their roles.
+ * Decides which placements are *withheld*: their tasks do not start now, because fairness gives the
+ * room to waiting tasks of other roles. An offer contains all free resources of an agent, so one
+ * role could otherwise fill the agent.
+ * 1. Subtract all offers from their roles' shares. Add up the offers that the placements use; this
+ *    is the room to divide.
  * 2. Give room to the tasks that have a hold.
- * 3. Give the rest to one task at a time, always of the role that the allocator would serve next.
+ * 3. Give out the rest one task at a time. Each time, choose the role that the allocator would
+ *    serve next.
  * 4. Withhold the placements that got no room. The allocator offers that room to the other roles.
  *
  * Example: roles A and B have equal shares, and each has four waiting tasks of 1 CPU. A is offered
- * 4 CPUs. Two of its placements are withheld, so that B can be offered 2 CPUs.
+ * 4 CPUs. Two of A's placements are withheld, so that B can be offered 2 CPUs.
  *
  * Guarantees: at least one task starts, and so does every task that has a hold.
- * Does not: check that the other roles can use the room. If they cannot, the allocator skips them,
- * and the next call ignores them.
+ * Does not: check that the other roles can use the room. If a role cannot, the allocator makes it
+ * no offer, and the next call of this function ignores that role.
  * Source: Ghodsi et al., "Dominant Resource Fairness", algorithm 1.
  */
 export function decideWithheld(input: WithheldInput): readonly Placement[] {
@@ -83,15 +85,16 @@ function rivalsOf(
   const placed = new Set(placements.map(({ task }) => task));
   const offered = new Set(offers.map(({ role }) => role));
   const served = [...new Set(placements.map(({ task }) => task.group.role))];
-  // If the allocator prefers a role to a served one and still made it no offer, then that role has
-  // declined the room or may not use it.
+  // A role is passed over if it got no offer although it ranks before a role that has placements.
+  // Such a role must have declined the room, or is not allowed to use it.
   const isPassedOver = (role: RolePath): boolean =>
     !offered.has(role) && served.some((other) => order.compare(role, other) < 0);
   const roles = [...new Set(pending.map(({ group }) => group.role))];
   const competing = new Set(
     roles.filter((role) => !isPassedOver(role) && !served.some((to) => order.isDrawn(role, to))),
   );
-  // No room is left to tasks of a lower tier, because the withheld tasks would then preempt them.
+  // Do not leave room for tasks whose tier is below that of every placement. The withheld tasks
+  // would only preempt them afterwards.
   const minRank = Math.min(...placements.map(({ task }) => TIER_RANK[task.group.tier]));
   return pending.filter(
     (task) =>

@@ -46,8 +46,8 @@ export interface FitContext {
 export interface FitCheck {
   readonly name: string;
   /**
-   * The input that the check depends on. Only the result of an `agent` check stays the same while
-   * tasks are added and removed.
+   * The input that the check depends on. Adding or removing tasks can change the result of every
+   * check, except the checks that read `agent`.
    */
   readonly reads: 'agent' | 'otherPods' | 'podCount' | 'resources';
   /** Returns undefined if the host passes the check. */
@@ -117,7 +117,10 @@ const FIT_CHECKS: readonly FitCheck[] = [
   },
 ];
 
-/** The check of a node's taints and labels. It ignores whether the node is open at present. */
+/**
+ * Only the check of a node's taints and labels. It does not test whether the agent takes new tasks
+ * at present, so it ignores, for example, a maintenance window.
+ */
 export const NODE_RULES = FIT_CHECKS.filter(({ name }) => name === 'NodeRules');
 
 export const POD_LIMIT = 'PodLimitReached';

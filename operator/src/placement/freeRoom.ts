@@ -16,8 +16,9 @@ export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
   /** The `Backing` of each agent. */
   readonly backings: ReadonlyMap<AgentId, Backing>;
   /**
-   * The `Backing` that the quota checks assume for a task whose agent is not chosen yet. With this
-   * value, the checks veto a task only if they would veto it on every agent that can be offered.
+   * The `Backing` that the quota checks assume for a task whose agent is not chosen yet. It is the
+   * most lenient assumption: the checks then veto a task only if they would veto it on every agent
+   * that can be offered.
    */
   readonly anywhere: Backing;
 }

@@ -28,10 +28,11 @@ export interface GuaranteeInput {
 /**
  * Checks that a task which starts on an offer leaves enough room for the guarantees of other roles.
  * The allocator already does so for most offers, but it misses two cases:
- * 1. Under reclaim, only preemptible tasks may borrow an unused guarantee. The allocator offers
- *    that room without knowing the tier of the task that will use it.
- * 2. A victim of preemption counts towards its role's guarantee until it has ended. The role will
- *    then need other room, which the allocator does not keep free yet.
+ * 1. If reclaim is on, only preemptible tasks may borrow the room of an unused guarantee. But the
+ *    allocator offers that room without knowing the tier of the task that will use it.
+ * 2. A victim of preemption counts towards its role's guarantee until it has ended. After that, the
+ *    victim's role needs other room to meet its guarantee. The allocator does not keep that room
+ *    free yet.
  * The guard reads the snapshot only when it first has to check a task.
  */
 export class GuaranteeGuard {
@@ -40,8 +41,8 @@ export class GuaranteeGuard {
   #agents: ReadonlyMap<AgentId, AllocatorSnapshot['agents'][number]> | undefined;
   #use: QuotaUse | undefined;
   /**
-   * The placed tasks that are not yet counted in `#use`. They are added by the next check, which
-   * saves the work for the last task of each answer.
+   * The placed tasks that are not yet counted in `#use`. The next call of `allows` counts them. If
+   * no such call follows, as for the last task placed on a batch of offers, that work is saved.
    */
   readonly #uncharged: ChargedTask[] = [];
 
@@ -71,8 +72,8 @@ export class GuaranteeGuard {
 }
 
 /**
- * Removes a victim from its role's consumption. Its room does not become free: the preemptor gets
- * it.
+ * Subtracts a victim from its role's consumption. The free resources stay the same, because the
+ * victim's room goes to the task that preempts it.
  */
 function withoutVictim(use: QuotaUse, victim: ChargedTask): QuotaUse {
   const { consumed, preemptible } = withTask(use, victim, -1);

@@ -24,8 +24,9 @@ interface Candidate<H> {
   readonly host: H;
   holds: readonly Hold[] | undefined;
   /**
-   * The number of the job's tasks on this agent, and (`inZone`) in its zone. Candidates on the same
-   * agent or in the same zone share one counter. Both are 0 if the group does not spread.
+   * `onAgent` counts the job's tasks on this agent, and `inZone` counts them in the agent's zone.
+   * Candidates on the same agent or in the same zone share one counter. Both are 0 unless
+   * `group.spread` is set.
    */
   readonly onAgent: Count;
   readonly inZone: Count;
@@ -36,7 +37,8 @@ interface Candidate<H> {
   /** True if the agent has refused a task of the job before, which makes it the last choice. */
   readonly hasRefused: boolean;
   /**
-   * The score from node affinity and taints. `points` adds the score that depends on other Pods.
+   * `nodePoints` is the score from node affinity and taints. `points` is the total: `nodePoints`
+   * plus the score that depends on other Pods.
    */
   readonly nodePoints: number;
   points: number;
@@ -136,8 +138,8 @@ export class JobPlaces<H extends Host> {
   }
 
   /**
-   * True if `agent` would spread the job worse than `other`, and the template's preferences do not
-   * favour `agent`.
+   * True if a task on `agent` would spread the job less evenly than a task on `other`. Always false
+   * if the Pod template's preferences give `agent` the higher score.
    */
   spreadsLess(agent: AgentId, other: AgentId): boolean {
     const { rules } = this.#context;

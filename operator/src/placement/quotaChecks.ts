@@ -42,7 +42,8 @@ export interface QuotaVeto extends Veto {
    */
   readonly summary?: string;
   /**
-   * The resource that is short. `limitOf` is the role whose limit is in the way, if there is one.
+   * The resource of which there is too little. If a limit causes the veto, the next field,
+   * `limitOf`, names the role that has the limit.
    */
   readonly resource: string;
   readonly limitOf?: string | undefined;
@@ -77,8 +78,9 @@ const unreserved = ({
   reserved === undefined ? resources : subtract(resources, reserved);
 
 /**
- * Returns the resources that a successor takes over from the old task (`TaskGroup.replaces`). A
- * successor in a higher tier takes over nothing, because a guarantee could not reclaim its room.
+ * Returns the quota that a successor takes over from the old task (`TaskGroup.replaces`). A
+ * successor in a higher tier takes over nothing. The old task may have borrowed room that is
+ * guaranteed to another role, and that role could not reclaim the room from the higher tier.
  */
 export const replacedBy = (
   { tier }: Pick<TaskGroup, 'tier'>,
@@ -90,9 +92,9 @@ const needsNoMore = (request: QuotaRequest): boolean =>
   request.replaces !== undefined && fits(unreserved(request), request.replaces);
 
 /**
- * Returns the rollback quotas that a task must not use. These are the quotas of all other jobs,
- * except the jobs that the task may preempt. Without that exception, preempting such a job would
- * not help: the victim's quota would become rollback quota.
+ * Returns the rollback quotas that a task must not use. These are the rollback quotas of all other
+ * jobs, except the jobs that the task may preempt. Without that exception, preempting a task of
+ * such a job would not help: the freed quota would at once be kept for that job's rollback.
  */
 function rollbackQuotasAgainst(
   { kept }: QuotaUse,
@@ -164,7 +166,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     name: 'Guarantees',
     isAppliedToOffers: true,
     veto: (use, request) => {
-      // An update that needs no more than it holds never waits for another role's guarantee.
+      // A successor that needs no more than its old task never waits for another role's guarantee.
       if (needsNoMore(request)) return undefined;
       const { free = NO_RESOURCES, tainted, anywhere } = use;
       const consumption = withRollbackQuotas(use, rollbackQuotasAgainst(use, request));
@@ -175,8 +177,9 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       const { resource, limitOf } = hold;
       const isEasedBy = (task: ChargedTask): boolean =>
         usesUnreserved(task, resource) && (limitOf === undefined || isWithin(task.role, limitOf));
-      // A guarantee keeps only a part of the free room on tainted agents. So if the request is for
-      // such an agent, stopping a guaranteed task can still help.
+      // Stopping a task that runs within a guarantee is normally futile, because the freed room is
+      // kept for that guarantee. Tainted agents are an exception: guarantees keep only a part of
+      // the free room there, so the requesting task may get the rest.
       const isFutile = (task: ChargedTask): boolean =>
         (backing !== 'tainted' || limitOf !== undefined) &&
         isGuaranteed(use, task, resource, request.role);
@@ -198,10 +201,11 @@ const usesUnreserved = (
 ): boolean => amountOf(resources, name) > amountOf(reserved, name);
 
 /**
- * Returns true if the task runs within a guarantee that does not also cover the role `outsider`.
- * The room of such a task would be kept for that guarantee after its end. A parent's guarantee is
- * ignored if another of its sub-roles has a guarantee too, because that sub-role may already need
- * more room than the parent's guarantee keeps.
+ * Returns true if the task runs within the guarantee of its role or of an ancestor role. If such a
+ * task ended, its room would be kept for that guarantee. Two kinds of guarantee are ignored:
+ * - A guarantee that also covers `outsider`, the role that asks for the room.
+ * - The guarantee of a parent role, if a sub-role that does not contain the task also has a
+ *   guarantee. That sub-role may already need more room than the parent's guarantee keeps.
  */
 function isGuaranteed(
   { roles, consumed }: QuotaUse,
@@ -244,8 +248,8 @@ export function quotaVeto(
 }
 
 /**
- * Returns true if the task exceeds a limit only because of the rollback quota of other jobs. If it
- * exceeds the limit even without that quota, the check `RoleLimit` is responsible.
+ * Returns true if the task exceeds a limit only because of the rollback quota of other jobs. If the
+ * task exceeds the limit even without that quota, the check `RoleLimit` reports it instead.
  */
 export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean {
   const { role } = request;

@@ -18,8 +18,8 @@ export interface Refusal {
 }
 
 /**
- * How long a refusal stays fresh. The time exceeds the task's back-off after a first refusal, so
- * that the next attempt uses another agent.
+ * How long a refusal excludes the agent (`isFresh`). This is longer than the delay before a task's
+ * first retry, so that the retry uses another agent.
  */
 const FRESH_MS = 45_000;
 /** A task is not started again after this many consecutive refusals caused by its template. */
@@ -42,8 +42,8 @@ export function refusalsOf(
     const isNotBound = wasNotBound(task.pod);
     const reason = isNotBound ? 'NotBound' : reasonOf(task);
     if (reason === undefined) continue;
-    // Find the time of the refusal. A kubelet refuses a Pod right after its creation, whereas an
-    // unbound Pod is given up only minutes later, when it ends.
+    // Find the time of the refusal. A kubelet refuses a Pod right after the Pod's creation, so use
+    // the creation time. A Pod that was never bound is given up minutes later, so use its end time.
     const sinceMs = isNotBound ? (task.terminalAtMs ?? nowMs) : task.createdAtMs;
     refusals.set(task.agent, { reason, isFresh: sinceMs + FRESH_MS > nowMs });
   }

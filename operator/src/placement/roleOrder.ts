@@ -11,7 +11,7 @@ interface RankedNode extends ShareNode {
 
 /**
  * Predicts the order in which the allocator would serve roles if their allocations changed. Two
- * roles are compared by their ancestors that are siblings in the role tree: `eng/web` and `ops/db`
+ * roles are compared at the level of the role tree where their paths split: `eng/web` and `ops/db`
  * are compared as `eng` and `ops`. A role below its guarantee goes first. Otherwise the role with
  * the lower weighted share goes first.
  */
@@ -22,8 +22,9 @@ export class RoleOrder {
   readonly #paths = new Map<RolePath, readonly RankedNode[]>();
 
   /**
-   * A role counts as below its guarantee only if it lacks a resource that is in `available`,
-   * because no other guarantee can be met from those resources.
+   * `available` is the room that is being divided among the roles. A role counts as below its
+   * guarantee only if this room contains a resource that the role still lacks. Otherwise the room
+   * could not help to meet the guarantee.
    */
   constructor(tree: ShareTree, available: Resources) {
     this.#tree = tree;

@@ -45,13 +45,13 @@ export const copiesIn = (room: Resources, size: Resources): number =>
 export type EmptyAgent = Pick<AllocatorAgent, 'id' | 'total' | 'attributes'>;
 
 interface CountOptions {
-  /** If unset, the attributes of an agent stand for the labels of its node. */
+  /** The source of node labels. If unset, each agent's attributes are used as its node's labels. */
   readonly cluster: SeenCluster | undefined;
   /** Counting stops at this number. */
   readonly enough: number;
   /**
-   * Affinity and spread rules allow more tasks if other Pods match their selectors. If true, the
-   * count reads the Pods to find that out. Otherwise it assumes that such Pods exist.
+   * Affinity and spread rules allow more tasks if other Pods match the rules' selectors. If this
+   * option is true, the cluster's Pods are searched for such a match. Otherwise a match is assumed.
    */
   readonly readsPods?: boolean;
 }
@@ -102,7 +102,8 @@ export function roomWhenEmpty(
     const tasks = Math.min(perAgent, podLimit, copiesIn(total, group.resources));
     rooms.push({ attributes, labels, tasks });
     sum += tasks;
-    // A few agents usually suffice. Counting only when their number has doubled keeps the cost linear.
+    // A few agents usually suffice, so try to return early. `countOn` reads all agents collected so
+    // far. To keep the total cost linear, call it again only when their number has doubled.
     if (sum < enough || rooms.length < nextCount) continue;
     if (countOn(rooms, readsPods) >= enough) return enough;
     nextCount = 2 * rooms.length;
@@ -111,7 +112,7 @@ export function roomWhenEmpty(
   return Math.min(enough, countOn(rooms, isAlone));
 }
 
-/** Whether an existing Pod counts for one of the affinity or spread rules. */
+/** Whether an existing Pod matches the selector of one of the affinity or spread rules. */
 const hasMatchingPod = ({ namespace, podAffinity, spread }: PodPlacement, cluster: SeenCluster) =>
   podAffinity.length + spread.length > 0 &&
   cluster
@@ -123,8 +124,9 @@ const hasMatchingPod = ({ namespace, podAffinity, spread }: PodPlacement, cluste
     );
 
 /**
- * Returns a function that applies steps 2 and 3 of `roomWhenEmpty` to some agents. Its parameter
- * `isAlone` is true if no other Pod counts for the group's affinity and spread rules.
+ * Returns a function that counts how many tasks some agents can run under the limits on topology
+ * domains (steps 2 and 3 of `roomWhenEmpty`). That function's parameter `isAlone` is true if no
+ * other Pod matches the group's affinity and spread rules.
  */
 function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
   const placement = groupPlacement(group);
@@ -170,7 +172,7 @@ function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
 
 const labelOf = (topologyKey: string) => (room: AgentRoom) => room.labels[topologyKey];
 
-/** Returns the domains that a spread rule compares, if no node is tainted. */
+/** Returns the topology domains among which a spread rule balances Pods. Ignores taints. */
 function domainsOf(rule: SpreadRule, placement: PodPlacement, cluster?: SeenCluster) {
   const nodes = (cluster?.nodes() ?? []).filter(
     (node) =>
@@ -194,7 +196,8 @@ function spreadLimit(
   const domainOf = labelOf(rule.topologyKey);
   if (rule.minDomains > 1 && domains().size < rule.minDomains)
     return { domainOf, tasks: rule.maxSkew };
-  // Other Pods may fill the smallest domain, and a taint may take it out of the comparison.
+  // Assume no limit if the smallest domain is uncertain. Other matching Pods may raise that
+  // domain's count, or a taint may exclude the domain from the rule.
   if (!isAlone || rule.honorsTaints) return { domainOf, tasks: Number.POSITIVE_INFINITY };
   const usable = [...Map.groupBy(rooms, domainOf).values()];
   const smallest = usable.reduce(
@@ -204,7 +207,10 @@ function spreadLimit(
   return { domainOf, tasks: smallest + rule.maxSkew };
 }
 
-/** The count is exact if the domains of the limits are nested, as hosts are within zones. */
+/**
+ * Returns how many tasks the agents can run under all `limits`. The count is exact if the domains
+ * of the limits are nested, as hosts are within zones. Otherwise it may be too high.
+ */
 function countWithinLimits(rooms: readonly AgentRoom[], limits: readonly DomainLimit[]): number {
   if (limits.length < 2) return countNested(rooms, limits);
   const outermostFirst = limits

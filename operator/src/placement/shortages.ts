@@ -28,9 +28,9 @@ export const capacityOf = ({ allocatable, total }: AllocatorAgent): Resources =>
 
 /** Lists the things besides Mezzo's running tasks that occupy the resources of an agent. */
 export interface Occupancy {
-  /** Returns the unused resources that are reserved and that the job may not use, by role. */
+  /** Returns the unused part of each reservation that the job may not use, with its role. */
   reservedOn(agent: AllocatorAgent): readonly (readonly [role: string, free: Resources])[];
-  /** Returns the unused resources that are held for tasks of this job (`own`) and of any job. */
+  /** Returns the unused resources that are held for this job (`own`) and for all jobs (`all`). */
   heldOn(agent: AllocatorAgent, jobKey: string): { own: Resources; all: Resources };
   /** Returns the Pods that still exist although their grace period is over. */
   stuckOn(agent: AllocatorAgent): readonly Occupant[];
@@ -44,16 +44,17 @@ export interface Occupancy {
 export interface Shortage {
   readonly veto: Veto;
   /**
-   * Describes the Pods that occupy the room. It is expensive, so a report calls it for few agents.
+   * Describes the Pods that occupy the room. The call is expensive, so a report makes it only for a
+   * few agents.
    */
   readonly details?: () => string | undefined;
 }
 
 /**
- * Explains why a host has too few free resources for a task. It asks whether the task would fit if
- * it could also use reserved room, then held room, then the room of stuck Pods, and names the first
- * cause that makes it fit. If none does, it checks whether unmanaged Pods leave too little for
- * Mezzo.
+ * Explains why a host has too few free resources for a task. It adds to the free room, in this
+ * order: reserved room, held room, and the room of Pods stuck in Terminating. The first addition
+ * that makes the task fit is the cause. If the task still does not fit, the function checks whether
+ * unmanaged Pods leave too little of the node for Mezzo.
  * Returns undefined if the agent is too small, or if running tasks use its resources.
  */
 export function shortageOn(
@@ -81,8 +82,8 @@ export function shortageOn(
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   if (stuck.length > 0 && !isShort(add(room, sumOf(stuck.map((pod) => pod.resources)))))
     return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
-  // Lost tasks also reduce `agent.total`, so the second test confirms that unmanaged Pods alone are
-  // the cause.
+  // `agent.total` is reduced by unmanaged Pods, but also by lost tasks. So the second test confirms
+  // that the unmanaged Pods alone leave too little room.
   if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
     return undefined;
   room = agent.total;
@@ -102,7 +103,8 @@ interface PodsInTheWay {
 
 /**
  * Describes the Pods that request one of the missing resources. The message names the largest Pod
- * only if it is in the job's namespace, because the job's readers may not see other namespaces.
+ * only if that Pod is in the job's namespace. Users who can read the job may have no access to
+ * other namespaces.
  */
 function describePods(
   all: readonly Occupant[],

@@ -49,8 +49,8 @@ interface Step {
   readonly jobUid: string | undefined;
   readonly pod: SeenPod | undefined;
   /**
-   * Restores the host and the quota from saved copies. Adding the amounts back would not work,
-   * because subtraction stops at zero.
+   * Restores the host and the quota from saved copies. Reversing the arithmetic would not work:
+   * subtracting resources never gives less than zero, so adding them back could give too much.
    */
   readonly restore: () => void;
 }
@@ -181,7 +181,10 @@ export class Simulation<H extends Host = AgentHost> {
     });
   }
 
-  /** Drops the context of a group, so that later steps no longer spend time on updating it. */
+  /**
+   * Drops the cached result of `contextOf(group)`, so that later calls of `place`, `remove` and the
+   * like spend no time on updating it.
+   */
   forget(group: TaskGroup): void {
     this.#contexts.delete(group);
   }

@@ -4,7 +4,10 @@
  */
 export type Sentence = readonly [singular: string, plural?: string];
 
-/** A limit is reported for single agents only if a reservation exempts the task on other agents. */
+/**
+ * The sentence for a role that is at its limit. A limit normally blocks the task on all agents. It
+ * is reported per agent only if the task could avoid the limit by using a reservation elsewhere.
+ */
 const OUTSIDE_RESERVATION: Sentence = [
   "has room only outside the role's reservations, where the role is at its limit",
   "have room only outside the role's reservations, where the role is at its limit",
@@ -63,7 +66,7 @@ const SENTENCES = {
   TaskRefused: ['refused a task of the job just now (%)'],
   Insufficient: ['has too little % free', 'have too little % free'],
   InsufficientRevocable: ['lends too little revocable %', 'lend too little revocable %'],
-  // These codes name the cause of `Insufficient`; see `shortageOn`.
+  // The next five codes say why resources are `Insufficient`; see `shortageOn`.
   ForeignPods: [
     'is filled by Pods that Mezzo does not manage',
     'are filled by Pods that Mezzo does not manage',
@@ -132,6 +135,6 @@ export function sentenceAbout(
   return (agents === 1 ? singular : plural).replace('%', () => detail);
 }
 
-/** Like `sentenceAbout`, with the number of agents as its subject. */
+/** Like `sentenceAbout`, but starts with the number of agents: "3 agents are cordoned". */
 export const countedSentence = (veto: Veto, sentence: Sentence, agents: number): string =>
   `${agents} ${agents === 1 ? 'agent' : 'agents'} ${sentenceAbout(veto, sentence, agents)}`;

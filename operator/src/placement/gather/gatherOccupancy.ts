@@ -28,8 +28,9 @@ export interface OccupancySources {
 }
 
 /**
- * Caches the requests of the Pods on an agent that are charged to no role. An entry never goes
- * stale: when those requests change, the agent's total changes and the agent gets a new object.
+ * Caches, for each agent, the total requests of the Pods that no role pays for. An entry never goes
+ * stale: a change of those requests changes `agent.total`, and the agent object (the cache key) is
+ * then replaced.
  */
 const foreignRequests = new WeakMap<AllocatorAgent, Resources>();
 
@@ -70,8 +71,8 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       if (!hasHolds) return NOTHING_HELD;
       const sumWhere = (matches: (allocation: Allocation) => boolean) =>
         sumOf(taken.filter(matches).map((allocation) => allocation.resources));
-      // Derive the held amount from the total instead of summing the holds, because a hold overlaps
-      // with its victims until they have stopped.
+      // Compute the held amount as total minus used minus free. Summing the holds would give too
+      // much, because a hold includes room that its victims still use until they have stopped.
       const used = sumWhere((allocation) => !isHold(allocation));
       const all = subtract(subtract(agent.total, used), free);
       const own = sumWhere((allocation) => allocation.heldFor === jobKey);

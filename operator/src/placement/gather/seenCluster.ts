@@ -13,8 +13,8 @@ import { decideScarceDevices, type ScarceDevices } from '../scarceDevices.ts';
 import { seenPodOf } from '../seenPod.ts';
 
 /**
- * The name of the cache index of Pods with required anti-affinity. All of these Pods are stored
- * under one key, which is the same string.
+ * The name of the cache index of Pods with required anti-affinity. The index has a single key,
+ * which is also `AVOIDING`.
  */
 export const AVOIDING = 'avoiding';
 

@@ -12,7 +12,8 @@ import { TopologyCounts } from './topologyCounts.ts';
  */
 const TAINT_POINTS = 200;
 /**
- * The penalty for each Pod in the node's domain that a `ScheduleAnyway` spread constraint selects.
+ * The penalty for uneven spreading under a `ScheduleAnyway` spread constraint. It applies once for
+ * each matching Pod in the node's topology domain.
  */
 const SPREAD_POINTS = 20;
 

@@ -20,8 +20,8 @@ export interface SeenPod {
    */
   readonly leaving: boolean;
   /**
-   * True if the Pod does not exist yet, and only has a hold on the node. Such a Pod satisfies the
-   * required affinity of tasks in its own group, but not of other tasks.
+   * True if the Pod does not exist yet, and only has a hold on the node. Such a Pod can satisfy the
+   * required Pod affinity only of tasks in the same `TaskGroup`.
    */
   readonly isNominated?: boolean;
   readonly placement: PodPlacement;
