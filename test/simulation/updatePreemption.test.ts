@@ -90,7 +90,9 @@ describe('an update to a larger size on a full node', () => {
     await shop.clock.advance(5_000);
     shop.change({ template: template(6, 'good:2') });
     expect(await secondsShort(shop, 60)).toBe(0);
-    expect(shop.report).toMatch(/^UpdateHeld: .*disruption budgets/);
+    expect(shop.report).toMatch(
+      /^UpdateHeld: .*PodDisruptionBudget apps\/train.*relax that budget/,
+    );
   });
 
   test('restores the former template once if the evictions are refused, and then waits', async () => {

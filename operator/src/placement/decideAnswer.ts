@@ -40,8 +40,8 @@ export function decideAnswer(
 ): Answer {
   const input = { ...offered, pending: withoutWaitingGangs(offered) };
   const all = decideMatch(input);
-  // Skip steps 2 to 4 if the maximum number of tasks was placed. So many tasks cover many agents,
-  // and the allocator has already divided those agents fairly among the roles.
+  // Skip steps 2 to 4 if the maximum number of tasks was placed. That many tasks are spread over
+  // many agents, which the allocator has already divided fairly among the roles.
   if (all.length === input.most) return { placements: all };
   const placed = new Set(all.map(({ task }) => task));
   // Do not report a hold that covers only a part of its task. The task may have failed to start

@@ -135,11 +135,15 @@ export function explain(candidates: Candidates, failures: Failures): NoPlan {
     .filter((task, at) => !isAllowed(limits, victims.slice(0, at), task))
     .map((task) => candidates.limitOf(task)?.cause);
   const why = `preemption is blocked ${[...new Set(causes)].slice(0, 2).join('; it is also blocked ')}`;
-  // `causes` can be empty: the search that respected the budgets has a step limit, so it may have
-  // missed a set of victims that the budgets allow.
-  return causes.length === 0
-    ? { kind: 'blocked', why: 'preemption has found no victims within the disruption budgets' }
-    : { kind: 'blocked', why };
+  if (causes.length > 0) return { kind: 'blocked', why };
+  // No single victim exceeds a budget. Either the rest of its gang does, or the search that respected
+  // the budgets has reached its step limit.
+  const cause = victims.map((task) => candidates.limitOf(task)?.cause).find(Boolean);
+  const detail = cause === undefined ? '' : `: it is limited ${cause}`;
+  return {
+    kind: 'blocked',
+    why: `preemption has found no victims within the disruption budgets${detail}`,
+  };
 }
 
 function whyNoHelp(failures: Failures): NoPlan {

@@ -23,9 +23,9 @@ const MAX_AGE_MS_PER_AGENT = 60;
 /** In a cluster with fewer agents than this, a report is cheap and is never cached. */
 const MIN_AGENTS = 200;
 /**
- * How many agents all reports together may examine per second. One report examines every agent, so
- * without a limit a slow operator would compute more reports and become even slower. Refreshing a
- * report has the lower limit, so that a job's first report takes precedence.
+ * How many agents all reports together may examine per second. Each report examines every agent.
+ * When the operator is slow, more tasks wait and need reports, which would slow it further.
+ * Refreshes get a smaller budget than first reports, so that first reports take precedence.
  */
 const VISITS_PER_SECOND = { first: 40_000, refresh: 10_000 };
 /** Limits how long a report is postponed. The limit grows with the number of agents. */

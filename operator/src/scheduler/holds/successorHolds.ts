@@ -34,7 +34,10 @@ const MAX_GUEST_VACANT_MS = 60_000;
 const MAX_STOPPING_MS = 60_000;
 const MAX_REPLACEMENTS = 10_000;
 
-/** The successor inherits the old task's Pod slot, and usually its tolerations. */
+/**
+ * The reasons for which an agent may be closed and still take a successor; `undefined` means that it
+ * is open. The old task frees its Pod slot, and the successor usually tolerates the same taints.
+ */
 const MAY_TAKE_SUCCESSOR: ReadonlySet<string | undefined> = new Set([
   undefined,
   'NodeTainted',

@@ -26,7 +26,7 @@ export interface JudgedPlace {
 }
 
 export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
-  /** The group of the workload's pending instances, or a substitute if none is pending. */
+  /** The needs of a pending instance. If none is pending, the size comes from the stored record. */
   readonly group: TaskGroup;
   readonly places: readonly JudgedPlace[];
   /**
