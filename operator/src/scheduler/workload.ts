@@ -98,7 +98,7 @@ export interface Workloads {
 /** Provides the workloads of some kinds. `combineWorkloads` joins several sources. */
 export interface WorkloadSource extends Workloads {
   /**
-   * The kinds of workload that this source provides, such as `ServiceJob`. A workload's key begins
+   * The kinds of workload that this source provides, such as `PodSet`. A workload's key begins
    * with its kind.
    */
   readonly kinds: readonly string[];

@@ -9,7 +9,7 @@ const REQUEST: HoldRequest = {
   purpose: PURPOSES.preemption,
   agent: agentId('node-1'),
   role: rolePath('web'),
-  jobKey: 'ServiceJob/apps/shop',
+  jobKey: 'Batch/apps/shop',
   instance: 0,
   resources: { cpus: 3_000 },
   victims: [],
