@@ -224,12 +224,12 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'untidy',
   },
   {
-    name: 'heldRoomStaysDeclined',
-    bug: 'held room that was declined once is not offered again when it becomes usable',
-    file: 'offers/ledgerUpdater.ts',
-    text: 'this.#allocator.clearRefusalsOn({ framework, role, agent });',
-    replacement: ';',
-    scenario: 'sharing',
+    name: 'declinedRoomStaysDeclined',
+    bug: 'room that was declined as too small is not offered again for a smaller task',
+    file: 'offers/frameworkCalls.ts',
+    text: 'this.#parts.updater.clearRefusals(framework, revived);',
+    replacement: '',
+    scenario: 'untidy',
   },
   {
     name: 'reviveChangesNothing',
