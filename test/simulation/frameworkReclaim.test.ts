@@ -118,6 +118,16 @@ describe('a framework on a full cluster', () => {
     expect(counts()).toEqual({ spark: 3, batch: 3 });
   });
 
+  test('gets no room for a rest of its share that is smaller than its tasks', async () => {
+    api.patch(ROLES, { name: 'batch' }, 'merge', { spec: { weight: 3 } });
+    await start('FairShare');
+    await addJob(5);
+    framework.wanted = 9;
+    await framework.subscribe(operator, {});
+    await clock.advance(50_000);
+    expect(counts()).toEqual({ spark: 1, batch: 5 });
+  });
+
   test.each([
     { what: 'its fair share and no more', reclaim: 'FairShare', spark: 3 },
     { what: 'nothing without a guarantee', reclaim: 'Guarantee', spark: 0 },

@@ -52,7 +52,7 @@ test.each<Row>([
     expected: ['usable', 3_000, 1],
   },
 ])('a hold $name', ({ request, verdict = 'usable', expected }) => {
-  const book = new HoldBook(() => verdict);
+  const book = new HoldBook(() => ({ state: verdict }));
   book.add({ ...REQUEST, ...request });
   const held = book.holds.map(({ state, resources, podSlots }) => [
     state,
@@ -63,13 +63,13 @@ test.each<Row>([
 });
 
 test('a partial request without room is listed, and holds nothing', () => {
-  const book = new HoldBook(() => 'usable');
+  const book = new HoldBook(() => ({ state: 'usable' }));
   book.add({ ...REQUEST, purpose: PURPOSES.predecessor, resources: {} });
   expect([book.requests.length, book.holds]).toEqual([1, []]);
 });
 
 test('an instance keeps the hold of the first source that requests one', () => {
-  const book = new HoldBook(() => 'usable');
+  const book = new HoldBook(() => ({ state: 'usable' }));
   book.add(REQUEST);
   book.add({ ...REQUEST, purpose: PURPOSES.successor, agent: agentId('node-2') });
   expect(book.holds.map(({ agent }) => agent)).toEqual(['node-1']);

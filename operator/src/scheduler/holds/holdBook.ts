@@ -26,13 +26,23 @@ export interface HoldSource {
   addTo(book: HoldBook): void;
 }
 
+/** The decision of a pass about a hold. The hold still waits until all of its victims have ended. */
+export interface Decided {
+  readonly state: HoldState;
+  /**
+   * The amounts that the instance will get from other terminating tasks, and that are not held for
+   * now. It is set if holding them would take the free room of another hold on the agent.
+   */
+  readonly deferred?: Resources | undefined;
+}
+
 /** Collects the requests of all sources in order, and turns each request into a hold. */
 export class HoldBook {
   readonly #requests = new Map<string, HoldRequest>();
   readonly #holds: Hold[] = [];
-  readonly #verdictOn: (request: HoldRequest) => HoldState;
+  readonly #verdictOn: (request: HoldRequest) => Decided;
 
-  constructor(verdictOn: (request: HoldRequest) => HoldState) {
+  constructor(verdictOn: (request: HoldRequest) => Decided) {
     this.#verdictOn = verdictOn;
   }
 
@@ -66,7 +76,7 @@ export class HoldBook {
  * Builds the hold for a request. The hold excludes the resources that victims still use on the
  * agent, because those resources would otherwise count twice: for the victim and for the hold.
  */
-function holdOf(request: HoldRequest, verdict: HoldState): Hold {
+function holdOf(request: HoldRequest, { state: verdict, deferred = {} }: Decided): Hold {
   const { victims, needs: _needs, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
   // If the victim is in another role, its reserved resources do not count as room for this hold,
@@ -80,7 +90,7 @@ function holdOf(request: HoldRequest, verdict: HoldState): Hold {
   return {
     ...target,
     state,
-    resources: subtract(request.resources, sumOf(used)),
+    resources: subtract(request.resources, sumOf([...used, deferred])),
     ...(request.revocable && { revocable: subtract(request.revocable, sumOf(borrowed)) }),
     podSlots: here.length > 0 || isGrowing ? 0 : 1,
   };

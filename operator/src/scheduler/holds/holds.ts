@@ -21,13 +21,13 @@
  */
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { type Hold, type HoldState, type HoldTarget, holdKey } from '../../capacity/hold.ts';
+import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
 import type { Workloads } from '../workload.ts';
 import { ComingRoomHolds } from './comingRoomHolds.ts';
 import { GatheredHolds } from './gatheredHolds.ts';
-import { HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
+import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
 import { SuccessorHolds } from './successorHolds.ts';
 
@@ -38,13 +38,8 @@ export interface HoldsOptions {
   readonly allocation: () => Pick<AllocationState, 'agent' | 'lastFigures' | 'unspent'>;
 }
 
-/**
- * The state that a pass has decided for a hold. Even if that state is `usable`, the hold stays
- * `waiting` until all of its victims have ended.
- */
-export interface Verdict {
+export interface Verdict extends Decided {
   readonly target: HoldTarget;
-  readonly state: HoldState;
 }
 
 /** Lists the held room of all sources, and owns the state of each hold. */
@@ -57,7 +52,7 @@ export class Holds {
    * add a hold for an instance that already has one.
    */
   readonly #sources: readonly HoldSource[];
-  #verdicts = new Map<string, HoldState>();
+  #verdicts = new Map<string, Decided>();
 
   /**
    * `laterSources` are extra sources that depend on a kind of job, such as the holds for local
@@ -90,8 +85,10 @@ export class Holds {
    * of the holds for which the decided state has changed.
    */
   judge(verdicts: readonly Verdict[]): ReadonlySet<RolePath> {
-    const changed = verdicts.filter(({ target, state }) => state !== this.#verdictOn(target));
-    this.#verdicts = new Map(verdicts.map(({ target, state }) => [verdictKey(target), state]));
+    const changed = verdicts.filter(({ target, state }) => state !== this.#verdictOn(target).state);
+    this.#verdicts = new Map(
+      verdicts.map(({ target, state, deferred }) => [verdictKey(target), { state, deferred }]),
+    );
     return new Set(changed.map(({ target }) => target.role));
   }
 
@@ -100,7 +97,7 @@ export class Holds {
    * these states.
    */
   expect(verdicts: readonly Verdict[]): void {
-    for (const { target, state } of verdicts) this.#verdicts.set(verdictKey(target), state);
+    for (const { target, state } of verdicts) this.#verdicts.set(verdictKey(target), { state });
   }
 
   #read(): HoldBook {
@@ -109,8 +106,8 @@ export class Holds {
     return book;
   }
 
-  #verdictOn(target: HoldTarget): HoldState {
-    return this.#verdicts.get(verdictKey(target)) ?? target.purpose.unchecked;
+  #verdictOn(target: HoldTarget): Decided {
+    return this.#verdicts.get(verdictKey(target)) ?? { state: target.purpose.unchecked };
   }
 }
 

@@ -1,5 +1,12 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { isEmpty, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
+import {
+  isEmpty,
+  min,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { type HoldState, holdKey, isWhole } from '../../capacity/hold.ts';
 import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
@@ -108,6 +115,7 @@ function enterWhole(
   workloads: Workloads,
 ): CheckedHold[] {
   const groups = new Set<TaskGroup>();
+  const withFreeHold = new Set<string>();
   const verdicts = requests.map((request): CheckedHold => {
     const pending = pendingGroupOf(workloads, request);
     const { replaces } = request;
@@ -118,7 +126,12 @@ function enterWhole(
     // that need no victims, and those members are entered in the forecast later.
     const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';
     const instance = { group, isPending: pending !== undefined, ignoresSpread };
+    const deferred = withFreeHold.has(request.agent) ? awaitedRoom(forecast, request, group) : {};
     const verdict = placeWhole(forecast, request, instance);
+    if (verdict.isFree === true && instance.isPending) withFreeHold.add(request.agent);
+    // The allocator subtracts each hold from the others. If this hold kept room that is not free
+    // yet, the earlier instance could not start either, although its own room is free.
+    if (!isEmpty(deferred)) return { ...verdict, target: request, state: 'waiting', deferred };
     // A new leader cannot check an instance completely before it has read the pending tasks.
     const isUnread = workloads.get(request.jobKey)?.isPendingKnown === false;
     const state =
@@ -127,6 +140,17 @@ function enterWhole(
   });
   for (const group of groups) forecast.forget(group);
   return verdicts;
+}
+
+/** Returns the amounts that the instance needs from terminating tasks other than its victims. */
+function awaitedRoom(forecast: Forecast, request: HoldRequest, group: TaskGroup): Resources {
+  const agent = forecast.agents.get(request.agent);
+  if (agent === undefined) return NO_RESOURCES;
+  const victims = new Set(request.victims.map(({ key }) => key));
+  const others = forecast.leavingFrom(agent.id).filter(({ key }) => !victims.has(key));
+  const coming = sumOf(others.map(({ resources }) => resources));
+  const sure = subtract(forecast.hostFor(agent, group).resources, coming);
+  return min(subtract(request.resources, sure), coming);
 }
 
 interface HeldInstance {

@@ -44,6 +44,7 @@ import {
 } from './frameworkWorkloads.ts';
 import { gatherRequests } from './gatherRequests.ts';
 import { planOffer, sharingsOf, sizesOwed } from './planOffer.ts';
+import { TaskSizes } from './taskSizes.ts';
 
 /** The dependencies that a pass for frameworks needs in addition to `PlanTools`. */
 export interface FrameworkParts {
@@ -79,6 +80,7 @@ interface Owed {
 export class FrameworkPasses {
   readonly #tools: PlanTools;
   readonly #parts: FrameworkParts;
+  readonly #taskSizes = new TaskSizes();
   #owed: ReadonlyMap<string, Owed> = new Map();
   #requestsAtMs = Number.NEGATIVE_INFINITY;
   #inverseOffers: readonly InverseRequest[] = [];
@@ -123,6 +125,8 @@ export class FrameworkPasses {
   async #finishAnswered(object: FrameworkObject): Promise<void> {
     const [open, used] = [openRecordOf(object), this.#parts.workloads.usedOfHold(object)];
     if (open === undefined || used === undefined || this.#parts.isLaunchingOn(open.agent)) return;
+    // The size is learnt now, because the new task may have been reclaimed before the next search.
+    this.#taskCpuMillis(object.spec.frameworkId ?? '', object.status?.reclaim?.role ?? '*');
     const nowMs = this.#tools.clock.nowMs();
     const unused = `was not launched on the offer for ${open.agent}; the capacity is offered to all roles again`;
     await saveChanges(this.#tools, frameworkKey(object), [
@@ -175,11 +179,12 @@ export class FrameworkPasses {
    */
   async #trySizes(pass: Pass, owed: Owed): Promise<boolean> {
     const tools = this.#tools;
+    const taskCpuMillis = this.#taskCpuMillis(owed.want.id, owed.want.role);
     const plan = (want: Want, at: number) => {
-      const size = this.#sizesOf(want, pass.state())[at];
+      const size = this.#sizesOf(want, pass.state(), taskCpuMillis)[at];
       return size && planOffer(tools, pass.state(), want, { size, terms: this.#termsOf(owed) });
     };
-    for (const at of this.#sizesOf(owed.want, pass.state()).keys()) {
+    for (const at of this.#sizesOf(owed.want, pass.state(), taskCpuMillis).keys()) {
       if (pass.isSliceOver) await pass.yield();
       let want: Want | undefined = owed.want;
       let planned = plan(want, at);
@@ -198,8 +203,14 @@ export class FrameworkPasses {
     return false;
   }
 
-  #sizesOf(want: Want, { forecast }: GatheredState) {
-    return sizesOwed(want, forecast.shares ?? this.#tools.shares.now(), forecast.quota);
+  #sizesOf(want: Want, { forecast }: GatheredState, taskCpuMillis: number) {
+    const book = forecast.shares ?? this.#tools.shares.now();
+    return sizesOwed(want, book, { quota: forecast.quota, taskCpuMillis });
+  }
+
+  #taskCpuMillis(framework: string, role: string): number {
+    const { allocations } = this.#tools.allocation.snapshot().snapshot;
+    return this.#taskSizes.smallestCpuMillis(allocations, framework, role);
   }
 
   #termsOf({ want, sinceMs }: Owed): Terms {

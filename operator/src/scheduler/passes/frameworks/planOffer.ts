@@ -23,7 +23,14 @@ export const sharingsOf = ({ roles }: ShareBook, role: string): readonly Sharing
  * Returns the sizes of the offers that the framework's role is owed, in the order in which to try
  * them. The role's limits reduce the sizes only if `quota` is given.
  */
-export function sizesOwed(want: Want, book: ShareBook, quota?: QuotaUse): readonly Resources[] {
+export function sizesOwed(
+  want: Want,
+  book: ShareBook,
+  {
+    quota,
+    taskCpuMillis = 0,
+  }: { readonly quota?: QuotaUse | undefined; readonly taskCpuMillis?: number } = {},
+): readonly Resources[] {
   const { role, object, reach, unused, minimums } = want;
   const tier = tierOf(object);
   const unusedPart = (cover: Cover) =>
@@ -38,10 +45,14 @@ export function sizesOwed(want: Want, book: ShareBook, quota?: QuotaUse): readon
       boundAfter(spec.limits, quota.consumed.get(spec.path) ?? {}),
       boundAfter(spec.tierLimits?.[tier] ?? {}, quota.tierUse?.get(spec.path)?.[tier] ?? {}),
     ]);
+  // An offer includes all room that the victims free. If the entitlement does not cover one of the
+  // framework's tasks, the new task would be borrowed, and the victims' role would reclaim it again.
+  const entitlement = unusedPart('entitled');
+  const coversTask = (entitlement['cpus'] ?? taskCpuMillis) >= taskCpuMillis;
   return decideSizes({
     unit: reach.unit,
     guarantee: unusedPart('guaranteed'),
-    entitlement: isFair ? unusedPart('entitled') : {},
+    entitlement: isFair && coversTask ? entitlement : {},
     limits: limits ?? [],
     unused,
     minimums,
