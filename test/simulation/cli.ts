@@ -64,7 +64,8 @@ function report(result: RunResult, { scenario }: Run, options: CliOptions, tally
 
 function replayCommand(scenario: ScenarioName, seed: string, options: CliOptions): string {
   const plant = options.plant ?? options.fault;
-  const which = scenario === 'faults' && plant === undefined ? '' : ` --scenario ${scenario}`;
+  const which =
+    scenario === 'faults' && options.fault === undefined ? '' : ` --scenario ${scenario}`;
   return `npm run sim --${which} --seed ${seed}${plant === undefined ? '' : ` --plant ${plant}`} --verbose`;
 }
 
