@@ -104,9 +104,11 @@ export function decideServiceJob(facts: ServiceJobFacts): ServiceJobPlan {
 
 /** Returns the times at which the facts themselves call for another reconcile. */
 function dueTimes(facts: ServiceJobFacts): readonly (number | undefined)[] {
+  // A successor without a pending report has only just begun to wait, and its report wakes the job.
+  const restoreAtMs = facts.pendingReport === undefined ? [] : [...restoreTimes(facts).values()];
   const formerAtMs = [
     fallsBackAtMs(facts) ?? 0,
-    ...[...restoreTimes(facts).values()].flatMap((ms) => [ms, ms + LATE_PREEMPTION_MS]),
+    ...restoreAtMs.flatMap((ms) => [ms, ms + LATE_PREEMPTION_MS]),
   ];
   return [
     nextGivenUpMs(facts),

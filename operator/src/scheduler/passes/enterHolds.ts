@@ -116,6 +116,8 @@ function enterWhole(
 ): CheckedHold[] {
   const groups = new Set<TaskGroup>();
   const withFreeHold = new Set<string>();
+  // The room of a victim is already left out by the hold for which the victim is evicted.
+  const victims = requests.flatMap((request) => request.victims);
   const verdicts = requests.map((request): CheckedHold => {
     const pending = pendingGroupOf(workloads, request);
     const { replaces } = request;
@@ -126,9 +128,12 @@ function enterWhole(
     // that need no victims, and those members are entered in the forecast later.
     const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';
     const instance = { group, isPending: pending !== undefined, ignoresSpread };
-    const deferred = withFreeHold.has(request.agent) ? awaitedRoom(forecast, request, group) : {};
+    const deferred = withFreeHold.has(request.agent)
+      ? awaitedRoom(forecast, { ...request, victims }, group)
+      : {};
     const verdict = placeWhole(forecast, request, instance);
-    if (verdict.isFree === true && instance.isPending) withFreeHold.add(request.agent);
+    if (verdict.isFree === true && instance.isPending && request.victims.length === 0)
+      withFreeHold.add(request.agent);
     // The allocator subtracts each hold from the others. If this hold kept room that is not free
     // yet, the earlier instance could not start either, although its own room is free.
     if (!isEmpty(deferred)) return { ...verdict, target: request, state: 'waiting', deferred };
@@ -142,7 +147,7 @@ function enterWhole(
   return verdicts;
 }
 
-/** Returns the amounts that the instance needs from terminating tasks other than its victims. */
+/** Returns the amounts that the instance needs from terminating tasks that are not `request.victims`. */
 function awaitedRoom(forecast: Forecast, request: HoldRequest, group: TaskGroup): Resources {
   const agent = forecast.agents.get(request.agent);
   if (agent === undefined) return NO_RESOURCES;

@@ -59,12 +59,13 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
     if (replaced === count || (isSpent && replaced + failures.length > 0)) break;
     const successor = groupOf?.(old) ?? group;
     const terms = { times, fairShareVictims };
-    if (!hasVictims(state, successor, terms).now && usable.length === 0) break;
     // Once a search has failed on all agents, later searches examine only the old task's agent.
     // Ending the old task frees room on no other agent.
     const only = failures.length > 0 && groupOf === undefined && { agents: new Set([old.agent]) };
     const ending = inForecast(state, [old]);
     for (const task of ending) expectEnd(state, task);
+    // The rights to reclaim depend on what the role holds without the old task.
+    if (!hasVictims(state, successor, terms).now && usable.length === 0) break;
     const decision = state.gathered.beside(kept, () =>
       decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
     );
