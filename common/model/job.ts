@@ -61,13 +61,25 @@ export interface TaskGroup {
   readonly needsLinux?: boolean;
   /** True if the group stands for an offer to a framework. It stops no task by tier or priority. */
   readonly onlyReclaims?: boolean;
-  /**
-   * Set for the successor of one task that an update stops: the unreserved resources of that task.
-   * If the successor needs no more, guarantees and the rollback quota of other jobs do not delay it.
-   */
-  readonly replaces?: Resources | undefined;
+  /** Set for the successor of one task that an update stops. */
+  readonly replaces?: Replaced | undefined;
   /** Set if `minCount` tasks must be live together. Finished instances are already subtracted. */
   readonly gang?: { readonly minCount: number; readonly topologyKey?: string | undefined };
+}
+
+/** The quota that a successor takes over from its old task. It needs no permission to use it. */
+export interface Replaced {
+  /**
+   * The old task's resources outside reservations. If the successor needs no more, guarantees and
+   * the rollback quota of other jobs do not delay it.
+   */
+  readonly unreserved: Resources;
+  /**
+   * The amounts that still count against the role's limits, and against the limits of the
+   * successor's tier. Using them again adds nothing, so it is allowed even above a limit.
+   */
+  readonly inRole?: Resources | undefined;
+  readonly inTier?: Resources | undefined;
 }
 
 /** One pending instance. */

@@ -227,6 +227,7 @@ export class HandScheduling implements Scheduling {
       offers: accepted,
       tiers: this.#tiers,
       podSlots: this.podSlots(),
+      holds: [],
       reservations: () => this.reservationObjects,
     });
     const verdicts = operations.map((operation) =>

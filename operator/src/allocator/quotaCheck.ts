@@ -99,11 +99,15 @@ export const wouldExceed = (
   extra: Resources,
 ): QuotaExcess | null => limitExcesses(tree, role, extra)[0] ?? null;
 
-/** Like `wouldExceed`, but returns every exceeded limit, starting with the nearest role. */
+/**
+ * Like `wouldExceed`, but returns every exceeded limit, starting with the nearest role. A task
+ * exceeds no limit with amounts that it has `takenOver` from an old task of its role.
+ */
 export function limitExcesses(
   tree: RoleConsumption,
   role: RolePath,
   extra: Resources,
+  takenOver: Resources = {},
 ): readonly QuotaExcess[] {
   const excesses: QuotaExcess[] = [];
   const specs = specsByPath(tree.roles);
@@ -114,7 +118,7 @@ export function limitExcesses(
       const limit = amountOf(spec.limits, resource);
       const consumed = amountOf(tree.consumed.get(path) ?? {}, resource);
       const requested = amountOf(extra, resource);
-      if (requested > 0 && consumed + requested > limit)
+      if (requested > amountOf(takenOver, resource) && consumed + requested > limit)
         excesses.push({ role: spec.path, resource, limit, consumed, requested });
     }
   }

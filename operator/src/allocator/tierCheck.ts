@@ -59,11 +59,15 @@ export function chargeTier(use: Map<string, TierAmounts>, task: TierTask, adjust
 const held = (task: Pick<TierTask, 'resources' | 'revocable'>): Resources =>
   add(task.resources, task.revocable);
 
-/** Returns the tier limits that starting `task` would exceed, starting with the nearest role. */
+/**
+ * Returns the tier limits that starting `task` would exceed, starting with the nearest role. The task
+ * exceeds no limit with amounts that it has `takenOver` from an old task of its tier.
+ */
 export function tierExcesses(
   roles: readonly RoleSpec[],
   use: TierUse,
   task: TierTask,
+  takenOver: Resources = {},
 ): readonly TierExcess[] {
   const excesses: TierExcess[] = [];
   const { specs } = guaranteedRoles(roles);
@@ -75,7 +79,7 @@ export function tierExcesses(
       const limit = amountOf(limits, resource);
       const consumed = amountOf(use.get(path)?.[task.tier] ?? {}, resource);
       const requested = amountOf(asked, resource);
-      if (requested > 0 && consumed + requested > limit)
+      if (requested > amountOf(takenOver, resource) && consumed + requested > limit)
         excesses.push({ role: path, tier: task.tier, resource, limit, consumed, requested });
     }
   }
@@ -97,8 +101,8 @@ export class TierMeter {
     for (const task of live) this.take(task);
   }
 
-  excess(task: TierTask): TierExcess | null {
-    return tierExcesses(this.roles, this.use, task)[0] ?? null;
+  excess(task: TierTask, takenOver?: Resources): TierExcess | null {
+    return tierExcesses(this.roles, this.use, task, takenOver)[0] ?? null;
   }
 
   take(task: TierTask): void {

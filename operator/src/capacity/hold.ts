@@ -1,6 +1,6 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
-import type { Resources } from '../../../common/model/resources.ts';
+import { add, type Resources } from '../../../common/model/resources.ts';
 
 /**
  * Room on one agent that only one instance may use. The allocator charges a hold to its role like a
@@ -84,6 +84,15 @@ export const holdKey = ({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>)
   `${jobKey}#${instance}`;
 
 export const isUsable = ({ state }: Hold): boolean => state === 'usable';
+
+/**
+ * Returns the amounts that a task in the hold may use even above the limit of its tier. An update
+ * has checked them, and the tier has been charged for them since.
+ */
+export const checkedInTier = (hold: Hold | undefined, tier: Tier): Resources | undefined =>
+  hold?.purpose.unchecked === 'usable' && hold.tier === tier && isUsable(hold)
+    ? add(hold.resources, hold.revocable ?? {})
+    : undefined;
 
 export const isWhole = ({ purpose }: HoldTarget): boolean => purpose.covers === 'whole';
 

@@ -6,6 +6,7 @@ import { type TierExcess, TierMeter, type TierUse } from '../allocator/tierCheck
 import type { RoleSpec } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
+import { checkedInTier, type Hold } from './hold.ts';
 import { isLaunchCached, ledgerOf } from './ledger.ts';
 import { liveTierUse } from './liveTierUse.ts';
 import { roleTableOf } from './roleTable.ts';
@@ -48,12 +49,15 @@ export class TierGate {
 
   /**
    * Checks a Pod against the tier limits. If it may start, counts it and returns undefined.
-   * Otherwise returns the reason.
+   * Otherwise returns the reason. `holds` are the holds on the Pod's agent.
    */
-  admit(meter: TierMeter | undefined, pod: Pod): string | undefined {
+  admit(meter: TierMeter | undefined, pod: Pod, holds: readonly Hold[] = []): string | undefined {
     if (meter === undefined) return undefined;
     const task = taskViewOf(pod);
-    const excess = meter.excess(task);
+    const hold = holds.find(
+      (each) => each.jobKey === task.jobKey && each.instance === task.instance,
+    );
+    const excess = meter.excess(task, checkedInTier(hold, task.tier));
     if (excess === null) meter.take(task);
     else {
       const quota = this.#table().quotaOf.get(rolePath(excess.role));

@@ -72,7 +72,8 @@ export class Operations {
     const { tiers, frameworkReservations } = this.#options;
     const reservations = () => frameworkReservations.current();
     const podSlots = this.#podSlotsFor(framework, agent);
-    const room = new LaunchRoom({ offers, tiers, podSlots, reservations });
+    const holds = this.#options.holdsOn(agent);
+    const room = new LaunchRoom({ offers, tiers, podSlots, holds, reservations });
     const { pool } = room;
     const verdicts = operations.map((operation) =>
       operation.kind === 'launch'

@@ -3,7 +3,7 @@ import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../common/mod
 import { fits, max, type Resources } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
-import { type Hold, holdKey, isUsable, yieldsToHolds } from '../capacity/hold.ts';
+import { checkedInTier, type Hold, holdKey, isUsable, yieldsToHolds } from '../capacity/hold.ts';
 import type { Host } from './fitChecks.ts';
 import { GuaranteeGuard, type GuaranteeInput } from './guaranteeGuard.ts';
 import { inJobOrder, type JobShares } from './jobOrder.ts';
@@ -94,10 +94,7 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   for (const task of new Set([...served.values(), ...queue])) {
     if (placements.length === input.most) break;
     if (withoutRoom.has(task.group)) continue;
-    // A role is already charged for its holds. So a task that fits in its hold adds nothing to the
-    // role's consumption.
-    const replaces = withRoom.get(task)?.resources;
-    const request = replaces === undefined ? task.group : { ...task.group, replaces };
+    const request = requestIn(withRoom.get(task), task.group);
     if (quotaVeto(simulation.quota, request, CHECKS_AFTER_OFFER) !== undefined) continue;
     if (!nominations.has(task) && guards.some((hold) => isGuarded(hold, task.group))) continue;
     // Consecutive tasks of the same group reuse the ranking of the offers.
@@ -119,6 +116,15 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   }
   return placements;
 }
+
+/** A role is already charged for its holds, so a task that fits in its hold consumes no more. */
+const requestIn = (hold: Hold | undefined, group: TaskGroup): TaskGroup =>
+  hold === undefined
+    ? group
+    : {
+        ...group,
+        replaces: { unreserved: hold.resources, inTier: checkedInTier(hold, group.tier) },
+      };
 
 /**
  * Returns a predicate that tells whether a task with a hold should skip an agent. The task skips

@@ -1,5 +1,5 @@
 import type { AgentId } from '../../../common/model/ids.ts';
-import { type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
+import { type Replaced, type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
 import {
   add,
   amountOf,
@@ -16,7 +16,7 @@ import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { freeBackingOf, reclaimableOn } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
 import { patched } from '../allocator/patchedMap.ts';
-import { limitExcesses, type QuotaExcess, wouldExceed } from '../allocator/quotaCheck.ts';
+import { limitExcesses, type QuotaExcess } from '../allocator/quotaCheck.ts';
 import { type TierTask, tierExcesses } from '../allocator/tierCheck.ts';
 import type { AllocatorAgent, AllocatorSnapshot, RoleConsumption } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
@@ -82,14 +82,21 @@ const unreserved = ({
  * successor in a higher tier takes over nothing. The old task may have borrowed room that is
  * guaranteed to another role, and that role could not reclaim the room from the higher tier.
  */
-export const replacedBy = (
+export function replacedBy(
   { tier }: Pick<TaskGroup, 'tier'>,
   old: ChargedTask,
-): Resources | undefined => (TIER_RANK[tier] > TIER_RANK[old.tier] ? undefined : unreserved(old));
+): Replaced | undefined {
+  if (TIER_RANK[tier] > TIER_RANK[old.tier]) return undefined;
+  const inTier = tier === old.tier ? add(old.resources, old.revocable) : undefined;
+  return { unreserved: unreserved(old), inRole: unreserved(old), inTier };
+}
 
 /** True for a successor that adds nothing to the consumption of its role. */
 const needsNoMore = (request: QuotaRequest): boolean =>
-  request.replaces !== undefined && fits(unreserved(request), request.replaces);
+  request.replaces !== undefined && fits(unreserved(request), request.replaces.unreserved);
+
+const exceededLimits = (use: RoleConsumption, request: QuotaRequest): readonly QuotaExcess[] =>
+  limitExcesses(use, request.role, unreserved(request), request.replaces?.inRole);
 
 /**
  * Returns the rollback quotas that a task must not use. These are the rollback quotas of all other
@@ -146,7 +153,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     name: 'TierLimit',
     isAppliedToOffers: false,
     veto: ({ roles, tierUse }, request) => {
-      const excesses = tierExcesses(roles, tierUse ?? new Map(), request);
+      const excesses = tierExcesses(roles, tierUse ?? new Map(), request, request.replaces?.inTier);
       const [excess] = excesses;
       if (excess === undefined) return undefined;
       const isEasedBy = (task: ChargedTask): boolean =>
@@ -252,13 +259,11 @@ export function quotaVeto(
  * task exceeds the limit even without that quota, the check `RoleLimit` reports it instead.
  */
 export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean {
-  const { role } = request;
-  const resources = unreserved(request);
   return (
     use.kept.length > 0 &&
-    wouldExceed(withRollbackQuotas(use, rollbackQuotasAgainst(use, request)), role, resources) !==
-      null &&
-    wouldExceed(use, role, resources) === null
+    exceededLimits(withRollbackQuotas(use, rollbackQuotasAgainst(use, request)), request).length >
+      0 &&
+    exceededLimits(use, request).length === 0
   );
 }
 
@@ -267,9 +272,8 @@ function limitVeto(
   use: QuotaUse,
   request: QuotaRequest,
 ): QuotaVeto | undefined {
-  const { role } = request;
   const consumption = withRollbackQuotas(use, rollbackQuotasAgainst(use, request));
-  const excesses = limitExcesses(consumption, role, unreserved(request));
+  const excesses = exceededLimits(consumption, request);
   const [excess] = excesses;
   if (excess === undefined) return undefined;
   const counted = rollbackQuotasAgainst(use, request).filter((room) =>

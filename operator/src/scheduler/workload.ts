@@ -38,6 +38,8 @@ export interface Workload<Task extends Demand = Demand> {
   /** Preemption tries to leave the workload at least this many ready tasks. */
   readonly minAvailable?: number | undefined;
   readonly gang?: TaskGroup['gang'];
+  /** True while an update or a rollback replaces the workload's tasks. */
+  readonly isUpdating?: boolean;
   /**
    * Returns the latest time at which the workload's tasks are stopped, or infinity if they have no
    * time limit. If no task runs yet, the result assumes that the tasks start at `startMs`.

@@ -6,44 +6,72 @@ import { isReady, REACTION_MS } from './facts/facts.ts';
 import type { PodRecord } from './facts/podRecord.ts';
 import type { Quota } from './facts/quotas.ts';
 import { poolsWithin, totalOf } from './facts/reservations.ts';
+import { Vacancies } from './facts/vacancies.ts';
 
 /**
  * No launch passes a limit or a tier limit of its role or of a role above it. If several specs of a
- * Quota may be in effect, the highest limit counts.
- * Source: docs/concepts/roles-and-quotas.md and reservations.md.
+ * Quota may be in effect, the highest limit counts. In a role that is above a limit already, an
+ * update may reuse the quota of an old task, unless another launch has used it.
+ * Source: docs/concepts/roles-and-quotas.md and reservations.md; docs/guide/updates.md.
  */
-export const limits = (books: Books): Check => ({
-  *onPod(change) {
-    if (!isLaunch(change)) return;
-    const { facts, quotas } = books;
-    const { after: launched, by } = change;
-    for (const specs of quotas.certain) {
-      const role = specs[0]?.role ?? '';
-      if (!isWithin(launched.role, role)) continue;
-      const tasks = facts
-        .knownTo(by)
-        .filter((record) => isWithin(record.role, role) && !facts.isLost(record));
-      const { tier } = launched;
-      for (const name of namesIn(launched.amounts)) {
-        const describe = (payer: string, used: number, limit: number): string =>
-          `${by} launched ${podKey(launched.pod)}: ${payer} has ${show(name, used)} of ${show(name, limit)}`;
-        const limit = Math.max(...specs.map((spec) => spec.limits[name] ?? Infinity));
-        const used = leastConsumed(books, { role, tasks, name });
-        if (used > limit && !isInReservation(books, launched, name))
-          yield { kind: 'a role passes its limit', message: describe(`role ${role}`, used, limit) };
-        const tierLimit = Math.max(
-          ...specs.map((spec) => spec.tierLimits[tier]?.[name] ?? Infinity),
-        );
-        const inTier = sum(tasks, (task) => (task.tier === tier ? task.amounts[name] : 0));
-        if (inTier > tierLimit)
-          yield {
-            kind: 'a tier passes its limit',
-            message: describe(`tier ${tier} of role ${role}`, inTier, tierLimit),
-          };
+export function limits(books: Books): Check {
+  const { facts, quotas } = books;
+  const vacancies = new Vacancies(facts);
+  return {
+    *onPod(change) {
+      vacancies.note(change);
+      if (!isLaunch(change)) return;
+      const { after: launched, by } = change;
+      const old = vacancies.fill(launched);
+      for (const specs of quotas.certain) {
+        if (!isWithin(launched.role, specs[0]?.role ?? '')) continue;
+        for (const name of namesIn(launched.amounts))
+          for (const bound of boundsOn(books, { specs, launched, name, by })) {
+            const { kind, payer, used, limit, chargeOf } = bound;
+            if (old !== undefined && chargeOf(launched) <= chargeOf(old)) continue;
+            vacancies.forfeit((ended) => chargeOf(ended) > 0 && used + chargeOf(ended) > limit);
+            const message = `${by} launched ${podKey(launched.pod)}: ${payer} has ${show(name, used)} of ${show(name, limit)}`;
+            if (used > limit) yield { kind, message };
+          }
       }
-    }
-  },
-});
+    },
+  };
+}
+
+interface Launch {
+  readonly specs: readonly Quota[];
+  readonly launched: PodRecord;
+  readonly name: Resource;
+  readonly by: string;
+}
+
+/** Yields the limit and the tier limit of a Quota on one resource, with the use after the launch. */
+function* boundsOn(books: Books, { specs, launched, name, by }: Launch) {
+  const { facts } = books;
+  const { tier } = launched;
+  const role = specs[0]?.role ?? '';
+  const amountIn = (task: PodRecord): number =>
+    isWithin(task.role, role) ? (task.amounts[name] ?? 0) : 0;
+  const tasks = facts
+    .knownTo(by)
+    .filter((task) => isWithin(task.role, role) && !facts.isLost(task));
+  if (!isInReservation(books, launched, name))
+    yield {
+      kind: 'a role passes its limit',
+      payer: `role ${role}`,
+      used: leastConsumed(books, { role, tasks, name }),
+      limit: Math.max(...specs.map((spec) => spec.limits[name] ?? Infinity)),
+      chargeOf: (task: PodRecord) => Math.max(0, amountIn(task) - (task.reserved[name] ?? 0)),
+    };
+  const inTier = (task: PodRecord): number => (task.tier === tier ? amountIn(task) : 0);
+  yield {
+    kind: 'a tier passes its limit',
+    payer: `tier ${tier} of role ${role}`,
+    used: sum(tasks, inTier),
+    limit: Math.max(...specs.map((spec) => spec.tierLimits[tier]?.[name] ?? Infinity)),
+    chargeOf: inTier,
+  };
+}
 
 interface Use {
   readonly role: string;

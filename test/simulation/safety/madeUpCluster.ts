@@ -19,6 +19,8 @@ const nodeStatus = (ready: string, nowMs: number, pods = '110') => ({
 
 interface Launch {
   readonly node?: string;
+  /** Default: the size of the job's tasks. */
+  readonly cpus?: number;
   readonly annotations?: { readonly [name: string]: string };
 }
 
@@ -75,9 +77,9 @@ export class MadeUpCluster {
   }
 
   /** Creates the running task `JOB-INSTANCE`, or `JOB-INSTANCE-SUFFIX`. */
-  launch(name: string, { node = 'node-1', annotations = {} }: Launch = {}): void {
+  launch(name: string, { node = 'node-1', annotations = {}, ...size }: Launch = {}): void {
     const [job = '', instance = ''] = name.split('-');
-    const { role = '', tier = '', cpus } = this.#jobs.get(job) ?? {};
+    const { role = '', tier = '', cpus } = { ...this.#jobs.get(job), ...size };
     const labels = {
       [LABEL.framework]: 'mezzo',
       [LABEL.jobUid]: this.api.get(SERVICE_JOBS, keyFor(SERVICE_JOBS, job)).metadata.uid,

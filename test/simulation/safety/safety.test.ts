@@ -91,6 +91,23 @@ describe('limits', () => {
     expect(cluster.found).toEqual([...expected, ...PASSED]);
   });
 
+  test.each([
+    { name: 'reuses its quota', intent: 'restart', between: [], cpus: 1, expected: [] },
+    { name: 'follows no update', intent: 'kill', between: [], cpus: 1, expected: PASSED },
+    { name: 'is larger', intent: 'restart', between: [], cpus: 2, expected: PASSED },
+    { name: 'lost its quota', intent: 'restart', between: ['other-0'], cpus: 1, expected: PASSED },
+  ] as const)('judges a successor above a limit that $name', async (row) => {
+    for (const name of ['web', 'other']) cluster.job(name, { cpus: 1 });
+    cluster.launch('web-0');
+    cluster.quota('eng', { limits: { cpus: row.between.length }, force: true });
+    await cluster.lead(30);
+    cluster.stop('web-0', row.intent);
+    cluster.end('web-0');
+    for (const name of row.between) cluster.launch(name);
+    cluster.launch('web-0-next', { cpus: row.cpus });
+    expect(cluster.found).toEqual(row.expected);
+  });
+
   test('an idle reservation is consumed, and a task in it starts above the limit', () => {
     cluster.quota('eng', { limits: { cpus: 1 }, force: true });
     reserve('eng', 2);

@@ -131,6 +131,7 @@ export class JobWorkloads implements WorkloadSource {
       priority: spec.priority ?? 0,
       minAvailable: minAvailableOf(job),
       gang: gangOf(job),
+      isUpdating: isUpdating(job),
       deadlineMs: kind === 'AdhocJob' ? (nowMs) => deadlineIn(world, job, nowMs) : undefined,
       isPendingKnown: this.#reconciled.has(key),
       // The instances of a deleted job must not start for a new job with the same name.
@@ -174,6 +175,9 @@ function needsInstance({ metadata, spec, status = {} }: JobObject, instance: num
     ? decodeIndexRanges(status.numbers).has(instance)
     : instance < desired;
 }
+
+const isUpdating = ({ status = {} }: JobObject): boolean =>
+  'update' in status && status.update?.state.startsWith('ROLLING_') === true;
 
 const minAvailableOf = ({ spec }: JobObject): number | undefined =>
   'sla' in spec ? spec.sla?.minAvailable : undefined;

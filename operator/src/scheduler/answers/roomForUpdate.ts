@@ -149,7 +149,7 @@ export function hasRoomOnlyFor(
 ): boolean {
   const simulation = simulateWithout(sources, target, { victims: [], holdsOf: target.jobKey });
   const hasRoom = (group: TaskGroup): boolean =>
-    decidePendingReport(simulation, { ...group, replaces: former.resources }).fits;
+    decidePendingReport(simulation, { ...group, replaces: { unreserved: former.resources } }).fits;
   const canPreempt = (group: TaskGroup): boolean =>
     (sources.preemption?.propose(group, []).plans.length ?? 0) > 0;
   if (hasRoom(target)) return false;

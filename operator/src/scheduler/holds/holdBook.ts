@@ -1,3 +1,4 @@
+import type { Replaced } from '../../../../common/model/job.ts';
 import {
   fits,
   isEmpty,
@@ -17,8 +18,8 @@ export interface HoldRequest extends HoldTarget {
   readonly needs?: Resources;
   /** The live tasks that must end before the instance can start. */
   readonly victims: readonly TaskView[];
-  /** The resources of the old task that this instance replaces in an update. */
-  readonly replaces?: Resources | undefined;
+  /** The quota that this instance takes over from its old task in an update. */
+  readonly replaces?: Replaced | undefined;
 }
 
 /** One reason to hold room, such as preemptions. It adds its hold requests to a `HoldBook`. */

@@ -1,25 +1,17 @@
-import { BoundedMap } from '../../../../common/model/boundedMap.ts';
-import {
-  fits,
-  max,
-  min,
-  NO_RESOURCES,
-  type Resources,
-} from '../../../../common/model/resources.ts';
+import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
-import { type AgentFigures, allocationsOn } from '../../capacity/snapshot.ts';
+import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import { replacedBy } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
-import { isReplaced, type Successor, successorOf } from '../../tasks/successor.ts';
-import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import type { Workload, Workloads } from '../workload.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
+import { type Replacement, watchReplacements } from './replacements.ts';
 
 /** Maximum time for which room is held for the successor after the old task has ended. */
 const MAX_VACANT_MS = 10_000;
@@ -32,7 +24,6 @@ const MAX_GUEST_VACANT_MS = 60_000;
  * room of a larger successor is free again until the task has ended.
  */
 const MAX_STOPPING_MS = 60_000;
-const MAX_REPLACEMENTS = 10_000;
 
 /**
  * The reasons for which an agent may be closed and still take a successor; `undefined` means that it
@@ -56,29 +47,14 @@ export function agentTakingSuccessors(
   return MAY_TAKE_SUCCESSOR.has(figures?.agent.unschedulableReason) ? figures : undefined;
 }
 
+const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boolean =>
+  isEmpty(resources) && isEmpty(revocable);
+
 interface Options {
   readonly world: Pick<World, 'pods' | 'nodes' | 'quotas'>;
   readonly workloads: Pick<Workloads, 'get'>;
   readonly clock: Clock;
   readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
-}
-
-/** A task that an update has stopped, and whose successor does not exist yet. */
-interface Replacement {
-  readonly jobKey: string;
-  /** The old task when it was first seen stopping. */
-  readonly old: TaskView;
-  readonly successor: Successor;
-  /** Monotonic times at which the old task was first seen stopping, and first seen ended. */
-  readonly stoppedMs: number;
-  endedMs?: number;
-  /** True if, at some time since the stop, this leader did not hold all room of the successor. */
-  hasGap: boolean;
-  /** The room that the successor last had, and the figures from which it was computed. */
-  room?: Pick<AgentFigures, 'agent' | 'ledger'> & {
-    readonly resources: Resources;
-    readonly slots: number;
-  };
 }
 
 /**
@@ -90,23 +66,11 @@ interface Replacement {
  */
 export class SuccessorHolds implements HoldSource {
   readonly #options: Options;
-  readonly #replacements = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
+  readonly #replacements: ReturnType<typeof watchReplacements>;
 
   constructor(options: Options) {
     this.#options = options;
-    const { pods } = options.world;
-    // The old Pods are read first, so that each successor that exists already ends its hold.
-    const { old = [], others = [] } = Object.groupBy(pods.list(), (pod) =>
-      isReplaced(pod) ? 'old' : 'others',
-    );
-    if (old.length > 0) for (const pod of [...old, ...others]) this.#see(pod, { hasGap: true });
-    pods.subscribe((event) => {
-      const isNews =
-        event.kind === 'added' ||
-        (event.kind === 'modified' && event.previous.guest?.isGated === true) ||
-        (event.kind === 'modified' && isReplaced(event.object) && !isReplaced(event.previous));
-      if (isNews) this.#see(event.object, { hasGap: false });
-    });
+    this.#replacements = watchReplacements(options);
   }
 
   /** The cost depends only on the number of updates in progress. */
@@ -114,25 +78,29 @@ export class SuccessorHolds implements HoldSource {
     const byJob = Map.groupBy(this.#replacements.values(), ({ jobKey }) => jobKey);
     for (const [jobKey, replacements] of byJob) {
       const workload = this.#options.workloads.get(jobKey);
-      const pending = new Map(workload?.pending.map(({ task }) => [task.instance, task.group]));
+      const pending = new Map(workload?.pending.map((demand) => [demand.task.instance, demand]));
       for (const replacement of replacements) {
         const { old, successor } = replacement;
         const { instance } = old;
         const live = this.#liveTask(replacement);
         if (live === undefined) replacement.endedMs ??= this.#options.clock.monotonicMs();
-        if (this.#isOver(replacement, workload, pending.has(instance))) {
+        replacement.dueMs = pending.get(instance)?.notBeforeMs ?? replacement.dueMs;
+        if (this.#isOver(replacement, workload, pending.get(instance))) {
           this.release({ jobKey, instance });
           continue;
         }
         // The template may have changed again since the task was stopped.
-        const { resources, revocable } = pending.get(instance) ?? successor;
+        const { resources, revocable } = pending.get(instance)?.task.group ?? successor;
         const { role, tier } = workload ?? old;
         const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
         const victims = live === undefined ? [] : [live];
-        const replaces = replacedBy({ tier }, old);
+        const quota = replacedBy({ tier }, old);
+        const replaces = quota && replacement.hasLapsed ? { unreserved: quota.unreserved } : quota;
         const whole = { ...target, instance, resources, revocable, victims, replaces };
         const request = this.#requestOf(whole, replacement);
         if (request === undefined || !isWhole(request)) replacement.hasGap = true;
+        if (live === undefined && (request === undefined || holdsNothing(request)))
+          replacement.hasLapsed = true;
         if (request !== undefined) book.add(request);
       }
     }
@@ -145,7 +113,7 @@ export class SuccessorHolds implements HoldSource {
 
   /** Returns the request for all room of the successor, or else for the room of the old task. */
   #requestOf(whole: HoldRequest, replacement: Replacement): HoldRequest | undefined {
-    const { old, successor, hasGap } = replacement;
+    const { old, successor, hasGap, hasLapsed } = replacement;
     const [live] = whole.victims;
     const isLarger = !fits(whole.resources, old.resources);
     // No update has checked the quota for a guest that has grown, so it waits like a new Pod.
@@ -157,7 +125,7 @@ export class SuccessorHolds implements HoldSource {
     if (isChecked && this.#hasRoom(whole, replacement)) {
       const stoppingMs = this.#options.clock.monotonicMs() - replacement.stoppedMs;
       if (live !== undefined && stoppingMs >= MAX_STOPPING_MS) return undefined;
-      const isLate = isLarger && hasGap && this.#options.world.quotas.size > 0;
+      const isLate = (hasLapsed || (isLarger && hasGap)) && this.#options.world.quotas.size > 0;
       return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
     }
     if (whole.tier === 'revocable') return undefined;
@@ -169,18 +137,6 @@ export class SuccessorHolds implements HoldSource {
     return { ...part, resources: NO_RESOURCES };
   }
 
-  /** Notes a Pod that an update stops. Any other live Pod of the instance is the successor. */
-  #see(pod: Pod, { hasGap }: Pick<Replacement, 'hasGap'>): void {
-    const old = chargedTaskOf(pod);
-    if (old?.jobKey === undefined) return;
-    const { jobKey } = old;
-    const key = holdKey({ jobKey, instance: old.instance });
-    if (isReplaced(pod)) {
-      const stoppedMs = this.#options.clock.monotonicMs();
-      this.#replacements.set(key, { jobKey, old, successor: successorOf(old), stoppedMs, hasGap });
-    } else if (!old.terminal) this.#replacements.delete(key);
-  }
-
   #liveTask({ old }: Replacement): TaskView | undefined {
     const pod = this.#options.world.pods.get(old.pod.metadata);
     if (pod === undefined || pod.metadata.uid !== old.pod.metadata.uid) return undefined;
@@ -189,9 +145,9 @@ export class SuccessorHolds implements HoldSource {
   }
 
   #isOver(
-    { old, successor, endedMs }: Replacement,
+    { old, successor, endedMs, dueMs, hasFailed }: Replacement,
     workload: Workload | undefined,
-    isPending: boolean,
+    pending: Demand | undefined,
   ): boolean {
     const vacantMs = endedMs === undefined ? 0 : this.#options.clock.monotonicMs() - endedMs;
     if (old.pod.guest !== undefined) {
@@ -201,8 +157,12 @@ export class SuccessorHolds implements HoldSource {
     }
     if (workload === undefined || workload.uid !== old.jobUid) return true;
     if (endedMs === undefined) return false;
-    const maxMs = successor.needsVictims === true ? MAX_PREEMPTING_VACANT_MS : MAX_VACANT_MS;
-    return vacantMs >= maxMs || !(isPending || workload.needs(old.instance));
+    if (pending === undefined && !workload.needs(old.instance)) return true;
+    if (hasFailed) {
+      const isOverdue = this.#options.clock.nowMs() - (dueMs ?? 0) >= MAX_VACANT_MS;
+      return workload.isUpdating !== true || (isOverdue && vacantMs >= MAX_VACANT_MS);
+    }
+    return vacantMs >= (successor.needsVictims === true ? MAX_PREEMPTING_VACANT_MS : MAX_VACANT_MS);
   }
 
   /** False if the successor cannot start on the agent. A hold there would only use up its quota. */

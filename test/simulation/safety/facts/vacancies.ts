@@ -1,0 +1,46 @@
+import { LABEL } from '../../../../common/model/labels.ts';
+import type { Facts, PodChange } from './facts.ts';
+import { instanceOf, type PodRecord, stopIntent } from './podRecord.ts';
+
+/** The last instances of an update are stopped, started and watched within this time. */
+const WATCH_MS = 60_000;
+
+const slotOf = (record: PodRecord): string => `${record.owner} ${instanceOf(record)}`;
+const templateOf = ({ pod }: PodRecord) => pod.metadata.labels?.[LABEL.templateHash];
+
+/** The tasks that have ended during an update, and whose quota nobody has used since. */
+export class Vacancies {
+  readonly #facts: Facts;
+  readonly #bySlot = new Map<string, PodRecord>();
+
+  constructor(facts: Facts) {
+    this.#facts = facts;
+  }
+
+  note({ before, after }: PodChange): void {
+    const isEnd = before?.endedMs === undefined && after.endedMs !== undefined;
+    if (!isEnd || after.kind !== 'task') return;
+    if (stopIntent(after) === 'restart' || this.#hasFailedInUpdate(after))
+      this.#bySlot.set(slotOf(after), after);
+  }
+
+  /** Returns the old task whose quota a new task takes over, if there is one. */
+  fill(launched: PodRecord): PodRecord | undefined {
+    const old = this.#bySlot.get(slotOf(launched));
+    this.#bySlot.delete(slotOf(launched));
+    return old;
+  }
+
+  /** Forgets the old tasks whose quota another launch has used. */
+  forfeit(isUsed: (old: PodRecord) => boolean): void {
+    for (const [slot, old] of this.#bySlot) if (isUsed(old)) this.#bySlot.delete(slot);
+  }
+
+  /** An update is in progress if a task with another template still runs, or has just been replaced. */
+  #hasFailedInUpdate(task: PodRecord): boolean {
+    const sinceMs = this.#facts.nowMs - WATCH_MS;
+    const isOther = (other: PodRecord): boolean =>
+      templateOf(other) !== templateOf(task) && (other.endedMs ?? Infinity) >= sinceMs;
+    return task.stopped === undefined && this.#facts.podsOf(task.owner ?? '').some(isOther);
+  }
+}

@@ -1,0 +1,81 @@
+import { describe, expect, test } from '@jest/globals';
+import { QUOTAS, RESERVATIONS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { Shop } from './shop.ts';
+
+const template = (cpus: string, mem = '64Mi') => ({ image: 'good:2', resources: { cpus, mem } });
+
+/** Each entry puts `shop`, which has four instances of 1 CPU in role `eng`, above a limit. */
+const CAUSES = {
+  'a Reservation of another team': async ({ all, clock }: Shop) => {
+    all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
+    all.make(ROLES, 'eng.db', { path: 'eng/db' });
+    await clock.advance(5_000);
+    all.make(RESERVATIONS, 'db', { role: 'eng/db', agent: 'node-1', resources: { cpus: '4' } });
+  },
+  'a forced limit': ({ all }: Shop) =>
+    all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '2' }, force: true }),
+  'a forced tier limit': ({ all }: Shop) => {
+    const tierLimits = [{ tier: 'preemptible', limits: { cpus: '2' } }];
+    all.make(QUOTAS, 'eng', { role: 'eng', tierLimits, force: true });
+  },
+};
+
+/** Also adds a job of the same role, which waits for any quota that comes free. */
+async function aboveLimit(cause: (shop: Shop) => unknown): Promise<Shop> {
+  const shop = new Shop({ update: { watchSeconds: 5 } });
+  await shop.untilRolledOut('good:1');
+  await cause(shop);
+  await shop.clock.advance(20_000);
+  shop.all.make(SERVICE_JOBS, 'rival', { role: 'eng', template: template('1') });
+  return shop;
+}
+
+const four = (image: string) => Array.from({ length: 4 }, () => image);
+
+describe.each(Object.entries(CAUSES))('above a limit because of %s', (_name, cause) => {
+  test.each([1, 4])('an update of equal size goes on, %i at a time', async (batchSize) => {
+    const shop = await aboveLimit(cause);
+    shop.change({ image: 'good:2', update: { batchSize } });
+    await shop.untilRolledOut('good:2');
+    expect(shop.images).toEqual(four('good:2'));
+  });
+
+  test('an update may grow in a resource that has no limit', async () => {
+    const shop = await aboveLimit(cause);
+    shop.change({ template: template('1', '128Mi') });
+    await shop.untilRolledOut('good:2');
+    expect(shop.images).toEqual(four('good:2'));
+  });
+
+  test('an update that needs more is held, and stops nothing', async () => {
+    const shop = await aboveLimit(cause);
+    shop.change({ template: template('1100m') });
+    await shop.clock.advance(60_000);
+    expect(shop.report).toMatch(/^UpdateHeld: .*limit/);
+    expect(shop.fewestReady).toBe(4);
+  });
+
+  test.each(['crashes:2', 'hangs:2'])('%s rolls back to all four instances', async (image) => {
+    const shop = await aboveLimit(cause);
+    shop.change({ image, update: { progressDeadlineSeconds: 60 } });
+    await shop.until('it has rolled back', shop.state('ROLLED_BACK'), 600_000);
+    expect(shop.images).toEqual(four('good:1'));
+  });
+
+  test('a new leader starts the successor of a task that ended while nobody led', async () => {
+    const shop = await aboveLimit(cause);
+    shop.stopMs.set('good:1', 3_000);
+    shop.change({ image: 'good:2' });
+    await shop.until('one stops', () => shop.ready().length === 3);
+    shop.replaceOperator('two');
+    await shop.untilRolledOut('good:2');
+    expect(shop.images).toEqual(four('good:2'));
+  });
+
+  test('an instance that is lost outside an update is not replaced', async () => {
+    const shop = await aboveLimit(cause);
+    await shop.lose(1);
+    await shop.clock.advance(60_000);
+    expect(shop.ready()).toHaveLength(3);
+  });
+});
