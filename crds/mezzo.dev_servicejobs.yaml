@@ -2567,6 +2567,12 @@ spec:
                         limits the wait.
                       type: string
                       maxLength: 64
+                    noSurgeFor:
+                      description: >-
+                        Hash of the template for which the extra instances were stopped, because the other
+                        instances needed their room.
+                      type: string
+                      maxLength: 63
                     held:
                       description: >-
                         Resources that the tasks held when the update began. This much of the quota limit of

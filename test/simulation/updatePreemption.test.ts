@@ -56,6 +56,50 @@ function protect(shop: Shop, job: string, maxUnavailable: number): void {
 
 const refuseEvictions = (what: string) => (what.startsWith('evict') ? 'not now' : undefined);
 
+test.each([0, 12_000])(
+  'a later job does not take the victims of a successor whose old task stops in %i ms',
+  async (stopMs) => {
+    const shop = await productionShop(1, 4);
+    shop.all.api.patch(NODES, { name: 'node-2' }, 'merge', { spec: { unschedulable: false } });
+    cordon(shop, 'node-1');
+    await addJob(shop, 'train', { template: template(8, 'good:t') });
+    shop.stopMs.set('good:1', stopMs);
+    const rival = { role: 'ml', tier: 'production', template: template(8, 'good:r') };
+    shop.all.make(SERVICE_JOBS, 'rival', rival);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.clock.advance(60_000);
+    expect(shop.images).toEqual(['good:2']);
+  },
+);
+
+describe('an extra instance whose quota the larger instances need', () => {
+  async function growUnder(limit: number, spec: object = {}): Promise<Shop> {
+    const shop = await productionShop(3, 1, 2);
+    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: `${limit}` } });
+    await shop.clock.advance(5_000);
+    shop.change({ template: template(2, 'good:2'), update: { maxSurge: 1 }, ...spec });
+    await shop.clock.advance(150_000);
+    return shop;
+  }
+
+  test('stops, and the update ends', async () => {
+    const shop = await growUnder(6);
+    expect([shop.images, shop.fewestReady]).toEqual([['good:2', 'good:2', 'good:2'], 2]);
+    expect(shop.job.status?.update?.state).toBe('ROLLED_FORWARD');
+  });
+
+  test('stays if sla.minAvailable needs it', async () => {
+    const shop = await growUnder(6, { sla: { minAvailable: 3 } });
+    expect([shop.ready().length, shop.fewestReady]).toEqual([4, 3]);
+    expect(shop.report).toMatch(/^UpdateHeld/);
+  });
+
+  test('stays while the limit has room for all', async () => {
+    const shop = await growUnder(8);
+    expect([shop.images, shop.fewestReady]).toEqual([['good:2', 'good:2', 'good:2'], 3]);
+  });
+});
+
 describe('an update to a larger size on a full node', () => {
   /** `shop` has 4 CPUs of node-1, and two tasks of `train` have the rest. */
   async function besideTraining(spec: object = {}): Promise<Shop> {
@@ -179,14 +223,19 @@ test('the former template preempts for a stopped instance whose node has been co
   expect([readyImages(shop), readyImages(shop, 'train')]).toEqual([['good:1'], []]);
 });
 
-test('a successor keeps the old room while another job of its role preempts beside it', async () => {
+test('a successor keeps the old room while a job of higher priority takes its victims', async () => {
   const shop = await productionShop(1, 4);
   await addJob(shop, 'quick', { template: template(2, 'good:quick') });
   await addJob(shop, 'slow', { template: template(2, 'good:slow') });
   shop.stopMs.set('good:1', 3_000).set('good:slow', 4_000);
   shop.change({ template: template(6, 'good:2') });
   await shop.until('it is stopped', () => readyImages(shop).length === 0);
-  await addJob(shop, 'rival', { role: 'eng', tier: 'production', template: template(4) });
+  await addJob(shop, 'rival', {
+    role: 'eng',
+    tier: 'production',
+    priority: 5,
+    template: template(4),
+  });
   expect([readyImages(shop), readyImages(shop, 'rival')]).toEqual([['good:1'], ['good:1']]);
 });
 

@@ -42,6 +42,10 @@ export const UpdateStatus = z
     stalledAt: time(
       'When the update began to wait for capacity or a webhook. Set only if maxWaitSeconds limits the wait.',
     ).optional(),
+    noSurgeFor: text(
+      63,
+      'Hash of the template for which the extra instances were stopped, because the other instances needed their room.',
+    ).optional(),
     held: ResourceAmounts.optional().describe(
       'Resources that the tasks held when the update began. This much of the quota limit of the role is set aside for a rollback.',
     ),

@@ -16,6 +16,8 @@ export interface ReplaceableInput<Task extends ExistingTask> {
    * successors.
    */
   readonly leaving: readonly Task[];
+  /** Tasks that would be stopped first, and would get no successor. */
+  readonly dropped?: readonly Task[] | undefined;
   /** The number of instances whose old task has ended and whose successor still needs room. */
   readonly owed: number;
   /** Returns the needs of one task's successor, if they differ between the instances. */
@@ -56,7 +58,7 @@ export interface UnplacedSuccessor {
 export function decideReplaceable<Task extends ExistingTask>(
   simulation: Simulation,
   group: TaskGroup,
-  { candidates, count, leaving, owed, groupOf }: ReplaceableInput<Task>,
+  { candidates, count, leaving, dropped = [], owed, groupOf }: ReplaceableInput<Task>,
 ): Replaceable<Task> {
   const agents = new Map<Task, AgentId>();
   const unplaced = () =>
@@ -73,6 +75,7 @@ export function decideReplaceable<Task extends ExistingTask>(
   const placeAny = successorPlacer(simulation, group);
   const placeSuccessor = (old: Task): AgentId | undefined =>
     groupOf === undefined ? placeAny(old) : successorPlacer(simulation, groupOf(old))(old);
+  for (const task of dropped) simulation.remove(task);
   for (const old of leaving) {
     simulation.remove(old);
     if (placeSuccessor(old) === undefined) simulation.undo();

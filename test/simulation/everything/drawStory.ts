@@ -40,6 +40,8 @@ class Author {
   readonly #nodes: NodePlan[] = [];
   /** The jobs as their owners last wrote them, by name. */
   readonly #jobs = new Map<string, JobPlan>();
+  /** The role that has a limit from the start, if any. */
+  #limited: string | undefined;
 
   constructor(rng: Rng) {
     this.#rng = rng;
@@ -132,7 +134,9 @@ class Author {
       agent: this.#pick(this.#nodes).name,
     };
     return [
-      ...this.#some([0, 1, 1, 1], () => quota(this.#pick([WEB, WEB, 'eng']), { limits })),
+      ...this.#some([0, 1, 1, 1], () =>
+        quota((this.#limited = this.#pick([WEB, WEB, 'eng'])), { limits }),
+      ),
       ...this.#some([0, 1, 1, 1], () =>
         quota(this.#pick(['data', TRAINING, TRAINING, SPARK]), { guarantees }),
       ),
@@ -235,6 +239,11 @@ class Author {
     const draws = this.#some([1, 2, 2, 3], () => this.#pick<() => Event>(others));
     for (const draw of [() => this.#grow('shop'), () => this.#reclaimer()])
       draws.splice(this.#rng.int(draws.length + 1), 0, draw);
+    if (this.#chance(0.15))
+      draws.push(
+        () => this.#forceLimit(),
+        () => this.#restartShop(),
+      );
     return draws.map((draw, index) => ({
       ...draw(),
       ...(index === 0 && { startsFaults: true }),
@@ -244,6 +253,18 @@ class Author {
 
   #services(): JobPlan[] {
     return [...this.#jobs.values()].filter(({ isAdhoc, isGuest }) => !isAdhoc && !isGuest);
+  }
+
+  /** An administrator forces the limit of the services' role down to the size of one task. */
+  #forceLimit(): Event {
+    const { cpus } = this.#jobs.get('shop') as JobPlan;
+    const spec = { role: WEB, limits: { cpus: Math.ceil(cpus) }, force: true };
+    const kind = this.#limited === WEB ? 'edit' : 'create';
+    return { changes: [{ kind, of: 'quota', name: objectName(WEB), spec }] };
+  }
+
+  #restartShop(): Event {
+    return { changes: [{ kind: 'restart', name: 'shop' }] };
   }
 
   /** Updates a service to a larger size. */

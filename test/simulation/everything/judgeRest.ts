@@ -57,12 +57,18 @@ function judgeFallback(scene: Scene, job: SharedJob, formerCpus = cpus(job)): re
 const readyMessage = ({ status }: SharedJob): string =>
   status.conditions?.find(({ type }) => type === 'Ready')?.message ?? '';
 
-/** The update may take the instances in any order, so it is due only if each successor has room. */
+/**
+ * The update may take the instances in any order, so it is due only if each successor has room. The
+ * room of the job's extra instances counts as free.
+ */
 function judgeUpdate(scene: Scene, job: SharedJob): readonly Finding[] {
   const old = activeTasks(scene, job).filter((pod) => cpus(pod) !== cpus(job));
+  const extra = activeTasks(scene, job)
+    .filter((pod) => !old.includes(pod))
+    .slice(Math.max(0, job.instances - old.length));
   const rooms = old.map((replaced) =>
     roomFor(
-      dropping(scene, (pod) => pod === replaced),
+      dropping(scene, (pod) => pod === replaced || extra.includes(pod)),
       job,
     ),
   );

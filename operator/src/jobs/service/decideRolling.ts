@@ -144,6 +144,7 @@ function advance(facts: ServiceJobFacts, job: JobInstances, underWay: ActiveUpda
     ...(verdict.failed === '' ? {} : { failed: verdict.failed }),
     ...(verdict.unproven === undefined ? {} : { unproven: verdict.unproven }),
     ...(stall.stalledAt === undefined ? {} : { stalledAt: stall.stalledAt }),
+    ...(progress.endsSurge && { noSurgeFor: facts.templateHash }),
   };
   const plan = proceed(facts, job, { progress, end, judged });
   return { ...plan, nextWakeMs: earliest([plan.nextWakeMs, verdict.nextWakeMs, stall.dueMs]) };

@@ -9,7 +9,7 @@ import type { ServiceJobFacts } from './types.ts';
  * agent, because the new instance would wait for the old.
  */
 export function maxExtraInstances(facts: ServiceJobFacts): number {
-  const { instances = 1, strictNumbers, update, sla, podTemplate } = facts.spec;
+  const { instances = 1, strictNumbers, update, podTemplate } = facts.spec;
   const isHeld =
     facts.stopping ||
     facts.fault !== undefined ||
@@ -17,9 +17,13 @@ export function maxExtraInstances(facts: ServiceJobFacts): number {
     facts.perAgent !== undefined ||
     facts.exclusiveClaim !== undefined;
   if (isHeld || instances === 0) return 0;
-  const isNewFirst = podTemplate !== undefined || (sla?.minAvailable ?? 0) >= instances;
+  const isNewFirst = podTemplate !== undefined || !mayStopFirst(facts);
   return update?.maxSurge ?? (isNewFirst ? 1 : 0);
 }
+
+/** Whether `sla.minAvailable` lets an update stop an instance without an extra instance. */
+export const mayStopFirst = ({ spec }: ServiceJobFacts): boolean =>
+  (spec.sla?.minAvailable ?? 0) < (spec.instances ?? 1);
 
 /**
  * Number of extra instances during a drain. If `sla.minAvailable` allows no instance to be stopped,

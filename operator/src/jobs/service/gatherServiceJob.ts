@@ -5,7 +5,6 @@ import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { decideReplaceable } from '../../placement/decideReplaceable.ts';
 import { type ClusterSources, explainWaiting } from '../../scheduler/answers/explainWaiting.ts';
 import { hasRoomOnlyFor, roomForUpdate } from '../../scheduler/answers/roomForUpdate.ts';
-import type { PlannedSuccessors } from '../../scheduler/holds/plannedSuccessors.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { withClaims, withFreedClaims } from '../claims/decideClaims.ts';
 import { gatherDomain, withDomain } from '../gang/gangDomain.ts';
@@ -28,16 +27,13 @@ interface GatheredJob {
 /** Adds the facts that only a ServiceJob needs, most of them for its updates. */
 export function gatherServiceJob(
   { world, snapshot, currentSnapshot, lateCreates, preemption, scheduler }: JobContext,
-  {
-    readiness,
-    successors,
-  }: { readonly readiness: ReadinessWatch; readonly successors: PlannedSuccessors },
+  readiness: ReadinessWatch,
   { facts, job, reads = {} }: GatheredJob,
 ): ServiceJobFacts {
   const { claims, trial } = reads;
   const { spec, group, templateHash, nowMs } = facts;
   const key = `${facts.namespace}/${facts.name}`;
-  const planned = lazy(() => successors.list());
+  const planned = lazy(() => scheduler.plannedSuccessors.list());
   const queuedSince = lazy(() => scheduler.queuedSince(group.jobKey));
   const queuedForMs = (instance: number): number => nowMs - (queuedSince().get(instance) ?? nowMs);
   const { coming } = lateCreates;

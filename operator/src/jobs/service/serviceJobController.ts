@@ -5,7 +5,6 @@ import {
 import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { Channel, type Controller, watch } from '../../runtime/controller.ts';
-import { PlannedSuccessors } from '../../scheduler/holds/plannedSuccessors.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { isCordonChange, watchBudgets } from '../budget/budgetWatches.ts';
 import { deleteBudget } from '../budget/deleteBudget.ts';
@@ -36,7 +35,6 @@ export function createServiceJobController(
 ): Controller {
   const { world } = context;
   const webhookAnswers = new Channel();
-  const successors = new PlannedSuccessors(context.world.pods);
   const readiness = new ReadinessWatch(context.clock);
   const { prepare, forget } = prepareServiceJobs(context, preparation, webhookAnswers.send);
   const claims = new InstanceClaims(context);
@@ -69,13 +67,11 @@ export function createServiceJobController(
       const facts = gatherPerAgent(shared, matching);
       let room = NO_SUCCESSORS;
       const gated = decideGatedPlan(facts, { job, jobs: gatherNeighbours(world, facts) }, () => {
-        const plan = decideServiceJob(
-          gatherServiceJob(context, { readiness, successors }, { facts, job, reads }),
-        );
+        const plan = decideServiceJob(gatherServiceJob(context, readiness, { facts, job, reads }));
         room = plan.successors;
         return withPerAgent(withState(plan, facts, reads?.state), facts);
       });
-      recordSuccessors({ successors, scheduler: context.scheduler }, facts, {
+      recordSuccessors(context.scheduler, facts, {
         ...gated,
         successors: room,
       });
@@ -90,24 +86,21 @@ export function createServiceJobController(
       forget(key);
       context.scheduler.heldUpdates.delete(key);
       readiness.forget(key);
-      successors.forget(key);
+      context.scheduler.plannedSuccessors.forget(key);
     },
   });
 }
 
 /** Shows other updates the room that a plan counts on, and placeholders the room that it lacks. */
 function recordSuccessors(
-  {
-    successors,
-    scheduler,
-  }: Pick<JobContext, 'scheduler'> & { readonly successors: PlannedSuccessors },
+  scheduler: JobContext['scheduler'],
   { namespace, name, spec, group }: SharedFacts,
   { successors: { agents, victims, unplaced }, status, kills, demand }: ServiceJobPlan,
 ): void {
   const key = `${namespace}/${name}`;
   const waiting = new Set(demand.flatMap(({ task, former }) => (former ? [] : task.instance)));
   for (const { instance } of status.preemptions?.filter(isOpen) ?? []) waiting.delete(instance);
-  successors.record(key, {
+  scheduler.plannedSuccessors.record(key, {
     group,
     agents,
     victims,

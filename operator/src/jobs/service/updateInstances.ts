@@ -1,7 +1,7 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { hasWorked, isIdleGang, isStopped, isStoppedByAgents, ownUpdate } from './currentUpdate.ts';
-import { maxExtraInstances } from './extraInstances.ts';
+import { maxExtraInstances, mayStopFirst } from './extraInstances.ts';
 import { givenUp } from './slowStops.ts';
 import type { JobNumbers, ServiceJobFacts } from './types.ts';
 import { stepLimit } from './updateSteps.ts';
@@ -13,6 +13,7 @@ import { stepLimit } from './updateSteps.ts';
 export function surgeOf(facts: ServiceJobFacts, own: ReadonlySet<number>): number {
   const surge = facts.refusal === undefined ? maxExtraInstances(facts) : 0;
   if (surge === 0 || ownUpdate(facts)?.state === 'FAILED' || isStopped(facts)) return 0;
+  if (ownUpdate(facts)?.noSurgeFor === facts.templateHash && mayStopFirst(facts)) return 0;
   const stuck = givenUp(facts);
   const newest = newestTasks(facts.tasks);
   const isNew = startsNew(facts, own, newest);

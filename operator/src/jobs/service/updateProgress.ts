@@ -2,10 +2,11 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../../../common/model/job.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
-import type { Replaceable } from '../../placement/decideReplaceable.ts';
+import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareWithState, WAITS_FOR_OTHERS } from '../state/replaceableWithState.ts';
 import { hasWorked, isReturning, isRollback, ownUpdate, watchMsOf } from './currentUpdate.ts';
+import { mayStopFirst } from './extraInstances.ts';
 import { toleratedFailures } from './judgeUpdate.ts';
 import { type Absences, decideJobUpdate, type UpdateDecision } from './rules/jobUpdate.ts';
 import {
@@ -30,6 +31,8 @@ export interface UpdateProgress {
   /** Reason why instances that are next in line are not being replaced. */
   readonly held: string | undefined;
   readonly successors: SuccessorRoom;
+  /** True if the update can go on only in the room of its extra instances. */
+  readonly endsSurge: boolean;
 }
 
 /** Decides which instances to replace next, and why no more can be replaced. */
@@ -47,6 +50,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
   const disruptionsAllowed = working.length - neededOf(facts, job, lost.length);
   let held: string | undefined;
   let successors = NO_SUCCESSORS;
+  let endsSurge = false;
   const decision = decideJobUpdate({
     wanted: instances,
     instances: live.map((task) => ({
@@ -83,12 +87,9 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       if (spare <= 0) return [];
       const leaving = liveAmong(stopped);
       const owed = stopped.length - leaving.length;
-      const found = facts.replaceable({
-        candidates: liveAmong(inTurn),
-        count: Math.min(count, spare),
-        leaving,
-        owed,
-      });
+      const wish = { candidates: liveAmong(inTurn), count: Math.min(count, spare), leaving, owed };
+      const found = facts.replaceable(wish);
+      endsSurge = found.tasks.length === 0 && needsRoomOfExtras(facts, job, wish);
       successors = withFound(successors, found);
       held =
         found.held === undefined
@@ -106,8 +107,25 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
   return {
     decision,
     successors,
+    endsSurge,
     held: held ?? (isBound ? whyBound(facts, working.length, job.surge) : undefined),
   };
+}
+
+/**
+ * An extra instance can use the room or the quota that larger instances need. It gives way once the
+ * update has started nothing for `LONG_WAIT_MS`, if that lets the update replace an instance.
+ */
+function needsRoomOfExtras(
+  facts: ServiceJobFacts,
+  { live, own, surge }: JobInstances,
+  wish: ReplaceableInput<TaskView>,
+): boolean {
+  const dropped = live.filter(({ instance }) => !own.has(instance));
+  const isSettled = (task: TaskView): boolean =>
+    !task.deleting && facts.nowMs - task.createdAtMs >= LONG_WAIT_MS;
+  if (surge === 0 || dropped.length === 0 || !mayStopFirst(facts)) return false;
+  return live.every(isSettled) && facts.replaceable({ ...wish, dropped }).tasks.length > 0;
 }
 
 const withFound = (earlier: SuccessorRoom, found: Replaceable<TaskView>): SuccessorRoom => ({

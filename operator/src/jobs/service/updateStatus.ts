@@ -80,7 +80,13 @@ export function finished(
       ? ['spec.update.paused does not stop a rollback, but the next update waits while it is set']
       : []),
   ].join('; ');
-  const { held: _held, approval: _approval, earlierTasksUntil: _until, ...rest } = status;
+  const {
+    held: _held,
+    approval: _approval,
+    earlierTasksUntil: _until,
+    noSurgeFor: _hash,
+    ...rest
+  } = status;
   return {
     ...rest,
     state: isRollback(facts) ? 'ROLLED_BACK' : 'ROLLED_FORWARD',
@@ -121,6 +127,7 @@ export function begun(
     ...(revision === undefined ? {} : { revision }),
     ...(cause === undefined ? {} : { cause }),
     ...(own?.step === undefined ? {} : { step: own.step }),
+    ...(own?.noSurgeFor === undefined ? {} : { noSurgeFor: own.noSurgeFor }),
     ...pulseStatus(facts, own),
     ...heldStatus(facts, own),
     targetHash,

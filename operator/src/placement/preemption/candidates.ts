@@ -14,6 +14,7 @@ import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import { type Failure, type Obstacle, obstacleOn } from './obstacle.ts';
 import type { Rights } from './rights.ts';
+import { ruleFor } from './rules.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
 import { type PreemptionState } from './state.ts';
@@ -249,7 +250,7 @@ export class Candidates {
    * budget must allow the eviction of all members.
    */
   #mayStop(task: TaskView): boolean {
-    if (this.#rights.ruleFor(task) === undefined) return false;
+    if (this.#rights.ruleFor(task) === undefined || this.#isPlannedForOther(task)) return false;
     const { order } = this.#state;
     const { gang } = order.standingOf(task);
     if (gang && task.pod.guest && !this.#mayBreakGuests(task, gang.minCount)) return false;
@@ -257,6 +258,12 @@ export class Candidates {
     if (gang === undefined || limit === undefined) return true;
     const hasSpare = this.forecast.stayingOf(task.jobUid).length > gang.minCount;
     return hasSpare || limit.left >= order.membersLeft(task);
+  }
+
+  #isPlannedForOther({ key }: TaskView): boolean {
+    const successor = this.#state.plannedVictims?.get(key);
+    if (successor === undefined || successor.jobKey === this.group.jobKey) return false;
+    return ruleFor(this.group, successor) === undefined;
   }
 
   /**

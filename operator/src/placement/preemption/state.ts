@@ -1,3 +1,4 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Budgets } from './budgets.ts';
 import type { Forecast } from './forecast.ts';
@@ -8,6 +9,11 @@ export interface PreemptionState {
   readonly forecast: Forecast;
   readonly order: VictimOrder;
   readonly budgets: Budgets;
+  /**
+   * Maps a task's key to the successor for which an update plans to preempt the task. Only that job,
+   * or a task that could preempt the successor, may choose the task as a victim.
+   */
+  readonly plannedVictims?: ReadonlyMap<string, TaskGroup>;
 }
 
 /** Records in the state that a task will end (1), or that it will stay after all (-1). */

@@ -106,6 +106,7 @@ function roomInPlace(sources: ClusterSources, replacement: Replacement, decide: 
   const tasks = candidates.slice(0, count);
   // A larger successor could take room that earlier successors need, and they may be on any agent.
   if (leaving.length + owed > 0 && tasks.some((task) => needsMore(group, task))) return undefined;
+  if (replacement.dropped !== undefined) return undefined;
   const { snapshot } = sources.snapshot();
   const own = new Set(tasks.flatMap(({ agent }) => agentsById(snapshot.agents).get(agent) ?? []));
   const podSlots = slotsWithout(sources, { victims: [] });

@@ -1,6 +1,7 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { subtract } from '../../../../common/model/resources.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import type { RoomOnAgent } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
@@ -35,22 +36,29 @@ interface UpdateStep {
 interface Planned extends Pick<UpdateStep, 'group' | 'victims'> {
   readonly old: TaskView;
   readonly agent: AgentId;
+  /** The monotonic time at which the update chose the old task. */
+  readonly atMs: number;
 }
+
+/** Maximum time for which an old task that is slow to stop keeps other tasks from its victims. */
+const MAX_RESERVED_MS = 60_000;
 
 /**
  * Remembers which room each update plans to use and which tasks it plans to preempt, so that two
  * updates do not plan with the same room or victims. An entry is needed only until the successor
  * has a hold. That hold begins when the old task starts to terminate or, if the successor needs
  * victims, when the preemption begins.
- * Does not: stop waiting tasks from taking the room, or survive a change of leader.
+ * Does not: stop waiting tasks from taking free room, or survive a change of leader.
  */
 export class PlannedSuccessors {
   readonly #pods: World['pods'];
+  readonly #clock: Clock;
   /** The keys are the `namespace/name` of the jobs. */
   readonly #byJob = new Map<string, readonly Planned[]>();
 
-  constructor(pods: World['pods']) {
+  constructor(pods: World['pods'], clock: Clock) {
     this.#pods = pods;
+    this.#clock = clock;
   }
 
   /**
@@ -58,9 +66,10 @@ export class PlannedSuccessors {
    * successors whose replacement is no longer in progress.
    */
   record(job: string, { group, agents, victims, stopped, waiting }: UpdateStep): void {
+    const atMs = this.#clock.monotonicMs();
     const added = stopped.flatMap((old) => {
       const agent = agents.get(old);
-      return agent === undefined ? [] : { old, agent, group, victims };
+      return agent === undefined ? [] : { old, agent, group, victims, atMs };
     });
     const addedKeys = new Set(added.map(({ old }) => old.key));
     const stoppedKeys = new Set(stopped.map(({ key }) => key));
@@ -86,6 +95,20 @@ export class PlannedSuccessors {
       const room = this.#unheld(planned);
       return room === undefined ? [] : { group: planned.group, room, victims: planned.victims };
     });
+  }
+
+  /**
+   * Maps the key of each planned victim to the successor that will preempt it. A successor that is
+   * pending is left out, because it searches for victims itself, before other tasks do.
+   */
+  victims(
+    isPending: (jobKey: string, instance: number) => boolean,
+  ): ReadonlyMap<string, TaskGroup> {
+    const sinceMs = this.#clock.monotonicMs() - MAX_RESERVED_MS;
+    const awaited = [...this.#byJob.values()]
+      .flat()
+      .filter(({ old, group, atMs }) => atMs > sinceMs && !isPending(group.jobKey, old.instance));
+    return new Map(awaited.flatMap(({ victims, group }) => victims.map(({ key }) => [key, group])));
   }
 
   #unheld({ old, agent, victims, group }: Planned): RoomOnAgent | undefined {

@@ -33,7 +33,7 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly rescind: (offers: readonly OfferId[]) => void;
   readonly scheduler: Pick<
     WorkloadScheduler,
-    'waiting' | 'nudge' | 'admittedCount' | 'rejectionOf'
+    'waiting' | 'nudge' | 'plannedSuccessors' | 'admittedCount' | 'rejectionOf'
   >;
   readonly refusedEvictions: RefusedEvictions;
   readonly pace: ReclaimPace;

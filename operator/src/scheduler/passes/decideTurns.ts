@@ -13,6 +13,8 @@ export interface Contender {
   readonly queues: readonly string[];
   /** True if the group's role may not preempt now. */
   readonly stopsNothing?: boolean;
+  /** True if an update has stopped one of the instances, counting on a preemption. */
+  readonly isSuccessor?: boolean;
 }
 
 /** For each queue, the number of the last pass that evaluated one of the queue's groups. */
@@ -46,7 +48,8 @@ function readQueues(group: TaskGroup): readonly string[] {
  *
  * At each level of the nested queues (`queuesOf`), the queues contribute one group each, round
  * robin. Queues that were never evaluated go first, then the queues that were evaluated longest
- * ago. Urgency breaks ties.
+ * ago. Urgency breaks ties. The successors of updates go before all others: their instances are
+ * down, and their updates have counted on the victims that exist now.
  * Guarantees: a backlog in one queue, however long, delays a neighbouring queue no more than a
  * single group would.
  */
@@ -64,6 +67,8 @@ export function decideTurns(
   return ordered(
     contenders.toSorted((left, right) => byUrgency(left.tasks[0], right.tasks[0])),
     0,
+  ).toSorted(
+    (left, right) => Number(right.isSuccessor === true) - Number(left.isSuccessor === true),
   );
 }
 

@@ -160,7 +160,10 @@ export class PreemptionPasses {
       // skipped, because it can start only in room that a pass has held for it.
       if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
       const tasks = inOneGroup(stopsNothing || group.gang ? all : preempting).toSorted(byUrgency);
-      return [{ queues: queuesOf(group), tasks: tasks as [PendingTask], stopsNothing }];
+      const isSuccessor = all.some((task) => purposeOf(task)?.hasWaited);
+      return [
+        { queues: queuesOf(group), tasks: tasks as [PendingTask], stopsNothing, isSuccessor },
+      ];
     });
     const inUse = new Set(contenders.flatMap(({ queues }) => queues));
     for (const known of [this.#turns, this.#outcomes])

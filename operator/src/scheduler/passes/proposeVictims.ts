@@ -20,6 +20,8 @@ export interface VictimQuestion {
   /** The old tasks, in the order in which to replace them. At most `count` are replaced. */
   readonly candidates: readonly TaskView[];
   readonly count: number;
+  /** Tasks that would be stopped first, and would get no successor. */
+  readonly dropped?: readonly TaskView[] | undefined;
   /** When the update began. The delay of reclaim counts from then. */
   readonly sinceMs: number;
   /** Successors that updates have planned earlier. They keep their room and their victims. */
@@ -48,6 +50,7 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
   const state = gatherPreemption(tools, refusals, { group, tasks: count });
   const { forecast } = state;
   for (const successor of planned) enterPlanned(state, successor);
+  for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
   const { usable, kept } = splitGatherers(tools, state, group);
   const times = { sinceMs, nowMs: tools.clock.nowMs() };
   const victims: TaskView[] = [];

@@ -29,6 +29,7 @@ import type { UnplacedSuccessor } from '../../placement/decideReplaceable.ts';
 import type { SpreadInput } from '../../placement/decideSpreadWaits.ts';
 import { isKeptForRollback, type QuotaUse } from '../../placement/quotaChecks.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
+import { PlannedSuccessors } from '../holds/plannedSuccessors.ts';
 import { namespaceOf, taskKey, workloadOf } from '../taskKey.ts';
 import type { Workload } from '../workload.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
@@ -54,6 +55,8 @@ export interface WorkloadScheduler {
   waiting(): readonly PendingTask[];
   /** The new tasks that updates cannot start for lack of room, by `namespace/name` of their job. */
   readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
+  /** The new tasks for which updates have found room, but that have no hold yet. */
+  readonly plannedSuccessors: PlannedSuccessors;
   /**
    * Returns the time at which the workload's instances became pending, as of its last `sync`.
    * Returns undefined if no instance is pending.
@@ -106,6 +109,7 @@ export function createWorkloadScheduler(options: WorkloadSchedulerOptions): Work
 
 class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
   readonly heldUpdates: WorkloadScheduler['heldUpdates'] = new Map();
+  readonly plannedSuccessors: PlannedSuccessors;
   readonly #options: WorkloadSchedulerOptions;
   readonly #queue: PendingQueue;
   readonly #subscription: RoleSubscription;
@@ -119,6 +123,7 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
   constructor(options: WorkloadSchedulerOptions) {
     const requestAllOffers = () => this.#subscription.requestOffers(this.#queue.byRole.roles());
     this.#options = options;
+    this.plannedSuccessors = new PlannedSuccessors(options.world.pods, options.clock);
     this.#queue = new PendingQueue({
       clock: options.clock,
       isPlaced: (task) => this.#checkPlaced(task),
