@@ -72,6 +72,24 @@ test.each([0, 12_000])(
   },
 );
 
+test.each([
+  { what: 'limit', quota: { limits: { cpus: '8' } } },
+  { what: 'tier limit', quota: { tierLimits: [{ tier: 'production', limits: { cpus: '8' } }] } },
+])('later tasks take only the rest of a $what while the victims of a task stop', async (row) => {
+  const shop = await productionShop(1, 6, 2);
+  shop.change({ instances: 0 });
+  shop.all.make(QUOTAS, 'eng', { role: 'eng', ...row.quota });
+  await addJob(shop, 'train', { template: template(8, 'good:slow'), constraints: on('node-1') });
+  shop.stopMs.set('good:slow', 25_000);
+  shop.change({ instances: 1, constraints: on('node-1') } as never);
+  await shop.until('the victim stops', () => readyImages(shop, 'train').length === 0);
+  const small = { role: 'eng', tier: 'production', instances: 4, template: template(1) };
+  await addJob(shop, 'small', { ...small, constraints: on('node-2') });
+  expect(readyImages(shop, 'small')).toHaveLength(2);
+  await shop.clock.advance(20_000);
+  expect([readyImages(shop).length, readyImages(shop, 'small').length]).toEqual([1, 2]);
+});
+
 describe('an extra instance whose quota the larger instances need', () => {
   async function growUnder(limit: number, spec: object = {}): Promise<Shop> {
     const shop = await productionShop(3, 1, 2);

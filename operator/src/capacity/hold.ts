@@ -13,6 +13,14 @@ export interface Hold extends HoldTarget {
   readonly revocable?: Resources;
   /** The number of free Pod slots that are held now. It is 0 while a victim occupies the slot. */
   readonly podSlots: 0 | 1;
+  /** The rest of the instance's room, if victims of other roles or tiers still use it and pay for it. */
+  readonly awaited?: readonly AwaitedRoom[];
+}
+
+export interface AwaitedRoom {
+  readonly role: RolePath;
+  readonly tier: Tier;
+  readonly resources: Resources;
 }
 
 /** Says why room is held, where, and for which instance. */

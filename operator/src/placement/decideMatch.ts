@@ -4,6 +4,7 @@ import { fits, max, type Resources } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
 import { checkedInTier, type Hold, holdKey, isUsable, yieldsToHolds } from '../capacity/hold.ts';
+import { takesAwaitedQuota, withAwaited } from './awaitedQuota.ts';
 import type { Host } from './fitChecks.ts';
 import { GuaranteeGuard, type GuaranteeInput } from './guaranteeGuard.ts';
 import { inJobOrder, type JobShares } from './jobOrder.ts';
@@ -69,7 +70,7 @@ export interface Placement {
  * takes its hold on A. P then fits only on B. Q fits nowhere, and waits for further offers.
  *
  * Guarantees: room that is held for an instance goes to that instance only. No tier exceeds its
- * limit. No task takes quota that another job's update keeps for a rollback.
+ * limit. No task takes quota that a hold will need, or that another job's update keeps for a rollback.
  * Does not: consider agents that are not on offer.
  */
 export function decideMatch(input: MatchInput): readonly Placement[] {
@@ -85,6 +86,7 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   let ranking: JobPlaces<(typeof hosts)[number]> | undefined;
   const nominations = nominationsOf(input);
   const guards = input.holds.filter(({ guard }) => guard !== undefined);
+  const takesAwaited = takesAwaitedQuota(input.holds);
   const guarantees = input.guarantees && new GuaranteeGuard(input.guarantees, input.offers);
   const usable = new Map(input.holds.filter(isUsable).map((hold) => [holdKey(hold), hold]));
   const withRoom = new Map(Array.from(served, ([hold, task]) => [task, hold]));
@@ -96,6 +98,7 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
     if (withoutRoom.has(task.group)) continue;
     const request = requestIn(withRoom.get(task), task.group);
     if (quotaVeto(simulation.quota, request, CHECKS_AFTER_OFFER) !== undefined) continue;
+    if (!withRoom.has(task) && takesAwaited(simulation.quota, task.group)) continue;
     if (!nominations.has(task) && guards.some((hold) => isGuarded(hold, task.group))) continue;
     // Consecutive tasks of the same group reuse the ranking of the offers.
     if (ranking?.group !== task.group) ranking = new JobPlaces(simulation, task.group, input.holds);
@@ -222,11 +225,11 @@ function quotaOf(
     // usable yet and that give way to other holds. Otherwise two holds could block each other, each
     // taking the part of the tier's limit that the other needs.
     .filter((hold) => isUsable(hold) || !yieldsToHolds(hold) || served.size === 0)
-    .reduce<QuotaUse>(
-      (sum, { role, tier, resources, revocable = {} }) =>
-        tier ? withTask(sum, { role, tier, resources, revocable, jobUid: undefined }, 1) : sum,
-      use,
-    );
+    .reduce<QuotaUse>((sum, hold) => {
+      const { role, tier, revocable = {} } = hold;
+      const task = { role, resources: withAwaited(hold), revocable, jobUid: undefined };
+      return tier ? withTask(sum, { ...task, tier }, 1) : sum;
+    }, use);
   return { ...use, tierUse };
 }
 

@@ -60,13 +60,16 @@ class Author {
       ...this.#some([0, 0, 1], () => ({ changes: [this.#lastJob()] })),
     ];
     const tier = this.#pick(['preemptible', 'preemptible', 'preemptible', 'production']);
-    return {
+    const story = {
       policy: this.#policy(),
       framework: { role: SPARK, tier, cpus: 1 },
       steps,
       kills: this.#some([0, 1, 1, 1, 2], () => this.#kill()),
       failureRate: this.#pick([0, 0.02, 0.05, 0.15]),
-    };
+    } as const;
+    return this.#chance(0.15)
+      ? { ...story, steps: [...steps, ...this.#restartAboveLimit()] }
+      : story;
   }
 
   #chance(probability: number): boolean {
@@ -239,11 +242,6 @@ class Author {
     const draws = this.#some([1, 2, 2, 3], () => this.#pick<() => Event>(others));
     for (const draw of [() => this.#grow('shop'), () => this.#reclaimer()])
       draws.splice(this.#rng.int(draws.length + 1), 0, draw);
-    if (this.#chance(0.15))
-      draws.push(
-        () => this.#forceLimit(),
-        () => this.#restartShop(),
-      );
     return draws.map((draw, index) => ({
       ...draw(),
       ...(index === 0 && { startsFaults: true }),
@@ -255,16 +253,15 @@ class Author {
     return [...this.#jobs.values()].filter(({ isAdhoc, isGuest }) => !isAdhoc && !isGuest);
   }
 
-  /** An administrator forces the limit of the services' role down to the size of one task. */
-  #forceLimit(): Event {
+  /** An administrator forces the limit of the services' role down, and `shop` is restarted. */
+  #restartAboveLimit(): Step[] {
     const { cpus } = this.#jobs.get('shop') as JobPlan;
     const spec = { role: WEB, limits: { cpus: Math.ceil(cpus) }, force: true };
     const kind = this.#limited === WEB ? 'edit' : 'create';
-    return { changes: [{ kind, of: 'quota', name: objectName(WEB), spec }] };
-  }
-
-  #restartShop(): Event {
-    return { changes: [{ kind: 'restart', name: 'shop' }] };
+    return [
+      { changes: [{ kind, of: 'quota', name: objectName(WEB), spec }], seconds: 4 },
+      { changes: [{ kind: 'restart', name: 'shop' }] },
+    ];
   }
 
   /** Updates a service to a larger size. */

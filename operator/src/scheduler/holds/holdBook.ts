@@ -2,11 +2,18 @@ import type { Replaced } from '../../../../common/model/job.ts';
 import {
   fits,
   isEmpty,
+  min,
   type Resources,
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { type Hold, type HoldState, type HoldTarget, holdKey } from '../../capacity/hold.ts';
+import {
+  type AwaitedRoom,
+  type Hold,
+  type HoldState,
+  type HoldTarget,
+  holdKey,
+} from '../../capacity/hold.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The room that a source wants to hold for one instance. */
@@ -88,13 +95,30 @@ function holdOf(request: HoldRequest, { state: verdict, deferred = {} }: Decided
   const borrowed = here.map(({ revocable }) => revocable);
   const state = stateOf(request, verdict);
   const isGrowing = request.purpose.covers === 'growing' && state !== 'usable';
+  const resources = subtract(request.resources, sumOf([...used, deferred]));
+  const awaited = awaitedFrom(here, request, subtract(request.resources, resources));
   return {
     ...target,
     state,
-    resources: subtract(request.resources, sumOf([...used, deferred])),
+    resources,
+    ...(awaited.length > 0 && { awaited }),
     ...(request.revocable && { revocable: subtract(request.revocable, sumOf(borrowed)) }),
     podSlots: here.length > 0 || isGrowing ? 0 : 1,
   };
+}
+
+/** Divides the amounts that a hold lacks among its victims, and leaves out those that it pays for. */
+function awaitedFrom(
+  victims: readonly TaskView[],
+  request: HoldRequest,
+  lacking: Resources,
+): readonly AwaitedRoom[] {
+  let left = lacking;
+  return victims.flatMap(({ role, tier, resources: used }) => {
+    const resources = min(used, left);
+    left = subtract(left, resources);
+    return role === request.role && tier === request.tier ? [] : { role, tier, resources };
+  });
 }
 
 /** The first rule that applies gives the state. */

@@ -56,9 +56,10 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     agents: () => allocation.agents(),
     isOffering: () => allocation.isOffering(),
     guarantees: () => guaranteesAtRisk(options),
-    kept: () => {
+    kept: (current = []) => {
       const kept = rollbackQuotasIn(world);
-      if (kept.length === 0) return undefined;
+      const awaitsQuota = world.quotas.size > 0 && current.some(({ awaited }) => awaited);
+      if (kept.length === 0 && !awaitsQuota) return undefined;
       const gathered = allocation.snapshot();
       return {
         ...consumptionWithoutOffers(gathered.snapshot),

@@ -98,8 +98,11 @@ export interface WorkloadSchedulerOptions
   readonly onUnusable?: ((hold: Hold) => void) | undefined;
   readonly agents: SpreadInput['agents'];
   readonly isOffering: () => boolean;
-  /** Returns the quota that updates keep for their rollbacks, or undefined if they keep none. */
-  readonly kept?: () => QuotaUse | undefined;
+  /**
+   * Returns the use of quota, with the quota that updates keep for their rollbacks. Returns undefined
+   * if they keep none, and none of `holds` awaits quota.
+   */
+  readonly kept?: (holds?: readonly Hold[]) => QuotaUse | undefined;
   readonly guarantees?: () => SpreadInput['guarantees'];
 }
 
@@ -299,7 +302,7 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
       mayWait: this.#spreadWaits.mayWait,
       ...gatherJobAgents(this.#options.world, inFlight, this.#options.clock.nowMs()),
       tiers: this.#options.scheduling.tierMeter(),
-      kept: this.#options.kept?.(),
+      kept: this.#options.kept?.(holds),
       guarantees: this.#options.guarantees?.(),
       podSlots: this.#options.scheduling.podSlots(),
       cluster: this.#options.scheduling.cluster(),
