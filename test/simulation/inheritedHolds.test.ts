@@ -68,9 +68,9 @@ test('a new leader gives scarce quota to a stopped instance before later work of
     seed: '100108',
     keepsHistory: true,
   });
-  // The story must still be the one that this test is about: both jobs hold room when the leader dies.
+  // The story must still be the one that this test is about: later work holds room when the leader dies.
   expect(history.join('\n')).toMatch(
-    /apps\/modern #0 .* is Held[^]*is killed[^]*apps\/shop #0 .* is Held/,
+    /apps\/modern #0 .* is Held[^]*is killed[^]*Pod shop-\w+-0-1 is placed[^]*Pod modern/,
   );
   expect(violations).toEqual([]);
 });

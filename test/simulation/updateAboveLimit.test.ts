@@ -32,6 +32,27 @@ async function aboveLimit(cause: (shop: Shop) => unknown): Promise<Shop> {
 
 const four = (image: string) => Array.from({ length: 4 }, () => image);
 
+test('a new leader does not restore a hold whose quota another task has taken', async () => {
+  const shop = new Shop({ update: { watchSeconds: 5 } });
+  await shop.untilRolledOut('good:1');
+  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+  await shop.clock.advance(10_000);
+  shop.change({ image: 'good:3' });
+  await shop.until('one stops', () => shop.ready().length === 3);
+  shop.refusal = (what) => (what.startsWith('create pods shop') ? 'not now' : undefined);
+  await shop.clock.advance(20_000);
+  shop.all.make(SERVICE_JOBS, 'rival', {
+    role: 'eng',
+    tier: 'production',
+    template: template('1'),
+  });
+  await shop.until('the rival has the quota', () => shop.images.includes('good:2'));
+  shop.replaceOperator('two');
+  shop.refusal = () => undefined;
+  await shop.clock.advance(60_000);
+  expect(shop.images.toSorted()).toEqual(['good:1', 'good:1', 'good:1', 'good:2']);
+});
+
 describe.each(Object.entries(CAUSES))('above a limit because of %s', (_name, cause) => {
   test.each([1, 4])('an update of equal size goes on, %i at a time', async (batchSize) => {
     const shop = await aboveLimit(cause);

@@ -57,6 +57,7 @@ export class ControllersByHand {
       observePod: () => undefined,
       relistPods: () => Promise.resolve(),
     });
+    this.set.holds.successors.inherit();
     this.set.loop.start();
   }
 

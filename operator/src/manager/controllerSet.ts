@@ -102,6 +102,7 @@ export interface ControllerSet {
   readonly suspects: SuspectAgents;
   readonly scheduler: WorkloadScheduler;
   readonly preemption: PreemptionController;
+  readonly holds: Holds;
   readonly placeholders: PlaceholderController | undefined;
   readonly sizing: SizingBook;
   readonly revoker: Revoker;
@@ -124,7 +125,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
   const podSets = new PodSetWorkloads(options);
   const workloads = combineWorkloads([jobs, podSets]);
-  const { loop, launcher, suspects, scheduler, preemption, placeholders } = createAllocation(
+  const { loop, launcher, suspects, scheduler, preemption, placeholders, holds } = createAllocation(
     options,
     [jobs, podSets],
   );
@@ -151,6 +152,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   return {
     ...parts,
     loop,
+    holds,
     placeholders,
     scheduling,
     controllers: [
@@ -299,7 +301,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
       knowsWaiting: options.knowsWaiting ?? options.mayAct,
       settings: { ...config.placeholders, namespace: config.namespace },
     });
-  return { loop, launcher, suspects, scheduler, preemption, placeholders };
+  return { loop, launcher, suspects, scheduler, preemption, placeholders, holds };
 }
 
 function wireLauncher(

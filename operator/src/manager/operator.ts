@@ -310,7 +310,7 @@ class OperatorProcess implements Operator {
   async #lead(): Promise<void> {
     const { clock, log, metrics, config } = this.#options;
     const { world } = this.#watches;
-    const { loop, audit, preemption } = this.#controllers;
+    const { loop, audit, preemption, holds } = this.#controllers;
     this.#quarantine.resume();
     if (!(await this.#watches.refresh())) return;
     // Several watches read every Pod, and the lease must be renewed in between.
@@ -319,6 +319,7 @@ class OperatorProcess implements Operator {
       sliceMs: config.workSliceMs ?? Number.POSITIVE_INFINITY,
     });
     if (this.#stopping.signal.aborted) return;
+    holds.successors.inherit();
     this.#acting = true;
     this.#electedMs = clock.nowMs();
     this.#journal?.start();

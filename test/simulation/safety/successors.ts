@@ -1,4 +1,6 @@
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
+import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { isWithin, namesIn, type Resource, readAmounts, sum } from './facts/amounts.ts';
@@ -7,6 +9,7 @@ import { type Edit, type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
 import { instanceOf, isActive, isOperator, type PodRecord, stopIntent } from './facts/podRecord.ts';
 import type { Quota } from './facts/quotas.ts';
 import { totalOf } from './facts/reservations.ts';
+import type { Versions } from './facts/versions.ts';
 
 /** The room of a stopped instance is held for 10 to 15 s after its end. */
 const PATIENCE_MS = 20_000;
@@ -77,10 +80,16 @@ const lastEndMs = (pods: readonly PodRecord[]): number =>
   Math.max(...pods.map(({ endedMs }) => endedMs ?? Infinity));
 
 /** Whether the amounts of the successor fit a node and the limits, and did so a moment ago. */
-function hasRoom({ facts, quotas, reservations }: Books, { job, old }: Gap): boolean {
+function hasRoom({ facts, quotas, reservations }: Books, gap: Gap): boolean {
+  const { job, old } = gap;
   const latest = facts.jobs.get(job)?.latest;
   const size = latest === undefined ? old.amounts : sizeOf(latest);
-  const pods = facts.aliveSince(facts.nowMs - facts.lagMs - REACTION_MS);
+  const pods = [
+    ...new Set([
+      ...facts.aliveSince(facts.nowMs - facts.lagMs - REACTION_MS),
+      ...victimsOfOthers(facts, gap),
+    ]),
+  ];
   const fits = (room: (name: Resource) => number, isInside: (record: PodRecord) => boolean) =>
     namesIn(size).every(
       (name) =>
@@ -101,6 +110,18 @@ function hasRoom({ facts, quotas, reservations }: Books, { job, old }: Gap): boo
       (record) => isWithin(record.role, role),
     );
   return facts.nodes.filter(isOpen).some(fitsNode) && quotas.possible().every(fitsLimit);
+}
+
+/** Returns the Pods that were evicted since the stop for another job that has started nothing since. */
+function victimsOfOthers(facts: Facts, { job, stoppedMs }: Gap): readonly PodRecord[] {
+  return facts.pods.filter(({ pod, stopped }) => {
+    const reason = pod.metadata.annotations?.[ANNOTATION.killReason] ?? '';
+    const isPreemptor = ([uid, { latest }]: [string, Versions<JobObject>]): boolean =>
+      uid !== job &&
+      reason.includes(`/${latest?.metadata.name} (`) &&
+      facts.podsOf(uid).every(({ createdMs }) => createdMs < (stopped?.atMs ?? 0));
+    return (stopped?.atMs ?? -1) >= stoppedMs && [...facts.jobs].some(isPreemptor);
+  });
 }
 
 /**

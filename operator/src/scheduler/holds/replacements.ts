@@ -45,34 +45,70 @@ interface Sources {
 const MAX_REPLACEMENTS = 10_000;
 
 /**
- * Returns the replacements by `holdKey`, and keeps them current. An entry is added when an update
- * stops a task, and is deleted when its instance has a live Pod again.
+ * Follows the Pods. A replacement is added when an update stops a task, and is deleted when its
+ * instance has a live Pod again.
  */
-export function watchReplacements({ world, clock }: Sources): BoundedMap<string, Replacement> {
-  const replacements = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
-  const isOld = (pod: Pod): boolean => isReplaced(pod) || hasFailedWithoutQuota(world, pod);
-  const see = (pod: Pod, { hasGap }: Pick<Replacement, 'hasGap'>): void => {
+export class Replacements {
+  /** The keys come from `holdKey`. */
+  readonly byInstance = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
+  readonly #sources: Sources;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+    sources.world.pods.subscribe((event) => {
+      if (isNews(event)) this.#see(event.object);
+    });
+  }
+
+  /**
+   * Reads the replacements that a former leader has left. That leader may have let a hold expire.
+   * The quota of an old task is certainly unused only if no task has started under the same Quota
+   * since the old task ended.
+   */
+  inherit(): void {
+    const { world, clock } = this.#sources;
+    const { old = [], others = [] } = Object.groupBy(world.pods.list(), (pod) =>
+      this.#isOld(pod) ? 'old' : 'others',
+    );
+    if (old.length + this.byInstance.size === 0) return;
+    // The old Pods are read first, so that each successor that exists already ends its hold.
+    for (const pod of [...old.toSorted(byGeneration), ...others]) this.#see(pod);
+    const starts = [...lastStartsByRole(others)];
+    for (const replacement of this.byInstance.values()) {
+      const { role, pod, terminal, terminalAtMs } = replacement.old;
+      const isGone = world.pods.get(pod.metadata)?.metadata.uid !== pod.metadata.uid;
+      const stoppedAtMs = clock.nowMs() - (clock.monotonicMs() - replacement.stoppedMs);
+      const endedAtMs = terminalAtMs ?? (isGone ? stoppedAtMs : 0);
+      replacement.hasGap = true;
+      replacement.hasLapsed =
+        (terminal || isGone) &&
+        quotasOver(world, role).some(({ spec }) =>
+          starts.some(([other, atMs]) => isWithin(other, spec.role) && atMs >= endedAtMs),
+        );
+    }
+  }
+
+  #isOld(pod: Pod): boolean {
+    return isReplaced(pod) || hasFailedWithoutQuota(this.#sources.world, pod);
+  }
+
+  #see(pod: Pod): void {
     const old = chargedTaskOf(pod);
     if (old?.jobKey === undefined) return;
     const { jobKey } = old;
     const key = holdKey({ jobKey, instance: old.instance });
-    if (isOld(pod)) {
-      const times = { stoppedMs: clock.monotonicMs(), hasGap, hasLapsed: false };
-      const hasFailed = !isReplaced(pod);
-      replacements.set(key, { jobKey, old, successor: successorOf(old), hasFailed, ...times });
-    } else if (!old.terminal) replacements.delete(key);
-  };
-  // The old Pods are read first, so that each successor that exists already ends its hold.
-  const { old = [], others = [] } = Object.groupBy(world.pods.list(), (pod) =>
-    isOld(pod) ? 'old' : 'others',
-  );
-  if (old.length > 0)
-    for (const pod of [...old.toSorted(byGeneration), ...others]) see(pod, { hasGap: true });
-  markLapsed(world, [...replacements.values()]);
-  world.pods.subscribe((event) => {
-    if (isNews(event)) see(event.object, { hasGap: false });
-  });
-  return replacements;
+    if (this.#isOld(pod))
+      this.byInstance.set(key, {
+        jobKey,
+        old,
+        successor: successorOf(old),
+        hasFailed: !isReplaced(pod),
+        stoppedMs: this.#sources.clock.monotonicMs(),
+        hasGap: false,
+        hasLapsed: false,
+      });
+    else if (!old.terminal) this.byInstance.delete(key);
+  }
 }
 
 const byGeneration = (left: Pod, right: Pod): number =>
@@ -102,21 +138,10 @@ const hasFailedWithoutQuota = (world: Sources['world'], pod: Pod): boolean =>
     ),
   );
 
-/**
- * A new leader does not know whether the former leader has let a hold expire. The quota of an old
- * task is certainly unused if no task has started under the same Quota since the old task ended.
- */
-function markLapsed(world: Sources['world'], replacements: readonly Replacement[]): void {
-  const ended = replacements.filter(({ old }) => old.terminal);
-  if (ended.length === 0) return;
-  const lastStartMs = new Map<string, number>();
-  for (const task of world.pods.list().flatMap((pod) => chargedTaskOf(pod) ?? []))
+function lastStartsByRole(pods: readonly Pod[]): ReadonlyMap<string, number> {
+  const starts = new Map<string, number>();
+  for (const task of pods.flatMap((pod) => chargedTaskOf(pod) ?? []))
     if (!task.terminal)
-      lastStartMs.set(task.role, Math.max(task.createdAtMs, lastStartMs.get(task.role) ?? 0));
-  for (const replacement of ended) {
-    const { role, terminalAtMs = 0 } = replacement.old;
-    replacement.hasLapsed = quotasOver(world, role).some(({ spec }) =>
-      [...lastStartMs].some(([other, atMs]) => isWithin(other, spec.role) && atMs >= terminalAtMs),
-    );
-  }
+      starts.set(task.role, Math.max(task.createdAtMs, starts.get(task.role) ?? 0));
+  return starts;
 }

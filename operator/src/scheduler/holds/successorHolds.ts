@@ -11,7 +11,7 @@ import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
-import { type Replacement, watchReplacements } from './replacements.ts';
+import { type Replacement, Replacements } from './replacements.ts';
 
 /** Maximum time for which room is held for the successor after the old task has ended. */
 const MAX_VACANT_MS = 10_000;
@@ -66,16 +66,21 @@ interface Options {
  */
 export class SuccessorHolds implements HoldSource {
   readonly #options: Options;
-  readonly #replacements: ReturnType<typeof watchReplacements>;
+  readonly #replacements: Replacements;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#replacements = watchReplacements(options);
+    this.#replacements = new Replacements(options);
+  }
+
+  /** A new leader calls this method once its caches are complete, before it offers anything. */
+  inherit(): void {
+    this.#replacements.inherit();
   }
 
   /** The cost depends only on the number of updates in progress. */
   addTo(book: HoldBook): void {
-    const byJob = Map.groupBy(this.#replacements.values(), ({ jobKey }) => jobKey);
+    const byJob = Map.groupBy(this.#replacements.byInstance.values(), ({ jobKey }) => jobKey);
     for (const [jobKey, replacements] of byJob) {
       const workload = this.#options.workloads.get(jobKey);
       const pending = new Map(workload?.pending.map((demand) => [demand.task.instance, demand]));
@@ -108,7 +113,7 @@ export class SuccessorHolds implements HoldSource {
 
   /** Ends the hold of an instance. */
   release({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>): void {
-    this.#replacements.delete(holdKey({ jobKey, instance }));
+    this.#replacements.byInstance.delete(holdKey({ jobKey, instance }));
   }
 
   /** Returns the request for all room of the successor, or else for the room of the old task. */
