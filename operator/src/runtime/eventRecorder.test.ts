@@ -71,6 +71,22 @@ describe('EventRecorder', () => {
     ]);
   });
 
+  test('writes an event that is recorded at any moment during or just after another write', async () => {
+    const unwritten: number[] = [];
+    for (let microtasks = 0; microtasks < 20; microtasks += 1) {
+      const { clock, recorder } = setUp((api) => ({
+        ...api,
+        create: (_ref, event) => Promise.resolve(event as never),
+      }));
+      recorder.record(preempted('first'));
+      for (let turn = 0; turn < microtasks; turn += 1) await Promise.resolve();
+      recorder.record(preempted('second'));
+      await clock.settle();
+      if (recorder.stats().written !== 2) unwritten.push(microtasks);
+    }
+    expect(unwritten).toEqual([]);
+  });
+
   test('an event about a cluster-scoped object is written to the namespace named "default"', async () => {
     const { recorder, stored } = setUp();
     recorder.record({

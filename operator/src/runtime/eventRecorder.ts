@@ -166,19 +166,18 @@ export class EventRecorder {
   #push(series: Series): void {
     if (this.#stopping.signal.aborted) return;
     this.#queue.push(series);
-    this.#draining ??= this.#drain().finally(() => {
-      this.#draining = undefined;
-    });
+    this.#draining ??= this.#drain();
   }
 
   async #drain(): Promise<void> {
-    for (;;) {
-      const series = this.#queue.shift();
-      if (series === undefined) return;
+    for (let series = this.#queue.shift(); series !== undefined; series = this.#queue.shift()) {
       series.queued = false;
       series.writtenMonotonicMs = this.#options.clock.monotonicMs();
       await this.#write(series);
     }
+    // No `await` may come between the last look at the queue and this line. An event that was
+    // recorded in between would start no write, and would stay queued until the next event.
+    this.#draining = undefined;
   }
 
   async #write(series: Series): Promise<void> {
