@@ -1,5 +1,5 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import { add, amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
@@ -118,7 +118,8 @@ export function decidePendingReport(
  * the limits on at least one agent. The agent matters because of reservations: a role is already
  * charged for its reserved resources, so a task is not charged for using them.
  */
-function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): string | undefined {
+function limitOnAllAgents(simulation: Simulation, group: TaskGroup): string | undefined {
+  const { quota, hosts } = simulation;
   const veto = quotaVeto(quota, group);
   if (quota === undefined || veto?.summary === undefined) return undefined;
   const isExempt = (host: AgentHost): boolean =>
@@ -132,7 +133,22 @@ function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup): strin
     .map((host) => requestOn(host, group));
   const texts = [group, ...requests].map((request) => describeLimits(quota, request));
   const limits = texts.reduce((best, text) => (text.length < best.length ? text : best));
-  return limits + reservedRemark(hosts, veto);
+  return limits + reservedRemark(hosts, veto) + heldRemark(simulation, group, veto);
+}
+
+/**
+ * Names the held room that counts against the exceeded limit. Without this remark, the consumption
+ * would be higher than all that the role's Pods request, for no visible reason.
+ */
+function heldRemark(
+  { occupancy }: Simulation,
+  { jobKey }: TaskGroup,
+  { code, limitOf, resource }: QuotaVeto,
+): string {
+  if (code === 'TierLimit' || limitOf === undefined || occupancy === undefined) return '';
+  const held = amountOf(occupancy.heldWithin(limitOf, jobKey), resource);
+  if (held === 0) return '';
+  return `; role ${limitOf} has ${amountsText({ [resource]: held })} held for other waiting tasks, which counts as consumed`;
 }
 
 /**
@@ -167,10 +183,22 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
       if (quota !== undefined) verdicts.push({ host, veto: quota });
       continue;
     }
-    const lacks = check?.lacks?.(host, group);
-    const shortage =
-      check?.name === 'Resources' ? occupancy && shortageOn(host, group, occupancy) : undefined;
-    verdicts.push(shortage ? { host, lacks, ...shortage, check: veto } : { host, lacks, veto });
+    if (check?.name !== 'Resources' || occupancy === undefined) {
+      verdicts.push({ host, veto, lacks: check?.lacks?.(host, group) });
+      continue;
+    }
+    // The job does not lack the room that has been gathered for it, unless that room would suffice.
+    // The room then belongs to another instance, or its instance waits for something else.
+    const { own } = occupancy.heldOn(host.agent, group.jobKey);
+    const widened = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
+    const rest = widened === host ? veto : check.veto(widened, context);
+    const lacks = check.lacks?.(rest ? widened : host, group);
+    const shortage = shortageOn(host, group, occupancy);
+    verdicts.push(
+      shortage
+        ? { host, lacks, ...shortage, check: rest ?? veto }
+        : { host, lacks, veto: rest ?? veto },
+    );
   }
   return verdicts;
 }

@@ -26,6 +26,8 @@ interface Cluster {
   readonly deletedAgoMs?: number;
   readonly reserved?: readonly [agent: string, role: string, cpus: number];
   readonly heldFor?: string;
+  /** The size of the hold. Default: 1.5 CPUs. */
+  readonly held?: Resources;
   readonly limit?: string;
   readonly needs?: Resources;
   readonly notes?: PreemptionNotes;
@@ -35,7 +37,7 @@ function reportOn(cluster: Cluster) {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const { world } = all;
-  const { pods = [], reserved, heldFor, deletedAgoMs, limit } = cluster;
+  const { pods = [], reserved, heldFor, held = { cpus: 1500 }, deletedAgoMs, limit } = cluster;
   all.node('a', { cpu: '2', memory: '4Gi' });
   for (const node of cluster.otherNodes ?? []) all.api.create(NODES, node);
   all.make(ROLES, 'web', { path: 'web' });
@@ -45,7 +47,7 @@ function reportOn(cluster: Cluster) {
     all.api.delete(PODS, { name: metadata.name, namespace: metadata.namespace ?? '' }, {});
   const nowMs = clock.nowMs() + (deletedAgoMs ?? 0);
   const role = rolePath('web');
-  const hold = { agent: agentId('a'), role, instance: 7, resources: { cpus: 1500 } };
+  const hold = { agent: agentId('a'), role, instance: 7, resources: held };
   const [agent = '', owner = '', cpus = 0] = reserved ?? [];
   const reservation = { role: rolePath(owner || 'none'), resources: { cpus }, reservationId: 'r' };
   const { snapshot } = gatherSnapshot({
@@ -140,6 +142,23 @@ test.each<[string, Cluster, string, string]>([
   ],
   ["the job's own hold", { heldFor: JOB }, 'HeldForThisJob', 'held for an instance of this job'],
   [
+    'only the amount that the room gathered for the job still lacks',
+    { heldFor: JOB, held: { cpus: 1000 }, pods: [task('1')] },
+    'Insufficient:cpus',
+    `${ONLY} has too little cpus free ${NEAREST}`,
+  ],
+  [
+    'no resource that has been gathered for the job in full',
+    {
+      heldFor: JOB,
+      held: { cpus: 1500, mem: 3 * GIB },
+      pods: [task('100m')],
+      needs: { cpus: 1500, mem: 4 * GIB },
+    },
+    'Insufficient:mem',
+    'too little mem free',
+  ],
+  [
     'no hold whose victim still runs',
     { heldFor: 'Batch/apps/other', pods: [task('1')] },
     'Insufficient:cpus',
@@ -196,6 +215,13 @@ test('a role at its limit is told of its own reservations, and not of those of o
     reportOn({ reserved: ['a', role, 1000], limit: '1' }).summary;
   expect(summaryWith('web')).toContain('role web has 1 cpus reserved, which counts as consumed');
   expect(summaryWith('ops')).toMatch(/stop other work of the role$/);
+});
+
+test('a role at its limit is told that the holds of other jobs count as consumed', () => {
+  expect(reportOn({ heldFor: 'Batch/apps/other', limit: '2' }).summary).toMatch(
+    /consumed 1500m, .*; role web has 1500m cpus held for other waiting tasks, which counts as consumed$/,
+  );
+  expect(reportOn({ heldFor: JOB, limit: '1' }).summary).toMatch(/stop other work of the role$/);
 });
 
 test('a role at its limit waits only for an offer if its reservation has room', () => {

@@ -32,6 +32,8 @@ export interface Occupancy {
   reservedOn(agent: AllocatorAgent): readonly (readonly [role: string, free: Resources])[];
   /** Returns the unused resources that are held for this job (`own`) and for all jobs (`all`). */
   heldOn(agent: AllocatorAgent, jobKey: string): { own: Resources; all: Resources };
+  /** Returns what the holds of all other jobs add to the consumption of a role and its sub-roles. */
+  heldWithin(path: string, jobKey: string): Resources;
   /** Returns the Pods that still exist although their grace period is over. */
   stuckOn(agent: AllocatorAgent): readonly Occupant[];
   /** Returns the sum of the requests of `foreignOn`, without reading the Pods again. */

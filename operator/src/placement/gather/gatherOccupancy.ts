@@ -6,7 +6,7 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
+import { isAllocatableTo, isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
@@ -77,6 +77,15 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       const all = subtract(subtract(agent.total, used), free);
       const own = sumWhere((allocation) => allocation.heldFor === jobKey);
       return { own: min(own, all), all };
+    },
+    heldWithin(path, jobKey) {
+      const charges = snapshot.agents
+        .filter((agent) => roomOn(agent).hasHolds)
+        .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
+        .filter(
+          (charge) => isHold(charge) && charge.heldFor !== jobKey && isWithin(charge.role, path),
+        );
+      return sumOf(charges.map(({ unreserved }) => unreserved));
     },
     stuckOn(agent) {
       stuck ??= Map.groupBy(
