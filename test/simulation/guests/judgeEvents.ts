@@ -16,7 +16,7 @@ import {
 import { largest, waitersSince } from '../safety/facts/demand.ts';
 import { isReady } from '../safety/facts/facts.ts';
 import { type PodRecord, settingOf } from '../safety/facts/podRecord.ts';
-import type { Quota } from '../safety/facts/quotas.ts';
+import type { Quota } from '../safety/facts/quotaRules.ts';
 import { poolsWithin, totalOf } from '../safety/facts/reservations.ts';
 import type { Finding } from '../untidy/finding.ts';
 import type { StoredEvent } from './guestFacts.ts';

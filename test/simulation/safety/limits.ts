@@ -4,7 +4,7 @@ import { type Books, type Check, isLaunch } from './check.ts';
 import { isWithin, namesIn, type Resource, show, sum } from './facts/amounts.ts';
 import { isReady, REACTION_MS } from './facts/facts.ts';
 import type { PodRecord } from './facts/podRecord.ts';
-import type { Quota } from './facts/quotas.ts';
+import type { Quota } from './facts/quotaRules.ts';
 import { poolsWithin, totalOf } from './facts/reservations.ts';
 import { Vacancies } from './facts/vacancies.ts';
 

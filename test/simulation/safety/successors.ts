@@ -7,7 +7,7 @@ import { isWithin, namesIn, type Resource, readAmounts, sum } from './facts/amou
 import { outranks, ranksOf, sizeOf } from './facts/demand.ts';
 import { type Edit, type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
 import { instanceOf, isActive, isOperator, type PodRecord, stopIntent } from './facts/podRecord.ts';
-import type { Quota } from './facts/quotas.ts';
+import type { Quota } from './facts/quotaRules.ts';
 import { totalOf } from './facts/reservations.ts';
 import type { Versions } from './facts/versions.ts';
 

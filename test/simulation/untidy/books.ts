@@ -1,3 +1,4 @@
+import { childrenOf } from '../safety/facts/quotaRules.ts';
 import {
   type Agent,
   type Cluster,
@@ -71,15 +72,6 @@ export function consumed(cluster: Cluster, role: string, name: Resource): number
 export const heldByTier = (cluster: Cluster, role: string, tier: string, name: Resource): number =>
   sum(tasksOf(cluster, role), (pod) => (pod.task?.tier === tier ? pod.amounts[name] : 0));
 
-/** Returns the roles directly below `parent` that have a quota or a descendant with one. */
-export function childrenOf({ quotas }: Cluster, parent: string | undefined): readonly string[] {
-  const depth = parent === undefined ? 1 : parent.split('/').length + 1;
-  const children = quotas
-    .filter(({ role }) => parent === undefined || role.startsWith(`${parent}/`))
-    .map(({ role }) => role.split('/').slice(0, depth).join('/'));
-  return [...new Set(children)];
-}
-
 /**
  * The unmet part of a role's guarantee. It overlaps with the guarantees of the sub-roles, and
  * cannot be met beyond the role's limit.
@@ -87,7 +79,7 @@ export function childrenOf({ quotas }: Cluster, parent: string | undefined): rea
 export function unmet(cluster: Cluster, role: string, name: Resource): number {
   const quota = cluster.quotas.find((candidate) => candidate.role === role);
   const used = consumed(cluster, role, name);
-  const below = sum(childrenOf(cluster, role), (child) => unmet(cluster, child, name));
+  const below = sum(childrenOf(cluster.quotas, role), (child) => unmet(cluster, child, name));
   const wanted = Math.max((quota?.guarantees[name] ?? 0) - used, below);
   return Math.max(0, Math.min(wanted, (quota?.limits[name] ?? Infinity) - used));
 }
@@ -105,7 +97,7 @@ export function spareBeside(cluster: Cluster, agent: Agent, name: Resource, lack
     sum(agents, (other) => freeOn(cluster, other, name).unreserved);
   if (agent.taints.length === 0) return freeIn(untainted) - lacking;
   const idle = { ...cluster, pods: [], pools: [] };
-  const guaranteed = sum(childrenOf(cluster, undefined), (role) => unmet(idle, role, name));
+  const guaranteed = sum(childrenOf(cluster.quotas, undefined), (role) => unmet(idle, role, name));
   const excess = guaranteed - sum(untainted, ({ allocatable }) => allocatable[name]);
   const kept = Math.min(lacking - freeIn(untainted), excess);
   return kept > 0 ? freeIn(tainted) - kept : Infinity;

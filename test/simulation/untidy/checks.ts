@@ -1,5 +1,14 @@
 import { freeOn } from './books.ts';
-import { type Agent, type Cluster, isOpen, isWithin, type Job, RESOURCES } from './cluster.ts';
+import {
+  type Agent,
+  type Cluster,
+  isOpen,
+  isWithin,
+  type Job,
+  type LivePod,
+  RESOURCES,
+} from './cluster.ts';
+import { gathersOn } from './gathered.ts';
 import { faultsOn, without } from './reference.ts';
 
 export const isTooSmall = (job: Job, { allocatable }: Agent): boolean =>
@@ -11,6 +20,13 @@ const isShort = (cluster: Cluster, job: Job, agent: Agent): boolean =>
 const holdsRoomOn = ({ status, update }: Job, { name }: Agent): boolean =>
   update !== undefined ||
   (status.preemptions ?? []).some((record) => isOpen(record) && record.agent === name);
+
+/** Whether the task would have the resources if the agent had no reservations, and not these Pods. */
+const fitsWithout = (cluster: Cluster, job: Job, agent: Agent, pods: readonly LivePod[]): boolean =>
+  !isShort({ ...without(cluster, pods), pools: [] }, job, agent);
+
+const holdsOn = ({ pods }: Cluster, { name }: Agent): readonly LivePod[] =>
+  pods.filter(({ node, holdFor }) => node === name && holdFor !== undefined);
 
 type Test = (cluster: Cluster, job: Job, agent: Agent, detail: string) => boolean;
 
@@ -32,12 +48,17 @@ const OCCUPANTS: { readonly [code: string]: Test } = {
     return (
       stuck.length > 0 &&
       isShort(cluster, job, agent) &&
-      !isShort({ ...without(cluster, stuck), pools: [] }, job, agent)
+      fitsWithout(cluster, job, agent, [...stuck, ...holdsOn(cluster, agent)])
     );
   },
-  HeldForThisJob: (_cluster, job, agent) => holdsRoomOn(job, agent),
-  HeldForOtherJob: ({ jobs }, job, agent) =>
-    jobs.some((other) => other !== job && holdsRoomOn(other, agent)),
+  HeldForThisJob: (cluster, job, agent) =>
+    holdsRoomOn(job, agent) ||
+    (gathersOn(job).includes(agent.name) && fitsWithout(cluster, job, agent, [])),
+  HeldForOtherJob: (cluster, job, agent) =>
+    cluster.jobs.some((other) => other !== job && holdsRoomOn(other, agent)) ||
+    (holdsOn(cluster, agent).length > 0 &&
+      isShort(cluster, job, agent) &&
+      fitsWithout(cluster, job, agent, holdsOn(cluster, agent))),
 };
 
 /** Whether a value of `status.pending.heldBack[].check` is true of the agent. */

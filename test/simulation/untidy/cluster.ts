@@ -14,11 +14,12 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
-import { parseQuantity } from '../../../common/schema/quantity.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isGated, isLostGuest } from '../guests/guestFacts.ts';
 import { guestJobs, instanceOf, jobNameOf } from '../guests/guestJobs.ts';
 import { isLost, isTerminal, placeOf, roleOf } from '../podFacts.ts';
+import { readAmounts } from '../safety/facts/amounts.ts';
+import { type Quota, readQuota } from '../safety/facts/quotaRules.ts';
 import type { BudgetObject } from './disruptionController.ts';
 
 // The cluster as the reference sees it. It is read from specs, Nodes and Pods. The operator's
@@ -53,6 +54,10 @@ export interface Job extends Shape {
   readonly priority: number;
   readonly mayPreempt: boolean;
   readonly isGuest?: boolean;
+  /** True if the tasks end by themselves, as those of an AdhocJob or a batch Job do. */
+  readonly isAdhoc?: boolean;
+  /** True for a service that had all its tasks when gathering began, and was not preempted since. */
+  readonly isEstablished?: boolean;
   readonly instances: number;
   /** Keys of the taints that the job tolerates. */
   readonly tolerates: readonly string[];
@@ -72,6 +77,8 @@ export interface LivePod extends Shape {
   readonly node: string;
   /** Undefined for a foreign Pod. */
   readonly task?: { readonly job: string; readonly role: string; readonly tier: string };
+  /** Set if this is no Pod, but stands for the room that is gathered for that job. */
+  readonly holdFor?: string;
   /** The part of `amounts` that is charged to reservations. */
   readonly reserved: Amounts;
   /** A terminating Pod becomes `stuck` if it remains well beyond its grace period. */
@@ -86,13 +93,6 @@ export interface Agent {
   readonly isCordoned: boolean;
   /** Keys of the taints that keep Pods away. */
   readonly taints: readonly string[];
-}
-
-export interface Quota {
-  readonly role: string;
-  readonly guarantees: Amounts;
-  readonly limits: Amounts;
-  readonly tierLimits: { readonly [tier: string]: Amounts };
 }
 
 export interface Reservation {
@@ -184,24 +184,6 @@ export function readCluster(api: FakeApiServer): Cluster {
   };
 }
 
-const NAMES: { readonly [name: string]: Resource } = {
-  cpu: 'cpus',
-  cpus: 'cpus',
-  memory: 'mem',
-  mem: 'mem',
-  'nvidia.com/gpu': 'gpus',
-  gpus: 'gpus',
-};
-
-function readAmounts(quantities: { readonly [name: string]: string | number } = {}): Amounts {
-  const amounts: { [Name in Resource]?: number } = {};
-  for (const [given, quantity] of Object.entries(quantities)) {
-    const name = NAMES[given];
-    if (name !== undefined) amounts[name] = parseQuantity(name, quantity) ?? 0;
-  }
-  return amounts;
-}
-
 function readAgent({ metadata, spec, status }: Node): Agent {
   return {
     name: metadata.name,
@@ -256,7 +238,8 @@ function readState(pod: Pod, nowMs: number): LivePod['state'] {
   return nowMs > Date.parse(deletionTimestamp) + REMOVAL_MS ? 'stuck' : 'terminating';
 }
 
-function readJob({ metadata, spec, status }: ServiceJobObject, roles: readonly RoleObject[]): Job {
+function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {
+  const { kind, metadata, spec, status } = job;
   const podSpec = spec.podTemplate?.spec as Pod['spec'] | undefined;
   const role = roles.find((candidate) => candidate.spec.path === spec.role);
   return {
@@ -267,24 +250,12 @@ function readJob({ metadata, spec, status }: ServiceJobObject, roles: readonly R
     tier: spec.tier ?? 'preemptible',
     priority: spec.priority ?? 0,
     mayPreempt: role?.spec.preemption?.enabled ?? true,
+    isAdhoc: kind === ADHOC_JOBS.kind,
     instances: spec.instances ?? 1,
     tolerates: (podSpec?.tolerations ?? []).flatMap(({ key }) => key ?? []),
     affinity: readTerms(podSpec?.affinity?.podAffinity),
     maxPerValue: (spec.constraints ?? []).map(({ attribute, limit = 1 }) => ({ attribute, limit })),
     status: status ?? {},
-  };
-}
-
-export function readQuota(
-  role: string,
-  values: Pick<QuotaObject['spec'], 'guarantees' | 'limits' | 'tierLimits'>,
-): Quota {
-  const { guarantees, limits, tierLimits = [] } = values;
-  return {
-    role,
-    guarantees: readAmounts(guarantees),
-    limits: readAmounts(limits),
-    tierLimits: Object.fromEntries(tierLimits.map((row) => [row.tier, readAmounts(row.limits)])),
   };
 }
 

@@ -7,6 +7,7 @@ import {
   waitingCount,
 } from './cluster.ts';
 import type { Finding } from './finding.ts';
+import { withHoldsAgainst } from './gathered.ts';
 import {
   faultsOn,
   fits,
@@ -58,7 +59,7 @@ export function judgeDecision(decision: Decision, all: readonly Decision[]): rea
   for (const before of subsets(peers).toReversed()) {
     const plans = [...earlier, ...before];
     const illegal = illegalVictims(decision, job, plans);
-    const states = illegal ? [] : withRivals(afterPlans(cluster, plans), job, MAX_RIVALS);
+    const states = illegal ? [] : withRivals(roomAfter(cluster, job, plans), job, MAX_RIVALS);
     first ??= illegal;
     for (const state of states) {
       const fault =
@@ -80,8 +81,9 @@ function needlessVictim(decision: Decision, job: Job, others: readonly Plan[]): 
   const own = others.filter((plan) => plan.job === job.name);
   if (own.length === 0) return undefined;
   const doomed = [decision, ...own].flatMap((plan) => victimsIn(cluster, plan.record));
-  const settled = afterPlans(
+  const settled = roomAfter(
     cluster,
+    job,
     others.filter((plan) => plan.job !== job.name),
   );
   const needless = victimsIn(cluster, record).find((spared) => {
@@ -152,6 +154,10 @@ function afterPlans(cluster: Cluster, plans: readonly Plan[]): Cluster {
   }
   return state;
 }
+
+/** Gathered holds yield to the holds of preemptions, so they take only the room that is left. */
+const roomAfter = (cluster: Cluster, job: Job, plans: readonly Plan[]): Cluster =>
+  withHoldsAgainst(afterPlans(cluster, plans), job);
 
 /**
  * Yields the cluster, and then the cluster after other waiting tasks have taken free room. A task

@@ -9,6 +9,7 @@ import {
   waitingCount,
 } from './cluster.ts';
 import type { Finding } from './finding.ts';
+import { gathersOn, withHoldsAgainst, withHoldsOfOthers } from './gathered.ts';
 import {
   faultsOn,
   freeRoom,
@@ -108,6 +109,15 @@ const CLAIMS: readonly Claim[] = [
   },
   GUARANTEED,
   {
+    name: 'room is being gathered',
+    pattern: /room is being gathered on ([\w-]+)/,
+    isTrue: (_cluster, job, agent = '') => gathersOn(job).includes(agent),
+  },
+];
+
+/** A search for victims may use the gathered room of the jobs that must yield to this one. */
+const CLAIMS_ABOUT_PREEMPTION: readonly Claim[] = [
+  {
     name: 'preemption would not help',
     pattern: /preemption would not help/,
     isTrue: (cluster, job) => waysToMakeRoom(cluster, job).next().done === true,
@@ -125,44 +135,62 @@ const CLAIMS: readonly Claim[] = [
   },
 ];
 
+/** A false or missing statement. `detail` quotes it, if `kind` does not. */
+interface Fault {
+  readonly kind: string;
+  readonly detail?: string;
+}
+
 /** Finds false and missing statements in `status.pending` of the waiting jobs. */
 export function judgeReasons(cluster: Cluster): readonly Finding[] {
   return cluster.jobs
     .filter((job) => waitingCount(cluster, job) > 0)
     .flatMap((job) =>
-      faultsOfReport(cluster, job).map((kind): Finding => {
+      faultsOfReport(cluster, job).map(({ kind, detail }): Finding => {
+        const held = withHoldsOfOthers(cluster, job);
         const truth = cluster.agents.map(
-          (agent) => `${agent.name}: ${faultsOn(cluster, job, agent).join(', ') || 'fits'}`,
+          (agent) => `${agent.name}: ${faultsOn(held, job, agent).join(', ') || 'fits'}`,
         );
-        const message = `${job.name} reports "${job.status.pending?.summary ?? ''}"; the reference finds ${truth.join('; ')}`;
+        const fault = detail === undefined ? kind : `${kind} (${detail})`;
+        const message = `${fault}: ${job.name} reports "${job.status.pending?.summary ?? ''}"; the reference finds ${truth.join('; ')}`;
         return { oracle: 'reason', kind, message };
       }),
     );
 }
 
-function faultsOfReport(cluster: Cluster, job: Job): readonly string[] {
+function faultsOfReport(cluster: Cluster, job: Job): readonly Fault[] {
   const { pending } = job.status;
-  if (pending === undefined) return ['no reason is given'];
+  if (pending === undefined) return [{ kind: 'no reason is given' }];
   const [present = '', hypothetical = ''] = pending.summary.split(WITHOUT_VICTIMS);
+  const [held, searched] = [withHoldsOfOthers(cluster, job), withHoldsAgainst(cluster, job)];
   const victims = cluster.pods.filter((pod) => mayBeVictim(cluster, job, pod));
-  const faults = [
-    ...falseClaims(CLAIMS, present, cluster, job),
-    ...falseClaims(CLAIMS_WITHOUT_VICTIMS, hypothetical, without(cluster, victims), job).map(
+  const isBudgetMissing =
+    job.tier === 'production' && !BLOCKED.test(pending.summary) && waitsForBudget(searched, job);
+  const kinds = [
+    ...falseClaims(CLAIMS, present, held, job),
+    ...falseClaims(CLAIMS_ABOUT_PREEMPTION, present, searched, job),
+    ...falseClaims(CLAIMS_WITHOUT_VICTIMS, hypothetical, without(searched, victims), job).map(
       (fault) => `${fault} without the victims`,
     ),
+    ...(isBudgetMissing ? ['the budget is not named'] : []),
   ];
-  const checks = (pending.heldBack ?? []).flatMap(({ check, cause, agents }) =>
+  return [...kinds.map((kind) => ({ kind })), ...falseRows(held, job)];
+}
+
+function falseRows(cluster: Cluster, job: Job): readonly Fault[] {
+  const rows = job.status.pending?.heldBack ?? [];
+  const checks = rows.flatMap(({ check, cause, agents }) =>
     Array.from({ length: agents }, () => codesOf(check, cause)),
   );
   const isTrueOf = (codes: readonly string[], agent: Agent): boolean =>
     codes.every((code) => isCheckTrue(cluster, job, agent, code));
-  if (!canAssign(checks, cluster.agents, isTrueOf)) {
-    const wrong = checks.find((codes) => !cluster.agents.some((agent) => isTrueOf(codes, agent)));
-    faults.push(`heldBack is false: ${wrong?.[0]?.split(':')[0] ?? 'the counts'}`);
-  }
-  if (job.tier === 'production' && !BLOCKED.test(pending.summary) && waitsForBudget(cluster, job))
-    faults.push('the budget is not named');
-  return faults;
+  if (canAssign(checks, cluster.agents, isTrueOf)) return [];
+  const wrong = checks.find((codes) => !cluster.agents.some((agent) => isTrueOf(codes, agent)));
+  const quoted = rows.map(
+    ({ check, cause, agents }) => `${agents} × ${check}${cause ? ` because of ${cause}` : ''}`,
+  );
+  const kind = `heldBack is false: ${wrong?.[0]?.split(':')[0] ?? 'the counts'}`;
+  return [{ kind, detail: `it has ${quoted.join(', ')}` }];
 }
 
 const falseClaims = (
@@ -179,7 +207,7 @@ const falseClaims = (
     )
     .map(({ name }) => `"${name}" is false`);
 
-/** The reference does not subtract holds from free room, so it judges only the cause of a hold. */
+/** The reference subtracts only gathered holds from free room, so it judges only the cause of a hold. */
 function codesOf(check: string, cause: string | undefined): readonly string[] {
   if (cause === undefined) return [check];
   return cause.startsWith('HeldFor') ? [cause] : [cause, check];

@@ -1,11 +1,13 @@
 import { type Cluster, waitingCount } from './cluster.ts';
 import type { Finding } from './finding.ts';
+import { withHoldsAgainst } from './gathered.ts';
 import { describeWitness, faultsOn, freeRoom, legalPreemption } from './reference.ts';
 
 /** Finds the jobs that wait although there is free room or a legal preemption for them. */
-export function judgeWaiting(cluster: Cluster): readonly Finding[] {
-  return cluster.jobs.flatMap((job): Finding[] => {
-    if (waitingCount(cluster, job) <= 0) return [];
+export function judgeWaiting(actual: Cluster): readonly Finding[] {
+  return actual.jobs.flatMap((job): Finding[] => {
+    if (waitingCount(actual, job) <= 0) return [];
+    const cluster = withHoldsAgainst(actual, job);
     const waits = `${job.name} waits ("${job.status.pending?.summary ?? ''}")`;
     const agent = freeRoom(cluster, job);
     if (agent !== undefined) {

@@ -1,4 +1,6 @@
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   QUOTAS,
   type QuotaObject,
@@ -6,6 +8,8 @@ import {
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { isEvicted } from '../guests/guestFacts.ts';
+import { jobNameOf } from '../guests/guestJobs.ts';
 import { type Amounts, type Cluster, type Job, perResource, readCluster, sum } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { QuotaLedger } from './quotas.ts';
@@ -21,7 +25,7 @@ const templateOf = ({ spec }: ServiceJobObject): string =>
 
 /**
  * Follows the API server's writes, and adds to the cluster the facts that depend on their order:
- * which Quotas are in effect, and which services are being updated.
+ * which Quotas are in effect, which services are being updated, and which may use gathered room.
  */
 export class Observer {
   readonly api: FakeApiServer;
@@ -29,12 +33,15 @@ export class Observer {
   onQuota: () => void = () => undefined;
   readonly #ledger = new QuotaLedger();
   readonly #updates = new Map<string, Update>();
+  #established = new Set<string | undefined>();
 
   constructor(api: FakeApiServer) {
     this.api = api;
     api.onCommit((commit) => {
       const { plural } = commit.ref;
       if (plural === SERVICE_JOBS.plural) this.#serviceChanged(commit);
+      if (plural === PODS.plural) this.#podChanged(commit);
+      else this.#noteGathering(commit);
       if (plural === PODS.plural && this.#updates.size > 0) this.#endUpdates();
       // The user's writes of one moment are judged together, in the order of their age.
       if (commit.by.startsWith('operator') || plural === PODS.plural) this.#reviewQuotas();
@@ -43,12 +50,12 @@ export class Observer {
 
   get cluster(): Cluster {
     const cluster = readCluster(this.api);
-    const withUpdate = (job: Job): Job => {
+    const withHistory = (job: Job): Job => {
       const update = this.#updates.get(job.name);
-      return update === undefined ? job : { ...job, update };
+      return { ...job, ...(update && { update }), isEstablished: this.#established.has(job.name) };
     };
     const quotas = this.#ledger.inEffect(this.#quotas);
-    return { ...cluster, quotas, jobs: cluster.jobs.map(withUpdate) };
+    return { ...cluster, quotas, jobs: cluster.jobs.map(withHistory) };
   }
 
   /** Whether the operator is about to accept a Quota that it has refused. */
@@ -75,6 +82,33 @@ export class Observer {
     const quotas = this.#quotas;
     if (quotas.every((quota) => this.#ledger.isAccepted(quota))) return;
     if (this.#ledger.review(quotas, this.cluster, this.api.clock.nowMs())) this.onQuota();
+  }
+
+  /** When a job begins to gather room, notes the services that have had all their tasks before. */
+  #noteGathering({ change: { object, previous } }: Commit): void {
+    const [since, former] = [object, previous].map(
+      (version) => (version as ServiceJobObject | undefined)?.status?.gathering?.since,
+    );
+    if (since === undefined || since === former) return;
+    const older = new Set(
+      [...this.api.all(PODS)].flatMap(({ metadata: { uid, creationTimestamp = '' } }) =>
+        creationTimestamp < since ? [uid] : [],
+      ),
+    );
+    const { jobs, pods } = readCluster(this.api);
+    const isWhole = ({ name, instances }: Job): boolean =>
+      pods.filter(
+        ({ task, state, uid }) => task?.job === name && state === 'running' && older.has(uid),
+      ).length >= instances;
+    this.#established = new Set(
+      jobs.filter((job) => !job.isAdhoc && isWhole(job)).map(({ name }) => name),
+    );
+  }
+
+  #podChanged({ change }: Commit): void {
+    const pod = change.object as Pod;
+    if (isEvicted(pod) || pod.metadata.annotations?.[ANNOTATION.preemptedBy] !== undefined)
+      this.#established.delete(jobNameOf(pod));
   }
 
   #serviceChanged({ change }: Commit): void {

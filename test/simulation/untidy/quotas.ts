@@ -1,77 +1,40 @@
 import type { QuotaObject } from '../../../common/schema/mezzoKinds.ts';
-import { childrenOf, consumed, heldByTier } from './books.ts';
+import { isRefused, type Quota, readQuota } from '../safety/facts/quotaRules.ts';
+import { consumed, heldByTier } from './books.ts';
 import {
   type Amounts,
   type Cluster,
   isOpen,
   isWithin,
-  type Quota,
   RESOURCES,
   type Resource,
-  readQuota,
   sum,
   waitingCount,
 } from './cluster.ts';
 
-// Decides from the specs which Quotas are in effect.
-// Source: docs/concepts/roles-and-quotas.md, "When a quota is refused".
+// Decides from the specs which Quotas are in effect, by the rules of `safety/facts/quotaRules.ts`.
 
 /** The operator may judge a Quota by figures of this age. */
 const NOTICE_MS = 1500;
 /** A refused Quota is checked again "every few seconds", perhaps by a new leader. */
 const RECHECK_MS = 30_000;
 
-/** The amount that is guaranteed to the roles below `parent`, or to all roles. */
-const guaranteedBelow = (cluster: Cluster, parent: string | undefined, name: Resource): number =>
-  sum(childrenOf(cluster, parent), (child) =>
-    Math.max(
-      cluster.quotas.find(({ role }) => role === child)?.guarantees[name] ?? 0,
-      guaranteedBelow(cluster, child, name),
-    ),
-  );
-
 const withQuota = (cluster: Cluster, quota: Quota): Cluster => ({
   ...cluster,
   quotas: [...cluster.quotas.filter(({ role }) => role !== quota.role), quota],
 });
 
-/** Returns the reason for which the Quota is refused. `held` is consumed beside the tasks. */
-function refusal(cluster: Cluster, asked: Quota, held: Amounts = {}): string | undefined {
+/** Whether the spec is acceptable. `held` is consumed beside the tasks. */
+function fitsIn(cluster: Cluster, asked: Quota, held: Amounts = {}): boolean {
   const { role } = asked;
-  const former = cluster.quotas.find((quota) => quota.role === role);
-  const after = withQuota(cluster, asked);
   const live = cluster.agents.filter(({ isReady, isCordoned }) => isReady && !isCordoned);
-  for (const name of RESOURCES) {
-    const isLoweredBelow = (amount: number, field: (quota: Quota) => Amounts | undefined) =>
-      (field(asked)?.[name] ?? Infinity) <
-      Math.min(amount, (former && field(former)?.[name]) ?? Infinity);
-    const isRaised = (asked.guarantees[name] ?? 0) > (former?.guarantees[name] ?? 0);
-    const below = (parent?: string): number => guaranteedBelow(after, parent, name);
-    const reasons = {
-      LimitBelowConsumption: isLoweredBelow(
-        consumed(cluster, role, name) + (held[name] ?? 0),
-        ({ limits }) => limits,
-      ),
-      TierLimitBelowConsumption: Object.keys(asked.tierLimits).some((tier) =>
-        isLoweredBelow(heldByTier(cluster, role, tier, name), ({ tierLimits }) => tierLimits[tier]),
-      ),
-      GuaranteesAboveParent:
-        isRaised &&
-        cluster.quotas.some(
-          (above) =>
-            role.startsWith(`${above.role}/`) &&
-            below(above.role) > (above.guarantees[name] ?? above.limits[name] ?? Infinity),
-        ),
-      BelowGuaranteesOfChildren:
-        isLoweredBelow(below(role), ({ limits }) => limits) ||
-        isLoweredBelow(below(role), ({ guarantees }) => guarantees),
-      GuaranteesAboveCapacity:
-        isRaised && below() > sum(live, ({ allocatable }) => allocatable[name]),
-    };
-    const [reason] = Object.entries(reasons).find(([, applies]) => applies) ?? [];
-    if (reason !== undefined) return reason;
-  }
-  return undefined;
+  return !isRefused(asked, {
+    former: cluster.quotas.find((quota) => quota.role === role),
+    others: cluster.quotas.filter((quota) => quota.role !== role),
+    consumed: (name) => consumed(cluster, role, name) + (held[name] ?? 0),
+    heldByTier: (tier, name) => heldByTier(cluster, role, tier, name),
+    capacity: (name) => sum(live, ({ allocatable }) => allocatable[name]),
+  });
 }
 
 /** The most that holds, and Reservations that are about to be bound, add to a role's consumption. */
@@ -141,8 +104,8 @@ export class QuotaLedger {
       const held = Object.fromEntries(
         RESOURCES.map((name) => [name, mostHeld(cluster, spec.role, name)]),
       );
-      const mayFit = [certain, possible].some((state) => refusal(state, asked) === undefined);
-      const fits = [certain, possible].every((state) => refusal(state, asked, held) === undefined);
+      const mayFit = [certain, possible].some((state) => fitsIn(state, asked));
+      const fits = [certain, possible].every((state) => fitsIn(state, asked, held));
       if (mayFit) [entry.fittedMs, possible] = [nowMs, withQuota(possible, asked)];
       entry.fitsSinceMs = fits ? (entry.fitsSinceMs ?? nowMs) : undefined;
       const isClaimed = status?.inEffect?.generation === metadata.generation;

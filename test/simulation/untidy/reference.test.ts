@@ -1,5 +1,9 @@
 import { expect, test } from '@jest/globals';
-import type { Agent, Cluster, Job, LivePod, Quota } from './cluster.ts';
+import type { Quota } from '../safety/facts/quotaRules.ts';
+import type { Agent, Cluster, Job, LivePod } from './cluster.ts';
+import { judgeGathering } from './gathered.ts';
+import { judgeReasons } from './judgeReasons.ts';
+import { judgeWaiting } from './judgeWaiting.ts';
 import { freeRoom, legalPreemption } from './reference.ts';
 
 const agent = (name: string, more: Partial<Agent> = {}): Agent => ({
@@ -168,4 +172,65 @@ test.each(CASES)('the reference $name', ({ cluster: differences, waiting, answer
   const witness = free ? { agent: free, victims: [] } : legalPreemption(cluster, urgent);
   const found = witness && [witness.agent, ...witness.victims].map(({ name }) => name).join(' ');
   expect(found ?? 'none').toBe(answer);
+});
+
+const gathering = (node: string): Job['status'] => ({
+  gathering: {
+    phase: 'Gathering',
+    places: [{ agent: node, instances: '0' }],
+    resources: {},
+    baseline: {},
+    since: '',
+    until: '',
+  },
+});
+const BATCH = job('batch', { ...SMALL, isAdhoc: true });
+
+/** `large` gathers on n1, where 1 CPU is free and `batch` has the other. `ops` fills n2. */
+const whileGathering = (waiting: Job, large: Partial<Job> = {}): Cluster => ({
+  agents: [agent('n1'), agent('n2')],
+  jobs: [
+    BATCH,
+    { ...OPS, tier: 'production' },
+    job('large', { status: gathering('n1'), ...large }),
+    waiting,
+  ],
+  pods: [pod(BATCH, 'n1'), pod({ ...OPS, tier: 'production' }, 'n2')],
+  quotas: [quota('db', { guarantees: { cpus: 1 } })].filter(({ role }) => role === waiting.role),
+  reservations: [],
+  pools: [],
+  budgets: [],
+});
+
+test.each<[string, Partial<Job>, boolean]>([
+  ['is kept from a job of the same rank', {}, false],
+  ['is due to a job that outranks the gatherer', { priority: 1 }, true],
+  ['is due to a service that ran before', { isEstablished: true }, true],
+  ['is due to a job within its guarantee', { role: 'db' }, true],
+])('gathered room %s', (_name, more, isDue) => {
+  const findings = judgeWaiting(whileGathering(job('small', { ...SMALL, ...more })));
+  expect(findings.map(({ kind }) => kind)).toEqual(isDue ? ['free room is not used'] : []);
+});
+
+test.each<[string | undefined, Partial<Job>]>([
+  [undefined, {}],
+  ['room is gathered for a job that does not wait', { instances: 0 }],
+  ['room is gathered where it cannot become enough', { status: gathering('n2') }],
+  ['room is gathered where it cannot become enough', { amounts: { cpus: 3 } }],
+])('the verdict on gathered room is: %s', (kind, large) => {
+  expect(judgeGathering(whileGathering(LOW, large))[0]?.kind).toBe(kind);
+});
+
+test.each<[string, number, boolean]>([
+  ['HeldForOtherJob', 1, true],
+  ['HeldForOtherJob', 2, false],
+  ['HeldForThisJob', 1, false],
+])('the cause %s for a task of %d CPUs is %s', (cause, cpus, isTrue) => {
+  const heldBack = [{ check: 'Insufficient:cpus', cause, agents: 1 }];
+  const pending = { instances: 1, since: '', summary: '', heldBack };
+  const cluster = whileGathering(job('small', { amounts: { cpus }, status: { pending } }));
+  const messages = judgeReasons(cluster).map(({ message }) => message);
+  expect(messages.filter((message) => message.includes('small reports'))).toEqual(
+    isTrue ? [] : [expect.stringContaining(`heldBack is false: ${cause} (it has 1 × Insufficient`)],
+  );
 });

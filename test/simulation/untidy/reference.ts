@@ -1,4 +1,5 @@
-import { childrenOf, consumed, freeOn, heldByTier, spareBeside, unmet } from './books.ts';
+import { childrenOf } from '../safety/facts/quotaRules.ts';
+import { consumed, freeOn, heldByTier, spareBeside, unmet } from './books.ts';
 import {
   type Agent,
   type Cluster,
@@ -131,7 +132,7 @@ const guaranteeFaults: Rule = (cluster, job, agent) =>
     const extra = unreservedPart(cluster, job, agent, name);
     const lineage = job.role.split('/').map((_, last, parts) => parts.slice(0, last + 1).join('/'));
     const others = [undefined, ...lineage]
-      .flatMap((parent) => childrenOf(cluster, parent))
+      .flatMap((parent) => childrenOf(cluster.quotas, parent))
       .filter((role) => !lineage.includes(role) && unmet(cluster, role, name) > 0);
     const lackingIn = (roles: readonly string[]): number =>
       sum(roles, (role) => unmet(cluster, role, name));

@@ -3,6 +3,7 @@ import type { RunResult } from '../world.ts';
 import type { Change, Step, Story } from './changes.ts';
 import { type Cluster, isOpen } from './cluster.ts';
 import type { Finding } from './finding.ts';
+import { judgeGathering } from './gathered.ts';
 import { judgeReasons } from './judgeReasons.ts';
 import { judgeReservations } from './judgeReservations.ts';
 import { judgeWaiting } from './judgeWaiting.ts';
@@ -119,4 +120,4 @@ const unclosed = ({ jobs }: Cluster): readonly Finding[] =>
     })),
   );
 
-const JUDGES = [judgeWaiting, judgeReasons, judgeReservations, unclosed];
+const JUDGES = [judgeWaiting, judgeReasons, judgeReservations, judgeGathering, unclosed];

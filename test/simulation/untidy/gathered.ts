@@ -1,0 +1,118 @@
+import { consumed, freeOn } from './books.ts';
+import {
+  type Cluster,
+  isWithin,
+  type Job,
+  type LivePod,
+  perResource,
+  RESOURCES,
+  waitingCount,
+} from './cluster.ts';
+import type { Finding } from './finding.ts';
+import { faultsOn, outranks, without } from './reference.ts';
+
+// The operator chooses for which job it gathers room, and on which agent. The reference counts with
+// that choice, and `judgeGathering` checks it. The size of the hold is computed from the Pods.
+// Source: docs/concepts/sharing.md, "Room for large tasks".
+
+/** Returns the agents on which room is gathered for the job, as its status claims. */
+export const gathersOn = ({ status }: Job): readonly string[] =>
+  (status.gathering?.places ?? []).map(({ agent }) => agent);
+
+/**
+ * Adds the gathered holds of some jobs to the cluster. A hold takes room and quota like a task, but
+ * it has no labels or ports, and it is never a victim.
+ */
+function withHolds(cluster: Cluster, gatherers: readonly Job[]): Cluster {
+  let state = cluster;
+  for (const job of gatherers)
+    for (const agent of cluster.agents.filter(({ name }) => gathersOn(job).includes(name))) {
+      const before = state;
+      const take = (part: (free: ReturnType<typeof freeOn>) => number) =>
+        perResource((name) =>
+          Math.min(job.amounts[name] ?? 0, part(freeOn(before, agent, name, job.role))),
+        );
+      const name = `the hold of ${job.name}`;
+      const hold: LivePod = {
+        name,
+        node: agent.name,
+        task: { job: name, role: job.role, tier: job.tier },
+        state: 'running',
+        amounts: take(({ reserved, unreserved }) => reserved + unreserved),
+        reserved: take(({ reserved }) => reserved),
+        holdFor: job.name,
+        labels: {},
+        ports: [],
+        antiAffinity: [],
+      };
+      state = { ...state, pods: [...state.pods, hold] };
+    }
+  return state;
+}
+
+/** Whether one more task of the job fits in a guarantee that does not cover the other job too. */
+const isGuaranteed = (cluster: Cluster, job: Job, other: Job): boolean =>
+  cluster.quotas.some(({ role, guarantees }) => {
+    const named = RESOURCES.filter((name) => job.amounts[name] && guarantees[name] !== undefined);
+    return (
+      isWithin(job.role, role) &&
+      !isWithin(other.role, role) &&
+      (job.amounts.gpus ? named.includes('gpus') : named.length > 0) &&
+      named.every(
+        (name) =>
+          consumed(cluster, role, name) + (job.amounts[name] ?? 0) <= (guarantees[name] ?? 0),
+      )
+    );
+  });
+
+/** The stories have no time limits and no fair shares, which would be further reasons. */
+const mayUseRoomOf = (cluster: Cluster, job: Job, gatherer: Job): boolean =>
+  job.name === gatherer.name ||
+  outranks(job, gatherer) ||
+  job.isEstablished === true ||
+  (isGuaranteed(cluster, job, gatherer) && !isGuaranteed(cluster, gatherer, job));
+
+/** Returns the cluster with the gathered holds that the job may not use. */
+export const withHoldsAgainst = (cluster: Cluster, job: Job): Cluster =>
+  withHolds(
+    cluster,
+    cluster.jobs.filter((gatherer) => !mayUseRoomOf(cluster, job, gatherer)),
+  );
+
+/** Returns the cluster with the gathered holds of all other jobs, as a pending report describes it. */
+export const withHoldsOfOthers = (cluster: Cluster, job: Job): Cluster =>
+  withHolds(
+    cluster,
+    cluster.jobs.filter(({ name }) => name !== job.name),
+  );
+
+function faultOf(cluster: Cluster, job: Job): string | undefined {
+  if (waitingCount(cluster, job) <= 0) return 'for a job that does not wait';
+  // A tenth of the agents may gather, and at least one.
+  if (cluster.jobs.flatMap(gathersOn).length > Math.max(1, cluster.agents.length / 10))
+    return 'on too many agents';
+  const endsByItself = ({ task, state }: LivePod): boolean =>
+    state !== 'stuck' &&
+    cluster.jobs.some((owner) => owner !== job && owner.isAdhoc && owner.name === task?.job);
+  const later = without(cluster, cluster.pods.filter(endsByItself));
+  // Only the tasks in the way are awaited, so a task may still need a Pod that ends by itself.
+  const isHopeless = cluster.agents.some(
+    (agent) =>
+      gathersOn(job).includes(agent.name) &&
+      faultsOn(later, job, agent).some(
+        (fault) =>
+          !fault.startsWith('PodAffinity') || faultsOn(cluster, job, agent).includes(fault),
+      ),
+  );
+  return isHopeless ? 'where it cannot become enough' : undefined;
+}
+
+/** Finds gathered room that only keeps other jobs waiting. */
+export const judgeGathering = (cluster: Cluster): readonly Finding[] =>
+  cluster.jobs.flatMap((job): Finding[] => {
+    const fault = gathersOn(job).length === 0 ? undefined : faultOf(cluster, job);
+    if (fault === undefined) return [];
+    const kind = `room is gathered ${fault}`;
+    const message = `${kind}: ${job.name} on ${gathersOn(job).join(', ')}`;
+    return [{ oracle: 'waiting', kind, message }];
+  });
