@@ -8,6 +8,8 @@ import {
   ROLES,
 } from '../../common/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';
+import { Stage } from './stage.ts';
+import { readCluster } from './untidy/cluster.ts';
 
 const ABOVE = 'which is above its limit';
 
@@ -87,4 +89,24 @@ test('Reservations of sub-roles say that they exceed the limit of their parent t
   for (const condition of [ready(shop, 'web'), ready(shop, 'db'), overCommitted(shop)])
     expect(condition?.message).toContain(sentence);
   expect(ready(shop, 'cache')?.message).toBe('bound on node-1');
+});
+
+test('tasks wait for the reserved room of a stopping task, although unreserved room is free', async () => {
+  const stage = new Stage({ seed: 'reserved' });
+  const ofEng = (of: 'quota' | 'reservation', spec: object) =>
+    ({ kind: 'create', of, name: 'eng', spec: { role: 'eng', ...spec } }) as const;
+  stage.apply([
+    { kind: 'node', name: 'node-1', cpus: 4 },
+    { kind: 'create', of: 'role', name: 'eng', spec: { path: 'eng' } },
+    ofEng('quota', { limits: { cpus: 2 } }),
+    ofEng('reservation', { agent: 'node-1', ...cpus(2) }),
+  ]);
+  await stage.clock.advance(5000);
+  stage.apply([{ kind: 'job', name: 'low', role: 'eng', cpus: 2, instances: 1, stopSeconds: 5 }]);
+  await stage.clock.advance(5000);
+  stage.apply([{ kind: 'job', name: 'high', role: 'eng', cpus: 1, instances: 2, priority: 5 }]);
+  await stage.clock.advance(20_000);
+  const high = { task: { job: 'high' }, reserved: { cpus: 1000 } };
+  expect(readCluster(stage.api).pods).toMatchObject([high, high]);
+  expect(stage.close([]).violations).toEqual([]);
 });

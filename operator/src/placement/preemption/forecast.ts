@@ -211,15 +211,16 @@ export class Forecast {
   }
 
   /**
-   * Returns the resources that are free for the group on an agent. The given offers count as used.
+   * Returns the resources that are free for the group on an agent. `more`, such as offers, counts as
+   * used too.
    */
-  hostFor(agent: AllocatorAgent, { role }: TaskGroup, offers?: readonly Allocation[]): AgentHost {
-    if (offers === undefined && agent.reservations.length === 0) {
+  hostFor(agent: AllocatorAgent, { role }: TaskGroup, more?: readonly Allocation[]): AgentHost {
+    if (more === undefined && agent.reservations.length === 0) {
       const resources = subtract(agent.total, this.#usedOn(agent.id));
       return { agent, role, revocable: NO_RESOURCES, resources, reserved: NO_RESOURCES };
     }
     const taken = this.#allocations(agent.id, this.tasksOn(agent.id));
-    const room = roomFor(agent, role, offers === undefined ? taken : [...taken, ...offers]);
+    const room = roomFor(agent, role, more === undefined ? taken : [...taken, ...more]);
     return { agent, role, revocable: NO_RESOURCES, ...room };
   }
 
@@ -318,10 +319,16 @@ export class Forecast {
    * while the victims and terminating tasks still run.
    */
   awaitsQuota(agent: AllocatorAgent, group: TaskGroup): boolean {
-    return (
-      this.#gone.size > 0 &&
-      quotaVeto(this.#quotaNow, requestOn(this.hostFor(agent, group), group)) !== undefined
+    if (this.#gone.size === 0) return false;
+    // The leaving tasks still use their part of a reservation. A task that starts beside them gets
+    // unreserved room instead, which needs quota.
+    const leaving = agent.reservations.length === 0 ? [] : this.leavingFrom(agent.id);
+    const host = this.hostFor(
+      agent,
+      group,
+      leaving.length === 0 ? undefined : leaving.map(taskAllocation),
     );
+    return quotaVeto(this.#quotaNow, requestOn(host, group)) !== undefined;
   }
 
   /**
