@@ -181,6 +181,38 @@ describe('guarantees', () => {
     expect(offersOf(frozen)).toEqual([]);
     expect(offersOf(frozen, { mode: 'mesos' })).toEqual(['B A1 2000']);
   });
+
+  const taints = [{ key: 'gpu', effect: 'NoSchedule' as const }];
+  const tolerant = { ...A, tolerations: [{ key: 'gpu', operator: 'Exists' as const }] };
+  const besideTainted = {
+    agents: [agent('A1', 3000), agent('T', 2000, { schedulable: false, taints })],
+    roles: [role('a', { guarantees: { cpus: 2000 } })],
+  };
+
+  test.each([
+    ['offer', 'B A1 1000'],
+    ['task', 'B A1 3000'],
+  ] as const)('beside a guaranteed %s on a tainted agent, another role gets %s', (kind, offer) => {
+    const allocations = [taken(kind, 'A', 'T', 2000)];
+    expect(offersOf({ ...besideTainted, frameworks: [B], allocations })).toEqual([offer]);
+  });
+
+  test('an offer of a tainted agent does not release a guarantee within the same run', () => {
+    const filters = [
+      {
+        framework: A.id,
+        role: rolePath('a'),
+        agent: agentId('A1'),
+        refused: { cpus: 3000 },
+        refusedRevocable: {},
+        untilMs: 5000,
+      },
+    ];
+    expect(offersOf({ ...besideTainted, frameworks: [tolerant, B], filters }).toSorted()).toEqual([
+      'A T 2000',
+      'B A1 1000',
+    ]);
+  });
 });
 
 describe('(describe) reasons for withholding offers', () => {

@@ -144,7 +144,7 @@ export function headroomLeft({ cycle, ledger, role }: Candidate, granted: Resour
         .filter(({ agent }) => cycle.options.mode === 'mesos' || isOffered(agent))
         .map((member) => member.freeForAll()),
     );
-  let kept = cycle.quota.heldFrom(role, granted);
+  let kept = (group === 'untainted' ? cycle.backedQuota : cycle.quota).heldFrom(role, granted);
   if (group === 'tainted') {
     const untainted = cycle.snapshot.agents.filter(
       (agent) => groupOf(cycle, agent) === 'untainted',

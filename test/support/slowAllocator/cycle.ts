@@ -6,6 +6,7 @@ import type {
   AgentReservation,
   AllocateOptions,
   Allocation,
+  AllocatorAgent,
   AllocatorFramework,
   AllocatorSnapshot,
   OfferFilter,
@@ -25,6 +26,8 @@ export interface Cycle {
   readonly rng: { int(bound: number): number };
   readonly ledgers: readonly AgentLedger[];
   readonly quota: QuotaTree;
+  /** Like `quota`, without the offers of agents with taints. The untainted agents keep its guarantees. */
+  readonly backedQuota: QuotaTree;
   readonly roleSorter: DrfSorter;
   /**
    * The framework sorter of each role. Suppressed and inactive frameworks are in the sorter, but
@@ -85,6 +88,7 @@ export function openCycle(snapshot: AllocatorSnapshot, options: AllocateOptions)
     rng: createSeededRng(String(options.seed)),
     ledgers,
     quota: quotaTreeOf(snapshot, ledgers, options.mode),
+    backedQuota: backedQuotaOf(snapshot, ledgers, options),
     roleSorter,
     frameworkSorters,
     frameworks: new Map(snapshot.frameworks.map((framework) => [framework.id, framework])),
@@ -104,6 +108,7 @@ export function grant(
 ): void {
   const fromHold = ledger.take(framework, role, draft);
   cycle.quota.consume(role, draft.unreserved);
+  if (isBacked(cycle.options, ledger.agent)) cycle.backedQuota.consume(role, draft.unreserved);
   const charged = subtract(nonRevocableOf(draft), fromHold);
   cycle.roleSorter.charge(role, [charged, draft.revocable], 1);
   cycle.frameworkSorters.get(role)?.charge(framework, [charged, draft.revocable], 1);
@@ -121,6 +126,28 @@ export function grant(
     reservedBy: joinReservations([...(before?.reservedBy ?? []), ...draft.reservations]),
     fromHold: add(before?.fromHold ?? {}, fromHold),
   });
+}
+
+const isBacked = ({ mode }: AllocateOptions, agent: AllocatorAgent): boolean =>
+  mode === 'mesos' ||
+  (agent.backing === undefined
+    ? agent.schedulable
+    : agent.backing === 'untainted' && (agent.schedulable || agent.taints !== undefined));
+
+function backedQuotaOf(
+  snapshot: AllocatorSnapshot,
+  ledgers: readonly AgentLedger[],
+  options: AllocateOptions,
+): QuotaTree {
+  const unbacked = snapshot.agents.filter((agent) => !isBacked(options, agent)).map(({ id }) => id);
+  const tree = quotaTreeOf(snapshot, ledgers, options.mode);
+  for (const { kind, agent, role, unreserved } of chargedAllocations(snapshot, ledgers))
+    if (kind === 'offer' && unbacked.includes(agent))
+      tree.consume(
+        role,
+        Object.fromEntries(Object.entries(unreserved).map(([name, amount]) => [name, -amount])),
+      );
+  return tree;
 }
 
 /** The quota tree of a snapshot, charged with all reservations and all unreserved allocations. */

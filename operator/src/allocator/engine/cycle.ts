@@ -277,8 +277,7 @@ export class Cycle {
     // Cap the draft at `granted` plus the amount allowed by other roles' guarantees and the
     // headroom.
     quota.roomBesideGuarantees(role, clients.borrows(client), this.#room.data, this.#held.data);
-    quota.heldFrom(role, clients.borrows(client), granted, this.#held.data);
-    this.#ledger.headroom.leftOn(this.#agent, granted, this.#held.data);
+    this.#headroomLeft(client, this.#agent, granted, this.#held.data);
     for (let k = 0; k < stride; k++) {
       const beside = Math.max(0, (this.#room.data[k] as number) - (granted[k] as number));
       this.#room.data[k] = (granted[k] as number) + Math.min(beside, this.#held.data[k] as number);
@@ -312,11 +311,17 @@ export class Cycle {
 
   /** Caps the draft at the free capacity of the agent's group that guarantees do not keep. */
   capToHeadroom(client: number, agent: number): void {
+    this.#headroomLeft(client, agent, this.#nothing.data, this.#room.data);
+    this.draft.cap(this.#room.data);
+  }
+
+  /** Computes how much the guarantees of other roles leave to the client beyond `granted`. */
+  #headroomLeft(client: number, agent: number, granted: Float64Array, into: Float64Array): void {
     const { quota, headroom, clients } = this.#ledger;
     const role = clients.role[client] as number;
-    quota.heldFrom(role, clients.borrows(client), this.#nothing.data, this.#room.data);
-    headroom.leftOn(agent, this.#nothing.data, this.#room.data);
-    this.draft.cap(this.#room.data);
+    quota.heldFrom(role, clients.borrows(client), granted, into);
+    if (headroom.isUntainted(agent)) quota.addPending(role, into);
+    headroom.leftOn(agent, granted, into);
   }
 
   /** Whether the draft meets the client's minimum offer size. */

@@ -65,11 +65,15 @@ export function putAgent(
 /** Like `putAgent`, for an agent that has no reservations or holds before or after the change. */
 export function changeAgent(core: Core, row: number, before: AgentFacts, now: AgentFacts): void {
   const agent = now.agent as AllocatorAgent;
+  const idle: number[] = [];
   if (before.agent !== agent) {
     admitAgent(core, agent, []);
+    // An offer is credited by the taints that the agent had when the offer was charged.
+    withdrawOffers(core, row, idle);
     enterFields(core, row, agent, before.agent);
   }
-  finish(core, row, changeHoldings(core, row, before.allocations, now.allocations));
+  const credited = changeHoldings(core, row, before.allocations, now.allocations);
+  finish(core, row, idle.length === 0 ? credited : [...idle, ...credited]);
 }
 
 /** Like `changeAgent`, when the only change is that all offers have ended unused. */

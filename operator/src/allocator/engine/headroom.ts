@@ -72,6 +72,10 @@ export class Headroom {
     }
   }
 
+  isUntainted(agent: number): boolean {
+    return this.#rowOfAgent[agent] === BACKING_ROW.untainted;
+  }
+
   isTainted(agent: number): boolean {
     return this.#rowOfAgent[agent] === BACKING_ROW.tainted;
   }

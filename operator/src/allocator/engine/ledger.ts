@@ -138,6 +138,7 @@ export class Ledger {
     holdings.offered.add(holding, amounts, base, 1);
     holdings.hasOffer[holding] = 1;
     this.#moveOffer(holding, amounts, base, 1);
+    this.#markUnbacked(holding, amounts, base, 1);
     if ((this.agents.holds[agent] as number) > 0) this.#takeFromHold(holding, amounts, base);
   }
 
@@ -146,12 +147,26 @@ export class Ledger {
     const { holdings } = this;
     const base = holding * this.space.stride;
     this.#moveOffer(holding, holdings.offered.data, base, -1);
+    this.#markUnbacked(holding, holdings.offered.data, base, -1);
     holdings.offered.clear(holding);
     holdings.hasOffer[holding] = 0;
     this.filters.grew(agent, holdings.pool[holding] as number);
     if (this.agents.holds[agent] === 0) return;
     this.#moveHold(holding, holdings.fromHold.data, base, 1);
+    this.#markUnbacked(holding, holdings.fromHold.data, base, 1);
     holdings.fromHold.clear(holding);
+  }
+
+  /** See `QuotaColumns`. The part of an offer that comes from a hold stays consumed in any case. */
+  #markUnbacked(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+    const pool = this.holdings.pool[holding] as number;
+    if (!this.headroom.isUntainted(this.pools.agent[pool] as number) && this.#isConsumed(pool))
+      this.quota.markUnbacked(this.#roleOf(holding), amounts, base, sign);
+  }
+
+  /** Whether allocations from the pool count as consumed: it is unreserved and not revocable. */
+  #isConsumed(pool: number): boolean {
+    return this.pools.owner[pool] === NONE && this.pools.kind[pool] !== PoolKind.revocable;
   }
 
   #moveOffer(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
@@ -170,6 +185,7 @@ export class Ledger {
   #takeFromHold(holding: number, amounts: Float64Array, base: number): void {
     const part = this.heldPart(holding, amounts, base);
     this.holdings.fromHold.add(holding, part, 0, 1);
+    this.#markUnbacked(holding, part, 0, -1);
     this.#moveHold(holding, part, 0, -1);
   }
 
@@ -356,11 +372,9 @@ export class Ledger {
    * unreserved and non-revocable.
    */
   #charge(client: number, pool: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const { clients, pools } = this;
-    const role = clients.role[client] as number;
     this.chargeClient(client, amounts, base, sign);
-    if (pools.owner[pool] === NONE && pools.kind[pool] !== PoolKind.revocable)
-      this.consume(role, amounts, base, sign);
+    if (this.#isConsumed(pool))
+      this.consume(this.clients.role[client] as number, amounts, base, sign);
   }
 
   /** Charges (or credits) the role sorter and the framework sorter. */

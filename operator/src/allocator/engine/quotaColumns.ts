@@ -14,6 +14,9 @@ export type MaxKept = (row: number, except: number, borrows: boolean) => readonl
  * allocations. It includes sub-roles.
  * *Unmet* is the amount still needed to satisfy the guarantees of the role or its sub-roles. It is
  * capped by the role's limit.
+ * *Unbacked* offers are those of agents with taints. If such an offer is declined, its guarantee is
+ * unmet again, but nothing returns to the untainted agents, which keep the guarantees. So these
+ * agents also keep the *pending* amount, by which the unbacked offers have lowered `unmet`.
  * In `mezzo` mode quotas apply at every level. In `mesos` mode they apply only to top-level roles,
  * and the caller sets no quotas on sub-roles.
  * Source: Mesos `hierarchical.cpp` for the top level; the lower levels are a Mezzo extension.
@@ -34,6 +37,10 @@ export class QuotaColumns {
   readonly #tree: RoleTree;
   readonly #chainOnly: boolean;
   readonly #room: VectorColumn;
+  readonly #unbacked: VectorColumn;
+  readonly #pending: VectorColumn;
+  /** Sum of the pending amounts of the role's children. */
+  readonly #pendingBelow: VectorColumn;
 
   constructor(space: VectorSpace, tree: RoleTree, mode: 'mezzo' | 'mesos') {
     this.#space = space;
@@ -45,11 +52,15 @@ export class QuotaColumns {
     this.unmet = space.column();
     this.unmetBelow = space.column();
     this.#room = space.column();
+    this.#unbacked = space.column();
+    this.#pending = space.column();
+    this.#pendingBelow = space.column();
   }
 
   /** Prepares the row of a new role. */
   open(role: number): void {
-    for (const column of [this.guarantee, this.limit, this.consumed, this.unmet, this.unmetBelow]) {
+    const amounts = [this.guarantee, this.limit, this.consumed, this.unmet, this.unmetBelow];
+    for (const column of [...amounts, this.#unbacked, this.#pending, this.#pendingBelow]) {
       column.ensure(role);
       column.clear(role);
     }
@@ -77,6 +88,13 @@ export class QuotaColumns {
     const parent = this.#tree.parent;
     for (let row = role; row !== ROOT; row = parent[row] as number)
       this.consumed.add(row, amounts, base, sign);
+    if (this.guaranteed.size > 0) this.#refreshUnmet(role);
+  }
+
+  /** Marks a part of a role's consumption as an unbacked offer, or removes the mark. */
+  markUnbacked(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+    for (let row = role; row !== ROOT; row = this.#tree.parent[row] as number)
+      this.#unbacked.add(row, amounts, base, sign);
     if (this.guaranteed.size > 0) this.#refreshUnmet(role);
   }
 
@@ -189,6 +207,19 @@ export class QuotaColumns {
     }
   }
 
+  /** Adds the pending amounts of other roles to the result of `heldFrom`. */
+  addPending(role: number, into: Float64Array): void {
+    const { stride } = this.#space;
+    const [pending, pendingBelow] = [this.#pending.data, this.#pendingBelow.data];
+    for (let row = role, below = NONE; row !== NONE; row = this.#tree.parent[row] as number) {
+      for (let k = 0; k < stride; k++) {
+        const own = below === NONE ? 0 : (pending[below * stride + k] as number);
+        into[k] = (into[k] as number) + (pendingBelow[row * stride + k] as number) - own;
+      }
+      below = row;
+    }
+  }
+
   /** Returns the next ancestor whose quota applies. In `mesos` mode, at most one quota applies. */
   #above(row: number): number {
     return this.#chainOnly ? ROOT : (this.#tree.parent[row] as number);
@@ -215,7 +246,6 @@ export class QuotaColumns {
     const unmetBelow = this.unmetBelow.data;
     const parent = this.#tree.parent;
     for (let row = role; row !== ROOT; row = parent[row] as number) {
-      let changed = false;
       const above = (parent[row] as number) * stride;
       for (let k = 0; k < stride; k++) {
         const at = row * stride + k;
@@ -224,15 +254,25 @@ export class QuotaColumns {
         if (this.limit.data[at] !== Number.POSITIVE_INFINITY)
           lacking = Math.min(lacking, this.limitLeft(row, k));
         if (lacking < 0) lacking = 0;
+        if (this.#unbacked.data[at] !== 0 || this.#pending.data[at] !== 0)
+          this.#refreshPending(at, above + k, lacking);
         const change = lacking - (unmet[at] as number);
         if (change === 0) continue;
-        changed = true;
         unmet[at] = lacking;
         unmetBelow[above + k] = (unmetBelow[above + k] as number) + change;
       }
-      // Consumption was also charged to all ancestors, so continue upwards even if this row is
-      // unchanged.
-      if (!changed && row === role && this.guaranteed.size === 0) return;
     }
+  }
+
+  /** Computes what would be unmet without the unbacked offers. `at` and `above` are positions. */
+  #refreshPending(at: number, above: number, unmet: number): void {
+    const [pending, pendingBelow] = [this.#pending.data, this.#pendingBelow.data];
+    const consumed = (this.consumed.data[at] as number) - (this.#unbacked.data[at] as number);
+    const below = (this.unmetBelow.data[at] as number) + (pendingBelow[at] as number);
+    const wanted = Math.max((this.guarantee.data[at] as number) - consumed, below);
+    const lacking = Math.max(0, Math.min(wanted, (this.limit.data[at] as number) - consumed));
+    pendingBelow[above] =
+      (pendingBelow[above] as number) + lacking - unmet - (pending[at] as number);
+    pending[at] = lacking - unmet;
   }
 }

@@ -164,8 +164,8 @@ function takeDue(core: Core): Int32Array {
 }
 
 /**
- * Moves the tainted agents to the end. An offer counts towards a guarantee, and an offer of a
- * tainted agent would release the untainted capacity that the role's other tasks need.
+ * Moves the tainted agents to the end. An offer counts towards a guarantee, so a role that was
+ * offered a tainted agent first could not claim the untainted capacity that its other tasks need.
  */
 function untaintedFirst({ ledger: { headroom } }: Core, order: Int32Array): Int32Array {
   const tainted = order.filter((agent) => headroom.isTainted(agent));
