@@ -1,6 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { waitFor } from '../support/waitFor.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
+import { Stage } from './stage.ts';
+import type { Change } from './untidy/changes.ts';
+import { readCluster } from './untidy/cluster.ts';
 
 test('a job stops blaming a hold within 10 s of the start of the task that it was for', async () => {
   const world = await new QueueWorld({ team: {}, rival: {} }).nodes('node', 1).start();
@@ -24,4 +27,34 @@ test('a job that has waited for ten minutes still names a new cause within 10 s'
   world.nodes('larger', 1, { cpu: '8' });
   await world.clock.advance(10_000);
   expect(world.pendingOf('huge')?.summary).toContain('the largest has 8');
+});
+
+test.each([
+  { limit: { limits: { cpus: 3 } }, cause: 'role eng is at its limit' },
+  {
+    limit: { tierLimits: [{ tier: 'preemptible', limits: { cpus: 3 } }] },
+    cause: 'limits tier preemptible of role eng',
+  },
+])('a job whose quota is gathered for another job is told: $cause', async ({ limit, cause }) => {
+  const stage = new Stage({ seed: 'gathered' });
+  const submit = async (name: string, cpus: number, waitMs: number): Promise<void> => {
+    stage.apply([{ kind: 'job', name, role: 'eng', cpus, instances: 1, isAdhoc: true }]);
+    await stage.clock.advance(waitMs);
+  };
+  stage.apply([
+    ...['node-1', 'node-2'].map((name): Change => ({ kind: 'node', name, cpus: 4 })),
+    { kind: 'create', of: 'role', name: 'eng', spec: { path: 'eng' } },
+    { kind: 'create', of: 'quota', name: 'eng', spec: { role: 'eng', ...limit } },
+  ]);
+  await submit('old', 2, 5000);
+  await submit('large', 2, 5000);
+  await submit('overtaker', 0.5, 40_000);
+  await submit('late', 0.5, 15_000);
+  const summaryOf = (name: string) =>
+    readCluster(stage.api).jobs.find((job) => job.name === name)?.status.pending?.summary;
+  expect(summaryOf('large')).toContain('room is being gathered');
+  expect(summaryOf('large')).not.toContain('held for other');
+  expect(summaryOf('late')).toContain(cause);
+  expect(summaryOf('late')).toContain('role eng has 2 cpus held for other waiting tasks');
+  stage.close([]);
 });

@@ -192,6 +192,8 @@ export interface Allocation {
   readonly kind: 'task' | 'offer' | 'hold';
   /** The key of the job that a hold belongs to. */
   readonly heldFor?: string;
+  /** The tier against whose limit a hold counts. The scheduler applies that, not the allocator. */
+  readonly heldInTier?: Tier;
   /** True for a hold whose room the successors of running tasks, and all other holds, may take. */
   readonly yieldsToHolds?: boolean;
   /** The tier of a task. Default: production. */

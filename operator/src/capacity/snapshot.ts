@@ -200,6 +200,7 @@ export function holdAllocation(hold: Hold): Allocation {
     reserved: hold.resources,
     kind: 'hold',
     heldFor: hold.jobKey,
+    ...(hold.tier && { heldInTier: hold.tier }),
     ...(yieldsToHolds(hold) && { yieldsToHolds: true }),
   };
 }

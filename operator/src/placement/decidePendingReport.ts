@@ -142,11 +142,12 @@ function limitOnAllAgents(simulation: Simulation, group: TaskGroup): string | un
  */
 function heldRemark(
   { occupancy }: Simulation,
-  { jobKey }: TaskGroup,
+  { jobKey, tier }: TaskGroup,
   { code, limitOf, resource }: QuotaVeto,
 ): string {
-  if (code === 'TierLimit' || limitOf === undefined || occupancy === undefined) return '';
-  const held = amountOf(occupancy.heldWithin(limitOf, jobKey), resource);
+  if (limitOf === undefined || occupancy === undefined) return '';
+  const inTier = code === 'TierLimit' ? tier : undefined;
+  const held = amountOf(occupancy.heldWithin(limitOf, jobKey, inTier), resource);
   if (held === 0) return '';
   return `; role ${limitOf} has ${amountsText({ [resource]: held })} held for other waiting tasks, which counts as consumed`;
 }

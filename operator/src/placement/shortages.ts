@@ -1,4 +1,4 @@
-import type { TaskGroup } from '../../../common/model/job.ts';
+import type { TaskGroup, Tier } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import {
   add,
@@ -32,8 +32,11 @@ export interface Occupancy {
   reservedOn(agent: AllocatorAgent): readonly (readonly [role: string, free: Resources])[];
   /** Returns the unused resources that are held for this job (`own`) and for all jobs (`all`). */
   heldOn(agent: AllocatorAgent, jobKey: string): { own: Resources; all: Resources };
-  /** Returns what the holds of all other jobs add to the consumption of a role and its sub-roles. */
-  heldWithin(path: string, jobKey: string): Resources;
+  /**
+   * Returns what the holds of all other jobs add to the consumption of a role and its sub-roles, or
+   * to the use of one tier there.
+   */
+  heldWithin(path: string, jobKey: string, tier?: Tier): Resources;
   /** Returns the Pods that still exist although their grace period is over. */
   stuckOn(agent: AllocatorAgent): readonly Occupant[];
   /** Returns the sum of the requests of `foreignOn`, without reading the Pods again. */

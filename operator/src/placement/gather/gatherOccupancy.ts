@@ -78,14 +78,16 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       const own = sumWhere((allocation) => allocation.heldFor === jobKey);
       return { own: min(own, all), all };
     },
-    heldWithin(path, jobKey) {
+    heldWithin(path, jobKey, tier) {
       const charges = snapshot.agents
         .filter((agent) => roomOn(agent).hasHolds)
         .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
         .filter(
           (charge) => isHold(charge) && charge.heldFor !== jobKey && isWithin(charge.role, path),
         );
-      return sumOf(charges.map(({ unreserved }) => unreserved));
+      if (tier === undefined) return sumOf(charges.map(({ unreserved }) => unreserved));
+      const inTier = charges.filter(({ heldInTier }) => heldInTier === tier);
+      return sumOf(inTier.map(({ resources }) => resources));
     },
     stuckOn(agent) {
       stuck ??= Map.groupBy(

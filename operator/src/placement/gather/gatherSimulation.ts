@@ -1,6 +1,7 @@
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
+import { chargeTier } from '../../allocator/tierCheck.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import type { RollbackQuota } from '../../capacity/rollbackQuota.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
@@ -20,7 +21,8 @@ export interface SimulationSources
   readonly tasks: readonly TaskView[];
   /**
    * If set, the holds of this workload do not count against the role's quota. The simulated task
-   * will use that room, so it would otherwise count twice.
+   * will use that room, so it would otherwise count twice. The holds of other workloads then count
+   * against the limits of their tiers.
    */
   readonly holder?: string | undefined;
   /** The agents on which tasks may be placed. Default: all. */
@@ -48,8 +50,22 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     cluster,
     podSlots,
     occupancy: gatherOccupancy(sources),
-    quota: withoutOwnHolds(quotaUseOf(snapshot, kept), sources),
+    quota: withOtherHoldsInTiers(withoutOwnHolds(quotaUseOf(snapshot, kept), sources), sources),
   });
+}
+
+/** The snapshot charges a tier only for tasks, but `decideMatch` charges it for holds too. */
+function withOtherHoldsInTiers(use: QuotaUse, { snapshot, holder }: SimulationSources): QuotaUse {
+  if (holder === undefined || use.tierUse === undefined) return use;
+  const { roomOn } = clusterFigures(snapshot);
+  const taken = snapshot.agents.flatMap((agent) =>
+    roomOn(agent).hasHolds ? roomOn(agent).taken : [],
+  );
+  if (taken.length === 0) return use;
+  const tierUse = new Map(use.tierUse);
+  for (const { heldFor, heldInTier: tier, ...hold } of taken)
+    if (tier !== undefined && heldFor !== holder) chargeTier(tierUse, { ...hold, tier });
+  return { ...use, tierUse };
 }
 
 function withoutOwnHolds(use: QuotaUse, { snapshot, role, holder }: SimulationSources): QuotaUse {

@@ -62,8 +62,9 @@ export function explainWaiting(
 ): PendingReport {
   const { world, nowMs } = sources;
   const beingMade = roomBeingMade(preemptions);
-  const holder = (gathering ?? beingMade) === undefined ? undefined : group.jobKey;
-  const simulation = simulate(sources, group, sources.snapshot().snapshot, { holder });
+  const simulation = simulate(sources, group, sources.snapshot().snapshot, {
+    holder: group.jobKey,
+  });
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
   const why = whyNotPreempting(role, { sinceMs, nowMs });
   const noPlan = preemption?.whyNot(group.jobKey);
