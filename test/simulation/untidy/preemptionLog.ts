@@ -198,11 +198,12 @@ export class PreemptionLog {
     const own = this.#decisions.find(
       (decision) => decision.job === name && decision.record.victims.length > 0,
     );
+    const update = job.isGuest ? 'the rollout of a Deployment' : 'an update';
     if (own !== undefined)
-      return [findingAbout(own, 'an update preempts', 'the update had freed a place itself')];
+      return [findingAbout(own, `${update} preempts`, `${update} had freed a place itself`)];
     if (waitingCount(after, job) <= 0) return [];
-    const message = `all instances of ${name} ran before its restart, and now some wait`;
-    return [{ oracle: 'preemption', kind: 'an update loses its place', message }];
+    const message = `all instances of ${name} ran before ${update}, and now some wait`;
+    return [{ oracle: 'preemption', kind: `${update} loses its place`, message }];
   }
 }
 

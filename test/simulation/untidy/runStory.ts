@@ -1,3 +1,6 @@
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isReleased } from '../guests/guestFacts.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
 import type { RunResult } from '../world.ts';
 import type { Change, Step, Story } from './changes.ts';
@@ -87,13 +90,24 @@ class StoryRun {
       if (quietMs < QUIET_MS && !isOverdue) continue;
       const ofQuotas = this.#observer.judgeQuotas();
       const { cluster, isQuotaDue } = this.#observer;
-      if (isOverdue) return { cluster, findings: [RESTLESS] };
+      if (isOverdue) return { cluster, findings: [this.#unbound(quietMs) ?? RESTLESS] };
       if (this.#stage.isWaiting() || isInMotion(cluster) || isQuotaDue) continue;
       const findings = [...ofQuotas, ...JUDGES.flatMap((judge) => judge(cluster))];
       const isSlow = this.#stage.killedMs >= startMs;
       if (findings.length === 0 || quietMs >= (isSlow ? LONG_PATIENCE_MS : PATIENCE_MS))
         return { cluster, findings };
     }
+  }
+
+  /** Names the released Pods that kube-scheduler does not bind, if nothing else changes any more. */
+  #unbound(quietMs: number): Finding | undefined {
+    const pods = ([...this.#stage.api.all(PODS)] as Pod[]).filter(
+      (pod) => isReleased(pod) && !pod.spec.nodeName,
+    );
+    if (pods.length === 0 || quietMs < PATIENCE_MS) return undefined;
+    const kind = 'a released Pod is never bound';
+    const names = pods.map(({ metadata }) => metadata.name).join(', ');
+    return { oracle: 'convergence', kind, message: `${kind}: ${names}` };
   }
 }
 
