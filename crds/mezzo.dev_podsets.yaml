@@ -367,6 +367,12 @@ spec:
                         description: Dominant share of the preemptor's role after the preemption.
                         type: string
                         maxLength: 32
+                      reason:
+                        description: >-
+                          VictimStuck if the preemption was abandoned because a victim does not terminate.
+                          Otherwise unset.
+                        type: string
+                        maxLength: 64
                       message:
                         description: Human-readable details.
                         type: string

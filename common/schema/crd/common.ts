@@ -317,6 +317,10 @@ export const PreemptionRecord = z.object({
   finishedAt: time('When the preemption was completed or abandoned.').optional(),
   shareBefore: text(32, "Dominant share of the preemptor's role before the preemption.").optional(),
   shareAfter: text(32, "Dominant share of the preemptor's role after the preemption.").optional(),
+  reason: text(
+    64,
+    'VictimStuck if the preemption was abandoned because a victim does not terminate. Otherwise unset.',
+  ).optional(),
   message: text(1024, 'Human-readable details.').optional(),
 });
 

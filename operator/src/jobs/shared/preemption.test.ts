@@ -600,6 +600,7 @@ describe('a preemption is abandoned', () => {
       { phase: 'Abandoned', message: expect.stringContaining(reason) },
       { phase: 'Intended' },
     ]);
+    expect(records()[0]?.reason).toBe(reason.includes('not end') ? 'VictimStuck' : undefined);
   });
   test('when a budget refuses the eviction after all, and another victim is chosen', async () => {
     await begun();

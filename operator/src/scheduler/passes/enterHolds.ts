@@ -21,7 +21,7 @@ import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GatheredHolds } from '../holds/gatheredHolds.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Verdict } from '../holds/holds.ts';
-import { STUCK } from '../records/decidePause.ts';
+import { VICTIM_STUCK } from '../records/decidePause.ts';
 import { pendingGroupOf, type Workloads } from '../workload.ts';
 import { GatheredPlaces } from './gathering/gatheredPlaces.ts';
 
@@ -34,6 +34,8 @@ export interface CheckedHold extends Verdict {
    * message, as in "cannot start on node-1, which no longer exists".
    */
   readonly whyBroken?: string;
+  /** The code for `whyBroken` that a preemption record stores, if there is one. */
+  readonly reason?: string;
 }
 
 /**
@@ -181,7 +183,11 @@ function placeWhole(
   if (agent === undefined)
     return broken(`cannot start on ${request.agent}, which no longer exists`);
   const staying = request.victims.find((task) => !forecast.isGone(task));
-  if (staying !== undefined) return broken(`cannot wait for ${staying.key}, ${STUCK}`);
+  if (staying !== undefined)
+    return {
+      ...broken(`cannot wait for ${staying.key}, which does not end`),
+      reason: VICTIM_STUCK,
+    };
   const obstacle = isPending ? obstacleOn(forecast, group, agent, { ignoresSpread }) : undefined;
   const isForGuarantee =
     obstacle?.veto.code === 'HeldForGuarantee' && obstacle.limitOf === undefined;

@@ -69,9 +69,10 @@ export class HoldChecks {
 
   async #giveUp(jobKey: string, broken: readonly CheckedHold[]): Promise<void> {
     for (const { target } of broken) this.#tools.holds.comingRoom.release(target);
-    const reasons = broken.map(
-      ({ target, whyBroken = '' }) => [target.instance, whyBroken] as const,
+    const causes = broken.map(
+      ({ target, whyBroken = '', reason }) =>
+        [target.instance, { why: whyBroken, reason }] as const,
     );
-    await abandon(this.#tools, jobKey, new Map(reasons));
+    await abandon(this.#tools, jobKey, new Map(causes));
   }
 }

@@ -317,7 +317,7 @@ export class PreemptionPasses {
     if (useless.length > 0) {
       const why = 'cannot start, because other members of its gang have lost their room';
       await this.#tolerate(
-        abandon(this.#tools, jobKey, new Map(useless.map((record) => [record.instance, why]))),
+        abandon(this.#tools, jobKey, new Map(useless.map((record) => [record.instance, { why }]))),
       );
     }
     if (due.length === 0) return !turn.hasChangedState && useless.length === 0;

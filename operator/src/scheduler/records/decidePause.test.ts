@@ -12,7 +12,13 @@ test.each([
   ['three abandoned attempts', attempt(3), 29, true],
   ['half a minute', attempt(3), 30, false],
   ['half a minute and a fourth attempt', attempt(4), 30, true],
-  ['a stuck victim', { ...attempt(4), message: 'a, which does not end' }, 0, false],
+  ['a stuck victim', { ...attempt(4), reason: 'VictimStuck' }, 0, false],
+  [
+    'a stuck victim that an earlier release recorded',
+    { ...attempt(4), message: 'a, which does not end' },
+    0,
+    false,
+  ],
   ['an attempt that succeeded', attempt(4, 'Completed'), 0, false],
 ])('whether preemption pauses after %s', (_when, last, seconds, pauses) => {
   expect(decidePause([last], after(seconds)) !== undefined).toBe(pauses);

@@ -6,11 +6,13 @@ import type { Preemption } from '../workload.ts';
 /** After this many abandoned preemptions for one task, each further attempt is delayed. */
 const FREE_ATTEMPTS = 3;
 /**
- * If a preemption is abandoned because a victim does not terminate, its message ends with these
- * words. The workload may then preempt again without a pause. That cannot cause a loop, because the
- * stuck victim is never chosen again.
+ * The `reason` of a preemption that was abandoned because a victim does not terminate. The workload
+ * may then preempt again without a pause. That cannot cause a loop, because the stuck victim is
+ * never chosen again.
  */
-export const STUCK = 'which does not end';
+export const VICTIM_STUCK = 'VictimStuck';
+/** Releases up to 8c42a8d9 stored no `reason`. The message of such a record ends with these words. */
+const RELEASED_STUCK_MESSAGE = 'which does not end';
 const PAUSE = { firstMs: 30_000, longestMs: 600_000 };
 
 /** A record's id is the name of the waiting Pod, a dot, and the number of the attempt. */
@@ -25,7 +27,8 @@ export const podNameOf = ({ id }: Preemption): string => id.slice(0, id.lastInde
 export function decidePause(records: readonly Preemption[], nowMs: number): string | undefined {
   const last = records.at(-1);
   if (last?.phase !== 'Abandoned' || attemptOf(last) < FREE_ATTEMPTS) return undefined;
-  if (last.message?.endsWith(STUCK) === true) return undefined;
+  if (last.reason === VICTIM_STUCK || last.message?.endsWith(RELEASED_STUCK_MESSAGE))
+    return undefined;
   const untilMs =
     (timeOf(last.finishedAt) ?? 0) + backOffMs(PAUSE, attemptOf(last) - FREE_ATTEMPTS + 1);
   return nowMs >= untilMs

@@ -108,17 +108,21 @@ export async function saveChanges(
 }
 
 /**
- * Abandons the unfinished preemptions of the instances in `reasons`. Each reason completes a
+ * Abandons the unfinished preemptions of the instances in `causes`. Each `why` completes a
  * message such as "instance 3 is no longer needed", and is the part after "instance 3".
  */
 export async function abandon(
   tools: RecordTools,
   key: string,
-  reasons: ReadonlyMap<number, string>,
+  causes: ReadonlyMap<number, { readonly why: string; readonly reason?: string | undefined }>,
 ): Promise<void> {
   const records = openPreemptions(tools.workloads, key).flatMap((record) => {
-    const reason = reasons.get(record.instance);
-    return reason === undefined ? [] : finished(record, 'Abandoned', reason, tools.clock.nowMs());
+    const { why, reason } = causes.get(record.instance) ?? {};
+    if (why === undefined) return [];
+    return {
+      ...finished(record, 'Abandoned', why, tools.clock.nowMs()),
+      ...(reason && { reason }),
+    };
   });
   await saveChanges(tools, key, records);
 }
