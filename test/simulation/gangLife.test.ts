@@ -3,7 +3,7 @@ import { ANNOTATION } from '../../common/model/labels.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { KEY, Shop } from './shop.ts';
+import { imageOf, KEY, Shop } from './shop.ts';
 import { Stage } from './stage.ts';
 import type { JobPlan } from './untidy/changes.ts';
 
@@ -157,6 +157,36 @@ test('a gang that has run and lost its room starts once its template asks for le
   expect(shop.live).toEqual([]);
   shop.change({ podTemplate: templateWith({}) });
   await shop.until('two run', () => shop.ready().length === 2, 5_000);
+});
+
+test.each([
+  { when: 'before any member is updated', filled: '6', updated: 0 },
+  { when: 'while a member is being replaced', filled: '4', updated: 0 },
+  { when: 'after a member was updated', filled: '4', updated: 1 },
+])('a gang that loses all tasks $when restarts whole with its former template', async (row) => {
+  const shop = new Shop({ gang: { minCount: 4 }, update: { watchSeconds: 60 } });
+  await shop.untilRolledOut('good:1');
+  const resources = { requests: { cpu: row.filled } };
+  for (const nodeName of ['node-1', 'node-2']) {
+    const spec = { nodeName, containers: [{ name: 'c', image: 'good:other', resources }] };
+    const metadata = { name: nodeName, namespace: 'apps' };
+    shop.all.api.create(PODS, { apiVersion: 'v1', kind: 'Pod', metadata, spec } as Pod);
+  }
+  const members = () => shop.live.filter((pod) => imageOf(pod) !== 'good:other');
+  await shop.clock.advance(2_000);
+  shop.change({ template: { image: 'good:2', resources: { cpus: '3', mem: '64Mi' } } });
+  await shop.until('updating', shop.state('ROLLING_FORWARD'));
+  if (row.updated > 0) await shop.until('one is updated', () => shop.images.includes('good:2'));
+  for (const { metadata } of members()) shop.all.api.delete(PODS, { ...KEY, name: metadata.name });
+  await shop.until('all are lost', () => members().length === 0);
+  const started: string[] = [];
+  shop.all.api.onCommit(({ ref, change }) => {
+    if (ref.plural === PODS.plural && change.type === 'added')
+      started.push(imageOf(change.object as Pod));
+  });
+  await shop.until('it starts again', () => started.length >= 4, 15_000);
+  expect(started).toEqual(Array(4).fill('good:1'));
+  await shop.until('four run', () => shop.ready().length === 6, 5_000);
 });
 
 test('a small domain caps a spread gang, until a Pod of another job fills that domain', async () => {

@@ -157,11 +157,46 @@ describe('an update to a larger size on a full node', () => {
     );
   });
 
-  test('restores the former template once if the evictions are refused, and then waits', async () => {
+  test('stops nothing if the evictions are refused, also under a new leader', async () => {
     const shop = await besideTraining();
-    await addJob(shop, 'waiting', { instances: 4, template: template(1) });
     shop.refusal = refuseEvictions;
     shop.change({ template: template(6, 'good:2') });
+    expect(await secondsShort(shop, 60)).toBe(0);
+    shop.replaceOperator('two');
+    expect(await secondsShort(shop, 120)).toBe(0);
+    expect(shop.report).toMatch(/^UpdateHeld: .*refused to evict apps\/train/);
+  });
+
+  test.each([0, 1])('preempts the other task if task %i cannot be evicted', async (instance) => {
+    const shop = await besideTraining();
+    const isKept = (name: string) => new RegExp(`train-\\w+-${instance}-`).test(name);
+    shop.refusal = (what) => (isKept(what) ? refuseEvictions(what) : undefined);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.until('it is updated', () => readyImages(shop).includes('good:2'), 8_000);
+    expect(shop.live.filter(({ metadata }) => isKept(metadata.name))).toHaveLength(1);
+  });
+
+  test('stops nothing for a gang of which one member cannot be evicted', async () => {
+    const shop = await besideTraining({ gang: { minCount: 2 } });
+    let dryRuns = 0;
+    shop.refusal = (what) => {
+      if (!what.startsWith('evict')) return undefined;
+      dryRuns += 1;
+      if (dryRuns > 10) return undefined;
+      return /train-\w+-1-/.test(what) ? 'not now' : undefined;
+    };
+    shop.change({ template: template(6, 'good:2') });
+    expect(await secondsShort(shop, 60)).toBe(0);
+    expect(dryRuns).toBe(2);
+    expect(shop.report).toMatch(/^UpdateHeld: .*refused to evict apps\/train/);
+  });
+
+  test('restores the former template once if evictions are refused after the stop', async () => {
+    const shop = await besideTraining();
+    await addJob(shop, 'waiting', { instances: 4, template: template(1) });
+    shop.change({ template: template(6, 'good:2') });
+    await shop.until('it is stopped', () => readyImages(shop).length === 0);
+    shop.refusal = refuseEvictions;
     expect(await secondsShort(shop, 15)).toBeGreaterThan(0);
     expect(readyImages(shop)).toEqual(['good:1']);
     expect(await secondsShort(shop, 200)).toBe(0);
@@ -222,7 +257,9 @@ describe('an update of two instances to a larger size', () => {
 
   test('restores the former template of one instance while the other is updated', async () => {
     const shop = await onFullNodes('preemptible');
-    shop.refusal = (what) => (what.includes('node-2') ? refuseEvictions(what) : undefined);
+    const isStopped = () => readyImages(shop).length < 2;
+    shop.refusal = (what) =>
+      what.includes('node-2') && isStopped() ? refuseEvictions(what) : undefined;
     shop.change({ template: template(6, 'good:2') });
     expect(await secondsShort(shop, 200)).toBeLessThanOrEqual(10);
     expect(readyImages(shop)).toEqual(['good:1', 'good:2']);

@@ -15,6 +15,7 @@ import type { JobContext } from '../shared/jobContext.ts';
 import { replaceableWithState } from '../state/replaceableWithState.ts';
 import { fallsBackAtMs, isIdleGang, watchMsOf } from './currentUpdate.ts';
 import type { ReadinessWatch } from './readinessWatch.ts';
+import { restoresGang } from './restoresGang.ts';
 import { LATE_PREEMPTION_MS, restoreTimes } from './restoreTimes.ts';
 import type { ServiceJobFacts, ServiceJobReads, SharedFacts } from './types.ts';
 
@@ -38,13 +39,16 @@ export function gatherServiceJob(
   const queuedForMs = (instance: number): number => nowMs - (queuedSince().get(instance) ?? nowMs);
   const { coming } = lateCreates;
   const cluster = { world, snapshot, currentSnapshot, planned, preemption, nowMs, coming };
+  const isGangRestored = restoresGang(facts, (gang) => preemption.hasRoomForGang(gang));
   return {
     ...reads,
     ...facts,
     ...(strictNumbersField(spec) === undefined ? {} : { spec: { ...spec, strictNumbers: true } }),
     ...(claims?.exclusive === undefined ? {} : { exclusiveClaim: claims.exclusive }),
     drainingAgents: drainingAgentsOf(world, spec, facts.tasks),
+    isGangRestored,
     isTargetBlocked:
+      isGangRestored ||
       claims?.fault !== undefined ||
       facts.rejection?.templateHash === templateHash ||
       hasRoomOnlyForFormer(cluster, facts),
@@ -103,7 +107,7 @@ function hasRoomOnlyForFormer(cluster: ClusterSources, facts: SharedFacts): bool
   const { former, tasks, templateHash, nowMs } = facts;
   if (former === undefined || nowMs < (fallsBackAtMs(facts) ?? Number.POSITIVE_INFINITY))
     return false;
-  // Room for one task of the former template does not show that the whole gang could start.
+  // `restoresGang` decides for a gang without tasks.
   if (isIdleGang(facts)) return false;
   if (tasks.some((task) => !task.terminal && task.templateHash === templateHash)) return false;
   return explainWaiting(cluster, { group: former.group, sinceMs: nowMs, preemptions: [] }).fits;

@@ -75,7 +75,14 @@ export function createServiceJobController(
         ...gated,
         successors: room,
       });
-      return withDiscoverable(gated, facts, reads?.discoverable);
+      return { ...withDiscoverable(gated, facts, reads?.discoverable), victims: room.victims };
+    },
+    mayRestart: async (facts, plan) => {
+      if (await context.preemption.mayEvict(plan.victims ?? [])) return true;
+      // No task is stopped, so the next plans must not count on these successors and victims.
+      const withdrawn = { ...plan, kills: [], successors: NO_SUCCESSORS };
+      recordSuccessors(context.scheduler, facts, withdrawn);
+      return false;
     },
     orphan: async ({ metadata }) => {
       // The budget goes first, because the job is gone soon after its revisions.

@@ -66,6 +66,8 @@ export interface ServiceJobFacts extends SharedFacts, ServiceJobReads, PerAgentF
    * or only the former template finds room.
    */
   readonly isTargetBlocked?: boolean;
+  /** True if all members of a gang restart with the former template: see `restoresGang`. */
+  readonly isGangRestored?: boolean;
   /**
    * The instances that the update has stopped and whose successors have found no room, although a
    * task of the former template would fit or could preempt.

@@ -29,7 +29,8 @@ export function surgeOf(facts: ServiceJobFacts, own: ReadonlySet<number>): numbe
 
 /**
  * Returns the instances without a task that restart with their old template because the update has
- * not reached them yet. All do so while the new template is suspected of killing agents.
+ * not reached them yet. All do so while the new template is suspected of killing agents, and if a
+ * gang has room only with its old template.
  */
 export function behindOf(
   facts: ServiceJobFacts,
@@ -38,7 +39,7 @@ export function behindOf(
   if (!hasFormer(facts)) return new Set();
   const newest = newestTasks(facts.tasks);
   const vacant = instances.filter((instance) => newest.get(instance)?.terminal !== false);
-  if (isStoppedByAgents(facts)) return new Set(vacant);
+  if (isStoppedByAgents(facts) || facts.isGangRestored === true) return new Set(vacant);
   const isNew = startsNew(facts, own, newest);
   // Extra instances get the new template, and so do replacements of old instances that were never
   // ready.

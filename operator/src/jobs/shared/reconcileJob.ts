@@ -107,14 +107,11 @@ export async function reconcileJob<T extends JobObject>(
   if (statusMs === undefined && options.kind === 'ServiceJob')
     recordClosure(options.recorder, object, facts.closure);
   const awaitsTurn = plan.kills.some(beginsRestart) && !options.turns.take(jobKey);
-  const kills = awaitsTurn ? plan.kills.filter((kill) => !beginsRestart(kill)) : plan.kills;
-  const bindingMs = await writeTasks(
-    options,
-    { object, facts, prepared },
-    { ...plan, kills },
-  ).finally(() => {
-    if (!awaitsTurn) options.turns.end(jobKey);
-  });
+  const writtenMs = await applyPlan(options, { object, facts, prepared }, plan, awaitsTurn).finally(
+    () => {
+      if (!awaitsTurn) options.turns.end(jobKey);
+    },
+  );
   if (plan.isExpired === true && object.metadata.deletionTimestamp === undefined) {
     if (owesNotices(options.world, object, facts.nowMs)) return AWAIT_NOTICES;
     await options.kube.delete(
@@ -134,7 +131,7 @@ export async function reconcileJob<T extends JobObject>(
   const retryMs = (facts.fault ?? prepared.refusal)?.retryAtMs;
   const stallMs = stallsAtMs(options.kind, plan.status.conditions);
   const probeMs = prepared.probes?.dueAtMs;
-  const wakes = [plan.wakeAtMs, statusMs, checkMs, retryMs, stallMs, probeMs, bindingMs];
+  const wakes = [plan.wakeAtMs, statusMs, checkMs, retryMs, stallMs, probeMs, writtenMs];
   // A job that rested during its turn would delay all jobs behind it.
   const restMs = awaitsTurn ? 0 : Math.max(REST_FACTOR * decidedInMs, options.pace.restMs());
   return { ...nextCheck(options, wakes.reduce(earliest, undefined)), restMs };
@@ -147,6 +144,24 @@ interface ReconciledJob<T extends JobObject> {
   readonly object: T;
   readonly facts: FactsOf<T>;
   readonly prepared: Prepared | undefined;
+}
+
+/**
+ * Writes a plan to the job's tasks, and returns when to reconcile again. No restart begins while
+ * the job waits for its turn, or if the successors count on an eviction that would be refused.
+ */
+async function applyPlan<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  job: ReconciledJob<T>,
+  plan: JobPlan<NonNullable<T['status']>>,
+  awaitsTurn: boolean,
+): Promise<number | undefined> {
+  const needsVictims =
+    !awaitsTurn && (plan.victims?.length ?? 0) > 0 && plan.kills.some(beginsRestart);
+  const isRefused = needsVictims && (await options.mayRestart?.(job.facts, plan)) === false;
+  const kills = plan.kills.filter((kill) => !((awaitsTurn || isRefused) && beginsRestart(kill)));
+  const bindingMs = await writeTasks(options, job, { ...plan, kills });
+  return isRefused ? job.facts.nowMs : bindingMs;
 }
 
 /** Stops, releases and hands over a job's tasks. Returns when to check its unbound Pods again. */

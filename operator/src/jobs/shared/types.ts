@@ -91,6 +91,8 @@ export interface JobPlan<Status> {
   readonly status: Status;
   readonly demand: readonly DemandSlot[];
   readonly kills: readonly KillOrder[];
+  /** The tasks of other jobs that the successors of the restarted tasks will have to preempt. */
+  readonly victims?: readonly TaskView[];
   readonly releases: readonly TaskView[];
   readonly condition: ConditionValue;
   /** True if `status` reports instances that only wait for an offer. */

@@ -46,15 +46,16 @@ export class Budgets {
   /** Returns the limit that an eviction of the Pod counts against, if any. */
   limitOf(pod: Pod): EvictionLimit | undefined {
     const budgets = this.#byNamespace.get(pod.metadata.namespace);
-    if (budgets === undefined) return this.#refusalOf(pod);
+    if (budgets === undefined) return this.refusalOf(pod);
     if (!this.#byPod.has(pod)) {
       const limit = this.#budgetOf(pod, budgets);
-      this.#byPod.set(pod, limit?.left === 0 ? limit : (this.#refusalOf(pod) ?? limit));
+      this.#byPod.set(pod, limit?.left === 0 ? limit : (this.refusalOf(pod) ?? limit));
     }
     return this.#byPod.get(pod);
   }
 
-  #refusalOf(pod: Pod): EvictionLimit | undefined {
+  /** Returns a limit of 0 if the API server has recently refused to evict the Pod. */
+  refusalOf(pod: Pod): EvictionLimit | undefined {
     const answer = this.#refused.size === 0 ? undefined : this.#refused.get(pod.metadata.uid ?? '');
     return answer === undefined ? undefined : { left: 0, cause: refusalCause(pod, answer) };
   }

@@ -18,8 +18,9 @@
  * passes step 3 with one victim. If the two tasks are a gang whose budget allows one eviction,
  * preemption names no victim, so the update is held and `shop` keeps running.
  *
- * The answer is a prediction: the API server can still refuse an eviction. The instance then gets
- * its former template back, if `hasRoomOnlyFor` finds room for it.
+ * The answer is a prediction, so the job tries the evictions in a dry run before it stops the
+ * instance. If the API server refuses one only later, the instance gets its former template back,
+ * provided that `hasRoomOnlyFor` finds room for it.
  */
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';

@@ -17,7 +17,7 @@ import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { killTask } from '../../tasks/taskWrites.ts';
+import { evictionRefusal, killTask } from '../../tasks/taskWrites.ts';
 import { decideStep, finished } from '../records/decideStep.ts';
 import { isOpen, liveVictims, ranOn, saveChanges } from '../records/preemptionRecords.ts';
 import { recordLoss } from '../records/recordLoss.ts';
@@ -27,7 +27,7 @@ import { decideFirstVictims } from './decideFirstVictims.ts';
 import { type FrameworkParts, FrameworkPasses } from './frameworks/frameworkPasses.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
 import { previewReclaim } from './previewReclaim.ts';
-import { proposeRoom } from './proposeRoom.ts';
+import { hasRoomForGang, proposeRoom } from './proposeRoom.ts';
 import { type ProposedVictims, proposeVictims, type VictimQuestion } from './proposeVictims.ts';
 import { ReclaimPace } from './reclaimPace.ts';
 import { RefusedEvictions } from './refusedEvictions.ts';
@@ -64,15 +64,23 @@ export interface PreemptionController extends Controller {
   propose(group: TaskGroup, besides: readonly AgentId[], tasks?: number): Decision;
   /** Returns the tasks that the successors of an update would preempt now, and changes nothing. */
   proposeVictims(question: VictimQuestion): ProposedVictims;
+  /** Whether a gang without tasks could start now without victims. It changes nothing. */
+  hasRoomForGang(group: TaskGroup): boolean;
+  /**
+   * Asks the API server in dry runs whether it would evict all of the tasks. Preemption then avoids
+   * the tasks whose eviction was refused.
+   */
+  mayEvict(victims: readonly TaskView[]): Promise<boolean>;
 }
 
-/** The read-only methods of the controller. */
+/** The methods of the controller that change nothing in the cluster. */
 export type PreemptionAnswers = Pick<
   PreemptionController,
-  'whyNot' | 'propose' | 'proposeVictims' | 'shares'
+  'whyNot' | 'propose' | 'proposeVictims' | 'hasRoomForGang' | 'mayEvict' | 'shares'
 >;
 
 const CHECK_MS = 1_000;
+const CONCURRENT_DRY_RUNS = 8;
 
 export function createPreemptionController(options: PreemptionOptions): PreemptionController {
   const { scheduler, clock, fairnessExclude = [], sliceMs = Number.POSITIVE_INFINITY } = options;
@@ -116,7 +124,21 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     reconcile: (key) => drive(tools, key, inherited()),
     propose: (group, besides, tasks = 1) => proposeRoom(tools, group, { besides, tasks }),
     proposeVictims: (question) => proposeVictims(tools, question),
+    hasRoomForGang: (group) => hasRoomForGang(tools, group),
+    mayEvict: (victims) => mayEvict(tools, victims),
   };
+}
+
+async function mayEvict(tools: PlanTools, victims: readonly TaskView[]): Promise<boolean> {
+  let isAllowed = true;
+  const ask = async (victim: TaskView): Promise<void> => {
+    const answer = await evictionRefusal(tools.kube, victim);
+    if (answer === undefined) return;
+    tools.refusedEvictions.add(victim, answer);
+    isAllowed = false;
+  };
+  await tryEach(victims, ask, CONCURRENT_DRY_RUNS);
+  return isAllowed;
 }
 
 function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {

@@ -4,12 +4,28 @@ import { type Decision, decidePreemption } from '../../placement/preemption/deci
 import { hasVictims } from '../../placement/preemption/rights.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
-import { gatherPreemption } from './gatherPreemption.ts';
+import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS } from './planRoom.ts';
 
 interface Question {
   readonly besides: readonly AgentId[];
   readonly tasks: number;
+}
+
+/** Whether a pass would find room for `minCount` members of a gang without stopping any task. */
+export function hasRoomForGang(tools: PlanTools, group: TaskGroup): boolean {
+  const { minCount: tasks = 1, topologyKey } = group.gang ?? {};
+  const state = gatherPreemption(tools, tools.refusedEvictions.current(), { group, tasks });
+  releaseOwnParts(state, group);
+  const { kept } = splitGatherers(tools, state, group);
+  const wanted = { tasks, whole: { topologyKey, members: [] }, stopsNothing: true };
+  return state.gathered.beside(kept, () => decidePreemption(state, group, wanted)).plans.length > 0;
+}
+
+/** Removes the partial holds of the group's workload from the forecast. The group may use them. */
+function releaseOwnParts({ forecast, partial }: GatheredState, { jobKey }: TaskGroup): void {
+  for (const placed of partial.values())
+    if (placed.group.jobKey === jobKey) forecast.unplace(placed);
 }
 
 /** Returns the plans that a pass would make for tasks of a group, and changes nothing. */
@@ -21,8 +37,7 @@ export function proposeRoom(
   const imagined = { group, tasks: besides.length + tasks };
   const state = gatherPreemption(tools, tools.refusedEvictions.current(), imagined);
   const { forecast } = state;
-  for (const placed of state.partial.values())
-    if (placed.group.jobKey === group.jobKey) forecast.unplace(placed);
+  releaseOwnParts(state, group);
   for (const agent of besides.flatMap((id) => forecast.agents.get(id) ?? []))
     forecast.place(group, agent);
   const { usable, kept } = splitGatherers(tools, state, group);

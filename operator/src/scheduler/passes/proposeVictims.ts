@@ -73,6 +73,9 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
       decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
     );
     const [plan] = decision.plans;
+    // A plan adds the other members of a victim's gang, even if their eviction was refused.
+    const cause = plan?.victims.map(({ pod }) => state.budgets.refusalOf(pod)).find(Boolean)?.cause;
+    if (cause !== undefined) return { victims, whyNotMore: `preemption is blocked ${cause}` };
     if (plan === undefined) {
       failures.push(decision);
       for (const task of ending) expectEnd(state, task, -1);
