@@ -128,6 +128,25 @@ describe('a framework on a full cluster', () => {
     expect(counts()).toEqual({ spark: 1, batch: 5 });
   });
 
+  test('gets no room for a share below one task, also after its last task has gone', async () => {
+    api.patch(ROLES, { name: 'batch' }, 'merge', { spec: { weight: 3 } });
+    await start('FairShare');
+    await addJob(5);
+    framework.wanted = 9;
+    await framework.subscribe(operator, {});
+    await clock.advance(20_000);
+    framework.wanted = 0;
+    api.patch(ROLES, { name: 'batch' }, 'merge', { spec: { weight: 11 } });
+    await addJob(1, { name: 'more' });
+    for (const { metadata } of podsOf('spark')) api.delete(PODS, metadata);
+    await clock.advance(10_000);
+    expect(counts()).toEqual({ spark: 0, batch: 6 });
+    framework.wanted = 9;
+    framework.call({ type: 'REVIVE' });
+    await clock.advance(50_000);
+    expect(outcomes()).toEqual([]);
+  });
+
   test.each([
     { what: 'its fair share and no more', reclaim: 'FairShare', spark: 3 },
     { what: 'nothing without a guarantee', reclaim: 'Guarantee', spark: 0 },

@@ -12,7 +12,6 @@ import { FakeClock } from '../support/fakeClock.ts';
 import { OperatorWorld } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { createTestOperator } from '../support/testOperator.ts';
-import { SCENARIOS } from './scenarios.ts';
 
 const jobOf = ({ metadata }: Pod) => metadata.labels?.['mezzo.dev/job'];
 
@@ -61,16 +60,4 @@ test('a new leader does not start a task in held room while its role is at its l
   expect(liveJobs()).toEqual(['old']);
   await clock.advance(20_000);
   expect(liveJobs()).toEqual(['new']);
-});
-
-test('a new leader gives scarce quota to a stopped instance before later work of its role', async () => {
-  const { violations, history } = await SCENARIOS.everything.run({
-    seed: '100108',
-    keepsHistory: true,
-  });
-  // The story must still be the one that this test is about: later work holds room when the leader dies.
-  expect(history.join('\n')).toMatch(
-    /apps\/modern #0 .* is Held[^]*is killed[^]*Pod shop-\w+-0-1 is placed[^]*Pod modern/,
-  );
-  expect(violations).toEqual([]);
 });

@@ -62,6 +62,11 @@ const CASES: readonly Case[] = [
     kinds: ['waiting: no preemption against Insufficient', 'reason: "even when empty" is false'],
   },
   {
+    plant: 'slowLaunches',
+    steps: [[ROLE, node('n1'), job('low')], [urgent()]],
+    kinds: ['preemption: held room is used late'],
+  },
+  {
     plant: 'blindToBudgets',
     steps: [[ROLE, node('n1'), job('low'), BUDGET], [urgent()]],
     kinds: ['reason: the budget is not named'],

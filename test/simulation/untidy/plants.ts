@@ -1,7 +1,8 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { DISRUPTION_BUDGETS, NODES } from '../../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
-import { onRead, type Plant } from '../plants.ts';
+import { kubeError } from '../../support/fakeApi/errors.ts';
+import { methodsOf, onRead, type Plant } from '../plants.ts';
 
 /** Bugs that only the oracles of the untidy scenario detect. */
 export const UNTIDY_PLANTS = {
@@ -43,5 +44,23 @@ export const UNTIDY_PLANTS = {
         (budget) =>
           ({ ...budget, spec: { selector: { matchLabels: { app: 'none' } } } }) as KubeObject,
       ),
+  },
+  slowLaunches: {
+    bug: 'the first five attempts to create a Pod are lost',
+    caughtBy: ['preemption'],
+    wrap: (kube) => {
+      const attempts = new Map<string, number>();
+      return {
+        ...methodsOf(kube),
+        create: (ref, object, options) => {
+          if (ref !== PODS || options?.dryRun) return kube.create(ref, object, options);
+          const { name } = object.metadata;
+          attempts.set(name, (attempts.get(name) ?? 0) + 1);
+          return (attempts.get(name) ?? 0) > 5
+            ? kube.create(ref, object, options)
+            : Promise.reject(kubeError('unavailable', 'the request is lost'));
+        },
+      };
+    },
   },
 } as const satisfies Record<string, Plant>;

@@ -1,0 +1,76 @@
+import { expect, test } from '@jest/globals';
+import { LABEL } from '../../common/model/labels.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { isTerminal } from './podFacts.ts';
+import { Stage } from './stage.ts';
+import type { Change, JobPlan } from './untidy/changes.ts';
+
+/** Tests holds that compete for the room of one agent, or for the quota of one role. */
+
+const job = (name: string, more: Partial<JobPlan> = {}): Change => ({
+  kind: 'job',
+  name,
+  role: 'eng',
+  tier: 'production',
+  instances: 1,
+  cpus: 2,
+  ...more,
+});
+const on = (node: string) => ({
+  spec: { constraints: [{ attribute: 'hostname', operator: 'In', values: [node] }] },
+});
+const scaleToZero = (name: string): Change => ({
+  kind: 'edit',
+  of: 'service',
+  name,
+  spec: { instances: 0 },
+});
+const ROLES = ['eng', 'ops'].map(
+  (name): Change => ({ kind: 'create', of: 'role', name, spec: { path: name } }),
+);
+const BATCH = { role: 'ops', tier: 'preemptible' } as const;
+
+/** Applies the changes, waits, and returns the jobs that have a live Pod. */
+async function jobsAfter(stage: Stage, seconds: number, ...changes: readonly Change[]) {
+  stage.apply(changes);
+  await stage.clock.advance(seconds * 1000);
+  expect(stage.findings).toEqual([]);
+  const live = ([...stage.api.all(PODS)] as Pod[]).filter((pod) => !isTerminal(pod));
+  return live.map(({ metadata }) => metadata.labels?.[LABEL.job] ?? '').toSorted();
+}
+
+test('a hold that waits for a slow task does not block the free room of an earlier hold', async () => {
+  const stage = new Stage({ seed: 'deferred' });
+  const running = [job('batch', { ...BATCH, stopSeconds: 8 }), job('slow', { stopSeconds: 28 })];
+  await jobsAfter(stage, 5, { kind: 'node', name: 'n1', cpus: 4 }, ...ROLES, ...running);
+  // The job `first` preempts `batch`. The job `second` then gets a hold on the room of `slow`.
+  expect(await jobsAfter(stage, 4, job('first'))).toEqual(['batch', 'slow']);
+  expect(await jobsAfter(stage, 12, scaleToZero('slow'), job('second'))).toEqual(['first', 'slow']);
+  expect(await jobsAfter(stage, 20)).toEqual(['first', 'second']);
+});
+
+test.each([
+  { leader: 'the leader', isKilled: false },
+  { leader: 'a new leader', isKilled: true },
+])('$leader gives scarce quota to a stopped instance before later work', async ({ isKilled }) => {
+  const stage = new Stage({ seed: 'quota' });
+  await jobsAfter(
+    stage,
+    15,
+    ...['n1', 'n2', 'n3'].map((name): Change => ({ kind: 'node', name, cpus: 2 })),
+    ...ROLES,
+    { kind: 'create', of: 'quota', name: 'eng', spec: { role: 'eng', limits: { cpus: '4' } } },
+    job('batch', { ...BATCH, ...on('n1') }),
+    job('slow', { stopSeconds: 100, ...on('n2') }),
+    job('shop', { cpus: 1, stopSeconds: 25, ...on('n3') }),
+  );
+  const spec = { template: { resources: { cpus: '2' } } };
+  await jobsAfter(stage, 2, { kind: 'edit', of: 'service', name: 'shop', spec });
+  // While `shop` stops, the job `later` preempts `batch` and waits for the quota of `slow`.
+  const later = job('later', on('n1'));
+  expect(await jobsAfter(stage, 10, scaleToZero('slow'), later)).toEqual(['shop', 'slow']);
+  if (isKilled) stage.killOperator();
+  expect(await jobsAfter(stage, 30)).toEqual(['shop', 'slow']);
+  expect(await jobsAfter(stage, 70)).toEqual(['later', 'shop']);
+});
