@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { ResourceAmounts } from './amounts.ts';
 import {
   bornUnobserved,
   PendingExplanation,
@@ -9,6 +10,7 @@ import {
 } from './common.ts';
 import { count, text, time } from './fields.ts';
 import { GatheringRecord } from './gathering.ts';
+import { kube } from './kubeMeta.ts';
 import { Outbox } from './notices.ts';
 
 const PodSetSpec = z
@@ -28,6 +30,16 @@ const PodSetSpec = z
   })
   .describe('What the Pods have in common. It is read from the Pods; change it there.');
 
+export const MAX_STORED_SUCCESSORS = 100;
+
+export const SuccessorRecord = z.object({
+  pod: text(253, 'Name of the deleted Pod, which its successor gets too.'),
+  instance: count('Ordinal of the Pod.'),
+  agent: text(253, 'Agent on which room is held.'),
+  resources: ResourceAmounts.describe('Resources of the deleted Pod.'),
+  revocable: ResourceAmounts.describe('Revocable resources of the deleted Pod.'),
+});
+
 const PodSetStatus = StatusBase.extend({
   pending: PendingExplanation.optional(),
   preemptions: Preemptions,
@@ -36,6 +48,16 @@ const PodSetStatus = StatusBase.extend({
   gathering: GatheringRecord.optional().describe(
     'Room that is held for large Pods or a gang. Room for expected members ends at the time in the Ready condition, whatever until says.',
   ),
+  successors: z
+    .array(SuccessorRecord)
+    .max(MAX_STORED_SUCCESSORS)
+    .optional()
+    .meta(
+      kube({
+        description: 'Room that is held for the successors of deleted Pods of a StatefulSet.',
+        list: 'atomic',
+      }),
+    ),
   gang: z
     .object({
       incompleteSince: time('Since when a part of the gang is released while members wait.'),

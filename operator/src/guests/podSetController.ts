@@ -10,6 +10,7 @@ import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
+import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
 import { nominate } from '../tasks/handOver.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
@@ -30,7 +31,11 @@ import { isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
 
 type Options = QueueOptions &
-  ReportOptions & { readonly log: Logger; readonly metrics: Pick<Metrics, 'gatedPodDeleted'> };
+  ReportOptions & {
+    readonly log: Logger;
+    readonly metrics: Pick<Metrics, 'gatedPodDeleted'>;
+    readonly successors: Pick<SuccessorHolds, 'storedFor'>;
+  };
 
 /** A PodSet that waits is reconciled at a quarter of its wait so far, within these bounds. */
 const REFRESH_MS = { min: FIRST_REPORT_MS, max: 5_000 };
@@ -113,7 +118,7 @@ export class PodSetController implements Controller {
   };
 
   readonly #report = async (queue: PodSetQueue): Promise<void> => {
-    const { kube, clock, workloads } = this.#options;
+    const { kube, clock, workloads, successors } = this.#options;
     const { key, tickets, gang } = queue;
     const { status = {} } = workloads.objectOf(key) ?? {};
     this.#reports.reportUngated(queue, status);
@@ -131,6 +136,7 @@ export class PodSetController implements Controller {
         ? {}
         : waitingStatus(object, waiting, { nowMs: clock.nowMs(), hold: describeHold(queue) })),
       gang: gang?.incomplete && { incompleteSince: isoTime(gang.incomplete.sinceMs) },
+      successors: successors.storedFor(key),
     };
     if (neededUntilMs({ ...object.status, ...parts }) > clock.nowMs())
       await savePodSet(kube, object, parts).catch((error: unknown) => {
@@ -172,6 +178,8 @@ export class PodSetController implements Controller {
       tickets.size > 0 && nowMs + Math.min((nowMs - newestMs) / 4, longestMs),
       pending.length > 0 && gang !== undefined && gang.holdUntilMs > nowMs && gang.holdUntilMs,
       gang?.incomplete !== undefined && gang.incomplete.untilMs > nowMs && gang.incomplete.untilMs,
+      // No event reports that the hold of a successor has expired.
+      stored?.status?.successors !== undefined && nowMs + longestMs,
       tickets.size === 0 && stored !== undefined && neededUntilMs(stored.status ?? {}),
     ];
     return Math.max(REFRESH_MS.min, Math.min(...times.filter((ms) => ms !== false)) - nowMs);

@@ -175,7 +175,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
         retentionMs: config.retentionMs,
         updateWebhooks: config.updateWebhooks,
       }),
-      ...guestControllers(options, parts, podSets, workloads),
+      ...guestControllers(options, { ...parts, holds }, podSets, workloads),
       ...platformControllers(options, parts, shares),
       noticeController(options),
       preemption,
@@ -345,7 +345,7 @@ const noticeController = ({ config, ...options }: ControllerSetOptions): Control
 
 const guestControllers = (
   options: ControllerSetOptions,
-  parts: Pick<ControllerSet, 'allocation' | 'launcher' | 'scheduler' | 'preemption'>,
+  parts: Pick<ControllerSet, 'allocation' | 'launcher' | 'scheduler' | 'preemption' | 'holds'>,
   podSets: PodSetWorkloads,
   workloads: Workloads,
 ): readonly Controller[] => [
@@ -354,6 +354,7 @@ const guestControllers = (
     workloads: podSets,
     scheduler: parts.scheduler,
     preemption: parts.preemption,
+    successors: parts.holds.successors,
     snapshot: () => parts.allocation.snapshot(),
     coming: () => parts.launcher.assumed(),
   }),

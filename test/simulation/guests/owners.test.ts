@@ -47,6 +47,39 @@ describe('controllers with their own clocks and counters', () => {
     await world.until(() => rival.running.length === 1, 70);
   });
 
+  test.each([
+    { what: 'room', limits: {}, rivalIn: 'batch' },
+    { what: 'quota', limits: { cpus: 1 }, rivalIn: 'web' },
+  ])("a new leader keeps the $what of a StatefulSet's Pod that is gone", async (row) => {
+    const world = await GuestWorld.start({ nodes: row.what === 'room' ? [1] : [1, 1] });
+    world.quota('web', { limits: row.limits });
+    const db = world.run(StatefulSet, 'web/db', 1);
+    await world.until(() => db.running.length === 1);
+    const rival = world.run(Deployment, `${row.rivalIn}/rival`, 1);
+    await world.pass(5);
+    db.rollOut();
+    await world.until(() => db.running.length === 0);
+    await world.pass(0.1);
+    world.leader.clock.kill();
+    await world.until(() => db.gated.length === 1);
+    world.startOperator();
+    await world.until(() => db.running.length + rival.running.length === 1, 30);
+    expect([db.running.length, rival.gated.length]).toEqual([1, 1]);
+    await world.until(() => world.podSets('web').every(({ successors }) => !successors), 15);
+  });
+
+  test('the stored hold of a StatefulSet that was scaled down ends under a new leader', async () => {
+    const { world, db, rival } = await contendedStatefulSet();
+    db.scale(2);
+    await world.pass(10);
+    world.leader.clock.kill();
+    world.startOperator();
+    await world.pass(30);
+    expect(rival.running).toEqual([]);
+    await world.until(() => rival.running.length === 1, 60);
+    await world.until(() => world.podSets('web').length === 0, 15);
+  });
+
   test('a successor with the same name is judged by its own labels', async () => {
     const { world, db, rival } = await contendedStatefulSet();
     db.rollOut(guestTemplate('db', { role: 'wbe' }));

@@ -594,6 +594,50 @@ spec:
                       type: string
                       maxLength: 64
                   x-kubernetes-preserve-unknown-fields: true
+                successors:
+                  description: Room that is held for the successors of deleted Pods of a StatefulSet.
+                  type: array
+                  maxItems: 100
+                  items:
+                    type: object
+                    required:
+                      - pod
+                      - instance
+                      - agent
+                      - resources
+                      - revocable
+                    properties:
+                      pod:
+                        description: Name of the deleted Pod, which its successor gets too.
+                        type: string
+                        maxLength: 253
+                      instance:
+                        description: Ordinal of the Pod.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      agent:
+                        description: Agent on which room is held.
+                        type: string
+                        maxLength: 253
+                      resources:
+                        description: Resources of the deleted Pod.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                      revocable:
+                        description: Revocable resources of the deleted Pod.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: atomic
                 gang:
                   description: Set while a gang is incomplete.
                   type: object

@@ -8,13 +8,14 @@ import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { isReplaced, type Successor, successorOf } from '../../tasks/successor.ts';
-import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
+import { chargedTaskOf } from '../../tasks/taskView.ts';
+import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
 /** A task that an update has stopped, and whose successor does not exist yet. */
 export interface Replacement {
   readonly jobKey: string;
   /** The old task when it was first seen stopping. */
-  readonly old: TaskView;
+  readonly old: OldTask;
   readonly successor: Successor;
   /**
    * True if the task was not stopped, but failed while its role was over-committed. Such a role
@@ -38,7 +39,7 @@ export interface Replacement {
 }
 
 interface Sources {
-  readonly world: Pick<World, 'pods' | 'quotas'>;
+  readonly world: Pick<World, 'pods' | 'podSets' | 'quotas'>;
   readonly clock: Clock;
 }
 
@@ -67,6 +68,9 @@ export class Replacements {
    */
   inherit(): void {
     const { world, clock } = this.#sources;
+    for (const { jobKey, old } of world.podSets.list().flatMap(oldTasksIn))
+      if (!this.byInstance.has(holdKey({ jobKey, instance: old.instance })))
+        this.#add({ jobKey, old, successor: old, hasFailed: false });
     const { old = [], others = [] } = Object.groupBy(world.pods.list(), (pod) =>
       this.#isOld(pod) ? 'old' : 'others',
     );
@@ -96,18 +100,15 @@ export class Replacements {
     const old = chargedTaskOf(pod);
     if (old?.jobKey === undefined) return;
     const { jobKey } = old;
-    const key = holdKey({ jobKey, instance: old.instance });
     if (this.#isOld(pod))
-      this.byInstance.set(key, {
-        jobKey,
-        old,
-        successor: successorOf(old),
-        hasFailed: !isReplaced(pod),
-        stoppedMs: this.#sources.clock.monotonicMs(),
-        hasGap: false,
-        hasLapsed: false,
-      });
-    else if (!old.terminal) this.byInstance.delete(key);
+      this.#add({ jobKey, old, successor: successorOf(old), hasFailed: !isReplaced(pod) });
+    else if (!old.terminal) this.byInstance.delete(holdKey({ jobKey, instance: old.instance }));
+  }
+
+  #add(facts: Pick<Replacement, 'jobKey' | 'old' | 'successor' | 'hasFailed'>): void {
+    const key = holdKey({ jobKey: facts.jobKey, instance: facts.old.instance });
+    const stoppedMs = this.#sources.clock.monotonicMs();
+    this.byInstance.set(key, { ...facts, stoppedMs, hasGap: false, hasLapsed: false });
   }
 }
 

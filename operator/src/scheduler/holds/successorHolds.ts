@@ -1,5 +1,6 @@
 import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
+import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
@@ -12,6 +13,7 @@ import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 import { type Replacement, Replacements } from './replacements.ts';
+import { type StoredSuccessor, storedSuccessorOf } from './storedReplacements.ts';
 
 /** Maximum time for which room is held for the successor after the old task has ended. */
 const MAX_VACANT_MS = 10_000;
@@ -51,7 +53,7 @@ const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boo
   isEmpty(resources) && isEmpty(revocable);
 
 interface Options {
-  readonly world: Pick<World, 'pods' | 'nodes' | 'quotas'>;
+  readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'quotas'>;
   readonly workloads: Pick<Workloads, 'get'>;
   readonly clock: Clock;
   readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
@@ -62,7 +64,7 @@ interface Options {
  *
  * The holds are read from the annotations of the old Pods. A job keeps its old Pod until the
  * successor exists, so a new leader finds the holds too. Mezzo cannot keep the Pod of a StatefulSet,
- * so the replacements are also remembered here.
+ * so its PodSet stores the replacement.
  */
 export class SuccessorHolds implements HoldSource {
   readonly #options: Options;
@@ -109,6 +111,16 @@ export class SuccessorHolds implements HoldSource {
         if (request !== undefined) book.add(request);
       }
     }
+  }
+
+  /** Returns the holds of a PodSet as its status stores them, or undefined if it has none. */
+  storedFor(podSetKey: string): StoredSuccessor[] | undefined {
+    const stored = [...this.#replacements.byInstance.values()]
+      .filter(({ jobKey }) => jobKey === podSetKey)
+      .toSorted((left, right) => left.old.instance - right.old.instance)
+      .slice(0, MAX_STORED_SUCCESSORS)
+      .map(({ old }) => storedSuccessorOf(old));
+    return stored.length === 0 ? undefined : stored;
   }
 
   /** Ends the hold of an instance. */

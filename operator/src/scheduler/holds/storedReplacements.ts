@@ -1,0 +1,53 @@
+/**
+ * Mezzo cannot keep the deleted Pod of a StatefulSet until its successor runs. So the replacements
+ * of such Pods are stored in `status.successors` of their PodSet, where a new leader finds them.
+ */
+import type { z } from 'zod';
+import { podSetKeyOf } from '../../../../common/model/guest.ts';
+import { agentId, rolePath } from '../../../../common/model/ids.ts';
+import type { SuccessorRecord } from '../../../../common/schema/crd/podSet.ts';
+import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+
+export type StoredSuccessor = z.infer<typeof SuccessorRecord>;
+
+/** The facts about a replaced task that its hold needs. They outlast the task's Pod. */
+export interface OldTask
+  extends Pick<TaskView, 'instance' | 'agent' | 'role' | 'tier' | 'jobUid'>,
+    Pick<TaskView, 'resources' | 'revocable' | 'terminal' | 'terminalAtMs'> {
+  readonly reserved?: TaskView['reserved'];
+  readonly pod: {
+    readonly metadata: TaskView['pod']['metadata'];
+    readonly guest?: { readonly set: string } | undefined;
+  };
+}
+
+export const storedSuccessorOf = (old: OldTask): StoredSuccessor => ({
+  pod: old.pod.metadata.name,
+  instance: old.instance,
+  agent: old.agent,
+  resources: formatResources(old.resources),
+  revocable: formatResources(old.revocable),
+});
+
+/** Returns the old tasks that a PodSet records. Their end is unknown, so it counts as long ago. */
+export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
+  const { namespace = '', name: set } = metadata;
+  const jobKey = podSetKeyOf(namespace, set);
+  return (status?.successors ?? []).map((stored) => {
+    const old: OldTask = {
+      pod: { metadata: { namespace, name: stored.pod }, guest: { set } },
+      instance: stored.instance,
+      agent: agentId(stored.agent),
+      role: rolePath(spec.role),
+      tier: spec.tier,
+      jobUid: jobKey,
+      resources: parseResources(stored.resources),
+      revocable: parseResources(stored.revocable),
+      terminal: true,
+      terminalAtMs: 0,
+    };
+    return { jobKey, old };
+  });
+}
