@@ -1,6 +1,6 @@
 import type { Rng } from '../../../common/ports/rng.ts';
-import { type Change, type JobPlan, type NodePlan, TOPOLOGY } from '../untidy/changes.ts';
-import { sum } from '../untidy/cluster.ts';
+import { objectName, StoryAuthor } from '../storyAuthor.ts';
+import { type Change, type JobPlan, TOPOLOGY } from '../untidy/changes.ts';
 import type { Progress } from './referee.ts';
 import type { Step, Story } from './runStory.ts';
 import type { Policy } from './scene.ts';
@@ -41,10 +41,7 @@ export function drawStory(rng: Rng): Story {
   return new Author(rng).story();
 }
 
-const objectName = (path: string): string => path.replaceAll('/', '-');
-
-class Author {
-  readonly #rng: Rng;
+class Author extends StoryAuthor {
   readonly #theme: Theme;
   /** Whether the big job of a story about gathering has run before it is overtaken. */
   readonly #isScaledUp: boolean;
@@ -52,42 +49,41 @@ class Author {
   readonly #tree: readonly string[];
   readonly #roles: readonly string[];
   readonly #contendsMemory: boolean;
-  readonly #nodes: NodePlan[] = [];
   readonly #jobs: JobPlan[] = [];
   readonly #quotaRoles = new Set<string>();
 
   constructor(rng: Rng) {
-    this.#rng = rng;
+    super(rng);
     const roll = rng.next();
     this.#isScaledUp = roll < 0.04;
     this.#hasSplitGuarantee = roll > 0.94;
-    this.#theme = roll < 0.12 ? 'gathering' : this.#pick(['reclaim', 'reclaim', 'gangs']);
-    this.#tree = this.#pick(TREES);
+    this.#theme = roll < 0.12 ? 'gathering' : this.pick(['reclaim', 'reclaim', 'gangs']);
+    this.#tree = this.pick(TREES);
     const paths = this.#tree.flatMap((path) =>
       [1, 2, 3].map((depth) => path.split('/', depth).join('/')),
     );
     this.#roles = [...new Set(paths)];
-    this.#contendsMemory = this.#chance(0.15);
+    this.#contendsMemory = this.chance(0.15);
   }
 
   story(): Story {
     if (this.#hasSplitGuarantee) return this.#splitGuarantee();
     const isGathering = this.#theme === 'gathering';
     const setting = [
-      ...this.#some(isGathering ? [1, 1, 2] : [1, 2, 2, 2, 3], () => this.#node()),
+      ...this.some(isGathering ? [1, 1, 2] : [1, 2, 2, 2, 3], () => this.#node()),
       ...this.#roles.map((path) => this.#role('create', path)),
-      ...this.#some(isGathering ? [0, 0, 1] : [0, 0, 1, 1, 2], () => this.#quota()),
+      ...this.some(isGathering ? [0, 0, 1] : [0, 0, 1, 1, 2], () => this.#quota()),
     ];
     const steps: Step[] = [
       { changes: setting, seconds: 2 },
       ...(isGathering ? this.#bigAmongSmall() : this.#contest()),
-      ...this.#some([0, 0, 1, 1, 2], () => this.#disturbance()),
+      ...this.some([0, 0, 1, 1, 2], () => this.#disturbance()),
     ];
-    const kills = this.#some([0, 0, 0, 1, 1, 2], () =>
-      this.#pick<Progress>(KILL_POINTS[this.#theme]),
+    const kills = this.some([0, 0, 0, 1, 1, 2], () =>
+      this.pick<Progress>(KILL_POINTS[this.#theme]),
     );
     // The second break makes the gang time out, and it must try again when its back-off ends.
-    if (kills.includes('gangStop') || (this.#theme === 'gangs' && this.#chance(0.15)))
+    if (kills.includes('gangStop') || (this.#theme === 'gangs' && this.chance(0.15)))
       steps.push(
         { changes: [], breaksGang: 'closingItsNode' },
         { changes: [], opensNodes: true, seconds: 2 },
@@ -99,42 +95,26 @@ class Author {
     return { policy: this.#policy(), steps, kills };
   }
 
-  #chance(probability: number): boolean {
-    return this.#rng.next() < probability;
-  }
-
-  #pick<const T>(choices: readonly T[]): T {
-    return choices[this.#rng.int(choices.length)] as T;
-  }
-
-  #some<T>(counts: readonly number[], draw: () => T): T[] {
-    return Array.from({ length: this.#pick(counts) }, draw);
-  }
-
-  get #capacity(): number {
-    return sum(this.#nodes, ({ cpus }) => cpus);
-  }
-
   #step(changes: readonly Change[]): Step {
-    return { changes, ...(this.#chance(0.3) && { seconds: this.#pick([2, 4]) }) };
+    return { changes, ...(this.chance(0.3) && { seconds: this.pick([2, 4]) }) };
   }
 
   /** Early jobs fill the cluster, and jobs of other roles follow. */
   #contest(): readonly Step[] {
-    const role = this.#pick(this.#tree);
+    const role = this.pick(this.#tree);
     const others = this.#tree.filter((other) => other !== role);
-    const cpus = this.#pick(this.#capacity > 5 ? [1, 1.5, 2, 2, 2] : [1, 1, 1, 1, 2]);
+    const cpus = this.pick(this.capacity > 5 ? [1, 1.5, 2, 2, 2] : [1, 1, 1, 1, 2]);
     const early = [
-      ...this.#some([0, 0, 1], () => this.#job({ instances: 1 })),
-      this.#job({ role, cpus, instances: Math.floor(this.#capacity / cpus) }, 0.3),
-      ...(this.#chance(0.12) ? [this.#budget()] : []),
+      ...this.some([0, 0, 1], () => this.#job({ instances: 1 })),
+      this.#job({ role, cpus, instances: Math.floor(this.capacity / cpus) }, 0.3),
+      ...(this.chance(0.12) ? [this.#budget()] : []),
     ];
-    const rival = this.#pick(others);
+    const rival = this.pick(others);
     const rivals = [
-      ...(this.#chance(0.35) ? [this.#quota(rival)] : []),
-      ...(this.#chance(0.2) ? [this.#hopelessJob()] : []),
-      this.#job({ role: rival, cpus: this.#pick([0.5, 1, 1, cpus]) }),
-      ...this.#some([0, 0, 1], () => this.#job({ role: this.#pick(others) })),
+      ...(this.chance(0.35) ? [this.#quota(rival)] : []),
+      ...(this.chance(0.2) ? [this.#hopelessJob()] : []),
+      this.#job({ role: rival, cpus: this.pick([0.5, 1, 1, cpus]) }),
+      ...this.some([0, 0, 1], () => this.#job({ role: this.pick(others) })),
     ];
     return [{ changes: early, seconds: 2 }, this.#step(rivals)];
   }
@@ -156,7 +136,7 @@ class Author {
     const setting = [
       ...nodes.map((node): Change => ({ kind: 'node', ...node })),
       ...['a', 'b', 'c'].map((path) => this.#role('create', path)),
-      guarantee('a', this.#pick([1, 2, 2])),
+      guarantee('a', this.pick([1, 2, 2])),
       guarantee('b', 2),
     ];
     const steps: Step[] = [
@@ -172,13 +152,13 @@ class Author {
   /** Small tasks end at different times, so that no agent becomes empty by itself. */
   #bigAmongSmall(): readonly Step[] {
     const common = { tier: 'preemptible', priority: 0, cpus: 1, isAdhoc: true } as const;
-    const role = this.#pick(this.#tree);
-    const isTimed = this.#chance(0.5);
+    const role = this.pick(this.#tree);
+    const isTimed = this.chance(0.5);
     const small = (instances: number, runSeconds: number, maxRunSeconds: number): Change =>
       this.#job({ ...common, role, instances, runSeconds, spec: isTimed ? { maxRunSeconds } : {} });
-    const { length } = this.#nodes;
-    const long = small(length, this.#pick([44, 52]), this.#pick([48, 60]));
-    const stream = small(3 * length + 1, this.#pick([15, 17, 19]), 64);
+    const { length } = this.nodes;
+    const long = small(length, this.pick([44, 52]), this.pick([48, 60]));
+    const stream = small(3 * length + 1, this.pick([15, 17, 19]), 64);
     if (this.#isScaledUp) {
       const forEver = { isAdhoc: false, runSeconds: 3600, spec: {} };
       const service = this.#job({ ...common, role, cpus: 2, instances: 1, ...forEver });
@@ -190,48 +170,45 @@ class Author {
         { changes: [] },
       ];
     }
-    const big = this.#chance(0.3)
+    const big = this.chance(0.3)
       ? this.#job({ cpus: 1, instances: 2 * length, spec: { gang: this.#gang(2 * length) } })
       : this.#job({ cpus: 2, instances: 1 });
     return [
       { changes: [long, stream], seconds: 2 },
-      { changes: [big, ...(this.#chance(0.2) ? [this.#hopelessJob()] : [])], seconds: 34 },
-      this.#step(this.#some([0, 1], () => small(1, 3, this.#pick([5, 40])))),
+      { changes: [big, ...(this.chance(0.2) ? [this.#hopelessJob()] : [])], seconds: 34 },
+      this.#step(this.some([0, 1], () => small(1, 3, this.pick([5, 40])))),
     ];
   }
 
   #node(): Change {
-    const cpus = this.#theme === 'gathering' ? 2 : this.#pick([2, 2, 2, 3, 4]);
-    const node = { name: `node-${this.#nodes.length + 1}`, cpus, zone: this.#pick(['a', 'b']) };
-    this.#nodes.push(node);
-    return { kind: 'node', ...node };
+    return this.addNode(this.#theme === 'gathering' ? 2 : this.pick([2, 2, 2, 3, 4]));
   }
 
   #policy(): Policy {
-    const isOff = this.#chance(this.#theme === 'gathering' ? 0.7 : 0.1);
+    const isOff = this.chance(this.#theme === 'gathering' ? 0.7 : 0.1);
     return {
-      reclaim: isOff ? 'Never' : this.#pick(['Guarantee', 'FairShare', 'FairShare', 'FairShare']),
-      afterSeconds: this.#pick([2, 2, 3]),
-      minRunSeconds: this.#pick([0, 3, 6]),
+      reclaim: isOff ? 'Never' : this.pick(['Guarantee', 'FairShare', 'FairShare', 'FairShare']),
+      afterSeconds: this.pick([2, 2, 3]),
+      minRunSeconds: this.pick([0, 3, 6]),
     };
   }
 
   #role(kind: 'create' | 'edit', path: string): Change {
     const isParent = this.#roles.some((role) => role.startsWith(`${path}/`));
-    const sharing = isParent && this.#chance(0.9) && { sharing: this.#policy() };
-    const spec = { path, weight: this.#pick([1, 1, 1, 1, 2, 3]), ...sharing };
+    const sharing = isParent && this.chance(0.9) && { sharing: this.#policy() };
+    const spec = { path, weight: this.pick([1, 1, 1, 1, 2, 3]), ...sharing };
     return { kind, of: 'role', name: objectName(path), spec };
   }
 
-  #quota(role = this.#pick(this.#roles)): Change {
+  #quota(role = this.pick(this.#roles)): Change {
     const kind = this.#quotaRoles.has(role) ? 'edit' : 'create';
     this.#quotaRoles.add(role);
-    const cpus = 1 + this.#rng.int(Math.ceil(this.#capacity / 2));
+    const cpus = 1 + this.rng.int(Math.ceil(this.capacity / 2));
     const guarantees = { cpus };
-    const limits = { cpus: cpus + this.#rng.int(3) };
+    const limits = { cpus: cpus + this.rng.int(3) };
     const both = { guarantees, limits };
     const amounts =
-      kind === 'edit' ? both : this.#pick([{ guarantees }, { guarantees }, { limits }, both]);
+      kind === 'edit' ? both : this.pick([{ guarantees }, { guarantees }, { limits }, both]);
     return { kind, of: 'quota', name: objectName(role), spec: { role, ...amounts } };
   }
 
@@ -239,26 +216,26 @@ class Author {
     return {
       minCount,
       timeoutSeconds: 10,
-      ...(this.#chance(0.3) && { topologyKey: TOPOLOGY.zone }),
+      ...(this.chance(0.3) && { topologyKey: TOPOLOGY.zone }),
     };
   }
 
   #job(given: Partial<JobPlan> = {}, gangChance = 0.8): Change {
-    const { instances = this.#pick([1, 2, 2, 3]) } = given;
-    const isAdhoc = this.#chance(0.35);
-    const isGang = this.#theme === 'gangs' && instances > 1 && this.#chance(gangChance);
+    const { instances = this.pick([1, 2, 2, 3]) } = given;
+    const isAdhoc = this.chance(0.35);
+    const isGang = this.#theme === 'gangs' && instances > 1 && this.chance(gangChance);
     const job: JobPlan = {
       name: `job${this.#jobs.length + 1}`,
-      role: this.#pick(this.#tree),
-      cpus: this.#pick([0.5, 1, 1, 1, 2]),
+      role: this.pick(this.#tree),
+      cpus: this.pick([0.5, 1, 1, 1, 2]),
       instances,
-      ...(this.#contendsMemory && { memGi: this.#pick([1, 2, 3]) }),
-      ...(this.#chance(0.12) && { tier: 'production' }),
-      ...(this.#chance(0.25) && { priority: this.#pick([1, 5]) }),
-      ...(isAdhoc && { isAdhoc, runSeconds: this.#pick([6, 20, 40]) }),
+      ...(this.#contendsMemory && { memGi: this.pick([1, 2, 3]) }),
+      ...(this.chance(0.12) && { tier: 'production' }),
+      ...(this.chance(0.25) && { priority: this.pick([1, 5]) }),
+      ...(isAdhoc && { isAdhoc, runSeconds: this.pick([6, 20, 40]) }),
       spec: {
-        ...(isAdhoc && this.#chance(0.5) && { maxRunSeconds: this.#pick([25, 45]) }),
-        ...(isGang && { gang: this.#gang(Math.max(2, instances - this.#rng.int(2))) }),
+        ...(isAdhoc && this.chance(0.5) && { maxRunSeconds: this.pick([25, 45]) }),
+        ...(isGang && { gang: this.#gang(Math.max(2, instances - this.rng.int(2))) }),
       },
       ...given,
     };
@@ -267,42 +244,42 @@ class Author {
   }
 
   #hopelessJob(): Change {
-    const instances = this.#capacity + 1;
+    const instances = this.capacity + 1;
     const nowhere = { cpus: 1, instances, spec: { gang: this.#gang(instances) } };
-    return this.#job(this.#pick([{ cpus: 5 }, { gpus: 1 }, nowhere]));
+    return this.#job(this.pick([{ cpus: 5 }, { gpus: 1 }, nowhere]));
   }
 
   #budget(): Change {
-    const { name, instances } = this.#pick(this.#jobs);
+    const { name, instances } = this.pick(this.#jobs);
     const spec = {
       selector: { matchLabels: { app: name } },
-      minAvailable: instances - this.#rng.int(2),
+      minAvailable: instances - this.rng.int(2),
     };
     return { kind: 'create', of: 'budget', name, spec };
   }
 
   #changeJob(): Change {
-    const { name, isAdhoc, instances, spec = {} } = this.#pick(this.#jobs);
-    if (isAdhoc || this.#chance(0.4))
+    const { name, isAdhoc, instances, spec = {} } = this.pick(this.#jobs);
+    if (isAdhoc || this.chance(0.4))
       return { kind: 'delete', of: isAdhoc ? 'adhoc' : 'service', name };
     const fewer = 'gang' in spec ? instances : instances - 1;
-    const edit = this.#pick([{ instances: instances + 2 }, { instances: fewer }, { priority: 7 }]);
+    const edit = this.pick([{ instances: instances + 2 }, { instances: fewer }, { priority: 7 }]);
     return { kind: 'edit', of: 'service', name, spec: edit };
   }
 
   #disturbance(): Step {
-    const draw = this.#pick<() => Change>([
+    const draw = this.pick<() => Change>([
       () => this.#job(),
       () => this.#job({ priority: 9 }),
       () => this.#changeJob(),
       () => this.#changeJob(),
       () => this.#quota(),
-      () => this.#role('edit', this.#pick(this.#roles)),
+      () => this.#role('edit', this.pick(this.#roles)),
       () => this.#node(),
       () => ({
         kind: 'edit',
         of: 'node',
-        name: this.#pick(this.#nodes).name,
+        name: this.pick(this.nodes).name,
         spec: { unschedulable: true },
       }),
     ]);
