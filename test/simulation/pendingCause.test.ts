@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
 import { Stage } from './stage.ts';
@@ -57,4 +59,17 @@ test.each([
   expect(summaryOf('late')).toContain(cause);
   expect(summaryOf('late')).toContain('role eng has 2 cpus held for other waiting tasks');
   stage.close([]);
+});
+
+test('a job that waits for stopping tasks is not told that its own hold fills its limit', async () => {
+  const world = await new QueueWorld({ team: {}, rival: {} }).nodes('node', 1).start();
+  world.all.make(QUOTAS, 'team', { role: 'team', limits: { cpus: '2' } });
+  for (const leaving of ['quick', 'slow']) world.service(leaving, 'rival', 1);
+  await world.untilStarts(2, 5_000);
+  world.stopMs.set('quick', 3_000).set('slow', 25_000);
+  world.batch('vip', 'team', 1, { ...taskOf(0, { cpus: '2' }), tier: 'production' });
+  for (const { metadata } of world.all.api.list(PODS, {}).items)
+    world.all.api.delete(PODS, { name: metadata.name, namespace: 'apps' });
+  await world.clock.advance(20_000);
+  expect(world.pendingOf('vip')?.summary).toMatch(/^the only agent does not fit/);
 });

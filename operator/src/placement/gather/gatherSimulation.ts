@@ -73,9 +73,10 @@ function withoutOwnHolds(use: QuotaUse, { snapshot, role, holder }: SimulationSo
   const { roomOn } = clusterFigures(snapshot);
   const isOwn = ({ heldFor }: Allocation) => heldFor === holder;
   const charges = snapshot.agents
-    .filter((agent) => roomOn(agent).taken.some(isOwn))
+    .filter((agent) => roomOn(agent).hasHolds && roomOn(agent).taken.some(isOwn))
     .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
     .filter(isOwn);
+  if (charges.length === 0) return use;
   const held = sumOf(charges.map(({ unreserved }) => unreserved));
   const consumed = new Map(use.consumed);
   for (const path of pathAndAncestors(role))
