@@ -191,7 +191,7 @@ describe('EventRecorder', () => {
     expect(recorder.stats()).toMatchObject({ written: 1, dropped: 0 });
   });
 
-  test('an event outlasts a minute without the API server', async () => {
+  test('an event outlasts a minute without the API server, and keeps its time', async () => {
     let isDown = true;
     const { clock, recorder, stored } = setUp((api) => ({
       ...api,
@@ -204,7 +204,7 @@ describe('EventRecorder', () => {
     await clock.advance(60_000);
     isDown = false;
     await clock.advance(10_000);
-    expect(await stored()).toHaveLength(1);
+    expect(await stored()).toMatchObject([{ eventTime: '2026-01-01T00:00:00.000000Z' }]);
   });
 
   test('a refused event is dropped without a retry', async () => {

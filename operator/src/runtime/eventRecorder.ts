@@ -43,6 +43,8 @@ interface Series {
   readonly input: EventInput;
   count: number;
   writtenCount: number;
+  /** When the event first happened. Its write may wait for the API server. */
+  readonly firstMs: number;
   lastMs: number;
   stored: boolean;
   queued: boolean;
@@ -138,6 +140,7 @@ export class EventRecorder {
       input,
       count: 0,
       writtenCount: 0,
+      firstMs: this.#options.clock.nowMs(),
       lastMs: 0,
       stored: false,
       queued: false,
@@ -218,10 +221,10 @@ export class EventRecorder {
   }
 
   async #create(series: Series): Promise<void> {
-    const { api, clock, controller, instance } = this.#options;
+    const { api, controller, instance } = this.#options;
     const by = { controller, instance };
     const signal = this.#stopping.signal;
-    const event = eventObject(series.input, by, series.name, clock.nowMs());
+    const event = eventObject(series.input, by, series.name, series.firstMs);
     try {
       await api.create(EVENTS, event, { signal });
     } catch (error) {
