@@ -92,6 +92,8 @@ export interface StoredEvent extends KubeObject {
   readonly type: string;
   readonly reason: string;
   readonly note: string;
+  readonly eventTime: string;
+  readonly series?: { readonly lastObservedTime: string };
 }
 
 export const eventsAbout = (

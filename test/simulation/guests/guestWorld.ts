@@ -24,6 +24,7 @@ import { keyOf, NAMESPACE } from '../jobs.ts';
 import { SeededKubelets } from '../kubelet.ts';
 import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
 import { watchSafety } from '../safety/safety.ts';
+import { objectName } from '../storyAuthor.ts';
 import { applyChange, type Change, type JobPlan } from '../untidy/changes.ts';
 import { startDisruptionController } from '../untidy/disruptionController.ts';
 import type { Finding } from '../untidy/finding.ts';
@@ -41,8 +42,6 @@ interface WorldPlan extends Pick<TestOperatorOptions, 'config' | 'log' | 'metric
   readonly roles?: { readonly [path: string]: object };
 }
 
-const objectName = (path: string): string => path.replaceAll('/', '-');
-
 /**
  * Test fixture: the whole operator in simulated time, with kube-scheduler and other controllers.
  * `pass` and `until` throw if the operator has made an unsafe write, or a forbidden one to a guest.
@@ -52,7 +51,7 @@ export class GuestWorld {
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
   readonly #forbiddenWrites: string[] = [];
   readonly #forbid = ({ message }: Finding) => this.#forbiddenWrites.push(message);
-  readonly #safety = watchSafety(this.api, this.#forbid);
+  readonly books = watchSafety(this.api, this.#forbid).books;
   readonly network = new ScriptedNetwork();
   readonly scheduler = hostGuests(this.api);
   readonly kubelets = new SeededKubelets(this.api, createSeededRng('guests'));
@@ -64,7 +63,7 @@ export class GuestWorld {
     this.#plan = plan;
     void new GarbageCollector(this.api, this.clock, () => 200);
     startDisruptionController(this.api);
-    watchGuestWrites(this.#safety.books, this.#forbid);
+    watchGuestWrites(this.books, this.#forbid);
     for (const [index, cpus] of plan.nodes.entries())
       this.apply({ kind: 'node', name: `node-${index + 1}`, cpus });
     for (const [path, spec] of Object.entries(plan.roles ?? { web: {}, batch: {} })) {

@@ -27,10 +27,14 @@ import type { StoredEvent } from './guestFacts.ts';
 
 /** A report is refreshed every 10 s, and its event may be written a little later. */
 const REPORT_AGE_MS = 12_000;
+/** The repetition of an event is written after a pause of at most this time. */
+const MAX_WRITE_DELAY_MS = 300_000;
 
 interface Subject extends Books {
   readonly guest: PodRecord;
+  /** The event reports a state between these two times. */
   readonly sinceMs: number;
+  readonly untilMs: number;
 }
 
 const sizeOf = ({ status }: Node): Amounts => readAmounts(status?.allocatable);
@@ -39,8 +43,12 @@ const isTooSmall = ({ guest }: Subject, node: Node): boolean =>
 const gangSize = ({ guest: { pod } }: Subject): number =>
   Number(settingOf(pod, 'gang-size') ?? 1) + Number(settingOf(pod, 'children') ?? 0);
 
-const podsOn = ({ facts, sinceMs }: Subject, { metadata }: Node): readonly PodRecord[] =>
-  facts.aliveSince(sinceMs).filter(({ node }) => node === metadata.name);
+/** Returns the Pods that had a node in some state that the event can report. */
+const alivePods = ({ facts, sinceMs, untilMs }: Subject): readonly PodRecord[] =>
+  facts.aliveSince(sinceMs).filter(({ placed }) => (placed?.atMs ?? 0) <= untilMs);
+
+const podsOn = (subject: Subject, { metadata }: Node): readonly PodRecord[] =>
+  alivePods(subject).filter(({ node }) => node === metadata.name);
 
 /** Whether the node lacks a resource for the guest once `taken` is gone. */
 const lacks = ({ guest }: Subject, node: Node, name: Resource, taken: number): boolean =>
@@ -68,8 +76,8 @@ function isAtLimit(
   role: string,
   limitsOf: (quota: Quota) => Amounts | undefined,
 ): boolean {
-  const { facts, guest, sinceMs } = subject;
-  const pods = facts.aliveSince(sinceMs).filter((record) => isWithin(record.role, role));
+  const { facts, guest } = subject;
+  const pods = alivePods(subject).filter((record) => isWithin(record.role, role));
   const most = (name: Resource): number =>
     used([...pods, guest], name) +
     mayBeHeld(subject, name, role) +
@@ -130,7 +138,8 @@ const ABOUT_AGENTS: readonly (readonly [RegExp, AgentTest])[] = [
     /^room$/,
     (subject, node) => {
       const staying = podsOn(subject, node).filter(
-        ({ placed, endedMs }) => endedMs === undefined && (placed?.atMs ?? 0) < subject.sinceMs,
+        ({ placed, endedMs = Infinity }) =>
+          endedMs > subject.untilMs && (placed?.atMs ?? 0) < subject.sinceMs,
       );
       return !namesIn(subject.guest.amounts).some((name) =>
         lacks(subject, node, name, used(staying, name)),
@@ -227,13 +236,21 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
 
 export const explainsWaiting = ({ reason }: StoredEvent): boolean => reason in REASONS;
 
-/** Judges an event that an operator has written. */
+/** Returns when the operator last observed what the event says. The write may come later. */
+function observedMs({ facts }: Books, { eventTime, series }: StoredEvent): number {
+  const delayMs = facts.api.clock.nowMs() - Date.parse(series?.lastObservedTime ?? eventTime);
+  return facts.nowMs - Math.min(Math.max(0, delayMs), MAX_WRITE_DELAY_MS);
+}
+
+/** Judges an event that an operator has written, at the time that the event shows to its reader. */
 export function judgeEvent(books: Books, object: KubeObject): readonly Finding[] {
   const { facts } = books;
   const { regarding, reason, note } = object as StoredEvent;
   const guest = facts.recordOf({ metadata: { name: '', ...regarding } });
   if (guest?.kind !== 'guest' || guest.node !== '') return [];
-  const subject = { ...books, guest, sinceMs: facts.nowMs - facts.lagMs - REPORT_AGE_MS };
+  const atMs = observedMs(books, object as StoredEvent);
+  const [sinceMs, untilMs] = [atMs - facts.lagMs - REPORT_AGE_MS, atMs + facts.lagMs];
+  const subject = { ...books, guest, sinceMs, untilMs };
   const isFalse = (sentence: string): boolean =>
     SENTENCES.some(([pattern, test]) => {
       const [isMatch, ...details] = pattern.exec(sentence) ?? [];
@@ -244,7 +261,7 @@ export function judgeEvent(books: Books, object: KubeObject): readonly Finding[]
     (text) => ({
       oracle: 'explained',
       kind: 'the event of a waiting Pod is false',
-      message: `an event of ${podKey(guest.pod)} at ${facts.nowMs / 1000} s is false: ${text}`,
+      message: `an event of ${podKey(guest.pod)} at ${atMs / 1000} s is false: ${text}`,
     }),
   );
 }

@@ -9,7 +9,10 @@ const range = (count: number): number[] => [...Array(count).keys()];
 test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
   { scenario: 'faults', seeds: [1, 3] },
   { scenario: 'untidy-guests', seeds: range(8) },
-  { scenario: 'sharing-guests', seeds: [...range(8), 17, 40, 265, 100_086] },
+  {
+    scenario: 'sharing-guests',
+    seeds: [...range(8), 17, 40, 265, 100_086, 55_000_066, 55_000_485],
+  },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
   const failures: string[] = [];
   for (const seed of seeds) {

@@ -1,0 +1,33 @@
+import { expect, test } from '@jest/globals';
+import { microTime } from '../../../common/model/timestamps.ts';
+import { Deployment } from './controllers.ts';
+import type { StoredEvent } from './guestFacts.ts';
+import { GuestWorld } from './guestWorld.ts';
+import { judgeEvent } from './judgeEvents.ts';
+
+test('a repeated event is judged at its last observation, and not at its write', async () => {
+  const world = await GuestWorld.start({ nodes: [1] });
+  await world.pass(20);
+  const whileEmptyMs = world.clock.nowMs();
+  await world.pass(1);
+  await world.deploy('batch/first', 1);
+  world.run(Deployment, 'batch/second', 1);
+  await world.pass(30);
+  const guest = world.pods.find(({ metadata }) => metadata.name.startsWith('second'));
+  const isTrue = (note: string, observedMs: number): boolean => {
+    const event: StoredEvent = {
+      metadata: { name: 'event' },
+      regarding: { uid: guest?.metadata.uid ?? '' },
+      type: 'Normal',
+      reason: 'Pending',
+      note,
+      eventTime: microTime(0),
+      series: { lastObservedTime: microTime(observedMs) },
+    };
+    return judgeEvent(world.books, event).length === 0;
+  };
+  const verdicts = (note: string) =>
+    [whileEmptyMs, world.clock.nowMs()].map((atMs) => isTrue(note, atMs));
+  expect(verdicts('1 of 1 agents has room')).toEqual([true, false]);
+  expect(verdicts('1 agent is filled by Pods that Mezzo does not manage')).toEqual([false, true]);
+});
