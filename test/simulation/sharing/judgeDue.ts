@@ -36,7 +36,7 @@ export const due: SharingOracle = {
   },
 
   *onLaunch({ scene, job }) {
-    if (scene.nowMs + NOTICE_MS < job.retryMs) yield 'a gang tries again before its back-off ends';
+    if (isBackingOff(scene, job)) yield 'a gang tries again before its back-off ends';
   },
 
   *onHoldChange(change) {

@@ -44,6 +44,8 @@ interface Life {
   retryMs: number;
 }
 
+const wholeSeconds = (ms: number): number => ms - (ms % 1000);
+
 const hasTasks = ({ pods }: Scene, { name }: Job): boolean =>
   pods.some(({ task }) => task?.job === name);
 
@@ -167,7 +169,7 @@ export class SceneWatch {
     const { name, labels, annotations } = pod.metadata;
     const nowMs = this.observer.api.clock.nowMs();
     const job = this.#seen[0]?.jobs.find((candidate) => candidate.name === jobNameOf(pod));
-    if (isRelease(change)) this.#releasedMs.set(name, nowMs - (nowMs % 1000));
+    if (isRelease(change)) this.#releasedMs.set(name, wholeSeconds(nowMs));
     if (job !== undefined && previous !== undefined && !isStopping(previous)) {
       const [life, instance] = [this.#life(job.name), labels?.[LABEL.instance] ?? name];
       const isByOperator = by.startsWith('operator');
@@ -204,8 +206,10 @@ export class SceneWatch {
       if (isWhole && life.retryMs < Infinity) life.timeouts = 0;
       life.incompleteSinceMs =
         isWhole || !hasTasks(scene, job) ? undefined : (life.incompleteSinceMs ?? nowMs);
+      // The status stores the end of a back-off in whole seconds.
       if (life.retryMs === Infinity && !hasTasks(scene, job))
-        life.retryMs = nowMs + Math.min(MAX_BACK_OFF_MS, BACK_OFF_MS * 2 ** (life.timeouts - 1));
+        life.retryMs =
+          wholeSeconds(nowMs) + Math.min(MAX_BACK_OFF_MS, BACK_OFF_MS * 2 ** (life.timeouts - 1));
     }
     this.#seen = [scene, ...this.recent];
   }
