@@ -53,21 +53,26 @@ test('a preemptor does not start above a limit that others have filled since its
 });
 
 test.each([
-  { reclaim: 'Never', running: { low: 0, high: 1 }, summary: /^$/ },
+  { reclaim: 'Never', guaranteed: 0, running: { low: 0, high: 1 }, summary: /^$/ },
+  { reclaim: 'FairShare', guaranteed: 0, running: { low: 0, high: 1 }, summary: /^$/ },
   {
     reclaim: 'FairShare',
+    guaranteed: 2,
     running: { low: 2, high: 0 },
     summary: /^role a is at its limit: .*; tasks of role a with a lower priority are not preempted/,
   },
 ] as const)(
-  'under $reclaim, an instance above the base share preempts by priority or says why it does not',
-  async ({ reclaim, running, summary }) => {
+  'under $reclaim and a guarantee of $guaranteed, an instance above the base share preempts by priority or says why it does not',
+  async ({ reclaim, guaranteed, running, summary }) => {
     const trial = new Trial(reclaiming(reclaim));
     // Three roles share 8 CPUs, so the base share of role a covers one task of `low`, but not `high`.
     await trial.play([
       ...nodes(1),
       ...['a', 'b', 'c'].map((path) => role(path)),
-      quota('a', { limits: { cpus: 4 } }),
+      quota('a', {
+        limits: { cpus: 4 },
+        ...(guaranteed > 0 && { guarantees: { cpus: guaranteed } }),
+      }),
       job('low', 2, { role: 'a', cpus: 2 }),
       job('b', 1),
       job('c', 1),

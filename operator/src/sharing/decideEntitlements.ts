@@ -20,6 +20,7 @@ import {
   boundAfter,
   type CountedClass,
   countWithin,
+  type Filling,
   fill,
   mapBound,
   mergeClasses,
@@ -58,6 +59,8 @@ export interface Entitlements {
   readonly ofBranch: ByCover<Bounds>;
   /** The bounds of each `ownPath`, with what related roles cannot use in whole tasks. */
   readonly ofTasks: ByCover<Bounds>;
+  /** Whether the role's base share in `ofTasks` leaves out lower priorities. See `cutBaseShare`. */
+  readonly hasCutBase: (role: string) => boolean;
 }
 
 /** A role's own tasks compete with its children as one more child, as in the allocator. */
@@ -117,17 +120,55 @@ export function decideEntitlements(input: EntitlementInput, former?: Entitlement
       return part && mapBound(part, (amount, name) => Math.min(amount, amountOf(most, name)));
     },
   };
+  // A base share is not widened, because it must not hold against a sibling's base share.
+  const uncut = {
+    guaranteed: inWholeTasks(tree, guaranteed),
+    base,
+    entitled: inWholeTasks(tree, entitled),
+  };
+  const cuts = new Map<string, Bound | undefined>();
+  function cutOf(path: string): Bound | undefined {
+    if (cuts.has(path)) return cuts.get(path);
+    const classes = tree.branches.get(parentPath(path) ?? '')?.children.at(-1)?.classes ?? [];
+    const cut = cutBaseShare(classes, (cover) => uncut[cover].get(path) ?? {});
+    cuts.set(path, cut);
+    return cut;
+  }
   return {
     input,
     tree,
     ofBranch: { guaranteed, base, entitled },
-    // A base share is not widened, because it must not hold against a sibling's base share.
-    ofTasks: {
-      guaranteed: inWholeTasks(tree, guaranteed),
-      base,
-      entitled: inWholeTasks(tree, entitled),
-    },
+    ofTasks: { ...uncut, base: { get: (path) => cutOf(path) ?? base.get(path) } },
+    hasCutBase: (role) => cutOf(ownPath(role)) !== undefined,
   };
+}
+
+/**
+ * Returns a smaller base share for a role's own tasks, if the full one would protect them from a
+ * higher priority that the role is entitled to run. Returns undefined otherwise.
+ *
+ * Example: the base share is 3 CPUs and the entitlement 4. The role wants one task of 4 CPUs with
+ * priority 1, and tasks of 1 CPU with priority 0. Only the small tasks fit in the base share, so the
+ * large one could never preempt them. The base share is cut to 0.
+ */
+function cutBaseShare(
+  demand: readonly CountedClass[],
+  boundOf: (cover: Cover) => Bound,
+): Bound | undefined {
+  if (demand.every(({ priority }) => priority === demand[0]?.priority)) return undefined;
+  const guaranteed = fill(boundOf('guaranteed'), demand);
+  const base = fill(boundOf('base'), demand, guaranteed);
+  const entitled = fill(boundOf('entitled'), demand, guaranteed);
+  const countIn = (filling: Filling, { key }: CountedClass): number => filling.get(key) ?? 0;
+  const leftOut = demand.filter(
+    (taskClass) => countIn(entitled, taskClass) > countIn(base, taskClass),
+  );
+  const highest = leftOut.reduce((most, { priority }) => Math.max(most, priority), -Infinity);
+  const keptOf = (taskClass: CountedClass): number =>
+    countIn(taskClass.priority < highest ? guaranteed : base, taskClass);
+  if (demand.every((taskClass) => keptOf(taskClass) === countIn(base, taskClass))) return undefined;
+  const kept = sumOf(demand.map((taskClass) => times(taskClass.resources, keptOf(taskClass))));
+  return mapBound(boundOf('base'), (amount, name) => Math.min(amount, amountOf(kept, name)));
 }
 
 /** Divides `budget` from the root down, along the paths that are read. */

@@ -4,7 +4,7 @@ import * as fc from '../../../test/support/fastCheck.ts';
 import { roleWith } from '../../../test/support/preemptionState.ts';
 import { entitlementsOf, reclaiming, tasksOf } from '../../../test/support/shareBooks.ts';
 import type { RoleSpec } from '../allocator/types.ts';
-import { COVERS } from './decideEntitlements.ts';
+import type { Cover } from './decideEntitlements.ts';
 import { describeShare } from './describeShare.ts';
 import { ShareBook } from './shareBook.ts';
 import { type ReclaimRule, Taker } from './taker.ts';
@@ -109,6 +109,51 @@ test.each([
   },
 );
 
+describe('a higher priority that fits the entitlement but not the base share', () => {
+  // Role c wants 1 of the 12 CPUs. So a and b have base shares of 4, and entitlements of 5.5.
+  const high = (role: string) => tasksOf(role, 1, { priority: 1, resources: { cpus: 5000 } });
+  const [low, little] = [(role: string) => tasksOf(role, 4), tasksOf('c', 1)];
+
+  test('may preempt the lower priorities of its role', () => {
+    const running = [low('a'), tasksOf('b', 7), little];
+    const { taker, victim } = situationOf({ running, waiting: [high('a')] });
+    expect(taker.outranks(victim)).toBe(true);
+  });
+
+  test.each<Situation & { readonly name: string; readonly rule?: ReclaimRule }>([
+    {
+      name: 'leaves the lower priorities their right to the base share',
+      running: [high('b'), little],
+      waiting: [low('a'), high('a')],
+      rule: 'ReclaimFairShare',
+    },
+    {
+      name: 'is not reclaimed for a task that its own role would then preempt',
+      running: [high('b'), little],
+      waiting: [low('a'), high('a'), low('b')],
+    },
+    {
+      name: 'is reclaimed for the base share of a role without such a priority',
+      running: [high('b'), little],
+      waiting: [tasksOf('a', 9), low('b')],
+      rule: 'ReclaimFairShare',
+    },
+    {
+      name: 'does not expose the lower priorities to other roles',
+      running: [low('b'), little],
+      waiting: [tasksOf('a', 9), high('b')],
+    },
+    {
+      name: 'does not expose them to a role outside their branch, which is above its base share',
+      running: [tasksOf('p/a', 1), tasksOf('p/b', 4), little],
+      waiting: [tasksOf('b', 9), tasksOf('p/a', 1, { priority: 1, resources: { cpus: 2500 } })],
+    },
+  ])('$name', ({ rule, ...situation }) => {
+    const { taker, victim } = situationOf(situation);
+    expect(taker.ruleFor(victim)).toBe(rule);
+  });
+});
+
 describe('a waiting job is told', () => {
   test.each<[string, Situation, RegExp]>([
     [
@@ -158,14 +203,21 @@ describe('the proof of ADR 5', () => {
     { minLength: 3, maxLength: 6 },
   );
 
-  /** For each cover and role, the covered counts as a string that compares lexicographically. */
-  const potentialOf = (book: ShareBook, classes: readonly CountedClass[]) =>
-    COVERS.map((cover) =>
-      PATHS.map((role) => {
+  /** For each part of the state and each role, the covered counts as a string that compares lexicographically. */
+  function potentialOf(book: ShareBook, classes: readonly CountedClass[]) {
+    const { hasCutBase } = book.entitlements;
+    const partOf = (cover: Cover, roles: readonly string[]) =>
+      roles.map((role) => {
         const counts = book.covered(role, cover);
         return classes.map(({ key }) => (counts.get(key) ?? 0).toString(36)).join('');
-      }),
-    );
+      });
+    return [
+      partOf('guaranteed', PATHS),
+      partOf('base', PATHS),
+      partOf('entitled', PATHS.filter(hasCutBase)),
+      partOf('entitled', PATHS),
+    ];
+  }
 
   test('a reclaim raises the covered tasks of one role, and lowers those of none', () => {
     let reclaims = 0;

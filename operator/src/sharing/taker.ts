@@ -29,12 +29,17 @@ export interface Level {
   readonly isEntitled: boolean;
   /** True if they stay within their base shares too. */
   readonly isBase: boolean;
+  /**
+   * True if the instance is within its role's base share only as that was before the cut for a
+   * higher priority (`Entitlements.hasCutBase`).
+   */
+  readonly isBeyondCut: boolean;
 }
 
 /**
  * The rules of reclaim for one waiting instance, or for the missing members of a gang. Its own
  * standing is fixed at construction; that of victims follows the book.
- * Guarantees: a victim ranks strictly below the taker in (guaranteed, base, entitled, priority).
+ * Guarantees: a victim ranks strictly below the taker, in the order of ADR 5.
  */
 export class Taker {
   /** The levels from the instance's role up to the top. */
@@ -76,18 +81,31 @@ export class Taker {
     victim: TaskClass,
     policy = this.levelTo(victim.role).sharing.reclaim,
   ): ReclaimRule | undefined {
-    const { isGuaranteed, isEntitled, isBase } = this.levelTo(victim.role);
+    const { isGuaranteed, isEntitled } = this.levelTo(victim.role);
     if (policy === 'Never' || victim.tier !== 'preemptible') return undefined;
     if (isGuaranteed) return this.#isBeyond(victim, 'guaranteed') ? 'ReclaimGuarantee' : undefined;
     if (!isEntitled || policy !== 'FairShare') return undefined;
     // Free room that is too scattered to use counts in entitlements, so it can hide all borrowing.
-    const isDue = this.isBorrowed(victim) || (isBase && this.#isBeyond(victim, 'base'));
+    const isDue = this.isBorrowed(victim) || this.#mayTakeForBaseShare(victim);
     return isDue && this.#isBeyond(victim, 'guaranteed') ? 'ReclaimFairShare' : undefined;
   }
 
   /** Whether a task of another role is beyond the entitlements of that role and of its branch. */
   isBorrowed(victim: TaskClass): boolean {
     return this.#isBeyond(victim, 'entitled');
+  }
+
+  #mayTakeForBaseShare(victim: TaskClass): boolean {
+    const { isBase, isBeyondCut } = this.levelTo(victim.role);
+    if (!isBase || !this.#isBeyond(victim, 'base')) return false;
+    const { hasCutBase, ofBranch } = this.#book.entitlements;
+    if (!hasCutBase(victim.role)) return true;
+    // Two roles with a cut would take turns: the low priority of each would reclaim the high one of
+    // the other, and then be preempted in its own role.
+    if (isBeyondCut) return false;
+    // A cut opens tasks to the higher priorities of their role, and not to other roles.
+    const path = ownPath(victim.role);
+    return this.#isAbove(victim, path, ofBranch.base.get(path) ?? {});
   }
 
   #isBeyond(victim: TaskClass, cover: Cover): boolean {
@@ -143,7 +161,7 @@ export class Taker {
     // A role's work without devices must not keep it from its devices, so only these are counted.
     const resources = usesDevices(taskClass) ? devicesIn(taskClass.resources) : taskClass.resources;
     const book = this.#book;
-    const { ofTasks, ofBranch } = book.entitlements;
+    const { ofTasks, ofBranch, hasCutBase } = book.entitlements;
     const count = Math.max(1, minCount - book.countOf(taskClass));
     const staysWithin = (path: string, bound: Bound = {}): boolean =>
       countCovered(resources, boundAfter(bound, book.heldBy(path))) >= count;
@@ -152,6 +170,8 @@ export class Taker {
         staysWithin(ownPath(role), ofTasks[cover].get(ownPath(role))) &&
         (!usesDevices(taskClass) || book.wouldCover(taskClass, cover)),
     );
+    const isBeyondCut =
+      !isBase && hasCutBase(role) && staysWithin(ownPath(role), ofBranch.base.get(ownPath(role)));
     let hasGuarantee = false;
     return pathAndAncestors(ownPath(role)).map((branch) => {
       const parent = parentPath(branch);
@@ -162,7 +182,8 @@ export class Taker {
         sharing: sharingAt(book.roles, parent),
         isGuaranteed: isGuaranteed && hasGuarantee,
         isEntitled: isEntitled && staysWithin(branch, ofBranch.entitled.get(branch)),
-        isBase: isBase && staysWithin(branch, ofBranch.base.get(branch)),
+        isBase: (isBase || isBeyondCut) && staysWithin(branch, ofBranch.base.get(branch)),
+        isBeyondCut,
       };
     });
   }

@@ -14,6 +14,7 @@ import {
   type Bound,
   classOf,
   copies,
+  countOf,
   fill,
   merged,
   SHARED,
@@ -30,6 +31,7 @@ import {
 // 2. Divide from the root down, three times: the guarantees, the cluster, and the cluster as if
 //    every role wanted everything (`divide`).
 // 3. Pass on what roles cannot use in whole tasks to their relatives (`inWholeTasks`).
+// 4. Take the base share from priorities that would block a higher one (`cutBaseShares`).
 //
 // Example: `a` is guaranteed 3 CPUs, and a/x and a/y each want four tasks of 1 CPU. Each inherits
 // 1.5 CPUs. The two unused halves go to a/x, so two of its tasks and one of a/y are guaranteed.
@@ -43,6 +45,8 @@ export interface Entitlements {
   readonly ofBranch: (cover: Cover, path: string) => Bound;
   /** The amounts that the role's own tasks fill. */
   readonly ofTasks: (cover: Cover, role: string) => Bound;
+  /** Whether the base share of the role's tasks is cut for a higher priority. */
+  readonly isCut: (role: string) => boolean;
 }
 
 interface Claim {
@@ -231,6 +235,29 @@ function inWholeTasks(root: Claim, bounds: Bounds): Bounds {
   return widened;
 }
 
+/**
+ * Goes down the priorities of each role. After the first of which the entitlement covers more than
+ * the base share does, the base share covers nothing new. Returns the base shares that this changes.
+ */
+function cutBaseShares(root: Claim, bounds: Record<Cover, Bounds>): Bounds {
+  const cuts = new Map<string, Bound>();
+  for (const { path, classes } of leavesOf(root)) {
+    const boundOf = (cover: Cover): Bound => bounds[cover].get(path) ?? {};
+    const guaranteed = fill(boundOf('guaranteed'), classes);
+    const inBase = fill(boundOf('base'), classes, guaranteed);
+    const blocked = fill(boundOf('entitled'), classes, guaranteed).find(
+      ({ key, count }) => count > countOf(inBase, key),
+    );
+    if (blocked === undefined) continue;
+    const kept = totalOf([
+      ...inBase.filter(({ priority }) => priority >= blocked.priority),
+      ...guaranteed.filter(({ priority }) => priority < blocked.priority),
+    ]);
+    if (kept.cpus < totalOf(inBase).cpus) cuts.set(path, combine(boundOf('base'), kept, Math.min));
+  }
+  return cuts;
+}
+
 function compute(scene: Scene): Entitlements {
   const [root, capacity] = [claimOf(scene, ROOT), capacityOf(scene)];
   const entitled = new Map(
@@ -252,12 +279,15 @@ function compute(scene: Scene): Entitlements {
     ).map(([path, part]) => [path, combine(part, entitled.get(path) ?? {}, Math.min)]),
   );
   const ofBranch = { guaranteed, base, entitled };
-  const ofTasks = {
+  const uncut = {
     guaranteed: inWholeTasks(root, guaranteed),
     base,
     entitled: inWholeTasks(root, entitled),
   };
+  const cuts = cutBaseShares(root, uncut);
+  const ofTasks = { ...uncut, base: new Map([...base, ...cuts]) };
   return {
+    isCut: (role) => cuts.has(leafOf(role)),
     ofBranch: (cover, path) => ofBranch[cover].get(path) ?? {},
     ofTasks: (cover, role) => ofTasks[cover].get(leafOf(role)) ?? {},
   };
@@ -269,5 +299,6 @@ export function entitlements(scene: Scene): Entitlements {
   return {
     ofBranch: (cover, path) => (known ??= compute(scene)).ofBranch(cover, path),
     ofTasks: (cover, role) => (known ??= compute(scene)).ofTasks(cover, role),
+    isCut: (role) => (known ??= compute(scene)).isCut(role),
   };
 }

@@ -2,7 +2,7 @@ import type { Agent, LivePod } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
 import { COVERS } from './entitlements.ts';
 import { type Moment, SLACK_SECONDS, type Suspicion } from './oracle.ts';
-import { backedByBorrowers, hasRoom, withGatheredRoom } from './room.ts';
+import { backedByBorrowers, hasRoom, placing, withGatheredRoom } from './room.ts';
 import {
   dropping,
   isBackingOff,
@@ -104,9 +104,12 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
   return undefined;
 }
 
-/** Whether no guarantee or entitlement protects these tasks of its own role from the job. */
+/** Whether these tasks of the job's own role are beyond every bound that would not cover the job. */
 function areUnprotected({ scene, entitled }: Moment, job: SharedJob, victims: readonly LivePod[]) {
-  const cover = coversInForce(scene, job.role).at(-1);
+  const placed = { scene: placing(scene, job, victims[0]?.node ?? ''), entitled };
+  const cover = coversInForce(scene, job.role).findLast((bound) =>
+    exceeds(placed, job, bound, 'may'),
+  );
   if (cover === undefined) return true;
   return victims.every((pod, at) => {
     const rest = dropping(scene, (other) => victims.slice(0, at).includes(other));

@@ -86,7 +86,9 @@ function standingOf(view: View, owner: SharedJob, taker: SharedJob, mode: Mode):
       : isAbove(top, entitled.ofBranch(cover, top)));
   if (!isBeyond('guaranteed')) return 'guaranteed';
   if (isBeyond('entitled')) return 'borrowed';
-  return isBeyond('base') ? 'entitled' : 'base';
+  const leaf = leafOf(owner.role);
+  const isCutOnly = entitled.isCut(owner.role) && !isAbove(leaf, entitled.ofBranch('base', leaf));
+  return isBeyond('base') && !isCutOnly ? 'entitled' : 'base';
 }
 
 /** Takes the victims one after another, and returns the standing that each has at its turn. */
@@ -127,7 +129,11 @@ export function staysWithin(
     cover === 'guaranteed'
       ? paths.some((path) => fitsIn(path, guarantee(scene, path)))
       : fitsIn(top, entitled.ofBranch(cover, top));
-  return isBranchWithin && fitsIn(leafOf(job.role), entitled.ofTasks(cover, job.role));
+  const leaf = leafOf(job.role);
+  // The cut of a base share counts only against a role whose base share is cut too.
+  const isUncut = cover === 'base' && !entitled.isCut(giver);
+  const own = isUncut ? entitled.ofBranch(cover, leaf) : entitled.ofTasks(cover, job.role);
+  return isBranchWithin && fitsIn(leaf, own);
 }
 
 /** The search tries all sets of at most this many candidates. */
