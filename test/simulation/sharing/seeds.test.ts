@@ -2,7 +2,9 @@ import { expect, test } from '@jest/globals';
 import { SCENARIOS } from '../scenarios.ts';
 
 /** These seeds have found faults. */
-const REGRESSIONS = [84, 152, 261, 1477, 1596, 1896, 5507, 6423, 7555, 8351, 19498, 55_000_398];
+const REGRESSIONS = [
+  84, 152, 261, 1477, 1596, 1896, 5507, 6423, 7555, 8351, 19498, 55_000_398, 56_001_256,
+];
 const SEEDS = [...Array(50).keys(), ...REGRESSIONS];
 
 // `npm run sim -- --scenario sharing --seed S` prints the story of a seed that fails.

@@ -390,7 +390,7 @@ describe('waiting time and spec.maxRunSeconds', () => {
   const began = { placedAt: secondsAgo(500), startedAt: secondsAgo(500) };
   const created = (ago: number) => ({ creationTimestamp: secondsAgo(ago) });
   const stopped = (intent: string, ago: number): TaskShape => ({
-    status: ended(143, secondsAgo(ago)),
+    status: ended(143, secondsAgo(ago), secondsAgo(500)),
     annotations: { [ANNOTATION.intent]: intent, [ANNOTATION.killedAt]: secondsAgo(ago + 1) },
     metadata: { ...created(500), deletionTimestamp: secondsAgo(ago + 1) },
   });
@@ -411,7 +411,7 @@ describe('waiting time and spec.maxRunSeconds', () => {
     ['a preemption', stopped('preempt', 480)],
     ['a drain', stopped('drain', 480)],
     ['the loss of its node', lost],
-    ['a failure', { status: ended(2, secondsAgo(480)), metadata: created(500) }],
+    ['a failure', { status: ended(2, secondsAgo(480), secondsAgo(500)), metadata: created(500) }],
   ])('a job keeps its remaining run time while it waits after %s', (_cause, task) => {
     const waiting = decide([task], began).status;
     expect(waiting.result).toBeUndefined();
@@ -427,10 +427,20 @@ describe('waiting time and spec.maxRunSeconds', () => {
     expect(decide([successor(40)], waiting).condition.reason).toBe('RanTooLong');
   });
   test('a run that began and ended during an outage of the operator counts once', () => {
-    const tasks = [successor(300, ended(2, secondsAgo(290)))];
+    const tasks = [successor(300, ended(2, secondsAgo(290), secondsAgo(300)))];
     const { status } = decide(tasks, { ...began, waitingSince: secondsAgo(480) });
     expect(status).toMatchObject({ waitedSeconds: 180, waitingSince: secondsAgo(290) });
     expect(decide(tasks, status).status).toEqual(status);
+  });
+  test.each([67, -67])('the wait begins on time if the clock of the node is %d s off', (offset) => {
+    const status = ended(2, secondsAgo(480 - offset), secondsAgo(500 - offset));
+    const plan = decide([{ status, metadata: created(500) }], began);
+    expect(plan.status.waitingSince).toBe(secondsAgo(480));
+  });
+  test('a slow clock of the node does not turn the pull of an image into run time', () => {
+    const status = { ...ended(2, secondsAgo(520), secondsAgo(530)), startTime: secondsAgo(560) };
+    const plan = decide([{ status, metadata: created(500) }], { placedAt: secondsAgo(500) });
+    expect(plan.status.startedAt).toBe(secondsAgo(470));
   });
   test('a job that exceeded the limit before it began to wait fails', () => {
     expect(decide([stopped('preempt', 430)], began).condition.reason).toBe('RanTooLong');

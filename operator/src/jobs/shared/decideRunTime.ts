@@ -1,5 +1,7 @@
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { exitOf } from '../../tasks/program.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 type Status = NonNullable<AdhocJobObject['status']>;
@@ -21,7 +23,7 @@ export interface RunTimeFacts {
  * cannot be pulled still ends. Periods in which the job has no live task are waiting time.
  *
  * Guarantees: periods begin and end at the times that the Pods record, so an outage of the operator
- * does not move them.
+ * does not move them, nor does a node whose clock is wrong.
  */
 export function decideRunTime({ status, tasks, nowMs }: RunTimeFacts): RunTime {
   const placedAt = status.placedAt ?? (tasks.length > 0 ? isoTime(nowMs) : undefined);
@@ -54,13 +56,37 @@ export function deadlineOf(facts: RunTimeFacts): number | undefined {
   return hasTimeLeft ? undefined : deadlineMs;
 }
 
-/** Start times come from the nodes' clocks, so the result is kept between placement and now. */
+/** A kubelet normally accepts a Pod within this time, the rounding of both times included. */
+const ACCEPT_MS = 3_000;
+
+/**
+ * Estimates by how much the clock of the task's node is ahead. The API server records when the Pod
+ * was created, and the kubelet when it accepted the Pod. A late kubelet looks like a fast clock.
+ */
+function clockOffsetMs({ pod, createdAtMs }: TaskView): number {
+  const offsetMs = (timeOf(pod.status?.startTime) ?? createdAtMs) - createdAtMs;
+  return Math.abs(offsetMs) > ACCEPT_MS ? offsetMs : 0;
+}
+
+/** Returns when the task ended, by the API server's clock. */
+function endOf(task: TaskView): number | undefined {
+  const finishedMs = timeOf(exitOf(task.pod)?.finishedAt);
+  if (finishedMs === undefined) return task.terminalAtMs;
+  return Math.max(task.createdAtMs, finishedMs - clockOffsetMs(task));
+}
+
+/**
+ * Start times come from the nodes' clocks, so the result is kept between placement and now. Only a
+ * slow clock is corrected, because the wait for a late kubelet must not count as run time.
+ */
 function firstStart(
   tasks: readonly TaskView[],
   placedAt: string | undefined,
   nowMs: number,
 ): string | undefined {
-  const starts = tasks.flatMap((task) => task.startedAtMs ?? []);
+  const starts = tasks.flatMap((task) =>
+    task.startedAtMs === undefined ? [] : task.startedAtMs - Math.min(0, clockOffsetMs(task)),
+  );
   if (starts.length === 0 || placedAt === undefined) return undefined;
   return isoTime(Math.max(parseTime(placedAt), Math.min(nowMs, ...starts)));
 }
@@ -82,7 +108,7 @@ function countWaiting(
     waitedSeconds += Math.round((runsSinceMs - waitingSinceMs) / 1000);
   }
   if (tasks.some((task) => !task.terminal)) return { waitedSeconds };
-  const ends = tasks.flatMap((task) => task.terminalAtMs ?? []);
+  const ends = tasks.flatMap((task) => endOf(task) ?? []);
   const endMs = ends.length === 0 ? nowMs : Math.min(nowMs, Math.max(...ends));
   return { waitedSeconds, waitingSince: isoTime(Math.max(runsSinceMs, endMs)) };
 }
