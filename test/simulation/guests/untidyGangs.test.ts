@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { ROLES, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { BatchJob, Deployment } from './controllers.ts';
+import { isRelease } from './guestFacts.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const memberOf = (size: number) => ({
@@ -117,3 +118,20 @@ test('a gang whose members need more nodes than exist is told so, and a smaller 
   await world.until(() => small.running.length === 2, 15);
   expect(large.gated).toHaveLength(3);
 });
+
+test.each([
+  { quota: ['web', { guarantees: { cpus: 1 } }], running: 3 },
+  { quota: ['batch', { limits: { cpus: 2 }, force: true }], running: 2 },
+] as const)(
+  'a new leader runs $running of 3 members of a half-released gang under the new Quota $quota',
+  async ({ quota: [role, spec], running }) => {
+    const world = await GuestWorld.start({ nodes: [3] });
+    const train = world.run(Deployment, 'batch/train', 3, { ...memberOf(3), tier: 'production' });
+    await world.killAfter(isRelease);
+    expect(train.gated).toHaveLength(2);
+    world.quota(role, spec);
+    world.startOperator();
+    await world.pass(25);
+    expect([train.created, train.running.length]).toEqual([3, running]);
+  },
+);

@@ -84,7 +84,14 @@ export class GatheredPlaces {
     const { workload, places: holds } = gatherer;
     const forecast = this.#forecast;
     const groups = new Map(workload.pending.map(({ task }) => [task.instance, task.group]));
-    const hasStarted = forecast.stayingOf(workload.uid).length > 0;
+    const members = forecast.stayingOf(workload.uid).length;
+    const hasStarted = members > 0;
+    // The start of a gang takes several writes. A guarantee that appears between them does not stop
+    // the start, because the members that already run would be evicted for nothing. Limits still do.
+    const isHalfStarted =
+      hasStarted &&
+      gatherer.record.phase === 'Starting' &&
+      members < (workload.gang?.minCount ?? 0);
     const expected = new Set(
       workload.pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])),
     );
@@ -94,7 +101,9 @@ export class GatheredPlaces {
     );
     inRounds(standIn, [...holds.entries()], ([at, hold]) => {
       const [group, agent] = [groups.get(hold.instance), forecast.agents.get(hold.agent)];
-      if (!group || !agent || obstacleOn(forecast, group, agent) !== undefined) return false;
+      if (!group || !agent) return false;
+      const code = obstacleOn(forecast, group, agent)?.veto.code;
+      if (code !== undefined && !(isHalfStarted && code === 'HeldForGuarantee')) return false;
       const { awaitsTasks } = delayOn(forecast, group, agent);
       const isIdle = hasStarted && expected.has(hold.instance);
       (isIdle ? idle : placed).push(forecast.place(group, agent));
