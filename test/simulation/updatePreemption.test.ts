@@ -90,6 +90,18 @@ test.each([
   expect([readyImages(shop).length, readyImages(shop, 'small').length]).toEqual([1, 2]);
 });
 
+test('a successor does not take the quota of another instance of its batch', async () => {
+  const shop = await productionShop(2, 2, 2);
+  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
+  await addJob(shop, 'train', { role: 'eng', template: template(2, 'good:t') });
+  shop.stopMs.set('good:1', 5_000);
+  shop.change({ template: template(3, 'good:2'), update: { batchSize: 2 } });
+  await shop.until('both stop', () => readyImages(shop).length === 0);
+  protect(shop, 'train', 0);
+  await shop.clock.advance(60_000);
+  expect(readyImages(shop)).toEqual(['good:1', 'good:1']);
+});
+
 describe('an extra instance whose quota the larger instances need', () => {
   async function growUnder(limit: number, spec: object = {}): Promise<Shop> {
     const shop = await productionShop(3, 1, 2);

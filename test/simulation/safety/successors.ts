@@ -14,6 +14,9 @@ import type { Versions } from './facts/versions.ts';
 /** The room of a stopped instance is held for 10 to 15 s after its end. */
 const PATIENCE_MS = 20_000;
 
+/** A framework is warned this long before one of its tasks is reclaimed. */
+const WARNING_MS = 30_000;
+
 /** A running instance that an update has stopped, and that has no successor yet. */
 interface Gap {
   readonly job: string;
@@ -50,7 +53,8 @@ export function successors(books: Books): Check {
           gap.lackedRoom = !hasRoom(books, gap);
         const awaited = awaitedPods(facts, gap);
         if (awaited.some((record) => facts.stuckMs(record) < facts.nowMs)) gaps.delete(gap);
-        if (!facts.hasHad(PATIENCE_MS, lastEndMs(awaited)) || !gaps.delete(gap)) continue;
+        if (!facts.hasHad(patienceMs(facts, gap), lastEndMs(awaited)) || !gaps.delete(gap))
+          continue;
         if (isClosed(facts, gap) || EXCUSES.some((excuses) => excuses(facts, gap))) continue;
         yield {
           kind: 'an update stops an instance whose successor gets no room',
@@ -74,6 +78,14 @@ function isClosed(facts: Facts, { job, old, stoppedMs }: Gap): boolean {
     pods.some(isSuccessor) ||
     pods.filter(isActive).length >= (spec.instances ?? 1)
   );
+}
+
+/** A successor that can only reclaim waits for the warning, if a framework may be its victim. */
+function patienceMs(facts: Facts, { old, stoppedMs }: Gap): number {
+  const isOfFramework = ({ kind, tier, owner }: PodRecord): boolean =>
+    kind === 'task' && tier === 'preemptible' && owner === undefined;
+  const mayWarn = old.tier === 'preemptible' && facts.aliveSince(stoppedMs).some(isOfFramework);
+  return PATIENCE_MS + (mayWarn ? WARNING_MS : 0);
 }
 
 const lastEndMs = (pods: readonly PodRecord[]): number =>
@@ -112,15 +124,29 @@ function hasRoom({ facts, quotas, reservations }: Books, gap: Gap): boolean {
   return facts.nodes.filter(isOpen).some(fitsNode) && quotas.possible().every(fitsLimit);
 }
 
-/** Returns the Pods that were evicted since the stop for another job that has started nothing since. */
+/**
+ * Returns the Pods that were evicted since the stop for another job that has started nothing since.
+ * A guest does not name its preemptor, which is then a production job that lacks an instance.
+ */
 function victimsOfOthers(facts: Facts, { job, stoppedMs }: Gap): readonly PodRecord[] {
-  return facts.pods.filter(({ pod, stopped }) => {
+  return facts.pods.filter((victim) => {
+    const { pod, stopped } = victim;
     const reason = pod.metadata.annotations?.[ANNOTATION.killReason] ?? '';
+    const lacksInstance = (uid: string, { spec }: JobObject): boolean =>
+      spec.tier === 'production' &&
+      facts.podsOf(uid).filter(isActive).length < (spec.instances ?? 1);
     const isPreemptor = ([uid, { latest }]: [string, Versions<JobObject>]): boolean =>
       uid !== job &&
-      reason.includes(`/${latest?.metadata.name} (`) &&
+      latest !== undefined &&
+      (victim.kind === 'guest'
+        ? lacksInstance(uid, latest)
+        : reason.includes(`/${latest.metadata.name} (`)) &&
       facts.podsOf(uid).every(({ createdMs }) => createdMs < (stopped?.atMs ?? 0));
-    return (stopped?.atMs ?? -1) >= stoppedMs && [...facts.jobs].some(isPreemptor);
+    return (
+      stopIntent(victim) === 'preempt' &&
+      (stopped?.atMs ?? -1) >= stoppedMs &&
+      [...facts.jobs].some(isPreemptor)
+    );
   });
 }
 
@@ -129,13 +155,16 @@ function victimsOfOthers(facts: Facts, { job, stoppedMs }: Gap): readonly PodRec
  * terminating, and the victims that were evicted until soon after the old one's end. A successor
  * that lacks room also waits for other Pods that were stopped by then, instead of preempting.
  */
-function awaitedPods(facts: Facts, { old, stoppedMs, lackedRoom }: Gap): readonly PodRecord[] {
+function awaitedPods(facts: Facts, gap: Gap): readonly PodRecord[] {
+  const { old, stoppedMs, lackedRoom } = gap;
   const { endedMs = Infinity } = facts.recordOf(old.pod) ?? {};
   const ledMs = Math.max(endedMs, facts.leader?.sinceMs ?? 0);
   return facts.pods.filter((record) => {
     const atMs = record.stopped?.atMs ?? Infinity;
     if (atMs > stoppedMs)
-      return (lackedRoom || stopIntent(record) === 'preempt') && atMs <= ledMs + PATIENCE_MS;
+      return (
+        (lackedRoom || stopIntent(record) === 'preempt') && atMs <= ledMs + patienceMs(facts, gap)
+      );
     return (record.endedMs ?? Infinity) >= stoppedMs && facts.stuckMs(record) >= stoppedMs;
   });
 }

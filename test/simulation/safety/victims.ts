@@ -50,7 +50,7 @@ export const victims = (books: Books): Check => ({
     const { facts } = books;
     const victim = change.after;
     if (!isStop(change) || stopIntent(victim) !== 'preempt') return;
-    if (!isEvicted(victim.pod) && !hasOwnBudget(facts, victim))
+    if (!isEvicted(victim.pod) && !hasOwnBudget(facts, victim) && !isUnwanted(facts, victim))
       yield {
         kind: 'a victim is deleted instead of evicted',
         message: `${change.by} deleted ${podKey(victim.pod)}, so no budget could refuse that`,
@@ -177,4 +177,16 @@ function surelyFits(moment: Moment, taker: Waiter): boolean {
       );
     });
   return Math.min(onNodes, ...underLimits) >= needed;
+}
+
+/** Whether the victim's owner has just deleted its job or scaled it down, which deletes Pods too. */
+function isUnwanted(facts: Facts, { owner = '' }: PodRecord): boolean {
+  const versions = facts.jobs.get(owner);
+  if (versions === undefined) return false;
+  const { latest } = versions;
+  const recent = versions.since(facts.nowMs - facts.lagMs - REACTION_MS);
+  return (
+    latest === undefined ||
+    recent.some(({ spec }) => (spec.instances ?? 1) > (latest.spec.instances ?? 1))
+  );
 }

@@ -143,15 +143,22 @@ interface Templates {
 
 /**
  * Returns true if a stopped instance can get room with its former template, and cannot with the
- * target template. The room that is held for the job's own successors counts as free.
+ * target template. The former template may use all room that is held for the job. The target template
+ * may use only one of these holds, because the job's other stopped instances keep theirs.
  */
 export function hasRoomOnlyFor(
   sources: ClusterSources & Pick<UpdateSources, 'preemption'>,
   { former, target, isRestoring, isOverdue }: Templates,
 ): boolean {
-  const simulation = simulateWithout(sources, target, { victims: [], holdsOf: target.jobKey });
-  const hasRoom = (group: TaskGroup): boolean =>
-    decidePendingReport(simulation, { ...group, replaces: { unreserved: former.resources } }).fits;
+  const own = sources
+    .snapshot()
+    .snapshot.allocations.filter(({ heldFor }) => heldFor === target.jobKey);
+  const hasRoom = (group: TaskGroup): boolean => {
+    const holds = new Set(group === target ? own.slice(0, 1) : own);
+    const simulation = simulateWithout(sources, target, { victims: [], holds });
+    const replaces = { unreserved: former.resources };
+    return decidePendingReport(simulation, { ...group, replaces }).fits;
+  };
   const canPreempt = (group: TaskGroup): boolean =>
     (sources.preemption?.propose(group, []).plans.length ?? 0) > 0;
   if (hasRoom(target)) return false;
@@ -163,14 +170,11 @@ export function hasRoomOnlyFor(
 /** The allocations that a simulation leaves out, besides gathered room, which yields to updates. */
 interface LeftOut {
   readonly victims: readonly TaskView[];
-  /** The key of a workload whose holds are left out. */
-  readonly holdsOf?: string;
+  readonly holds?: ReadonlySet<Allocation>;
 }
 
-const isCountedHold = (
-  { kind, yieldsToHolds, heldFor }: Allocation,
-  { holdsOf }: LeftOut,
-): boolean => kind === 'hold' && !yieldsToHolds && (holdsOf === undefined || heldFor !== holdsOf);
+const isCountedHold = (allocation: Allocation, { holds }: LeftOut): boolean =>
+  allocation.kind === 'hold' && !allocation.yieldsToHolds && holds?.has(allocation) !== true;
 
 function simulateWithout(sources: ClusterSources, group: TaskGroup, leftOut: LeftOut): Simulation {
   const { snapshot, ledger } = sources.snapshot();

@@ -40,8 +40,45 @@ export interface Turn extends Omit<Decision, 'plans'> {
 /**
  * Finds room for the waiting tasks of one group, and places them in the forecast. It writes
  * nothing.
+ *
+ * A successor that still holds the room of its old task searches alone. In a search for several
+ * instances, one instance could take that room from another, which then could not even go back to
+ * its former template.
  */
 export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
+  const { tasks } = contender;
+  const { group } = tasks[0];
+  const successors = tasks.flatMap((task) => {
+    const key = holdKey({ ...group, ...task });
+    const room = state.hasWaited.has(key) ? state.partial.get(key) : undefined;
+    return room === undefined ? [] : { task, room };
+  });
+  if (successors.length === 0 || tasks.length === 1) return planTogether(tools, state, contender);
+  const {
+    whole,
+    maxVictims = 0,
+    maxVisits = 0,
+    ...wanted
+  } = wantedOf(tools, state, group, tasks.length);
+  if (whole !== undefined || wanted.tasks <= 0) return planTogether(tools, state, contender);
+  const turns: Turn[] = [];
+  let victims = 0;
+  for (const { task, room } of successors.slice(0, wanted.tasks)) {
+    const turn = planTogether(tools, state, { ...contender, tasks: [task] });
+    turns.push(turn);
+    if (!turn.hasPlans) state.forecast.place(room.group, room.agent, { isWhole: false });
+    for (const { plan } of turn.due) victims += plan.victims.length;
+    if (victims >= maxVictims || state.forecast.visits >= maxVisits) break;
+  }
+  return {
+    ...(turns.at(-1) as Turn),
+    due: turns.flatMap(({ due }) => due),
+    hasPlans: turns.some(({ hasPlans }) => hasPlans),
+    changesAtMs: Math.min(...turns.map(({ changesAtMs }) => changesAtMs)),
+  };
+}
+
+function planTogether(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
   const { forecast, gathered } = state;
   const { group, sinceMs } = contender.tasks[0];
   // An update waits for the delay of reclaim before it stops the old task. The successor therefore

@@ -16,16 +16,20 @@ interface Question {
 export function hasRoomForGang(tools: PlanTools, group: TaskGroup): boolean {
   const { minCount: tasks = 1, topologyKey } = group.gang ?? {};
   const state = gatherPreemption(tools, tools.refusedEvictions.current(), { group, tasks });
-  releaseOwnParts(state, group);
+  releaseOwnParts(state, group, tasks);
   const { kept } = splitGatherers(tools, state, group);
   const wanted = { tasks, whole: { topologyKey, members: [] }, stopsNothing: true };
   return state.gathered.beside(kept, () => decidePreemption(state, group, wanted)).plans.length > 0;
 }
 
-/** Removes the partial holds of the group's workload from the forecast. The group may use them. */
-function releaseOwnParts({ forecast, partial }: GatheredState, { jobKey }: TaskGroup): void {
-  for (const placed of partial.values())
-    if (placed.group.jobKey === jobKey) forecast.unplace(placed);
+/** Removes one partial hold of the group's workload from the forecast for each of `tasks` new tasks. */
+function releaseOwnParts(
+  { forecast, partial }: GatheredState,
+  { jobKey }: TaskGroup,
+  tasks: number,
+): void {
+  const own = [...partial.values()].filter((placed) => placed.group.jobKey === jobKey);
+  for (const placed of own.slice(0, tasks)) forecast.unplace(placed);
 }
 
 /** Returns the plans that a pass would make for tasks of a group, and changes nothing. */
@@ -37,7 +41,7 @@ export function proposeRoom(
   const imagined = { group, tasks: besides.length + tasks };
   const state = gatherPreemption(tools, tools.refusedEvictions.current(), imagined);
   const { forecast } = state;
-  releaseOwnParts(state, group);
+  releaseOwnParts(state, group, imagined.tasks);
   for (const agent of besides.flatMap((id) => forecast.agents.get(id) ?? []))
     forecast.place(group, agent);
   const { usable, kept } = splitGatherers(tools, state, group);

@@ -1,8 +1,10 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { isEmpty } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import { hasVictims } from '../../placement/preemption/rights.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
+import { classOf } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
 import type { PlanTools } from './applyPlans.ts';
@@ -47,7 +49,10 @@ const MAX_FAILURES = 64;
 export function proposeVictims(tools: PlanTools, question: VictimQuestion): ProposedVictims {
   const { group, groupOf, candidates, count, sinceMs, planned } = question;
   const refusals = tools.refusedEvictions.since(sinceMs);
-  const state = gatherPreemption(tools, refusals, { group, tasks: count });
+  const state = gatherPreemption(tools, refusals, {
+    group,
+    tasks: Math.min(count, candidates.length),
+  });
   const { forecast } = state;
   for (const successor of planned) enterPlanned(state, successor);
   for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
@@ -66,7 +71,7 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
     // Ending the old task frees room on no other agent.
     const only = failures.length > 0 && groupOf === undefined && { agents: new Set([old.agent]) };
     const ending = inForecast(state, [old]);
-    for (const task of ending) expectEnd(state, task);
+    for (const task of ending) expectVacancy(state, task, 1);
     // The rights to reclaim depend on what the role holds without the old task.
     if (!hasVictims(state, successor, terms).now && usable.length === 0) break;
     const decision = state.gathered.beside(kept, () =>
@@ -78,7 +83,7 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
     if (cause !== undefined) return { victims, whyNotMore: `preemption is blocked ${cause}` };
     if (plan === undefined) {
       failures.push(decision);
-      for (const task of ending) expectEnd(state, task, -1);
+      for (const task of ending) expectVacancy(state, task, -1);
       continue;
     }
     replaced += 1;
@@ -86,6 +91,18 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
     if (plan.rule === 'ReclaimFairShare') fairShareVictims -= plan.victims.length;
   }
   return { victims, whyNotMore: whyNotMore(failures) };
+}
+
+/**
+ * Ends an old task in the forecast (1), or takes that back (-1). The reservation that the task has
+ * used becomes idle, and so still counts in the share of its role, as `Shares.read` will count it.
+ */
+function expectVacancy(state: GatheredState, task: TaskView, by: 1 | -1): void {
+  expectEnd(state, task, by);
+  const { role, reserved: resources } = task;
+  if (isEmpty(resources)) return;
+  const idle = classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined });
+  state.forecast.shares?.change(idle, by);
 }
 
 /**
