@@ -137,6 +137,9 @@ function claimOf(scene: Scene, path: string): Claim {
 /** How fast a claim's part grows with the common level, and where it stops. */
 type Growth = (claim: Claim) => { readonly rate: Size; readonly upTo: Size };
 
+/** Allows for rounding. It is a factor, because a small excess of CPU would give whole bytes of memory. */
+const LEEWAY = 1 + 1e-14;
+
 /** Raises one level for all claims, until one of the named resources is used up. */
 function raise(
   parts: ReadonlyMap<Claim, Size>,
@@ -148,7 +151,7 @@ function raise(
   const at = ({ part, rate, upTo }: (typeof rows)[number], name: keyof Size, level: number) =>
     Math.max(part[name], names.includes(name) ? Math.min(upTo[name], level * rate[name]) : 0);
   const fits = (level: number): boolean =>
-    names.every((name) => sum(rows, (row) => at(row, name, level)) <= (budget[name] ?? 0) + 1e-7);
+    names.every((name) => sum(rows, (row) => at(row, name, level)) <= (budget[name] ?? 0) * LEEWAY);
   let level = 0;
   for (let step = 2 ** 40; level + step > level && step > 1e-15; step /= 2)
     if (fits(level + step)) level += step;
@@ -171,7 +174,7 @@ function divide(budget: Bound, claims: readonly Claim[], capacity?: Size): reado
     });
   raiseEach(({ demand, weight }) => ({ rate: sized(() => weight), upTo: demand }));
   return [...parts.values()].map((part) =>
-    Object.fromEntries(names.map((name) => [name, Math.floor(part[name] + 1e-4)])),
+    Object.fromEntries(names.map((name) => [name, Math.floor(part[name] + 1e-3)])),
   );
 }
 
