@@ -188,12 +188,12 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
       verdicts.push({ host, veto, lacks: check?.lacks?.(host, group) });
       continue;
     }
-    // The job does not lack the room that has been gathered for it, unless that room would suffice.
-    // The room then belongs to another instance, or its instance waits for something else.
+    // The veto names a resource that is short even with the room that is gathered for the job. If that
+    // room would suffice, it belongs to another instance, or its instance waits for something else.
     const { own } = occupancy.heldOn(host.agent, group.jobKey);
     const widened = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
     const rest = widened === host ? veto : check.veto(widened, context);
-    const lacks = check.lacks?.(rest ? widened : host, group);
+    const lacks = check.lacks?.(host, group);
     const shortage = shortageOn(host, group, occupancy);
     verdicts.push(
       shortage

@@ -142,12 +142,6 @@ test.each<[string, Cluster, string, string]>([
   ],
   ["the job's own hold", { heldFor: JOB }, 'HeldForThisJob', 'held for an instance of this job'],
   [
-    'only the amount that the room gathered for the job still lacks',
-    { heldFor: JOB, held: { cpus: 1000 }, pods: [task('1')] },
-    'Insufficient:cpus',
-    `${ONLY} has too little cpus free ${NEAREST}`,
-  ],
-  [
     'no resource that has been gathered for the job in full',
     {
       heldFor: JOB,

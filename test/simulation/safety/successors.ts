@@ -159,7 +159,7 @@ function awaitedPods(facts: Facts, gap: Gap): readonly PodRecord[] {
   const { old, stoppedMs, lackedRoom } = gap;
   const { endedMs = Infinity } = facts.recordOf(old.pod) ?? {};
   const ledMs = Math.max(endedMs, facts.leader?.sinceMs ?? 0);
-  return facts.pods.filter((record) => {
+  const awaited = facts.pods.filter((record) => {
     const atMs = record.stopped?.atMs ?? Infinity;
     if (atMs > stoppedMs)
       return (
@@ -167,6 +167,13 @@ function awaitedPods(facts: Facts, gap: Gap): readonly PodRecord[] {
       );
     return (record.endedMs ?? Infinity) >= stoppedMs && facts.stuckMs(record) >= stoppedMs;
   });
+  // A preemption may evict some of its victims only after the others have ended.
+  const preemptionOf = ({ pod }: PodRecord) => pod.metadata.annotations?.[ANNOTATION.preemptedBy];
+  const begun = new Set(awaited.flatMap((record) => preemptionOf(record) ?? []));
+  const later = facts.pods.filter(
+    (record) => record.stopped && begun.has(preemptionOf(record) ?? ''),
+  );
+  return [...awaited, ...later];
 }
 
 /** Returns the edits that the operator cannot have considered when it stopped the instance. */

@@ -49,9 +49,11 @@ const MAX_FAILURES = 64;
 export function proposeVictims(tools: PlanTools, question: VictimQuestion): ProposedVictims {
   const { group, groupOf, candidates, count, sinceMs, planned } = question;
   const refusals = tools.refusedEvictions.since(sinceMs);
+  const replaces = candidates.slice(0, count);
   const state = gatherPreemption(tools, refusals, {
     group,
-    tasks: Math.min(count, candidates.length),
+    tasks: replaces.length,
+    replaces,
   });
   const { forecast } = state;
   for (const successor of planned) enterPlanned(state, successor);

@@ -15,7 +15,7 @@ import { RoleSums } from '../../allocator/roleSums.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
 import { idleReservations } from '../../capacity/idleReservations.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
-import type { RunningClass } from '../../placement/preemption/taskIndex.ts';
+import type { RunningClass, TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import {
   decideEntitlements,
   type EntitlementInput,
@@ -29,8 +29,17 @@ import {
   counted,
   mergeClasses,
 } from '../../sharing/taskClasses.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { RunnableCounts } from './runnableCounts.ts';
 import { type IndexSources, standingsIn } from './standings.ts';
+
+/** Waiting tasks that do not exist yet. */
+interface Imagined {
+  readonly group: TaskGroup;
+  readonly tasks: number;
+  /** The running tasks of the same job that an update would stop for them. These are no demand. */
+  readonly replaces?: readonly TaskView[];
+}
 
 interface Options extends IndexSources {
   readonly waiting: () => readonly PendingTask[];
@@ -90,7 +99,7 @@ export class Shares {
    */
   read(
     snapshot: AllocatorSnapshot,
-    imagined?: { readonly group: TaskGroup; readonly tasks: number },
+    imagined?: Imagined,
     roles?: AllocatorSnapshot['roles'],
   ): ShareBook {
     const { index, waiting } = this.#options;
@@ -99,8 +108,8 @@ export class Shares {
       for (const taskClass of classes.values()) running.push(taskClass);
     const groups = Map.groupBy(waiting(), ({ group }) => group);
     const wanted = Array.from(groups, ([group, { length }]) => ({ group, tasks: length }));
-    if (imagined && wanted.every(({ group }) => group.jobKey !== imagined.group.jobKey))
-      wanted.push(imagined);
+    const isWaiting = wanted.some(({ group }) => group.jobKey === imagined?.group.jobKey);
+    if (imagined && (imagined.replaces !== undefined || !isWaiting)) wanted.push(imagined);
     const demand = wanted.map(({ group, tasks }) => ({
       ...classOf(group, group),
       count: group === imagined?.group ? tasks : this.runnable(group, tasks),
@@ -119,7 +128,12 @@ export class Shares {
     }));
     const input = this.#inputOf(
       snapshot,
-      [...running, ...idle, ...demand, ...(this.#options.ofFrameworks?.() ?? [])],
+      [
+        ...without(imagined?.replaces, running, index),
+        ...idle,
+        ...demand,
+        ...(this.#options.ofFrameworks?.() ?? []),
+      ],
       staying,
     );
     if (this.#decided === undefined || !isSameInput(this.#decided.input, input))
@@ -209,6 +223,23 @@ export class Shares {
     });
     return sumOf([openTotal, ...parts]);
   }
+}
+
+/** Returns the classes of the running tasks, with counts that leave out `tasks`. */
+function without(
+  tasks: readonly TaskView[] | undefined,
+  running: readonly RunningClass[],
+  index: TaskIndex,
+): readonly RunningClass[] {
+  if (tasks === undefined) return running;
+  // The tasks are matched by key, because the index may have read another version of their Pods.
+  const keys = new Set(tasks.map(({ key }) => key));
+  const indexed = index.tasksOfJob(tasks[0]?.jobUid).filter(({ key }) => keys.has(key));
+  const byClass = Map.groupBy(indexed, (task) => index.classOf(task));
+  return running.map((taskClass) => {
+    const gone = byClass.get(taskClass)?.length ?? 0;
+    return gone === 0 ? taskClass : { ...taskClass, count: taskClass.count - gone };
+  });
 }
 
 const amountsOf = ({ resources, count }: CountedClass): Resources => times(resources, count);
