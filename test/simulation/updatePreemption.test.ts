@@ -121,7 +121,7 @@ describe('an extra instance whose quota the larger instances need', () => {
   test('stays if sla.minAvailable needs it', async () => {
     const shop = await growUnder(6, { sla: { minAvailable: 3 } });
     expect([shop.ready().length, shop.fewestReady]).toEqual([4, 3]);
-    expect(shop.report).toMatch(/^UpdateHeld/);
+    expect(shop.report).toMatch(/^UpdateHeld: .*only if you lower spec.sla.minAvailable/);
   });
 
   test('stays while the limit has room for all', async () => {

@@ -94,7 +94,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       held =
         found.held === undefined
           ? undefined
-          : `no more instances are stopped, since their replacements would find no room: ${found.held}`;
+          : `no more instances are stopped, since their replacements would find no room: ${found.held}${extrasRemark(facts, job)}`;
       return found.tasks.map((task) => task.instance);
     },
     nowMs: facts.nowMs,
@@ -126,6 +126,13 @@ function needsRoomOfExtras(
     !task.deleting && facts.nowMs - task.createdAtMs >= LONG_WAIT_MS;
   if (surge === 0 || dropped.length === 0 || !mayStopFirst(facts)) return false;
   return live.every(isSettled) && facts.replaceable({ ...wish, dropped }).tasks.length > 0;
+}
+
+function extrasRemark(facts: ServiceJobFacts, { live, own, surge }: JobInstances): string {
+  if (surge === 0 || live.every(({ instance }) => own.has(instance))) return '';
+  return mayStopFirst(facts)
+    ? `; the extra instances of this update count too, and stop after ${LONG_WAIT_MS / 1000} s if that makes room`
+    : '; the extra instances of this update count too, and can stop only if you lower spec.sla.minAvailable';
 }
 
 const withFound = (earlier: SuccessorRoom, found: Replaceable<TaskView>): SuccessorRoom => ({
