@@ -273,11 +273,11 @@ export const FAULTS: readonly Fault[] = [
   },
   {
     name: 'updateGuessesVictims',
-    bug: 'an update counts on the lower tasks of its agent although preemption refuses them',
+    bug: 'an update counts on the preemptible tasks of its agent although it may not preempt them',
     file: 'scheduler/passes/proposeVictims.ts',
-    text: 'failures.push(decision);',
+    text: '&& usable.length === 0) break;',
     replacement:
-      "victims.push(...forecast.tasksOn(old.agent).filter(({ tier }) => tier !== 'production' && group.tier === 'production'));",
+      "&& usable.length === 0) return { victims: forecast.tasksOn(old.agent).filter(({ tier, jobKey, pod }) => tier !== 'production' && jobKey !== group.jobKey && !state.budgets.limitOf(pod)), whyNotMore: undefined };",
     scenario: 'everything',
   },
   {
