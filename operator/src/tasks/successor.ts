@@ -11,7 +11,7 @@ export interface Successor {
   readonly agent: AgentId;
   readonly resources: Resources;
   readonly revocable: Resources;
-  /** True if the successor has room or quota only after it has preempted other tasks. */
+  /** True if the successor may have room or quota only after it has preempted other tasks. */
   readonly needsVictims?: boolean | undefined;
 }
 

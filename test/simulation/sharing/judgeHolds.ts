@@ -1,6 +1,6 @@
 import { freeOn } from '../untidy/books.ts';
 import { type Change, GRACE_SECONDS } from '../untidy/changes.ts';
-import { isWithin, waitingCount } from '../untidy/cluster.ts';
+import { isWithin, type LivePod, waitingCount } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
 import { entitlements, guarantee, used } from './entitlements.ts';
 import { type HoldChange, NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './oracle.ts';
@@ -101,6 +101,16 @@ export function hasCause({ scene, past, job, before, beforeMs }: HoldChange): bo
   );
 }
 
+/** Whether a gang that is starting has lost a member that it had created in its held room. */
+function hasLostItsStart(scene: Scene, job: SharedJob): boolean {
+  const { phase, since = '' } = job.status.gathering ?? {};
+  const isLost = ({ name, task, state }: LivePod): boolean =>
+    task?.job === job.name &&
+    state === 'terminating' &&
+    (scene.createdMs.get(name) ?? 0) >= Date.parse(since);
+  return phase === 'Starting' && scene.pods.some(isLost);
+}
+
 export const holds: SharingOracle = {
   *onLaunch({ scene, job, pod }) {
     const agent = scene.agents.find(({ name }) => name === pod.node);
@@ -108,8 +118,8 @@ export const holds: SharingOracle = {
     const soon = dropping(scene, ({ state }) => state === 'terminating');
     const left = freeOn(soon, agent, 'cpus').unreserved - cpus(pod);
     for (const gatherer of scene.jobs) {
-      // A gang that has timed out gives up its places a second before their record.
-      if (isBackingOff(scene, gatherer)) continue;
+      // A gang that has timed out or lost a member gives up its places a second before their record.
+      if (isBackingOff(scene, gatherer) || hasLostItsStart(scene, gatherer)) continue;
       const sinceMs = Date.parse(gatherer.status.gathering?.since ?? '');
       const started = activeTasks(scene, gatherer).filter(({ node }) => node === pod.node).length;
       const places = gatherer.places.filter((name) => name === pod.node).length - started;

@@ -1,4 +1,5 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { fits } from '../../../../common/model/resources.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
@@ -141,7 +142,8 @@ function restartsOf(
     annotations: successorAnnotations({
       ...group,
       agent: agents.get(task) ?? task.agent,
-      needsVictims: victims.length > 0 && agents.has(task),
+      // A broken instance is stopped without a check, so a larger successor keeps only the old room.
+      needsVictims: agents.has(task) ? victims.length > 0 : !fits(group.resources, task.resources),
     }),
   }));
 }

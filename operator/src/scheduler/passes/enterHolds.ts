@@ -62,8 +62,11 @@ interface Sources {
 
 /**
  * Enters the held room in the forecast, and checks whether each hold can still be used. Each check
- * takes the holds that were entered earlier into account. Whole holds go first, then partial holds,
- * then the room that is being gathered for large tasks and gangs.
+ * takes the holds that were entered earlier into account. The order is:
+ *
+ * 1. The room that ended tasks have left to their successors. It is used without a further check.
+ * 2. Whole holds, and then the other partial holds.
+ * 3. The room that is being gathered for large tasks and gangs.
  */
 export function enterHolds(
   forecast: Forecast,
@@ -74,16 +77,23 @@ export function enterHolds(
   const { whole = [], parts = [] } = Object.groupBy(requests, (request) =>
     isWhole(request) ? 'whole' : 'parts',
   );
-  const verdicts = enterWhole(forecast, successorsFirst(sources.world, whole), workloads);
+  const { vacated = [], others = [] } = Object.groupBy(parts, ({ purpose, victims }) =>
+    purpose.unchecked === 'usable' && victims.length === 0 ? 'vacated' : 'others',
+  );
   const [partial, yielding] = [new Map<string, Placed>(), new Map<string, Placed>()];
   const hasWaited = new Set<string>();
-  for (const request of parts) {
+  const enter = (request: HoldRequest): CheckedHold => {
     const { state, placed } = enterPart(forecast, request, workloads);
-    verdicts.push({ target: request, state });
     if (request.purpose.hasWaited) hasWaited.add(holdKey(request));
     const room = request.purpose.yieldsTo === 'higherRanks' ? yielding : partial;
     if (placed !== undefined) room.set(holdKey(request), placed);
-  }
+    return { target: request, state };
+  };
+  const verdicts = [
+    ...vacated.map(enter),
+    ...enterWhole(forecast, successorsFirst(sources.world, whole), workloads),
+    ...others.map(enter),
+  ];
   const gathered = enterGatherers(forecast, requests, sources);
   verdicts.push(...verdictsOn(gathered));
   return { verdicts, whole, partial, yielding, hasWaited, gathered };
