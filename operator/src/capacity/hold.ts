@@ -13,7 +13,10 @@ export interface Hold extends HoldTarget {
   readonly revocable?: Resources;
   /** The number of free Pod slots that are held now. It is 0 while a victim occupies the slot. */
   readonly podSlots: 0 | 1;
-  /** The rest of the instance's room, if victims of other roles or tiers still use it and pay for it. */
+  /**
+   * The room that the instance will get from victims of other roles or tiers. These victims still
+   * pay for it, but the instance's role must keep enough quota to take it over.
+   */
   readonly awaited?: readonly AwaitedRoom[];
 }
 
@@ -77,7 +80,7 @@ export const PURPOSES = {
   comingRoom:        { source: 'comingRoom', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
   /** An update replaces a task. It checked the quota before it stopped the old task. */
   successor:         { source: 'successor',  covers: 'whole',   unchecked: 'usable',  yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
-  /** A larger successor was without a hold for a while, so other tasks may have taken its quota. */
+  /** A successor whose quota is not certain, as after a gap in its hold. A pass checks it first. */
   lateSuccessor:     { source: 'successor',  covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
   /** A successor keeps the room of the old task while it preempts for the rest. */
   predecessor:       { source: 'successor',  covers: 'part',    unchecked: 'usable',  yieldsTo: 'nothing',     endsWith: 'anyTask',     hasWaited: true },
@@ -85,6 +88,8 @@ export const PURPOSES = {
   volume:            { source: 'volume',     covers: 'part',    unchecked: 'waiting', yieldsTo: 'higherRanks', endsWith: 'stayingTask', hasWaited: false },
   /** A large task or a gang collects room as other tasks end (`status.gathering`). */
   gathered:          { source: 'gathered',   covers: 'growing', unchecked: 'waiting', yieldsTo: 'otherHolds',  endsWith: 'anyTask',     hasWaited: false },
+  /** A gang has found room for all members. An update that took a part of it would split the gang. */
+  startingGang:      { source: 'gathered',   covers: 'growing', unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: false },
 } as const satisfies Record<string, HoldPurpose>;
 
 /** Identifies the instance for which room is held. */

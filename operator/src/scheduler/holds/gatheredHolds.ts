@@ -124,9 +124,16 @@ export class GatheredHolds implements HoldSource {
 
 function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest[] {
   const { key: jobKey, role, tier } = workload;
+  const pending = record.phase === 'Starting' ? workload.pending : [];
   const resources = parseResources(record.resources);
-  const shared = { purpose: PURPOSES.gathered, role, tier, jobKey, resources, victims: [] };
+  // The room for a Pod that does not exist yet yields, because that Pod may never come.
+  const absent = new Set(pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])));
+  const purposeOf = (instance: number) =>
+    record.phase === 'Starting' && !absent.has(instance)
+      ? PURPOSES.startingGang
+      : PURPOSES.gathered;
+  const shared = { role, tier, jobKey, resources, victims: [] };
   return placesOf(record)
     .filter(({ instance }) => workload.needs(instance))
-    .map((place) => ({ ...place, ...shared }));
+    .map((place) => ({ ...place, ...shared, purpose: purposeOf(place.instance) }));
 }
