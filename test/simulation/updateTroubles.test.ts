@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../common/model/labels.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { QUOTAS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
@@ -369,3 +370,31 @@ test.each([3_600_000, -3_600_000])(
     await shop.untilRolledOut('good:2');
   },
 );
+
+test('a new leader takes back an interrupted stop if the extra instance has failed since', async () => {
+  const shop = new Shop({ instances: 2, update: { maxSurge: 1 } });
+  await shop.untilRolledOut('good:1');
+  const before = shop.live.map(({ metadata }) => metadata.uid);
+  shop.refusal = (what, identity) =>
+    identity === 'one' && what.startsWith('delete pods') ? 'no answer' : undefined;
+  shop.change({ image: 'tires:2', update: { watchSeconds: 30, batchSize: 2 } });
+  const isMarked = ({ metadata }: Pod) => metadata.annotations?.[ANNOTATION.intent] !== undefined;
+  await shop.until('a stop has begun', () => shop.live.some(isMarked));
+  await shop.until('the extra instance has failed', () => !shop.images.includes('tires:2'));
+  shop.replaceOperator('two');
+  await shop.until('it has rolled back', shop.state('ROLLED_BACK'));
+  expect([shop.fewestReady, shop.live.filter(isMarked)]).toEqual([2, []]);
+  expect(shop.live.map(({ metadata }) => metadata.uid)).toEqual(before);
+});
+
+test('a paused update in steps replaces an instance that never had room once it resumes', async () => {
+  const update = { maxSurge: 1, steps: [{ instances: 1 }], paused: true };
+  const tooLarge = { image: 'good:1', resources: { cpus: '64' } };
+  const shop = new Shop({ instances: 1, template: tooLarge, update });
+  await shop.clock.advance(20_000);
+  shop.change({ template: template('good:2') } as never);
+  await shop.clock.advance(1_000);
+  shop.change({ update: { paused: false } });
+  await shop.until('it runs', () => shop.ready().length === 1, 5_000);
+  expect(shop.images).toEqual(['good:2']);
+});

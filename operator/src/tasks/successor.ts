@@ -11,7 +11,10 @@ export interface Successor {
   readonly agent: AgentId;
   readonly resources: Resources;
   readonly revocable: Resources;
-  /** True if the successor may have room or quota only after it has preempted other tasks. */
+  /**
+   * True if the successor may have to preempt other tasks. Either the update has counted on victims,
+   * or it has stopped a broken instance without checking the room for a larger successor.
+   */
   readonly needsVictims?: boolean | undefined;
 }
 

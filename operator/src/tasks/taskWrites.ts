@@ -235,6 +235,7 @@ async function clearKillReason(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<
     ANNOTATION.killReason,
     ANNOTATION.killedAt,
     ANNOTATION.preemptedBy,
+    ANNOTATION.successor,
   ];
   const annotations = Object.fromEntries(keys.map((name) => [name, null]));
   const jobUid = hasLeft(pod) ? jobOfPod(pod)?.uid : undefined;
@@ -242,6 +243,15 @@ async function clearKillReason(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<
   await kube.patch(PODS, keyOf(pod), 'merge', {
     metadata: { uid, resourceVersion, annotations, ...labels },
   });
+}
+
+/** Takes back a kill that was interrupted before the Pod was deleted. */
+export async function spareTask(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<void> {
+  try {
+    await clearKillReason(kube, pod);
+  } catch (error) {
+    if (!isGoneOrReplaced(error)) throw error;
+  }
 }
 
 /**

@@ -94,6 +94,7 @@ export function decideServiceJob(facts: ServiceJobFacts): ServiceJobPlan {
   return {
     status,
     kills: [...common.kills, ...restarts].map((kill) => withServiceRemoval(facts, kill)),
+    spared: common.spared,
     releases: common.releases,
     demand: startable(forRolling, common.demand, { numbers, rolling }),
     successors: rolling.successors,

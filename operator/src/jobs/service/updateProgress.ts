@@ -147,10 +147,19 @@ function isRestored(facts: ServiceJobFacts, { templateHash, createdAtMs }: TaskV
   return startedAt !== undefined && createdAtMs > parseTime(startedAt);
 }
 
-/** An extra instance that finds no room does not count against the limit of a step. */
-function limitOf(facts: ServiceJobFacts, { own, pending }: JobInstances): number | undefined {
+/**
+ * An extra instance does not count against the limit of a step if it finds no room, or if it is
+ * held back for an own instance that waits with the former template (see `startable`).
+ */
+function limitOf(
+  facts: ServiceJobFacts,
+  { own, pending, behind }: JobInstances,
+): number | undefined {
   const limit = stepLimit(facts);
-  if (limit === undefined || !hasWaitedLong(facts, pending)) return limit;
+  const holdsExtrasBack = ({ instance, notBeforeMs }: PendingSlot): boolean =>
+    own.has(instance) && behind.has(instance) && notBeforeMs === undefined;
+  if (limit === undefined || !(hasWaitedLong(facts, pending) || pending.some(holdsExtrasBack)))
+    return limit;
   return (
     limit +
     pending.filter((slot) => !own.has(slot.instance) && slot.notBeforeMs === undefined).length

@@ -19,6 +19,7 @@ import type { DemandSlot, JobFacts, KillOrder } from './types.ts';
 export interface CommonPlan {
   readonly slots: SlotsDecision;
   readonly kills: readonly KillOrder[];
+  readonly spared: readonly TaskView[];
   readonly releases: readonly TaskView[];
   readonly demand: readonly DemandSlot[];
   /** Why a gang cannot start, whatever room there is. */
@@ -110,13 +111,11 @@ export function decideCommon<Spec, Status>(
     claimsCheckMs,
     ...begun.map((kill) => kill.dueMs),
   ].filter((ms) => ms !== undefined && ms > facts.nowMs);
+  const due = begun.filter((kill) => kill.dueMs <= facts.nowMs);
   return {
     slots,
-    kills: [
-      ...kills,
-      ...gangKills(facts, kills),
-      ...begun.filter((kill) => kill.dueMs <= facts.nowMs),
-    ],
+    kills: [...kills, ...gangKills(facts, kills), ...due.filter((kill) => !canBeTakenBack(kill))],
+    spared: due.filter(canBeTakenBack).map(({ task }) => task),
     releases: slots.release.flatMap(viewOf),
     demand: startable,
     blocked,
@@ -204,6 +203,13 @@ function begunKills<Spec, Status>(
     return [{ task, intent: intent as Intent, why, dueMs }];
   });
 }
+
+/**
+ * An interrupted restart is taken back if the task still serves. The update then decides again,
+ * because other instances may have failed in the meantime, or the template may have changed.
+ */
+const canBeTakenBack = ({ intent, task }: KillOrder): boolean =>
+  intent === 'restart' && isNotStopping(task);
 
 /**
  * False if the kubelet is stopping the task, or if the task is being removed from its Services

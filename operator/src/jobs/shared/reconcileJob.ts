@@ -25,6 +25,7 @@ import {
   explainDeletion,
   releaseTask,
   shortenGracePeriod,
+  spareTask,
   stopSidecars,
 } from '../../tasks/taskWrites.ts';
 import { bindingPlanOf } from '../claims/bindingPlan.ts';
@@ -168,7 +169,7 @@ async function applyPlan<T extends JobObject>(
 async function writeTasks<T extends JobObject>(
   options: JobControllerOptions<T>,
   { object, facts, prepared }: ReconciledJob<T>,
-  plan: Pick<JobPlan<unknown>, 'kills' | 'releases'>,
+  plan: Pick<JobPlan<unknown>, 'kills' | 'spared' | 'releases'>,
 ): Promise<number | undefined> {
   // The reason for a deletion can be recorded only until the kubelet's final update.
   const unexplained = facts.tasks.filter(({ pod }) => isUnexplainedDeletion(pod));
@@ -189,6 +190,7 @@ async function writeTasks<T extends JobObject>(
     ...staying
       .filter(({ pod, deleting }) => isLingering(pod) && !deleting && !isStoppedByDeadline(pod))
       .map((task) => () => stopSidecars(options.kube, task.pod)),
+    ...(plan.spared ?? []).map((task) => () => spareTask(options.kube, task.pod)),
     ...plan.releases.map((task) => () => releaseTask(options.kube, task.pod)),
     ...binding.handOvers.map((task) => () => handOver(options.kube, task.pod)),
   ];

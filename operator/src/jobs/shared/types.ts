@@ -93,6 +93,8 @@ export interface JobPlan<Status> {
   readonly kills: readonly KillOrder[];
   /** The tasks of other jobs that the successors of the restarted tasks will have to preempt. */
   readonly victims?: readonly TaskView[];
+  /** The tasks whose kill reason is removed, because their restart was interrupted. */
+  readonly spared?: readonly TaskView[];
   readonly releases: readonly TaskView[];
   readonly condition: ConditionValue;
   /** True if `status` reports instances that only wait for an offer. */
