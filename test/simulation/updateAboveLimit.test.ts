@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { QUOTAS, RESERVATIONS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { Shop } from './shop.ts';
+import { imageOf, Shop } from './shop.ts';
 
 const template = (cpus: string, mem = '64Mi') => ({ image: 'good:2', resources: { cpus, mem } });
 
@@ -91,6 +91,15 @@ describe.each(Object.entries(CAUSES))('above a limit because of %s', (_name, cau
     shop.replaceOperator('two');
     await shop.untilRolledOut('good:2');
     expect(shop.images).toEqual(four('good:2'));
+  });
+
+  test('an update ends although one instance was lost during it', async () => {
+    const shop = await aboveLimit(cause);
+    shop.change({ image: 'good:2' });
+    await shop.until('one is new', () => shop.ready().map(imageOf).includes('good:2'));
+    await shop.lose(1);
+    await shop.until('it has ended', shop.state('ROLLED_FORWARD'));
+    expect(shop.images).toEqual(four('good:2').slice(1));
   });
 
   test('an instance that is lost outside an update is not replaced', async () => {

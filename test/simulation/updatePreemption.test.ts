@@ -102,6 +102,20 @@ test('a successor does not take the quota of another instance of its batch', asy
   expect(readyImages(shop)).toEqual(['good:1', 'good:1']);
 });
 
+test.each([0, 1])(
+  'a larger gang is preempted instead of a gang whose member %i cannot be evicted',
+  async (instance) => {
+    const shop = await productionShop(1, 2);
+    await addJob(shop, 'train', { instances: 2, template: template(1), gang: { minCount: 2 } });
+    await addJob(shop, 'important', { instances: 4, template: template(1), gang: { minCount: 4 } });
+    const member = new RegExp(`train-\\w+-${instance}-`);
+    shop.refusal = (what) => (member.test(what) ? refuseEvictions(what) : undefined);
+    await addJob(shop, 'urgent', { tier: 'production', template: template(1) });
+    const counts = ['urgent', 'train', 'important'].map((job) => readyImages(shop, job).length);
+    expect(counts).toEqual([1, 2, 0]);
+  },
+);
+
 describe('an extra instance whose quota the larger instances need', () => {
   async function growUnder(limit: number, spec: object = {}): Promise<Shop> {
     const shop = await productionShop(3, 1, 2);
@@ -213,6 +227,26 @@ describe('an update to a larger size on a full node', () => {
     expect(readyImages(shop)).toEqual(['good:1']);
     expect(await secondsShort(shop, 200)).toBe(0);
     expect(shop.report).toMatch(/^UpdateHeld: .*refused to evict apps\/train/);
+  });
+
+  test('backs off if its victims are protected anew after each stop', async () => {
+    const shop = await besideTraining();
+    shop.stopMs.set('good:1', 3_000);
+    shop.change({ template: template(6, 'good:2') });
+    const reports = new Set<string>();
+    let stops = 0;
+    for (let second = 0, isProtected = false; second < 600; second += 1) {
+      await shop.clock.advance(1_000);
+      reports.add(shop.report);
+      if (isProtected === (readyImages(shop).length === 0)) continue;
+      isProtected = !isProtected;
+      stops += Number(isProtected);
+      if (isProtected) protect(shop, 'train', 0);
+      else shop.all.api.delete(DISRUPTION_BUDGETS, { ...KEY, name: 'train' });
+    }
+    expect(stops).toBe(6);
+    expect([...reports].join()).toMatch(/UpdateHeld: .*instance 0 .* is tried again after 2026-/);
+    await shop.until('it is updated', () => readyImages(shop).includes('good:2'), 400_000);
   });
 
   test('does not fall back to the former template while a slow pass prepares the preemption', async () => {

@@ -15,6 +15,7 @@ import type { JobContext } from '../shared/jobContext.ts';
 import { replaceableWithState } from '../state/replaceableWithState.ts';
 import { fallsBackAtMs, isIdleGang, watchMsOf } from './currentUpdate.ts';
 import type { ReadinessWatch } from './readinessWatch.ts';
+import { afterBackOff, type RepeatedStops } from './repeatedStops.ts';
 import { restoresGang } from './restoresGang.ts';
 import { LATE_PREEMPTION_MS, restoreTimes } from './restoreTimes.ts';
 import type { ServiceJobFacts, ServiceJobReads, SharedFacts } from './types.ts';
@@ -25,10 +26,16 @@ interface GatheredJob {
   readonly reads: (ServiceJobReads & Prepared) | undefined;
 }
 
+/** The state that the controller keeps between the reconciles of a job. */
+interface Observers {
+  readonly readiness: ReadinessWatch;
+  readonly stops: RepeatedStops;
+}
+
 /** Adds the facts that only a ServiceJob needs, most of them for its updates. */
 export function gatherServiceJob(
   { world, snapshot, currentSnapshot, lateCreates, preemption, scheduler }: JobContext,
-  readiness: ReadinessWatch,
+  { readiness, stops }: Observers,
   { facts, job, reads = {} }: GatheredJob,
 ): ServiceJobFacts {
   const { claims, trial } = reads;
@@ -39,6 +46,7 @@ export function gatherServiceJob(
   const queuedForMs = (instance: number): number => nowMs - (queuedSince().get(instance) ?? nowMs);
   const { coming } = lateCreates;
   const cluster = { world, snapshot, currentSnapshot, planned, preemption, nowMs, coming };
+  const backOff = { stopTimes: stops.forJob(key, facts), nowMs };
   const isGangRestored = restoresGang(facts, (gang) => preemption.hasRoomForGang(gang));
   return {
     ...reads,
@@ -64,10 +72,12 @@ export function gatherServiceJob(
       );
       const { startedAt, finishedAt } = facts.status.update ?? {};
       const sinceMs = (finishedAt === undefined ? timeOf(startedAt) : undefined) ?? nowMs;
-      return replaceableWithState({ group: successor, spec, state: reads.state }, wish, (input) =>
+      const withRoom = (input: typeof wish) =>
         roomForUpdate(cluster, { ...input, group: successor, sinceMs }, (simulation) =>
           decideReplaceable(simulation, successor, input),
-        ),
+        );
+      return afterBackOff(backOff, wish, (due) =>
+        replaceableWithState({ group: successor, spec, state: reads.state }, due, withRoom),
       );
     },
   };

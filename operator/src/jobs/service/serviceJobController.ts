@@ -26,6 +26,7 @@ import { decideServiceJob } from './decideServiceJob.ts';
 import { gatherServiceJob } from './gatherServiceJob.ts';
 import { type PreparationOptions, prepareServiceJobs } from './prepareServiceJobs.ts';
 import { ReadinessWatch } from './readinessWatch.ts';
+import { RepeatedStops } from './repeatedStops.ts';
 import { NO_SUCCESSORS, type ServiceJobPlan, type SharedFacts } from './types.ts';
 
 /** Keeps the instances of ServiceJobs running, and rolls out their updates. */
@@ -35,7 +36,7 @@ export function createServiceJobController(
 ): Controller {
   const { world } = context;
   const webhookAnswers = new Channel();
-  const readiness = new ReadinessWatch(context.clock);
+  const observers = { readiness: new ReadinessWatch(context.clock), stops: new RepeatedStops() };
   const { prepare, forget } = prepareServiceJobs(context, preparation, webhookAnswers.send);
   const claims = new InstanceClaims(context);
   const matching = new MatchingAgents(world);
@@ -67,7 +68,7 @@ export function createServiceJobController(
       const facts = gatherPerAgent(shared, matching);
       let room = NO_SUCCESSORS;
       const gated = decideGatedPlan(facts, { job, jobs: gatherNeighbours(world, facts) }, () => {
-        const plan = decideServiceJob(gatherServiceJob(context, readiness, { facts, job, reads }));
+        const plan = decideServiceJob(gatherServiceJob(context, observers, { facts, job, reads }));
         room = plan.successors;
         return withPerAgent(withState(plan, facts, reads?.state), facts);
       });
@@ -92,7 +93,8 @@ export function createServiceJobController(
     forget: (key) => {
       forget(key);
       context.scheduler.heldUpdates.delete(key);
-      readiness.forget(key);
+      observers.readiness.forget(key);
+      observers.stops.forget(key);
       context.scheduler.plannedSuccessors.forget(key);
     },
   });

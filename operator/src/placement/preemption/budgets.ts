@@ -54,9 +54,13 @@ export class Budgets {
     return this.#byPod.get(pod);
   }
 
+  get hasRefusals(): boolean {
+    return this.#refused.size > 0;
+  }
+
   /** Returns a limit of 0 if the API server has recently refused to evict the Pod. */
   refusalOf(pod: Pod): EvictionLimit | undefined {
-    const answer = this.#refused.size === 0 ? undefined : this.#refused.get(pod.metadata.uid ?? '');
+    const answer = this.hasRefusals ? this.#refused.get(pod.metadata.uid ?? '') : undefined;
     return answer === undefined ? undefined : { left: 0, cause: refusalCause(pod, answer) };
   }
 

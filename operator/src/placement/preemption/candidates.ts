@@ -126,9 +126,21 @@ export class Candidates {
   }
 
   limitOf(task: TaskView): EvictionLimit | undefined {
-    const limit = this.#heedsBudgets ? this.#state.budgets.limitOf(task.pod) : undefined;
+    if (!this.#heedsBudgets) return undefined;
+    const limit = this.#refusalInGang(task) ?? this.#state.budgets.limitOf(task.pod);
     this.hasMetLimit ||= limit !== undefined;
     return limit;
+  }
+
+  /** A gang without spare members is evicted whole, so one refused eviction protects all members. */
+  #refusalInGang(task: TaskView): EvictionLimit | undefined {
+    const { budgets, order } = this.#state;
+    const gang = budgets.hasRefusals ? order.standingOf(task).gang : undefined;
+    if (gang === undefined || order.membersLeft(task) > gang.minCount) return undefined;
+    return this.forecast
+      .stayingOf(task.jobUid)
+      .map(({ pod }) => budgets.refusalOf(pod))
+      .find(Boolean);
   }
 
   domainOf(agent: AgentId, label: string): string | undefined {

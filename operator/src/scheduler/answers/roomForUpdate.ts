@@ -142,9 +142,11 @@ interface Templates {
 }
 
 /**
- * Returns true if a stopped instance can get room with its former template, and cannot with the
- * target template. The former template may use all room that is held for the job. The target template
- * may use only one of these holds, because the job's other stopped instances keep theirs.
+ * Returns true if a stopped instance can get room with its former template, but not with the target
+ * template. Free room counts, and so does room that preemption can make.
+ *
+ * The job holds room for each stopped instance. The target template is tried in only one of these
+ * holds, so that it cannot take the room of another instance. The former template is tried in all.
  */
 export function hasRoomOnlyFor(
   sources: ClusterSources & Pick<UpdateSources, 'preemption'>,
