@@ -604,6 +604,10 @@ spec:
                         type: integer
                         minimum: 0
                         maximum: 2147483647
+                      revision:
+                        description: Revision of the StatefulSet that the deleted Pod ran.
+                        type: string
+                        maxLength: 253
                       agent:
                         description: Agent on which room is held.
                         type: string

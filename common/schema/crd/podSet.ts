@@ -35,6 +35,7 @@ export const MAX_STORED_SUCCESSORS = 100;
 export const SuccessorRecord = z.object({
   pod: text(253, 'Name of the deleted Pod, which its successor gets too.'),
   instance: count('Ordinal of the Pod.'),
+  revision: text(253, 'Revision of the StatefulSet that the deleted Pod ran.').optional(),
   agent: text(253, 'Agent on which room is held.'),
   resources: ResourceAmounts.describe('Resources of the deleted Pod.'),
   revocable: ResourceAmounts.describe('Revocable resources of the deleted Pod.'),

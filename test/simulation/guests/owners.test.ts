@@ -68,6 +68,34 @@ describe('controllers with their own clocks and counters', () => {
     await world.until(() => world.podSets('web').every(({ successors }) => !successors), 15);
   });
 
+  describe('a StatefulSet above a forced limit', () => {
+    async function aboveLimit() {
+      const world = await GuestWorld.start({ nodes: [8] });
+      const db = world.run(StatefulSet, 'web/db', 3);
+      await world.until(() => db.running.length === 3, 15);
+      world.quota('web', { limits: { cpus: 1 }, force: true });
+      await world.pass(5);
+      return { world, db };
+    }
+
+    test('rolls out in the quota that it has, also across a change of leader', async () => {
+      const { world, db } = await aboveLimit();
+      db.rollOut();
+      await world.until(() => db.running.length === 2);
+      await world.pass(0.1);
+      world.leader.clock.kill();
+      world.startOperator();
+      await world.until(() => db.created === 6 && db.running.length === 3, 60);
+    });
+
+    test('gets no replacement for a Pod that a user deletes', async () => {
+      const { world, db } = await aboveLimit();
+      for (const pod of db.running.slice(-1)) db.deletePod(pod);
+      await world.pass(90);
+      expect([db.running.length, db.gated.length]).toEqual([2, 1]);
+    });
+  });
+
   test('the stored hold of a StatefulSet that was scaled down ends under a new leader', async () => {
     const { world, db, rival } = await contendedStatefulSet();
     db.scale(2);

@@ -264,6 +264,19 @@ describe('gangs', () => {
     expect(cluster.found).toEqual(['a gang starts only in part']);
   });
 
+  test('finds a successor that starts after the rest of its gang was preempted', async () => {
+    await submit();
+    cluster.launch('train-1');
+    cluster.stop('train-0', 'restart');
+    cluster.stop('train-1', 'preempt');
+    for (const name of ['train-0', 'train-1']) cluster.end(name);
+    await cluster.lead(5);
+    expect(cluster.found).not.toContain('a preemption leaves a part of a gang');
+    cluster.launch('train-0-next');
+    await cluster.lead(5);
+    expect(cluster.found).toContain('a gang starts only in part');
+  });
+
   test('finds members in two domains', async () => {
     await submit({ topologyKey: 'zone' });
     cluster.launch('train-1', ON_NODE_2);

@@ -119,7 +119,8 @@ function isNews(event: CacheEvent<Pod>): boolean {
   if (event.kind !== 'modified') return event.kind === 'added';
   const { object, previous } = event;
   if (previous.guest?.isGated === true) return true;
-  return isReplaced(object) ? !isReplaced(previous) : hasEnded(object) && !hasEnded(previous);
+  if (isReplaced(object) !== isReplaced(previous)) return true;
+  return !isReplaced(object) && hasEnded(object) && !hasEnded(previous);
 }
 
 /** True for a task of a job that has ended without being stopped. */
@@ -128,16 +129,19 @@ const hasEnded = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp === undefined &&
   chargedTaskOf(pod)?.terminal === true;
 
-const quotasOver = ({ quotas }: Sources['world'], role: string) =>
+const quotasOver = ({ quotas }: Pick<World, 'quotas'>, role: string) =>
   quotas.list().filter(({ spec }) => isWithin(role, spec.role));
 
-const hasFailedWithoutQuota = (world: Sources['world'], pod: Pod): boolean =>
-  hasEnded(pod) &&
-  quotasOver(world, chargedTaskOf(pod)?.role ?? '').some(({ status }) =>
+/** True if the Quota of the role, or of a role above it, is not met. */
+export const isOverCommitted = (world: Pick<World, 'quotas'>, role: string): boolean =>
+  quotasOver(world, role).some(({ status }) =>
     status?.conditions?.some(
       (condition) => condition.type === 'OverCommitted' && condition.status === 'True',
     ),
   );
+
+const hasFailedWithoutQuota = (world: Sources['world'], pod: Pod): boolean =>
+  hasEnded(pod) && isOverCommitted(world, chargedTaskOf(pod)?.role ?? '');
 
 function lastStartsByRole(pods: readonly Pod[]): ReadonlyMap<string, number> {
   const starts = new Map<string, number>();

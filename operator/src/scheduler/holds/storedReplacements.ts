@@ -23,9 +23,16 @@ export interface OldTask
   };
 }
 
+const REVISION = 'controller-revision-hash';
+
+/** Returns the revision of its StatefulSet that a Pod runs. */
+export const revisionOf = ({ metadata }: OldTask['pod']): string | undefined =>
+  metadata.labels?.[REVISION];
+
 export const storedSuccessorOf = (old: OldTask): StoredSuccessor => ({
   pod: old.pod.metadata.name,
   instance: old.instance,
+  revision: revisionOf(old.pod),
   agent: old.agent,
   resources: formatResources(old.resources),
   revocable: formatResources(old.revocable),
@@ -36,8 +43,9 @@ export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
   const { namespace = '', name: set } = metadata;
   const jobKey = podSetKeyOf(namespace, set);
   return (status?.successors ?? []).map((stored) => {
+    const labels = stored.revision === undefined ? {} : { [REVISION]: stored.revision };
     const old: OldTask = {
-      pod: { metadata: { namespace, name: stored.pod }, guest: { set } },
+      pod: { metadata: { namespace, name: stored.pod, labels }, guest: { set } },
       instance: stored.instance,
       agent: agentId(stored.agent),
       role: rolePath(spec.role),

@@ -12,8 +12,8 @@ import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
-import { type Replacement, Replacements } from './replacements.ts';
-import { type StoredSuccessor, storedSuccessorOf } from './storedReplacements.ts';
+import { isOverCommitted, type Replacement, Replacements } from './replacements.ts';
+import { revisionOf, type StoredSuccessor, storedSuccessorOf } from './storedReplacements.ts';
 
 /** Maximum time for which room is held for the successor after the old task has ended. */
 const MAX_VACANT_MS = 10_000;
@@ -102,7 +102,8 @@ export class SuccessorHolds implements HoldSource {
         const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
         const victims = live === undefined ? [] : [live];
         const quota = replacedBy({ tier }, old);
-        const replaces = quota && replacement.hasLapsed ? { unreserved: quota.unreserved } : quota;
+        const replaces =
+          quota && !this.#keepsQuota(replacement) ? { unreserved: quota.unreserved } : quota;
         const whole = { ...target, instance, resources, revocable, victims, replaces };
         const request = this.#requestOf(whole, replacement);
         if (request === undefined || !isWhole(request)) replacement.hasGap = true;
@@ -130,7 +131,7 @@ export class SuccessorHolds implements HoldSource {
 
   /** Returns the request for all room of the successor, or else for the room of the old task. */
   #requestOf(whole: HoldRequest, replacement: Replacement): HoldRequest | undefined {
-    const { old, successor, hasGap, hasLapsed } = replacement;
+    const { old, successor, hasGap } = replacement;
     const [live] = whole.victims;
     const isLarger = !fits(whole.resources, old.resources);
     // No update has checked the quota for a guest that has grown, so it waits like a new Pod.
@@ -142,7 +143,9 @@ export class SuccessorHolds implements HoldSource {
     if (isChecked && this.#hasRoom(whole, replacement)) {
       const stoppingMs = this.#options.clock.monotonicMs() - replacement.stoppedMs;
       if (live !== undefined && stoppingMs >= MAX_STOPPING_MS) return undefined;
-      const isLate = (hasLapsed || (isLarger && hasGap)) && this.#options.world.quotas.size > 0;
+      const isLate =
+        (!this.#keepsQuota(replacement) || (isLarger && hasGap)) &&
+        this.#options.world.quotas.size > 0;
       return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
     }
     if (whole.tier === 'revocable') return undefined;
@@ -152,6 +155,17 @@ export class SuccessorHolds implements HoldSource {
     if (live !== undefined || old.pod.guest !== undefined) return undefined;
     // This hold is idle. It only lets the successor preempt elsewhere without waiting again.
     return { ...part, resources: NO_RESOURCES };
+  }
+
+  /**
+   * True if the successor may use the quota of the old task, even above a limit. Only an update may
+   * do that, and a StatefulSet's Pod is part of an update if its successor has another revision.
+   */
+  #keepsQuota({ old, hasLapsed }: Replacement): boolean {
+    const { world } = this.#options;
+    if (hasLapsed || old.pod.guest === undefined) return !hasLapsed;
+    const next = world.pods.get(old.pod.metadata) ?? old.pod;
+    return revisionOf(next) !== revisionOf(old.pod) || !isOverCommitted(world, old.role);
   }
 
   #liveTask({ old }: Replacement): TaskView | undefined {

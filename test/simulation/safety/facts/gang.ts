@@ -27,8 +27,9 @@ export interface Gang {
   readonly topologyKey?: string | undefined;
 }
 
+/** True if a member runs, and the gang has too few. A member that is being replaced does not run. */
 export const isPartial = ({ members, quorum, isWanted }: Gang): boolean =>
-  isWanted && members.length > 0 && members.length < quorum;
+  isWanted && members.some(isActive) && members.length < quorum;
 
 const isUnschedulable = ({ pod: { spec, status } }: PodRecord): boolean =>
   !spec.nodeName && status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true;

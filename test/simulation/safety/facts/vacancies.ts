@@ -1,11 +1,14 @@
 import { LABEL } from '../../../../common/model/labels.ts';
+import { podKey } from '../../podFacts.ts';
 import type { Facts, PodChange } from './facts.ts';
 import { instanceOf, type PodRecord, stopIntent } from './podRecord.ts';
 
 /** The last instances of an update are stopped, started and watched within this time. */
 const WATCH_MS = 60_000;
 
-const slotOf = (record: PodRecord): string => `${record.owner} ${instanceOf(record)}`;
+const slotOf = (record: PodRecord): string =>
+  record.kind === 'guest' ? podKey(record.pod) : `${record.owner} ${instanceOf(record)}`;
+const revisionOf = ({ pod }: PodRecord) => pod.metadata.labels?.['controller-revision-hash'];
 const templateOf = ({ pod }: PodRecord) => pod.metadata.labels?.[LABEL.templateHash];
 
 /** The tasks that have ended during an update, and whose quota nobody has used since. */
@@ -19,16 +22,20 @@ export class Vacancies {
 
   note({ before, after }: PodChange): void {
     const isEnd = before?.endedMs === undefined && after.endedMs !== undefined;
-    if (!isEnd || after.kind !== 'task') return;
-    if (stopIntent(after) === 'restart' || this.#hasFailedInUpdate(after))
-      this.#bySlot.set(slotOf(after), after);
+    if (!isEnd) return;
+    const isVacancy =
+      after.kind === 'task'
+        ? stopIntent(after) === 'restart' || this.#hasFailedInUpdate(after)
+        : revisionOf(after) !== undefined;
+    if (isVacancy) this.#bySlot.set(slotOf(after), after);
   }
 
   /** Returns the old task whose quota a new task takes over, if there is one. */
   fill(launched: PodRecord): PodRecord | undefined {
     const old = this.#bySlot.get(slotOf(launched));
     this.#bySlot.delete(slotOf(launched));
-    return old;
+    // Only a new revision shows that a StatefulSet has deleted its Pod for an update.
+    return old?.kind === 'guest' && revisionOf(old) === revisionOf(launched) ? undefined : old;
   }
 
   /** Forgets the old tasks whose quota another launch has used. */
