@@ -303,21 +303,29 @@ describe('instances', () => {
     const plan = decideServiceJob(facts([{ instance: 0 }, running(1)], { change }));
     expect(plan.kills.map(({ task }) => task.instance)).toEqual([1]);
   });
-  test('retries a kill after five seconds if a previous operator process left the kill unfinished', () => {
+  test.each([
+    { does: 'repeats a restart', more: {}, kills: [[1, 'restart', 'a reason']], spared: [] },
+    {
+      does: 'takes back the restart of an update',
+      more: { [ANNOTATION.successor]: '{}' },
+      kills: [],
+      spared: [1],
+    },
+  ])('$does that was left unfinished for five seconds', ({ more, kills, spared }) => {
     const begun = (seconds: number): TaskShape =>
       running(1, {
         annotations: {
+          ...more,
           [ANNOTATION.intent]: 'restart',
-          [ANNOTATION.killReason]: 'its template changed',
+          [ANNOTATION.killReason]: 'a reason',
           [ANNOTATION.killedAt]: secondsAgo(seconds),
         },
       });
     const fresh = decideServiceJob(facts([running(0), begun(1)]));
-    expect(fresh).toMatchObject({ kills: [], wakeAtMs: NOW_MS + 4_000 });
+    expect(fresh).toMatchObject({ kills: [], spared: [], wakeAtMs: NOW_MS + 4_000 });
     const old = decideServiceJob(facts([running(0), begun(6)]));
-    expect(old.kills.map(({ task, intent, why }) => [task.instance, intent, why])).toEqual([
-      [1, 'restart', 'its template changed'],
-    ]);
+    expect(old.kills.map((kill) => [kill.task.instance, kill.intent, kill.why])).toEqual(kills);
+    expect(old.spared?.map(({ instance }) => instance)).toEqual(spared);
   });
 });
 

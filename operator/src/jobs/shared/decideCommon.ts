@@ -205,11 +205,13 @@ function begunKills<Spec, Status>(
 }
 
 /**
- * An interrupted restart is taken back if the task still serves. The update then decides again,
- * because other instances may have failed in the meantime, or the template may have changed.
+ * A restart that an update has begun is taken back if the task still serves. The update then decides
+ * again, because other instances may have failed in the meantime, or the template may have changed.
  */
 const canBeTakenBack = ({ intent, task }: KillOrder): boolean =>
-  intent === 'restart' && isNotStopping(task);
+  intent === 'restart' &&
+  task.pod.metadata.annotations?.[ANNOTATION.successor] !== undefined &&
+  isNotStopping(task);
 
 /**
  * False if the kubelet is stopping the task, or if the task is being removed from its Services
