@@ -36,26 +36,38 @@ export function withBrokenGangs(
 }
 
 /**
- * If the victims take a gang below its minimum size, its other members stop too. Returns an
- * obstacle if one of those members is needed for a Pod affinity or topology spread rule. The rule
- * may belong to the waiting task, or to a task that was planned earlier.
- * Assumes: the victims are already removed from the forecast. The forecast ends up unchanged.
+ * Like `obstacleOn`, but the task must also fit once the gangs that the victims break have stopped
+ * entirely. The end of a further member can cause an obstacle in two ways:
+ * - A Pod affinity or spread rule needs the member. The rule may belong to the waiting task, or to
+ *   a task that was planned earlier.
+ * - The member runs on a cordoned or tainted agent, so its room cannot serve its role's guarantee
+ *   again. That guarantee then needs room on other agents.
+ * The forecast ends up unchanged.
  */
 export function obstacleAfterGangs(
   state: PreemptionState,
-  victims: readonly TaskView[],
-  { group, agent }: { readonly group: TaskGroup; readonly agent: AllocatorAgent },
+  group: TaskGroup,
+  agent: AllocatorAgent,
 ): Obstacle | undefined {
   const { forecast } = state;
-  const { anchors } = forecast;
-  if (anchors === undefined || !anchors.mayExistFor(group)) return undefined;
-  const members = [...new Set(victims.flatMap((victim) => strandedBy(state, victim)))].filter(
-    (task) => anchors.countsFor(task, group) || anchors.has(task, group),
-  );
+  const first = obstacleOn(forecast, group, agent);
+  const anchors = forecast.anchors?.mayExistFor(group) ? forecast.anchors : undefined;
+  const backings = forecast.quota?.backings;
+  if (first !== undefined || (anchors ?? backings) === undefined) return first;
+  const members = forecast
+    .oneVictimPerGang()
+    // The old task of an update is removed like a victim, but its successor keeps the gang whole.
+    .flatMap((victim) => (victim.jobUid === group.jobUid ? [] : strandedBy(state, victim)))
+    .filter(
+      (task) =>
+        (backings !== undefined && backings.get(task.agent) !== 'untainted') ||
+        anchors?.countsFor(task, group) ||
+        anchors?.has(task, group),
+    );
   if (members.length === 0) return undefined;
   let losesAnchor = false;
   for (const task of members) {
-    losesAnchor ||= anchors.has(task, group);
+    losesAnchor ||= anchors?.has(task, group) === true;
     forecast.toggle(task);
   }
   const obstacle = losesAnchor ? LOSES_ANCHOR : obstacleOn(forecast, group, agent);

@@ -1,7 +1,14 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import { fits, isEmpty, shortfall, sumOf } from '../../../../common/model/resources.ts';
+import {
+  amountOf,
+  fits,
+  isEmpty,
+  type Resources,
+  shortfall,
+  sumOf,
+} from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -12,7 +19,7 @@ import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
-import { type Failure, type Obstacle, obstacleOn } from './obstacle.ts';
+import type { Failure, Obstacle } from './obstacle.ts';
 import type { Rights } from './rights.ts';
 import { ruleFor } from './rules.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
@@ -22,6 +29,8 @@ import { compareDamage, type Damage } from './victimOrder.ts';
 
 /** A quick estimate of the victims on one agent. It considers only resources. */
 interface Estimate {
+  /** The resources that are free without any victim. */
+  readonly free: Resources;
   readonly victims: readonly TaskView[];
   /** True if a quota or a Pod rule will probably cost a further victim. */
   readonly needsMore: boolean;
@@ -72,6 +81,8 @@ interface Scope {
   readonly agents: readonly AllocatorAgent[];
   readonly rights: Rights;
   readonly heedsBudgets?: boolean;
+  /** Returns how many tasks of the group still need room. Default: one. */
+  readonly tasksLeft?: () => number;
 }
 
 /** The candidate agents and possible victims for the tasks of one group. */
@@ -85,6 +96,7 @@ export class Candidates {
   hasMetLimit = false;
   readonly #state: PreemptionState;
   readonly #heedsBudgets: boolean;
+  readonly #tasksLeft: () => number;
   readonly #context: FitContext;
   #rights: Rights;
   readonly #agents: readonly AllocatorAgent[];
@@ -98,12 +110,13 @@ export class Candidates {
   constructor(
     state: PreemptionState,
     group: TaskGroup,
-    { agents, rights, heedsBudgets = true }: Scope,
+    { agents, rights, heedsBudgets = true, tasksLeft = () => 1 }: Scope,
   ) {
     this.group = group;
     this.forecast = state.forecast;
     this.#state = state;
     this.#heedsBudgets = heedsBudgets;
+    this.#tasksLeft = tasksLeft;
     this.#context = this.forecast.contextOf(group);
     this.#agents = agents;
     this.#rights = rights;
@@ -156,11 +169,32 @@ export class Candidates {
     const { forecast, group } = this;
     if (victims.length > 0) {
       const crowding = group.spread === true ? forecast.instancesOn(group, agent.id) : 0;
-      return this.#state.order.damageOf(victims, crowding);
+      return this.#state.order.damageOf(victims, crowding, this.#gainOn(agent, victims));
     }
     const { rescind, awaitsTasks } = delayOn(forecast, group, agent);
     const delay = awaitsTasks ? Number.MAX_SAFE_INTEGER : rescind.length;
     return [...this.#state.order.damageOf([], delay), forecast.unusedDevicesOn(agent.id, group)];
+  }
+
+  /**
+   * Returns how many further waiting tasks fit only because the victims' room joins room that is
+   * free on the agent. For example, a victim of 3 CPUs makes room for one task of 2 CPUs on a full
+   * agent, but for two beside a free CPU. A victim gains nothing by merely being larger.
+   */
+  #gainOn({ id }: AllocatorAgent, victims: readonly TaskView[]): number {
+    const estimate = this.#estimates.get(id);
+    const wanted = this.#tasksLeft();
+    if (wanted === 1 || estimate === undefined || 'veto' in estimate) return 0;
+    const freed = sumOf(
+      victims.filter(({ agent }) => agent === id).map(({ resources }) => resources),
+    );
+    let [joined, alone] = [wanted, wanted];
+    for (const [name, size] of Object.entries(this.group.resources)) {
+      const free = amountOf(estimate.free, name);
+      joined = Math.min(joined, Math.floor((free + amountOf(freed, name)) / size));
+      if (free < size) alone = Math.min(alone, Math.floor(amountOf(freed, name) / size));
+    }
+    return Math.max(0, joined - Math.max(1, alone));
   }
 
   /**
@@ -180,10 +214,7 @@ export class Candidates {
       forecast.visits += 1;
       if (!fits(group.resources, forecast.hostFor(agent, group).resources))
         this.#roomy.delete(agent);
-      else if (
-        !obstacleOn(forecast, group, agent) &&
-        compareDamage(this.damageOn(agent, []), none) === 0
-      )
+      else if (!this.obstacleOn(agent) && compareDamage(this.damageOn(agent, []), none) === 0)
         return agent;
       else if (++failures === MAX_FREE_FAILURES) break;
     }
@@ -248,9 +279,8 @@ export class Candidates {
     return [...here, ...staying].filter((task) => obstacle.isFutile?.(task) !== true);
   }
 
-  /** Stopping the victims may stop their whole gangs. Returns an obstacle that this would cause. */
-  obstacleAfter(victims: readonly TaskView[], agent: AllocatorAgent): Obstacle | undefined {
-    return obstacleAfterGangs(this.#state, victims, { group: this.group, agent });
+  obstacleOn(agent: AllocatorAgent): Obstacle | undefined {
+    return obstacleAfterGangs(this.#state, this.group, agent);
   }
 
   #victimsOn({ id }: AllocatorAgent): readonly TaskView[] {
@@ -324,7 +354,7 @@ export class Candidates {
     const needsMore =
       (isUnderVeto && !victims.some(veto.isEasedBy)) ||
       failedCheck(host, this.#context, OF_PODS) !== undefined;
-    return { victims, needsMore };
+    return { free: host.resources, victims, needsMore };
   }
 
   #gatherRemote({

@@ -98,6 +98,13 @@ describe('no task is stopped', () => {
     const cluster = { agents: [agent('A', 1), agent('B', 2)], tasks: running };
     expect(decide(vip(1), cluster, 2)).toEqual(['B: large', 'B: later']);
   });
+  test('for an instance that fits if the first victim is taken beside free room', () => {
+    const young = { agent: 'B', createdAtMs: 9 };
+    const running = [task('old', 3), task('young0', 3, young), task('young1', 3, young)];
+    const cluster = { agents: [agent('A', 4), agent('B', 6)], tasks: running };
+    expect(decide(vip(2), cluster, 2)).toEqual(['A: old', 'A: later']);
+    expect(decide(vip(2), cluster, 1)).toEqual(['B: young0']);
+  });
   test("if rescinding an offer on another agent frees the role's limit", () => {
     const offers = [{ ...(offer('o1', 2) as object), role: 'web' } as never];
     const roles = [roleWith('web', { limits: { cpus: 2 } })];
@@ -247,6 +254,31 @@ describe('limits and guarantees', () => {
     expect(decide(vip(2), { agents: [agent('A', 4)], roles, tasks: tasks('t', 2) })).toEqual([
       'A: t0 t1',
     ]);
+  });
+});
+
+describe('a victim whose gang also holds a guarantee on a cordoned agent', () => {
+  const roles = [roleWith('db', { guarantees: { cpus: 1 } })];
+  const cordoned = agent('Z', 1, { schedulable: false, unschedulableReason: 'AgentFrozen' });
+  const member = (name: string, cpus: number, on: string) =>
+    task(name, cpus, { role: 'db', job: 'gang', agent: on, gang: { minCount: 2 } } as TaskSetting);
+  const withGang = (cpus: number, others: ClusterSetting['tasks'] = []): ClusterSetting => ({
+    roles,
+    agents: [agent('A', cpus), cordoned, ...others.map((other) => agent(other.agent, 1))],
+    tasks: [member('here', cpus, 'A'), member('there', 1, 'Z'), ...others],
+  });
+  const held = expect.stringContaining('guaranteed to role db');
+  test('is not stopped if the guarantee would be left without room', () => {
+    expect(decide(vip(1), withGang(1))).toEqual([held]);
+  });
+  test('makes room only for the instances that leave the guarantee its room', () => {
+    expect(decide(vip(1), withGang(2), 2)).toEqual(['A: here there', held]);
+  });
+  test('is stopped together with a task that makes room for the guarantee', () => {
+    const cluster = withGang(2, [task('x', 1, { agent: 'B' })]);
+    expect(decide(vip(2), cluster)).toEqual(['A: here there x']);
+    const plans = decide(vip(1), cluster, 2).join();
+    expect(['here', 'there', 'x'].filter((name) => !plans.includes(` ${name}`))).toEqual([]);
   });
 });
 

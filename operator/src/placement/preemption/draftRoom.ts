@@ -64,7 +64,8 @@ export function draftRoom(
   const rules = new Map<TaskView, PreemptionRule | undefined>();
   let terms: Terms = wanted;
   let rights = new Rights(state, group, terms);
-  let candidates = new Candidates(state, group, { agents, rights });
+  const scope = { agents, tasksLeft: () => wanted.tasks - drafts.length };
+  let candidates = new Candidates(state, group, { ...scope, rights });
   const isOwed = rights.isOwed;
   let changesAtMs = Number.POSITIVE_INFINITY;
   while (drafts.length < wanted.tasks && rules.size < maxVictims) {
@@ -87,7 +88,7 @@ export function draftRoom(
     // Stop once the tasks placed so far bring the role up to its guarantee or fair share. No room
     // is held for the role's remaining tasks, even if the victims free enough for them too.
     if (isOwed && !rights.isOwed && wanted.whole === undefined) break;
-    if (found instanceof Map) candidates = new Candidates(state, group, { agents, rights });
+    if (found instanceof Map) candidates = new Candidates(state, group, { ...scope, rights });
     else candidates.refresh([found.agent.id, ...found.victims.map(({ agent }) => agent)], rights);
   }
   return { drafts, rules, noPlan: undefined, changesAtMs };

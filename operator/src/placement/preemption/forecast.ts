@@ -89,6 +89,7 @@ export class Forecast {
   #offersOn: ReadonlyMap<AgentId, readonly RescindableOffer[]>;
   readonly #placedOn = new Map<AgentId, readonly Allocation[]>();
   readonly #gone = new Set<TaskView>();
+  readonly #gangVictims = new Set<TaskView>();
   readonly #steps: TaskView[] = [];
   /**
    * The use of quota if the placed tasks started now, before the victims and terminating tasks have
@@ -184,6 +185,11 @@ export class Forecast {
   /** Returns the tasks that the forecast has removed: terminating tasks and victims. */
   leaving(): readonly TaskView[] {
     return [...this.#gone];
+  }
+
+  /** Returns one victim of each gang that loses members in the forecast. */
+  oneVictimPerGang(): readonly TaskView[] {
+    return [...new Map(Array.from(this.#gangVictims, (task) => [task.jobUid, task])).values()];
   }
 
   /**
@@ -353,7 +359,10 @@ export class Forecast {
   #flip(task: TaskView): boolean {
     const isGone = !this.#gone.delete(task);
     if (isGone) this.#gone.add(task);
-    if (!task.deleting) this.#book(this.index.classOf(task), isGone ? -1 : 1);
+    if (task.deleting) return isGone;
+    const taskClass = this.index.classOf(task);
+    this.#book(taskClass, isGone ? -1 : 1);
+    if (taskClass.minCount > 1) this.#gangVictims[isGone ? 'add' : 'delete'](task);
     return isGone;
   }
 }

@@ -120,7 +120,7 @@ function atLimit({ code, limitOf, resource }: QuotaVeto, { tier }: TaskGroup): S
  * affinity to that victim. A different choice of victims may then succeed.
  */
 export const mayBeCausedByVictims = ({ veto: { code } }: Obstacle): boolean =>
-  code === 'PodAffinity' || code === 'TopologySpread' || code === 'HeldForGuarantee';
+  ['PodAffinity', 'TopologySpread', 'HeldForGuarantee', 'BreaksNeededGang'].includes(code);
 
 /** The part of an obstacle that is reported if no victim removes it. */
 export type Failure = Pick<Obstacle, 'veto' | 'sentence' | 'needsTooMany'>;

@@ -3,7 +3,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { countedSentence, vetoText } from '../vetoes.ts';
 import type { Candidates } from './candidates.ts';
-import { type Failure, type Obstacle, obstacleOn } from './obstacle.ts';
+import type { Failure, Obstacle } from './obstacle.ts';
 import { isAllowed, searchVictims } from './searchVictims.ts';
 import type { Damage } from './victimOrder.ts';
 
@@ -42,7 +42,7 @@ type Failures = Map<string, { readonly failure: Failure; agents: number }>;
  * returns the obstacles instead.
  */
 export function searchAgents(candidates: Candidates): Found | Failures {
-  const { group, forecast } = candidates;
+  const { forecast } = candidates;
   const free = candidates.freeAgent();
   if (free !== undefined) return { agent: free, victims: [], damage: [] };
   const failures: Failures = new Map();
@@ -64,8 +64,7 @@ export function searchAgents(candidates: Candidates): Found | Failures {
     if (best !== undefined && ++compared > MAX_AGENTS_COMPARED) break;
     const result = searchVictims({
       forecast,
-      obstacle: () => obstacleOn(forecast, group, agent),
-      obstacleAfter: (victims) => candidates.obstacleAfter(victims, agent),
+      obstacle: () => candidates.obstacleOn(agent),
       candidates: (obstacle) => candidates.easing(obstacle, agent),
       limitOf: (task) => candidates.limitOf(task),
       damageOf: (victims) => candidates.damageOn(agent, victims),

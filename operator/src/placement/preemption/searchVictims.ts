@@ -21,8 +21,6 @@ export interface VictimSearch {
   readonly forecast: Forecast;
   /** Returns the first obstacle on the agent, given the tasks that are removed so far. */
   readonly obstacle: () => Obstacle | undefined;
-  /** Stopping the victims may stop their whole gangs. Returns an obstacle that this would cause. */
-  readonly obstacleAfter: (victims: readonly TaskView[]) => Obstacle | undefined;
   /** Returns the tasks that may be preempted and whose end helps to remove the obstacle. */
   readonly candidates: (obstacle: Obstacle) => readonly TaskView[];
   readonly limitOf: (task: TaskView) => EvictionLimit | undefined;
@@ -68,9 +66,6 @@ export function searchVictims(search: VictimSearch): SearchResult {
   };
 
   function accept(chosen: readonly TaskView[]): void {
-    const obstacle = search.obstacleAfter(chosen);
-    deadEnd ??= obstacle;
-    if (obstacle !== undefined) return;
     const victims = reprieve(search, chosen);
     const damage = search.damageOf(victims);
     if (isBetter(damage)) best = { victims, damage };

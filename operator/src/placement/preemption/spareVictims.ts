@@ -2,6 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { seenPodOf } from '../seenPod.ts';
+import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { Placed } from './forecast.ts';
 import { obstacleOn } from './obstacle.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
@@ -104,7 +105,7 @@ function trySparing(
   const moved: Placed[] = [];
   for (const { placed } of affected) {
     const agent = [placed.agent, ...roomy].find(
-      (candidate) => obstacleOn(forecast, group, candidate) === undefined,
+      (candidate) => obstacleAfterGangs(state, group, candidate) === undefined,
     );
     if (agent === undefined) break;
     moved.push(forecast.place(group, agent));

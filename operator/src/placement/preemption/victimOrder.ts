@@ -127,11 +127,12 @@ export class VictimOrder {
    * 6. the fewest tasks, where a gang that falls below its minimum counts whole, and only once;
    * 7. the roles that are furthest above their share;
    * 8. the lowest priorities. Step 7 never ties two roles, so priorities compare within a role;
-   * 9. `crowding`, which lets the preempting job spread;
-   * 10. the youngest tasks, then the smallest.
+   * 9. the greatest `gain` (see `Candidates.#gainOn`), which saves victims for later tasks;
+   * 10. `crowding`, which lets the preempting job spread;
+   * 11. the youngest tasks, then the smallest.
    * Guarantees: adding a victim always increases the damage.
    */
-  damageOf(victims: readonly TaskView[], crowding = 0): Damage {
+  damageOf(victims: readonly TaskView[], crowding = 0, gain = 0): Damage {
     let [production, refused, tier, slow, roles, priorities, size] = [0, 0, 0, 0, 0, 0, 0];
     let oldestMs = Number.MAX_SAFE_INTEGER;
     for (const task of victims) {
@@ -157,6 +158,7 @@ export class VictimOrder {
       count,
       roles,
       priorities,
+      -gain,
       crowding,
       -oldestMs,
       size,
