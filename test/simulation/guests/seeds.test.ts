@@ -11,7 +11,19 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
   { scenario: 'untidy-guests', seeds: range(8) },
   {
     scenario: 'sharing-guests',
-    seeds: [...range(8), 17, 40, 265, 100_086, 55_000_066, 55_000_485, 56_001_411, 57_000_992],
+    seeds: [
+      ...range(8),
+      17,
+      40,
+      265,
+      100_086,
+      55_000_066,
+      55_000_485,
+      56_001_411,
+      57_000_992,
+      60_000_383,
+      60_001_728,
+    ],
   },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
   const failures: string[] = [];

@@ -1,5 +1,5 @@
 import { faultsOn } from '../untidy/reference.ts';
-import { capacityOf, used } from './entitlements.ts';
+import { capacityOf, guarantee, used } from './entitlements.ts';
 import { hasCause } from './judgeHolds.ts';
 import { type Moment, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { owedRoom } from './owedRoom.ts';
@@ -61,7 +61,20 @@ function shareOf(scene: Scene, role: string, other: string): number {
   return Math.max(...shares) / (scene.roles.get(path)?.weight ?? 1);
 }
 
-/** Whether smaller tasks overtake a job that lacks only the room of ad-hoc tasks. */
+/** Whether the role's branch, where it parts from the other role, uses no more than it is guaranteed. */
+function isWithinGuarantee(scene: Scene, role: string, other: string): boolean {
+  const [path = ''] = branch(role, other);
+  return SHARED.some((name) => used(scene, path)[name] <= (guarantee(scene, path)[name] ?? -1));
+}
+
+/** Whether `role` goes before `other`: a role within its guarantee does, or else the lower share. */
+function goesFirst(scene: Scene, role: string, other: string): boolean {
+  const isWithin = isWithinGuarantee(scene, role, other);
+  if (isWithin !== isWithinGuarantee(scene, other, role)) return isWithin;
+  return shareOf(scene, other, role) > shareOf(scene, role, other) + 0.01;
+}
+
+/** Whether smaller tasks overtake a job that lacks only the room of other jobs' ad-hoc tasks. */
 function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
   // A small cluster has room for one gatherer, and for one gang beside it.
   const isTaken = scene.jobs.some(
@@ -76,7 +89,7 @@ function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
     if (other.tier !== job.tier) return job.tier === 'production';
     return other.role === job.role
       ? other.priority <= job.priority
-      : shareOf(scene, other.role, job.role) > shareOf(scene, job.role, other.role) + 0.01;
+      : goesFirst(scene, job.role, other.role);
   };
   const isOvertaken = scene.jobs.some(
     (other) =>
@@ -92,7 +105,7 @@ function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
   );
   return (
     isOvertaken &&
-    hasRoom(withGatheredRoom(afterAdhocTasks(scene), job), job, agents) &&
+    hasRoom(withGatheredRoom(afterAdhocTasks(scene, job), job), job, agents) &&
     agents.some((agent) =>
       faultsOn(seenBy(scene, job), job, agent).every((code) => code.startsWith('Insufficient')),
     )

@@ -205,13 +205,33 @@ test.each([
   expect([...(due.onHoldChange?.(change) ?? [])]).toEqual(faults);
 });
 
-test('an overtaken job must gather room although it has run before', () => {
-  const big = job('a', 4, '1', { instances: 2 });
+const ADHOC = { isAdhoc: true };
+
+test.each<[string, Placed, Placed, Setting, boolean]>([
+  ['although it has run before', job('a', 1, '2', ADHOC), job('a', 4, '1'), {}, true],
+  ['but not where its own task runs', job('a', 1, '2'), job('a', 4, '1', ADHOC), {}, false],
+  ['against a role with a higher share', job('b', 2, '2', ADHOC), job('a', 4, ''), {}, true],
+  [
+    'but not against a role within its guarantee',
+    job('b', 2, '2', ADHOC),
+    job('a', 4, ''),
+    guaranteeing('b', 2),
+    false,
+  ],
+  [
+    'against a role with a lower share, if its own role is within its guarantee',
+    job('b', 1, '2', ADHOC),
+    job('a', 4, '1'),
+    guaranteeing('a', 8),
+    true,
+  ],
+])('an overtaken job must gather room %s', (_when, small, running, more, must) => {
+  const big = { ...running, instances: running.on.length + 1 };
   const { scene } = moment([big]);
   const launches = [{ job: big, node: '1', scene: { ...scene, nowMs: 0 } }];
-  const now = moment([job('a', 1, '2', { isAdhoc: true }), big], {}, { launches });
+  const now = moment([small, big], more, { launches });
   const kinds = [...(due.onState?.(now) ?? [])].map(({ kind }) => kind);
-  expect(kinds).toEqual(['no room is gathered for an overtaken job']);
+  expect(kinds.includes('no room is gathered for an overtaken job')).toBe(must);
 });
 
 test('a task that finishes does not hide a loop', () => {

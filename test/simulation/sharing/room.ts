@@ -130,6 +130,9 @@ export function isHopeless(scene: Scene, job: SharedJob): boolean {
   );
 }
 
-/** Returns the scene after all ad-hoc tasks have ended. */
-export const afterAdhocTasks = (scene: Scene): Scene =>
-  dropping(scene, (pod) => ownerOf(scene, pod)?.isAdhoc !== false);
+/**
+ * Returns the scene after the ad-hoc tasks of all other jobs have ended. The job's own tasks stay,
+ * because each frees the room of a whole instance at once: `owedRoom` demands that room as free.
+ */
+export const afterAdhocTasks = (scene: Scene, job: SharedJob): Scene =>
+  dropping(scene, (pod) => pod.task?.job !== job.name && ownerOf(scene, pod)?.isAdhoc !== false);
