@@ -37,7 +37,10 @@ import { type IndexSources, standingsIn } from './standings.ts';
 interface Imagined {
   readonly group: TaskGroup;
   readonly tasks: number;
-  /** The running tasks of the same job that an update would stop for them. These are no demand. */
+  /**
+   * The running tasks of the same job that an update would stop to start the waiting tasks.
+   * Entitlements leave these running tasks out of the role's demand.
+   */
   readonly replaces?: readonly TaskView[];
 }
 
