@@ -9,6 +9,7 @@ import {
 } from '../../common/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';
 import { Stage } from './stage.ts';
+import type { Change } from './untidy/changes.ts';
 import { readCluster } from './untidy/cluster.ts';
 
 const ABOVE = 'which is above its limit';
@@ -89,6 +90,53 @@ test('Reservations of sub-roles say that they exceed the limit of their parent t
   for (const condition of [ready(shop, 'web'), ready(shop, 'db'), overCommitted(shop)])
     expect(condition?.message).toContain(sentence);
   expect(ready(shop, 'cache')?.message).toBe('bound on node-1');
+});
+
+describe("a sub-role's Reservation that takes its parent above the limit", () => {
+  const create = (of: 'role' | 'quota' | 'reservation', name: string, spec: object): Change => ({
+    kind: 'create',
+    of,
+    name,
+    spec,
+  });
+
+  test.each([
+    { reserved: 5, ownLimit: 8, effect: 'is above its limit of 4' },
+    { reserved: 5, ownLimit: 2, effect: 'is above its limit of 4' },
+    { reserved: 3, ownLimit: 8, effect: 'counts as consumed even when idle' },
+  ])(
+    'is named by the Quota and by a waiting job ($reserved CPUs; its own role may have $ownLimit)',
+    async ({ reserved, ownLimit, effect }) => {
+      const stage = new Stage({ seed: 'parent' });
+      stage.apply([
+        { kind: 'node', name: 'node-1', cpus: 16 },
+        ...['eng', 'eng/web', 'eng/db'].map((path) =>
+          create('role', path.replace('/', '.'), { path }),
+        ),
+        create('quota', 'eng', { role: 'eng', limits: { cpus: 4 } }),
+        create('quota', 'eng.web', { role: 'eng/web', limits: { cpus: ownLimit }, force: true }),
+        { kind: 'job', name: 'old', role: 'eng/web', cpus: 2, instances: 1 },
+      ]);
+      await stage.clock.advance(5000);
+      stage.apply([
+        create('reservation', 'disks', { role: 'eng/db', agent: 'node-1', ...cpus(reserved) }),
+      ]);
+      await stage.clock.advance(5000);
+      stage.apply([{ kind: 'job', name: 'new', role: 'eng/web', cpus: 1, instances: 1 }]);
+      await stage.clock.advance(20_000);
+      const sentence = `Reservations (disks) keep ${reserved} cpus for role eng and its sub-roles, which ${effect}`;
+      const { status } = stage.api.get(QUOTAS, { name: 'eng' }) as QuotaObject;
+      const waiting = readCluster(stage.api).jobs.find(({ name }) => name === 'new');
+      expect({
+        quota: status?.conditions?.find(({ type }) => type === 'OverCommitted')?.message,
+        job: waiting?.status.pending?.summary,
+      }).toEqual({
+        quota: expect.stringContaining(sentence),
+        job: expect.stringContaining(sentence),
+      });
+      expect(stage.close([]).violations).toEqual([]);
+    },
+  );
 });
 
 test('tasks wait for the reserved room of a stopping task, although unreserved room is free', async () => {

@@ -1,8 +1,8 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { add, amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
-import { isWithin } from '../../../common/model/rolePaths.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
+import { describeReserved } from '../capacity/describeReserved.ts';
 import { type AgentHost, failedCheck, NODE_RULES } from './fitChecks.ts';
 import { describeLimits, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
 import { fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
@@ -131,9 +131,13 @@ function limitOnAllAgents(simulation: Simulation, group: TaskGroup): string | un
   const requests = hosts
     .filter(({ reserved = {} }) => !isEmpty(reserved))
     .map((host) => requestOn(host, group));
-  const texts = [group, ...requests].map((request) => describeLimits(quota, request));
-  const limits = texts.reduce((best, text) => (text.length < best.length ? text : best));
-  return limits + reservedRemark(hosts, veto) + heldRemark(simulation, group, veto);
+  const { request, text } = [group, ...requests]
+    .map((candidate) => ({ request: candidate, text: describeLimits(quota, candidate) }))
+    .reduce((best, next) => (next.text.length < best.text.length ? next : best));
+  const reserved = reservedRemark(hosts, quotaVeto(quota, request));
+  return (
+    (reserved === undefined ? text : `${text}; ${reserved}`) + heldRemark(simulation, group, veto)
+  );
 }
 
 /**
@@ -153,21 +157,18 @@ function heldRemark(
 }
 
 /**
- * Returns advice to shrink the role's reservations, if they count against the exceeded limit.
- * Stopping the tasks in a reservation would not help, because the reservation counts as consumed
- * even when it is idle.
+ * Names the Reservations that count against each exceeded limit. Stopping the tasks in a reservation
+ * would not help, because the reservation counts as consumed even when it is idle.
  */
 function reservedRemark(
   hosts: readonly AgentHost[],
-  { code, limitOf, resource }: QuotaVeto,
-): string {
-  if (code !== 'RoleLimit' || limitOf === undefined) return '';
-  const reserved = hosts
-    .flatMap(({ agent }) => agent.reservations)
-    .filter(({ role }) => isWithin(role, limitOf))
-    .reduce((sum, { resources }) => sum + amountOf(resources, resource), 0);
-  if (reserved === 0) return '';
-  return `; role ${limitOf} has ${amountsText({ [resource]: reserved })} reserved, which counts as consumed even when idle, so shrink the Reservations that it does not need`;
+  veto: QuotaVeto | undefined,
+): string | undefined {
+  const reservations = hosts.flatMap(({ agent }) => agent.reservations);
+  const shares = (veto?.excesses ?? []).flatMap(
+    (excess) => describeReserved(reservations, excess) ?? [],
+  );
+  return shares.length === 0 ? undefined : shares.map(({ message }) => message).join('; ');
 }
 
 /** Returns a verdict for each agent that does not take the task. */
@@ -181,7 +182,12 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
     const veto = check?.veto(host, context);
     if (veto === undefined) {
       const quota = isAtLimit ? undefined : quotaVetoOn(host);
-      if (quota !== undefined) verdicts.push({ host, veto: quota });
+      if (quota !== undefined)
+        verdicts.push({
+          host,
+          veto: quota,
+          details: () => reservedRemark(simulation.hosts, quota),
+        });
       continue;
     }
     if (check?.name !== 'Resources' || occupancy === undefined) {

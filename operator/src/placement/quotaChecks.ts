@@ -47,6 +47,8 @@ export interface QuotaVeto extends Veto {
    */
   readonly resource: string;
   readonly limitOf?: string | undefined;
+  /** All limits of the role and of the roles above that the task would exceed, without tier limits. */
+  readonly excesses?: readonly QuotaExcess[];
   /** Returns true if stopping the given task can help to lift the veto. */
   readonly isEasedBy: (task: ChargedTask) => boolean;
   /**
@@ -292,7 +294,7 @@ function limitVeto(
   const summary = sentences.join('; ') + kept;
   const isEasedBy = (task: ChargedTask): boolean =>
     isWithin(task.role, excess.role) && usesUnreserved(task, excess.resource);
-  return { code, resource: excess.resource, limitOf: excess.role, summary, isEasedBy };
+  return { code, resource: excess.resource, limitOf: excess.role, excesses, summary, isEasedBy };
 }
 
 function excessText({ resource, limit, consumed, requested }: QuotaExcess): string {

@@ -195,7 +195,7 @@ test.each<[string, Cluster, string, string]>([
     "the closed agent that has the role's reservation, not only the limit",
     { otherNodes: [large({ unschedulable: true })], reserved: ['b', 'web', 2000], limit: '2' },
     'RoleLimit',
-    "none of 2 agents fits; 1 agent is cordoned; 1 agent has room only outside the role's reservations",
+    "none of 2 agents fits; 1 agent is cordoned; 1 agent has room only outside the role's reservations, where the role is at its limit; Reservations (r) keep 2 cpus for role web",
   ],
 ])('the report names %s', (_what, cluster, check, text) => {
   const { summary, heldBack } = reportOn(cluster);
@@ -207,7 +207,9 @@ test.each<[string, Cluster, string, string]>([
 test('a role at its limit is told of its own reservations, and not of those of others', () => {
   const summaryWith = (role: string) =>
     reportOn({ reserved: ['a', role, 1000], limit: '1' }).summary;
-  expect(summaryWith('web')).toContain('role web has 1 cpus reserved, which counts as consumed');
+  expect(summaryWith('web')).toContain(
+    'Reservations (r) keep 1 cpus for role web and its sub-roles, which counts as consumed',
+  );
   expect(summaryWith('ops')).toMatch(/stop other work of the role$/);
 });
 

@@ -28,8 +28,8 @@ import { timeOf } from '../tasks/podTimes.ts';
 import type { BindAgent, Binding } from './binding.ts';
 import { bindReservations } from './bindReservations.ts';
 import { reservesResources } from './operationRecords.ts';
-import { reservedAboveLimit } from './reservedAboveLimit.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
+import { reservedShares } from './reservedShares.ts';
 import { usedByReservation } from './reservedUse.ts';
 import { isVolume, volumeSize } from './volumeObjects.ts';
 
@@ -232,8 +232,10 @@ async function writeBinding(
 function exceededLimits(world: World, { metadata, spec }: ReservationObject): readonly string[] {
   const specs = specsByPath(roleTableOf(world.roles.list(), world.quotas.list()).specs);
   return pathAndAncestors(spec.role)
-    .flatMap((path) => reservedAboveLimit(world, path, specs.get(path)?.limits ?? {}))
-    .filter(({ reservations }) => reservations.includes(metadata.name))
+    .flatMap((path) => reservedShares(world, path, specs.get(path)?.limits ?? {}))
+    .filter(
+      ({ isAboveLimit, reservations }) => isAboveLimit && reservations.includes(metadata.name),
+    )
     .map(({ message }) => message);
 }
 

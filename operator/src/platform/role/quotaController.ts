@@ -6,7 +6,7 @@ import type { TierUse } from '../../allocator/tierCheck.ts';
 import { liveCapacity } from '../../capacity/agents.ts';
 import { liveTierUse } from '../../capacity/liveTierUse.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { reservedAboveLimit } from '../../reservations/reservedAboveLimit.ts';
+import { reservedShares } from '../../reservations/reservedShares.ts';
 import type { Controller } from '../../runtime/controller.ts';
 import { filterOnce } from '../../runtime/filterOnce.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
@@ -92,7 +92,7 @@ async function writeQuota(
     table: roleTableOf(world.roles.list(), world.quotas.list()),
     consumed: totals.consumed(),
     capacity: totals.capacity(),
-    reservedAbove: (limits: Resources) => reservedAboveLimit(world, quota.spec.role, limits),
+    reservedShares: (limits: Resources) => reservedShares(world, quota.spec.role, limits),
     ...(withTierLimits(world.quotas.list()).length > 0 ? { tierUse: options.tierUse() } : {}),
   };
   const verdict = judgeQuota(figures, quota);

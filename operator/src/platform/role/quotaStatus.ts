@@ -11,6 +11,7 @@ import {
 import type { TierUse } from '../../allocator/tierCheck.ts';
 import type { TierAmounts } from '../../allocator/types.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
+import type { ReservedShare } from '../../capacity/describeReserved.ts';
 import {
   type QuotaValues,
   quotaAsked,
@@ -18,7 +19,6 @@ import {
   type RoleTable,
   roleNotFound,
 } from '../../capacity/roleTable.ts';
-import type { ReservedExcess } from '../../reservations/reservedAboveLimit.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { GuaranteeTree, type QuotaVerdict } from './judgeQuotas.ts';
@@ -29,8 +29,8 @@ export interface QuotaFigures {
   /** Usage of tasks by tier and role. */
   readonly tierUse?: TierUse;
   readonly capacity: Resources;
-  /** Returns the limits of the Quota's role that Reservations alone exceed. */
-  readonly reservedAbove: (limits: Resources) => readonly ReservedExcess[];
+  /** Returns the Reservations that count against these limits of the Quota's role. */
+  readonly reservedShares: (limits: Resources) => readonly ReservedShare[];
 }
 
 type QuotaStatus = NonNullable<QuotaObject['status']>;
@@ -173,12 +173,14 @@ function overCommitted(
   { limits, guarantees, tierLimits }: QuotaValues,
   { consumed, tierUse }: { readonly consumed: Resources; readonly tierUse: TierAmounts },
   tree: GuaranteeTree,
-  { capacity, reservedAbove }: QuotaFigures,
+  { capacity, reservedShares }: QuotaFigures,
 ): ConditionValue {
-  const exceeded = aboveLimits(limits, consumed, '');
+  const exceeded = Object.entries(limits).filter(
+    ([name, limit]) => amountOf(consumed, name) > limit,
+  );
   const parts = [
-    ...exceeded,
-    ...(exceeded.length === 0 ? [] : reservedAbove(limits).map(({ message }) => message)),
+    ...aboveLimits(limits, consumed, ''),
+    ...reservedShares(Object.fromEntries(exceeded)).map(({ message }) => message),
     ...TIERS.flatMap((tier) =>
       aboveLimits(tierLimits?.[tier] ?? {}, tierUse[tier] ?? {}, ` of tier ${tier}`),
     ),

@@ -1,0 +1,40 @@
+import { amountOf } from '../../../common/model/resources.ts';
+import { isWithin } from '../../../common/model/rolePaths.ts';
+import { formatQuantity } from '../../../common/schema/quantity.ts';
+import type { AgentReservation } from '../allocator/types.ts';
+
+/** The Reservations that count against one limit of a role. */
+export interface ReservedShare {
+  /** The Reservations of the role and its sub-roles that keep some of the resource, sorted. */
+  readonly reservations: readonly string[];
+  /** True if these Reservations alone exceed the limit. An administrator may choose that. */
+  readonly isAboveLimit: boolean;
+  /** A sentence for the status of a waiting job, of the Quota and of these Reservations. */
+  readonly message: string;
+}
+
+const MAX_NAMED = 3;
+
+/** Names the Reservations that count against a limit. Returns undefined if there are none. */
+export function describeReserved(
+  all: readonly AgentReservation[],
+  {
+    role,
+    resource,
+    limit,
+  }: { readonly role: string; readonly resource: string; readonly limit: number },
+): ReservedShare | undefined {
+  const parts = all.filter(
+    (part) => isWithin(part.role, role) && amountOf(part.resources, resource) > 0,
+  );
+  if (parts.length === 0) return undefined;
+  const reserved = parts.reduce((sum, part) => sum + amountOf(part.resources, resource), 0);
+  const names = [...new Set(parts.map(({ reservationId }) => reservationId))].toSorted();
+  const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
+  const isAboveLimit = reserved > limit;
+  const effect = isAboveLimit
+    ? `is above its limit of ${formatQuantity(resource, limit)}: they stay in effect, but the role gets no further ${resource} outside them until you raise its Quota or shrink them`
+    : 'counts as consumed even when idle, so shrink those that it does not need';
+  const message = `Reservations (${names.slice(0, MAX_NAMED).join(', ')}${more}) keep ${formatQuantity(resource, reserved)} ${resource} for role ${role} and its sub-roles, which ${effect}`;
+  return { reservations: names, isAboveLimit, message };
+}
