@@ -58,6 +58,8 @@ export interface Job extends Shape {
   readonly isAdhoc?: boolean;
   /** True for a service that had all its tasks when gathering began, and was not preempted since. */
   readonly isEstablished?: boolean;
+  /** True while the job may not preempt, because too many of its attempts were abandoned. */
+  readonly isPaused?: boolean;
   readonly instances: number;
   /** Keys of the taints that the job tolerates. */
   readonly tolerates: readonly string[];
@@ -77,7 +79,7 @@ export interface LivePod extends Shape {
   readonly node: string;
   /** Undefined for a foreign Pod. */
   readonly task?: { readonly job: string; readonly role: string; readonly tier: string };
-  /** Set if this is no Pod, but stands for the room that is gathered for that job. */
+  /** Set if this is no Pod, but stands for the room that is held for that job. */
   readonly holdFor?: string;
   /** The part of `amounts` that is charged to reservations. */
   readonly reserved: Amounts;

@@ -1,6 +1,7 @@
 import { consumed, freeOn } from './books.ts';
 import {
   type Cluster,
+  isOpen,
   isWithin,
   type Job,
   type LivePod,
@@ -19,14 +20,30 @@ import { faultsOn, outranks, without } from './reference.ts';
 export const gathersOn = ({ status }: Job): readonly string[] =>
   (status.gathering?.places ?? []).map(({ agent }) => agent);
 
+/** Returns the agents of the job's unfinished preemptions whose instances have no Pod yet. */
+const preemptsOn = ({ pods }: Cluster, job: Job): readonly string[] =>
+  (job.status.preemptions ?? [])
+    .filter(isOpen)
+    .filter(({ instance }) =>
+      pods.every(
+        (pod) =>
+          pod.task?.job !== job.name ||
+          pod.instance !== instance ||
+          (pod.state !== 'starting' && pod.state !== 'running'),
+      ),
+    )
+    .map(({ agent }) => agent);
+
 /**
- * Adds the gathered holds of some jobs to the cluster. A hold takes room and quota like a task, but
- * it has no labels or ports, and it is never a victim.
+ * Adds the holds of some jobs to the cluster. A hold takes room and quota like a task, but it has no
+ * labels or ports, and it is never a victim.
  */
-function withHolds(cluster: Cluster, gatherers: readonly Job[]): Cluster {
+function withHolds(cluster: Cluster, holders: readonly Job[], holdsOn = gathersOn): Cluster {
   let state = cluster;
-  for (const job of gatherers)
-    for (const agent of cluster.agents.filter(({ name }) => gathersOn(job).includes(name))) {
+  for (const job of holders)
+    for (const node of holdsOn(job)) {
+      const agent = cluster.agents.find(({ name }) => name === node);
+      if (agent === undefined) continue;
       const before = state;
       const take = (part: (free: ReturnType<typeof freeOn>) => number) =>
         perResource((name) =>
@@ -49,6 +66,10 @@ function withHolds(cluster: Cluster, gatherers: readonly Job[]): Cluster {
     }
   return state;
 }
+
+/** Returns the cluster with the room that is held for the preemptions of all jobs. */
+export const withPreemptionHolds = (cluster: Cluster): Cluster =>
+  withHolds(cluster, cluster.jobs, (job) => preemptsOn(cluster, job));
 
 /** Whether one more task of the job fits in a guarantee that does not cover the other job too. */
 const isGuaranteed = (cluster: Cluster, job: Job, other: Job): boolean =>

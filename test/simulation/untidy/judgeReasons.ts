@@ -4,8 +4,10 @@ import {
   type Agent,
   type Cluster,
   isOpen,
+  isWithin,
   type Job,
   type Resource,
+  sum,
   waitingCount,
 } from './cluster.ts';
 import type { Finding } from './finding.ts';
@@ -35,6 +37,22 @@ const blockingBudgets = (cluster: Cluster, job: Job): readonly string[] =>
   [...waysToMakeRoom(cluster, job)].flatMap(({ victims }) => refusingBudgets(cluster, victims));
 
 const BLOCKED = /preemption is blocked by PodDisruptionBudget ([\w-]+\/[\w-]+)/;
+
+/** Returns what the Reservations of a role and its sub-roles keep on nodes that are ready. */
+const reservedFor = ({ pools, agents }: Cluster, role: string, resource: string): number =>
+  sum(pools, (pool) =>
+    isWithin(pool.role, role) && agents.some(({ name, isReady }) => name === pool.node && isReady)
+      ? pool.amounts[resource as Resource]
+      : 0,
+  );
+
+/** Whether the summary blames a limit, and omits the Reservations that count against it. */
+const omitsReservations = (cluster: Cluster, summary: string): boolean =>
+  [...summary.matchAll(/role (\S+) is at its limit: (\w+) limit/g)].some(
+    ([, role = '', resource = '']) =>
+      reservedFor(cluster, role, resource) > 0 &&
+      !summary.includes(` ${resource} for role ${role} and its sub-roles`),
+  );
 
 const GUARANTEED: Claim = {
   name: 'guaranteed to role',
@@ -67,6 +85,12 @@ const CLAIMS: readonly Claim[] = [
     name: 'at its limit',
     pattern: /role (\S+) is at its limit/,
     isTrue: (cluster, job, role) => hasFault(cluster, job, `RoleLimit:${role}`),
+  },
+  {
+    name: 'Reservations keep',
+    pattern: /Reservations \(.*?\) keep (\S+) (\S+) for role (\S+)/,
+    isTrue: (cluster, _job, ...[amount = '', resource = '', role = '']) =>
+      reservedFor(cluster, role, resource) === parseQuantity(resource, amount),
   },
   {
     name: 'limits tier',
@@ -106,6 +130,11 @@ const CLAIMS: readonly Claim[] = [
         .filter(isOpen)
         .flatMap(({ victims }) => victims)
         .some(({ uid }) => pods.some((pod) => pod.uid === uid && pod.state === 'terminating')),
+  },
+  {
+    name: 'preemption pauses',
+    pattern: /preemption pauses/,
+    isTrue: (_cluster, job) => job.isPaused === true,
   },
   GUARANTEED,
   {
@@ -172,6 +201,7 @@ function faultsOfReport(cluster: Cluster, job: Job): readonly Fault[] {
     ...falseClaims(CLAIMS_WITHOUT_VICTIMS, hypothetical, without(searched, victims), job).map(
       (fault) => `${fault} without the victims`,
     ),
+    ...(omitsReservations(cluster, present) ? ['a Reservation is not named'] : []),
     ...(isBudgetMissing ? ['the budget is not named'] : []),
   ];
   return [...kinds.map((kind) => ({ kind })), ...falseRows(held, job)];

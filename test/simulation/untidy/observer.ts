@@ -12,6 +12,7 @@ import { isEvicted } from '../guests/guestFacts.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
 import { type Amounts, type Cluster, type Job, perResource, readCluster, sum } from './cluster.ts';
 import type { Finding } from './finding.ts';
+import { Pauses } from './pauses.ts';
 import { QuotaLedger } from './quotas.ts';
 
 interface Update {
@@ -25,10 +26,12 @@ const templateOf = ({ spec }: ServiceJobObject): string =>
 
 /**
  * Follows the API server's writes, and adds to the cluster the facts that depend on their order:
- * which Quotas are in effect, which services are being updated, and which may use gathered room.
+ * which Quotas are in effect, which services are being updated, which may use gathered room, and
+ * which jobs pause their preemptions.
  */
 export class Observer {
   readonly api: FakeApiServer;
+  readonly pauses: Pauses;
   /** Called when the spec of a Quota takes effect. */
   onQuota: () => void = () => undefined;
   readonly #ledger = new QuotaLedger();
@@ -37,6 +40,7 @@ export class Observer {
 
   constructor(api: FakeApiServer) {
     this.api = api;
+    this.pauses = new Pauses(api);
     api.onCommit((commit) => {
       const { plural } = commit.ref;
       if (plural === SERVICE_JOBS.plural) this.#serviceChanged(commit);
@@ -52,7 +56,13 @@ export class Observer {
     const cluster = readCluster(this.api);
     const withHistory = (job: Job): Job => {
       const update = this.#updates.get(job.name);
-      return { ...job, ...(update && { update }), isEstablished: this.#established.has(job.name) };
+      const isEstablished = this.#established.has(job.name);
+      return {
+        ...job,
+        ...(update && { update }),
+        isEstablished,
+        isPaused: this.pauses.has(job.name),
+      };
     };
     const quotas = this.#ledger.inEffect(this.#quotas);
     return { ...cluster, quotas, jobs: cluster.jobs.map(withHistory) };

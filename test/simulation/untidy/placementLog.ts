@@ -5,6 +5,7 @@ import type { Commit } from '../../support/fakeApiServer.ts';
 import { isLaunch } from '../guests/guestJobs.ts';
 import type { Cluster, Job } from './cluster.ts';
 import type { Finding } from './finding.ts';
+import { withPreemptionHolds } from './gathered.ts';
 import { judgeBinding } from './judgeReservations.ts';
 import type { Observer } from './observer.ts';
 import { faultsOn, without } from './reference.ts';
@@ -18,13 +19,16 @@ const RULES = /^(NodeTainted|Constraint|HostPort|PodAntiAffinity|AvoidedByPods):
 const mayHaveHold = ({ tier, update, status }: Job): boolean =>
   tier === 'production' || (update ?? status.preemptions ?? status.gathering) !== undefined;
 
-/** Returns the reasons for which the Pod could not start where it is. */
-function faultsOfPod(cluster: Cluster, uid: string | undefined): readonly string[] {
+/**
+ * Returns the reasons for which the Pod could not start where it is. The hold of a preemption is
+ * not free for a guarantee, and it counts towards the guarantee of its own role.
+ */
+export function faultsOfPod(cluster: Cluster, uid: string | undefined): readonly string[] {
   const pod = cluster.pods.find((candidate) => candidate.uid === uid);
   const job = cluster.jobs.find(({ name }) => name === pod?.task?.job);
   const agent = cluster.agents.find(({ name }) => name === pod?.node);
   if (pod === undefined || job === undefined || agent === undefined) return [];
-  return faultsOn(without(cluster, [pod]), job, agent).filter(
+  return faultsOn(without(withPreemptionHolds(cluster), [pod]), job, agent).filter(
     (fault) => RULES.test(fault) || (fault.startsWith('HeldForGuarantee') && !mayHaveHold(job)),
   );
 }

@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
 import type { Quota } from '../safety/facts/quotaRules.ts';
-import type { Agent, Cluster, Job, LivePod } from './cluster.ts';
+import type { Agent, Cluster, Job, LivePod, PreemptionRecord } from './cluster.ts';
 import { judgeGathering } from './gathered.ts';
 import { judgeReasons } from './judgeReasons.ts';
 import { judgeWaiting } from './judgeWaiting.ts';
+import { faultsOfPod } from './placementLog.ts';
 import { freeRoom, legalPreemption } from './reference.ts';
 
 const agent = (name: string, more: Partial<Agent> = {}): Agent => ({
@@ -234,3 +235,35 @@ test.each<[string, number, boolean]>([
     isTrue ? [] : [expect.stringContaining(`heldBack is false: ${cause} (it has 1 × Insufficient`)],
   );
 });
+
+/** `low` starts on n1. Role `ops` is guaranteed 2 CPUs, and `holder` has preempted on n2. */
+test.each<[string, Partial<Job>, Partial<Agent>, string[]]>([
+  ['meets the guarantee of its role', { role: 'ops' }, { taints: ['gpu'] }, []],
+  ['is not free for the guarantee of another role', { role: 'db' }, {}, ['HeldForGuarantee:ops']],
+])('the hold of a preemption %s', (_name, holder, second, faults) => {
+  const preemptions = [{ phase: 'Held', agent: 'n2', instance: 0 } as PreemptionRecord];
+  const cluster: Cluster = {
+    agents: [agent('n1'), agent('n2', second)],
+    jobs: [LOW, job('holder', { ...holder, status: { preemptions } })],
+    pods: [pod(LOW, 'n1', { uid: 'new' })],
+    quotas: [quota('ops', { guarantees: { cpus: 2 } })],
+    reservations: [],
+    pools: [],
+    budgets: [],
+  };
+  expect(faultsOfPod(cluster, 'new')).toEqual(faults);
+});
+
+test.each([true, false])(
+  'a report of a pause is %s if that is what the attempts show',
+  (isPaused) => {
+    const pending = {
+      instances: 1,
+      since: '',
+      summary: 'preemption pauses until 12:00',
+      heldBack: [],
+    };
+    const findings = judgeReasons(whileGathering(job('small', { isPaused, status: { pending } })));
+    expect(findings.some(({ kind }) => kind === '"preemption pauses" is false')).toBe(!isPaused);
+  },
+);

@@ -94,7 +94,9 @@ class StoryRun {
       if (this.#stage.isWaiting() || isInMotion(cluster) || isQuotaDue) continue;
       const findings = [...ofQuotas, ...JUDGES.flatMap((judge) => judge(cluster))];
       const isSlow = this.#stage.killedMs >= startMs;
-      if (findings.length === 0 || quietMs >= (isSlow ? LONG_PATIENCE_MS : PATIENCE_MS))
+      // A job neither searches for victims nor reports what blocks them until its pause has ended.
+      const lastedMs = Math.min(quietMs, nowMs - this.#observer.pauses.endMs);
+      if (findings.length === 0 || lastedMs >= (isSlow ? LONG_PATIENCE_MS : PATIENCE_MS))
         return { cluster, findings };
     }
   }
