@@ -31,6 +31,7 @@ export const ORACLES = {
   placement: 'no task or Reservation gets an agent that a rule or a guarantee forbids',
   preemption: 'every preemption is needed, and its preemptor gets the room',
   reason: 'the reason given for a waiting task is true',
+  notices: 'a receiver is notified of each preempted task once',
   outcome: 'the last thing asked for runs, or the job says truly why not',
   availability: 'never fewer ready instances than promised',
   ports: 'every port of a ready instance is served',

@@ -29,8 +29,14 @@ export interface StoryOptions {
   readonly hasGuests?: boolean;
 }
 
+export const NOTICE_URL = 'https://notices.test/log';
 const RESTART_MS = 1000;
-const CONFIG: ConfigChanges = { ...leaseOf(7500), expectsReports: false, batchMs: 200 };
+const CONFIG: ConfigChanges = {
+  ...leaseOf(7500),
+  expectsReports: false,
+  batchMs: 200,
+  noticeWebhooks: [NOTICE_URL],
+};
 
 /** One operator whose watches never lag, so that its records are decided on the true state. */
 export class Stage {
@@ -47,6 +53,8 @@ export class Stage {
   killedMs = -Infinity;
   /** Decides how a write of the operator, such as `create pods web-0`, fails. By default none does. */
   faultOf: (what: string) => WriteFault | undefined = () => undefined;
+  /** Receives the requests to `NOTICE_URL`, and returns the HTTP status. */
+  answerOf: (body: object) => number = () => 200;
   readonly #options: StoryOptions;
   readonly #config: ConfigChanges;
   readonly #kubelets: SeededKubelets;
@@ -129,6 +137,7 @@ export class Stage {
     this.operator = createTestOperator({
       kube: sabotage(new FakeKubeClient(this.api, identity, transport), identity),
       clock,
+      webhook: { post: (_url, body) => Promise.resolve({ status: this.answerOf(body), body: '' }) },
       rng: createSeededRng(`${seed}/${identity}`),
       config: { identity, ...this.#config },
     });

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import { FAULTS } from '../simulation/planted/faults.ts';
 import { whyNotPlantable } from '../simulation/planted/plantFault.ts';
 
-/** `notices` is missing, because no seeded scenario has a receiver of notices. */
 const DECIDING_ROOMS = [
   'allocator',
   'runtime',
@@ -13,6 +12,7 @@ const DECIDING_ROOMS = [
   'reservations',
   'offers',
   'scheduler',
+  'notices',
   'jobs',
   'guests',
   'platform',

@@ -289,6 +289,22 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'untidy',
   },
   {
+    name: 'noticesCountAgain',
+    bug: 'a notice counts the preempted tasks that an earlier notice has counted',
+    file: 'notices/rules/events.ts',
+    text: 'total - (handled.preempted ?? 0)',
+    replacement: 'total',
+    scenario: 'untidy',
+  },
+  {
+    name: 'refusedNoticeIsDelivered',
+    bug: 'a notice that its receiver has refused is not sent again',
+    file: 'notices/poster.ts',
+    text: 'status >= 200 && status < 300',
+    replacement: 'status >= 200',
+    scenario: 'untidy',
+  },
+  {
     name: 'gangNeverRetries',
     bug: 'a gang that was stopped never tries again',
     file: 'jobs/gang/decideGang.ts',

@@ -11,6 +11,7 @@ import { judgeReasons } from './judgeReasons.ts';
 import { judgeReservations } from './judgeReservations.ts';
 import { judgeWaiting } from './judgeWaiting.ts';
 import { describeCluster } from './narrate.ts';
+import { NoticeLog, withReceiver } from './noticeLog.ts';
 import { Observer } from './observer.ts';
 import { PlacementLog } from './placementLog.ts';
 import { PreemptionLog } from './preemptionLog.ts';
@@ -31,8 +32,14 @@ const MAX_STEP_MS = 400_000;
 export async function runStory(story: Story, options: StoryOptions): Promise<RunResult> {
   const stage = new Stage(options);
   const run = new StoryRun(stage);
+  // The notices of guests are stored in PodSets, which come and go with their Pods.
+  const notices = options.hasGuests ? undefined : new NoticeLog(stage);
   let findings: readonly Finding[] = [];
-  for (const step of story) if (findings.length === 0) findings = await run.play(step);
+  for (const step of story) {
+    const changes = notices ? step.changes.map(withReceiver) : step.changes;
+    if (findings.length === 0) findings = await run.play({ ...step, changes });
+  }
+  if (notices && findings.length === 0) findings = await notices.close();
   return stage.close(findings);
 }
 

@@ -1,0 +1,80 @@
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { jobNameOf } from '../guests/guestJobs.ts';
+import { NOTICE_URL, type Stage } from '../stage.ts';
+import type { Change } from './changes.ts';
+import { readCluster, sum } from './cluster.ts';
+import type { Finding } from './finding.ts';
+
+// Source: docs/guide/notices.md.
+
+/** A workload sends at most one notice in 30 s, and a refused request is repeated after 5 s. */
+const DELIVERY_MS = 45_000;
+const CHECK_EVERY_MS = 1000;
+
+interface Notice {
+  readonly id: string;
+  readonly name: string;
+  readonly count: number;
+}
+
+/** Adds a receiver to a new top-level Role. It is notified about the sub-roles too. */
+export function withReceiver(change: Change): Change {
+  if (change.kind !== 'create' || change.of !== 'role') return change;
+  if ((change.spec as { path: string }).path.includes('/')) return change;
+  const notify = [{ name: 'log', url: NOTICE_URL, events: ['Preempted'] }];
+  return { ...change, spec: { ...change.spec, notify } };
+}
+
+/**
+ * Plays the receiver of all Roles, and compares the notices with the Pods that were preempted. The
+ * receiver refuses the first request, which the operator must repeat.
+ */
+export class NoticeLog {
+  readonly #stage: Stage;
+  /** The job of each Pod that was preempted, by the Pod's uid. */
+  readonly #victims = new Map<string | undefined, string | undefined>();
+  /** The notices by id. A new leader may send a notice again. */
+  readonly #notices = new Map<string, Notice>();
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+    let requests = 0;
+    stage.answerOf = (body) => {
+      requests += 1;
+      if (requests === 1) return 503;
+      for (const notice of (body as { notices: Notice[] }).notices)
+        this.#notices.set(notice.id, notice);
+      return 200;
+    };
+    stage.api.onCommit(({ ref, change }) => {
+      const { uid, annotations, deletionTimestamp } = change.object.metadata;
+      if (ref.plural === PODS.plural && deletionTimestamp && annotations?.[ANNOTATION.preemptedBy])
+        this.#victims.set(uid, jobNameOf(change.object as Pod));
+    });
+  }
+
+  /** Waits for the outstanding notices, and finds the jobs whose preempted Pods they miscount. */
+  async close(): Promise<readonly Finding[]> {
+    for (let waitedMs = 0; ; waitedMs += CHECK_EVERY_MS) {
+      const findings = this.#judge();
+      if (findings.length === 0 || waitedMs >= DELIVERY_MS) return findings;
+      await this.#stage.clock.advance(CHECK_EVERY_MS);
+    }
+  }
+
+  /** A job that was deleted sends nothing more, so only the existing jobs are judged. */
+  #judge(): readonly Finding[] {
+    return readCluster(this.#stage.api).jobs.flatMap(({ name }): Finding[] => {
+      const preempted = [...this.#victims.values()].filter((job) => job === name).length;
+      const notified = sum([...this.#notices.values()], (notice) =>
+        notice.name === name ? notice.count : 0,
+      );
+      if (notified === preempted) return [];
+      const kind = `notices count too ${notified < preempted ? 'few' : 'many'} preempted Pods`;
+      const message = `${kind}: ${name} lost ${preempted}, and its notices count ${notified}`;
+      return [{ oracle: 'notices', kind, message }];
+    });
+  }
+}
