@@ -14,6 +14,7 @@ import { delayOn } from '../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../placement/preemption/obstacle.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
+import { seenPodOf } from '../../placement/seenPod.ts';
 import { sentenceAbout } from '../../placement/vetoes.ts';
 import type { World } from '../../runtime/world.ts';
 import { isReplaced } from '../../tasks/successor.ts';
@@ -133,7 +134,7 @@ function enterWhole(
   const verdicts = requests.map((request): CheckedHold => {
     const pending = pendingGroupOf(workloads, request);
     const { replaces } = request;
-    const needs = pending ?? standInFor(workloads, request);
+    const needs = pending ?? standInFor(workloads, request, request.victims);
     const group = replaces === undefined ? needs : { ...needs, replaces };
     groups.add(group);
     // Topology spread cannot be checked yet for a starting gang. The spread depends on the members
@@ -223,7 +224,9 @@ function enterPart(
   const agent = forecast.agents.get(request.agent);
   if (agent === undefined) return { state: request.purpose.unchecked };
   const place = (resources: HoldRequest['resources']) =>
-    forecast.place(standInFor(workloads, { ...request, resources }), agent, { isWhole: false });
+    forecast.place(standInFor(workloads, { ...request, resources }, request.victims), agent, {
+      isWhole: false,
+    });
   // A hold that is usable without a check keeps the room of a task that an update replaces. The
   // role already had that room and the quota for it, so neither is checked again.
   if (request.purpose.unchecked === 'usable')
@@ -268,13 +271,17 @@ const verdictsOn = ({ gatherers }: GatheredPlaces): readonly Verdict[] =>
 
 /**
  * Returns a group for an instance that is not pending yet, as in an update or after a change of
- * leader. The group has the Pod rules of the workload's pending instances, if there are any.
+ * leader. The group has the labels and Pod rules of the workload's pending instances, or else those
+ * of the task that it replaces. So no victims are evicted for a task that cannot run beside it.
  */
 function standInFor(
   workloads: Workloads,
   { jobKey, role, resources }: Pick<HoldRequest, 'jobKey' | 'role' | 'resources'>,
+  victims: HoldRequest['victims'] = [],
 ): TaskGroup {
   const { uid = '', tier = 'preemptible', priority = 0, pending } = workloads.get(jobKey) ?? {};
-  const like = pending?.[0]?.task.group ?? { jobUid: uid, constraints: [] };
+  const old = victims.find((task) => task.jobKey === jobKey);
+  const rules = old && { placement: seenPodOf(old.pod).placement };
+  const like = pending?.[0]?.task.group ?? { jobUid: uid, constraints: [], ...rules };
   return { ...like, jobKey, role, tier, priority, resources, revocable: NO_RESOURCES };
 }
