@@ -149,15 +149,18 @@ function isRestored(facts: ServiceJobFacts, { templateHash, createdAtMs }: TaskV
 
 /**
  * An extra instance does not count against the limit of a step if it finds no room, or if it is
- * held back for an own instance that waits with the former template (see `startable`).
+ * held back for an own instance that cannot start with the former template (see `startable`).
  */
 function limitOf(
   facts: ServiceJobFacts,
   { own, pending, behind }: JobInstances,
 ): number | undefined {
   const limit = stepLimit(facts);
+  const isFormerStuck =
+    !hasWorked(facts, facts.former?.hash ?? '') ||
+    facts.nowMs - facts.pendingSinceMs >= LONG_WAIT_MS;
   const holdsExtrasBack = ({ instance, notBeforeMs }: PendingSlot): boolean =>
-    own.has(instance) && behind.has(instance) && notBeforeMs === undefined;
+    isFormerStuck && own.has(instance) && behind.has(instance) && notBeforeMs === undefined;
   if (limit === undefined || !(hasWaitedLong(facts, pending) || pending.some(holdsExtrasBack)))
     return limit;
   return (
