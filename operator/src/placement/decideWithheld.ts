@@ -8,7 +8,7 @@ import { RoleOrder } from './roleOrder.ts';
 export interface WithheldInput extends Pick<MatchInput, 'offers' | 'pending' | 'holds'> {
   /** The tasks that would start if each role used its offers in full, most urgent first. */
   readonly placements: readonly Placement[];
-  /** The allocator's shares, which include `offers`. */
+  /** The shares of the roles. The resources in `offers` already count as allocated. */
   readonly shares: ShareTree;
   readonly podSlots: { left(agent: AgentId): number };
 }

@@ -147,8 +147,8 @@ function enterWhole(
     const verdict = placeWhole(forecast, request, instance);
     if (verdict.isFree === true && instance.isPending && request.victims.length === 0)
       withFreeHold.add(request.agent);
-    // The allocator subtracts each hold from the others. If this hold kept room that is not free
-    // yet, the earlier instance could not start either, although its own room is free.
+    // Another hold on this agent already has free room. If this hold also counted room that is still
+    // in use, the agent would seem too full, and the instance of that other hold could not start.
     if (!isEmpty(deferred)) return { ...verdict, target: request, state: 'waiting', deferred };
     // A new leader cannot check an instance completely before it has read the pending tasks.
     const isUnread = workloads.get(request.jobKey)?.isPendingKnown === false;

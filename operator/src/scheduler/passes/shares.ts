@@ -33,7 +33,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { RunnableCounts } from './runnableCounts.ts';
 import { type IndexSources, standingsIn } from './standings.ts';
 
-/** Waiting tasks that do not exist yet. */
+/** Hypothetical tasks for a what-if question. They count as if they were waiting. */
 interface Imagined {
   readonly group: TaskGroup;
   readonly tasks: number;

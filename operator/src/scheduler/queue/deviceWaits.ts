@@ -14,9 +14,8 @@ import { SpreadWaits } from './spreadWaits.ts';
  */
 const WAIT = { shortestMs: 2_000, perAgentMs: 30, longestMs: 15_000 } as const;
 /**
- * A task skips an offer to wait for an agent without scarce devices. If that other agent is on
- * offer to another role or framework, the skipped offer is refused only for this short time,
- * because the other agent's room may be taken at any moment.
+ * How long a task refuses an agent with scarce devices while the agent that it prefers is on offer
+ * to someone else. The time is short, because the preferred agent may be taken at any moment.
  */
 const UNCERTAIN_MS = 100;
 
