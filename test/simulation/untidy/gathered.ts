@@ -115,16 +115,21 @@ function faultOf(cluster: Cluster, job: Job): string | undefined {
   const endsByItself = ({ task, state }: LivePod): boolean =>
     state !== 'stuck' &&
     cluster.jobs.some((owner) => owner !== job && owner.isAdhoc && owner.name === task?.job);
-  const later = without(cluster, cluster.pods.filter(endsByItself));
-  // Only the tasks in the way are awaited, so a task may still need a Pod that ends by itself.
-  const isHopeless = cluster.agents.some(
-    (agent) =>
-      gathersOn(job).includes(agent.name) &&
+  const ending = cluster.pods.filter(endsByItself);
+  const later = without(cluster, ending);
+  // Only the tasks in the way are awaited. So a task may still need a Pod that ends by itself, and
+  // the tasks on other agents may go on meeting their role's guarantee.
+  const isHopeless = cluster.agents.some((agent) => {
+    if (!gathersOn(job).includes(agent.name)) return false;
+    const inTheWay = ending.filter(({ node }) => node === agent.name);
+    return (
+      faultsOn(without(cluster, inTheWay), job, agent).length > 0 &&
       faultsOn(later, job, agent).some(
         (fault) =>
           !fault.startsWith('PodAffinity') || faultsOn(cluster, job, agent).includes(fault),
-      ),
-  );
+      )
+    );
+  });
   return isHopeless ? 'where it cannot become enough' : undefined;
 }
 

@@ -150,7 +150,11 @@ function afterPlans(cluster: Cluster, plans: readonly Plan[]): Cluster {
         pod.instance === record.instance &&
         (pod.state === 'starting' || pod.state === 'running'),
     );
-    if (job && agent && !isPlaced && fits(state, job, agent)) state = withTask(state, job, agent);
+    // A preemption that has begun to evict keeps its room, even if a guarantee comes to lack room.
+    const hasEvicted = victimsIn(cluster, record).some((pod) => pod.state === 'terminating');
+    const quotas = state.quotas.map((quota) => (hasEvicted ? { ...quota, guarantees: {} } : quota));
+    if (job && agent && !isPlaced && fits({ ...state, quotas }, job, agent))
+      state = withTask(state, job, agent);
   }
   return state;
 }
