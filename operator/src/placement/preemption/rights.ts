@@ -206,10 +206,23 @@ export class Rights {
     if (this.taker === undefined) return ruleFor(this.#group, order.standingOf(task));
     const rule = this.#ruleForClass(forecast.index.classOf(task));
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
+    if (this.#awaitsMembers(task)) return undefined;
     const { minRunMs } = this.taker.levelTo(task.role).sharing;
     // A Pod that is still being created has no timestamps, and counts as started now.
     const sinceMs = order.runsSinceMs(task) || times.nowMs;
     return minRunMs === 0 || this.#hasCome(sinceMs + minRunMs) ? rule : undefined;
+  }
+
+  /**
+   * True if the task's gang has no spare member, but has room for further members that are about to
+   * start. These count in its role's share, yet reclaiming a running member would stop the whole gang.
+   */
+  #awaitsMembers(task: TaskView): boolean {
+    const { forecast } = this.#state;
+    const taskClass = forecast.index.classOf(task);
+    if (taskClass.minCount === 1) return false;
+    const members = forecast.stayingOf(task.jobUid).length;
+    return members === taskClass.minCount && (forecast.shares?.countOf(taskClass) ?? 0) > members;
   }
 
   #ruleForClass(victim: TaskClass): PreemptionRule | undefined {
