@@ -51,7 +51,14 @@ const DELETE = { effects: ['deleteRecord'] } as const satisfies Transition;
 /** A PENDING task has no Pod, so it can be killed immediately. */
 const KILL_UNSTARTED = DELETE;
 
+/**
+ * Transitions from PREEMPTING, DRAINING and RESTARTING. They include a return to a live state: an
+ * eviction may be rejected at the last moment, and an update takes back an interrupted restart.
+ */
 const LEAVING = {
+  ASSIGNED: SAVE,
+  STARTING: SAVE,
+  RUNNING: SAVE,
   FINISHED: REPLACED,
   FAILED: { effects: ['countFailure', 'saveState', 'reschedule'] },
   KILLED: REPLACED,
@@ -60,23 +67,12 @@ const LEAVING = {
   PARTITIONED: GIVEN_UP,
 } as const satisfies Partial<Record<Target, Transition>>;
 
-/**
- * Transitions from PREEMPTING and DRAINING. They include a return to a live state, because the
- * eviction may still be rejected if the PodDisruptionBudget is used up in the meantime.
- */
-const LEAVING_FOR_OTHERS = {
-  ...LEAVING,
-  ASSIGNED: SAVE,
-  STARTING: SAVE,
-  RUNNING: SAVE,
-} as const satisfies Partial<Record<Target, Transition>>;
-
 const ENDED = { DELETED: DELETE } as const satisfies Partial<Record<Target, Transition>>;
 
 /**
  * The allowed transitions of every state, with their side effects. Every other transition is
  * illegal.
- * Source: Aurora `TaskStateMachine.java`; Mezzo adds the return from PREEMPTING and DRAINING.
+ * Source: Aurora `TaskStateMachine.java`; Mezzo adds the return to a live state in `LEAVING`.
  */
 export const TASK_LIFECYCLE = {
   INIT: { PENDING: SAVE, THROTTLED: SAVE },
@@ -129,9 +125,9 @@ export const TASK_LIFECYCLE = {
     PREEMPTING: GIVEN_UP_FROM_PARTITION,
     KILLING: { effects: ['saveState', 'killTask'], becomes: 'LOST' },
   },
-  PREEMPTING: LEAVING_FOR_OTHERS,
+  PREEMPTING: LEAVING,
   RESTARTING: LEAVING,
-  DRAINING: LEAVING_FOR_OTHERS,
+  DRAINING: LEAVING,
   KILLING: {
     FINISHED: SAVE,
     FAILED: SAVE,
