@@ -51,6 +51,7 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   'task.mezzo.dev/': of('forged'),
   'app.kubernetes.io/managed-by': of('mezzo'),
   'cluster-autoscaler.kubernetes.io/safe-to-evict': of('false'),
+  'controller-revision-hash': of('forged'),
   'karpenter.sh/do-not-disrupt': of('true'),
   'kubectl.kubernetes.io/default-container': of('none'),
   'kubernetes.io/change-cause': of('forged'),
