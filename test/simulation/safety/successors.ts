@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../../common/model/labels.ts';
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
 import { podKey } from '../podFacts.ts';
@@ -16,6 +16,9 @@ const PATIENCE_MS = 20_000;
 
 /** A framework is warned this long before one of its tasks is reclaimed. */
 const WARNING_MS = 30_000;
+
+/** A fault can make one stop useless. A second useless stop without an edit is a wrong prediction. */
+const FUTILE_STOPS = 2;
 
 /** A running instance that an update has stopped, and that has no successor yet. */
 interface Gap {
@@ -35,7 +38,7 @@ export function successors(books: Books): Check {
   const { facts } = books;
   const gaps = new Set<Gap>();
   return {
-    onPod(change) {
+    *onPod(change) {
       const { before, after } = change;
       const job = after.owner ?? '';
       const wasReady = before?.pod.status?.conditions?.some(
@@ -43,8 +46,12 @@ export function successors(books: Books): Check {
       );
       if (isStop(change) && stopIntent(after) === 'restart' && wasReady && facts.jobs.has(job))
         gaps.add({ job, old: after, stoppedMs: facts.nowMs });
+      if (before === undefined && facts.jobs.has(job) && countStops(facts, after) >= FUTILE_STOPS)
+        yield {
+          kind: 'an update stops an instance in vain again and again',
+          message: `${podKey(after.pod)} has the template with which its instance was stopped ${FUTILE_STOPS} times`,
+        };
       for (const gap of gaps) if (gap.job === job && isClosed(facts, gap)) gaps.delete(gap);
-      return [];
     },
 
     *overdue() {
@@ -65,6 +72,17 @@ export function successors(books: Books): Check {
 
     isWaiting: () => gaps.size > 0,
   };
+}
+
+/** Counts how often an update has stopped this instance with this template since the last edit. */
+function countStops(facts: Facts, record: PodRecord): number {
+  const editedMs = facts.edits.at(-1)?.atMs ?? 0;
+  const templateOf = ({ pod }: PodRecord) => pod.metadata.labels?.[LABEL.templateHash];
+  return facts
+    .podsOf(record.owner ?? '')
+    .filter((other) => stopIntent(other) === 'restart' && (other.stopped?.atMs ?? 0) >= editedMs)
+    .filter((other) => instanceOf(other) === instanceOf(record))
+    .filter((other) => templateOf(other) === templateOf(record)).length;
 }
 
 /** Whether the instance has a new Pod, or the job has all its instances without it. */
