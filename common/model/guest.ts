@@ -30,6 +30,9 @@ export const ADMITTED_AS = 'mezzo.dev/admitted-as';
 /** The annotation by which an administrator lets a guest pass its role's limits, with the value `true`. */
 export const ABOVE_LIMIT = 'mezzo.dev/above-limit';
 
+/** The annotation of a Job's Pod that Mezzo is about to evict: when the Job stopped counting it. */
+export const UNTRACKED_AT = 'mezzo.dev/untracked-at';
+
 /** The `instance` of a guest that has no number, because Mezzo did not place it. */
 export const NO_INSTANCE = -1;
 
@@ -55,6 +58,7 @@ export interface GuestGang {
 export interface Guest {
   readonly role: RolePath;
   readonly tier: Tier;
+  /** Its own setting, or else the value of its PriorityClass, which may be negative. */
   readonly priority: number;
   readonly owner: GuestOwner;
   /** The name of its PodSet. */

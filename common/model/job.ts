@@ -59,8 +59,13 @@ export interface TaskGroup {
   readonly placement?: PodPlacement;
   /** True if Mezzo writes the Pods, which it does for Linux only. */
   readonly needsLinux?: boolean;
-  /** True if the group stands for an offer to a framework. It stops no task by tier or priority. */
+  /**
+   * True if the group stops no task by tier or priority. That holds for an offer to a framework, and
+   * for a guest that is production only because nothing would replace it.
+   */
   readonly onlyReclaims?: boolean;
+  /** Set if the group stops no task at all. The text says why, and follows the word "but". */
+  readonly neverPreempts?: string;
   /** Set for the successor of one task that an update stops. */
   readonly replaces?: Replaced | undefined;
   /** Set if `minCount` tasks must be live together. Finished instances are already subtracted. */

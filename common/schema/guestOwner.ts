@@ -2,7 +2,7 @@ import { type GuestOwner, UNOWNED } from '../model/guest.ts';
 import type { OwnerReference } from '../ports/kubeApi.ts';
 import type { Pod } from './kubeObjects.ts';
 
-export const controllerOf = ({ metadata }: Pod): OwnerReference | undefined =>
+export const controllerOf = ({ metadata }: Pick<Pod, 'metadata'>): OwnerReference | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller === true);
 
 /** The label that distinguishes runs of a Spark application. */

@@ -68,6 +68,9 @@ export const DISRUPTION_BUDGETS = grouped(
   true,
 );
 export const BATCH_JOBS = grouped('batch', 'jobs', 'Job', true);
+export const DEPLOYMENTS = grouped('apps', 'deployments', 'Deployment', true);
+export const REPLICA_SETS = grouped('apps', 'replicasets', 'ReplicaSet', true);
+export const STATEFUL_SETS = grouped('apps', 'statefulsets', 'StatefulSet', true);
 export const CONTROLLER_REVISIONS = grouped(
   'apps',
   'controllerrevisions',

@@ -185,6 +185,7 @@ export interface Pod extends KubeObject {
     readonly securityContext?: { readonly [field: string]: unknown };
     readonly priority?: number;
     readonly priorityClassName?: string;
+    readonly preemptionPolicy?: string;
     readonly volumes?: readonly PodVolume[];
     readonly hostname?: string;
     readonly subdomain?: string;

@@ -228,9 +228,7 @@ export const STEPS: readonly Step[] = [
   }),
   // The files `seeds.test.ts` run up to 200 seeds of each scenario but `faults`, from 0.
   seeds('short', 'all', 200, 10),
-  seeds('long', 'all', 210, 21),
-  // Seed 231 is known to fail: see test/simulation/guests/README.md.
-  seeds('long', 'all', 232, 8),
+  seeds('long', 'all', 210, 30),
   seeds('long', 'faults', 0, 200),
   {
     tier: 'simulation',

@@ -33,12 +33,15 @@ const PodSetSpec = z
 export const MAX_STORED_SUCCESSORS = 100;
 
 export const SuccessorRecord = z.object({
-  pod: text(253, 'Name of the deleted Pod, which its successor gets too.'),
-  instance: count('Ordinal of the Pod.'),
-  revision: text(253, 'Revision of the StatefulSet that the deleted Pod ran.').optional(),
+  pod: text(253, 'Name of the old Pod.'),
+  uid: text(253, 'Uid of the old Pod.').optional(),
+  instance: count(
+    'Number by which the room is held. In a StatefulSet it is the ordinal of the Pod.',
+  ),
+  revision: text(253, 'Revision of its owner that the old Pod ran.').optional(),
   agent: text(253, 'Agent on which room is held.'),
-  resources: ResourceAmounts.describe('Resources of the deleted Pod.'),
-  revocable: ResourceAmounts.describe('Revocable resources of the deleted Pod.'),
+  resources: ResourceAmounts.describe('Resources of the old Pod.'),
+  revocable: ResourceAmounts.describe('Revocable resources of the old Pod.'),
 });
 
 const PodSetStatus = StatusBase.extend({
@@ -55,7 +58,7 @@ const PodSetStatus = StatusBase.extend({
     .optional()
     .meta(
       kube({
-        description: 'Room that is held for the successors of deleted Pods of a StatefulSet.',
+        description: 'Room that is held for the successors of Pods that their owner replaces.',
         list: 'atomic',
       }),
     ),

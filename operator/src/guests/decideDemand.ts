@@ -5,11 +5,14 @@ import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideC
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
 import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
+import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import type { GuestGangPlan } from './decideGuestGang.ts';
+import type { SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
 import { guestGangExcess, podExcess } from './rules/excess.ts';
 import type { GuestPod } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
+import { readSettings } from './rules/settings.ts';
 
 /** A gated Pod that may be placed. For an expected member, `pod` is the head of the gang. */
 export interface GuestDemand extends Demand {
@@ -19,6 +22,7 @@ export interface GuestDemand extends Demand {
 export interface DemandFacts extends Pick<Tickets, 'tickets' | 'unused'> {
   readonly promised: TicketFacts['promised'];
   readonly gang: GuestGangPlan | undefined;
+  readonly succession: SuccessionPlan;
   /** By shape. */
   readonly claims: ReadonlyMap<string, ClaimsVerdict | undefined>;
   readonly policy: JobPolicy;
@@ -40,7 +44,8 @@ export const PENDING = 'Pending';
  */
 export function decideDemand(facts: DemandFacts): PodSetDemand {
   const { gang, policy } = facts;
-  const { pending, blocked } = ofSinglePods(facts);
+  const { pending: single, blocked } = ofSinglePods(facts);
+  const pending = withExtraPods(single, facts.succession);
   if (gang === undefined) return { pending, blocked };
   const blockAll = (fault: JobFault): PodSetDemand => ({
     pending: [],
@@ -56,7 +61,8 @@ export function decideDemand(facts: DemandFacts): PodSetDemand {
     members.map(({ task }) => task),
     policy,
   );
-  return excess === undefined ? { pending: members, blocked } : blockAll(excess);
+  const fault = excess ?? missingMembers(gang);
+  return fault === undefined ? { pending: members, blocked } : blockAll(fault);
 }
 
 function ofSinglePods({ tickets, gang, claims, policy }: DemandFacts): PodSetDemand {
@@ -80,10 +86,50 @@ function ofSinglePods({ tickets, gang, claims, policy }: DemandFacts): PodSetDem
   return { pending, blocked };
 }
 
+/**
+ * A rollout creates more Pods than its Deployment has replicas. These extra Pods use free room, but
+ * preempt nothing if they will get the room of old Pods anyway.
+ */
+function withExtraPods(
+  pending: readonly GuestDemand[],
+  { rollout, own }: SuccessionPlan,
+): readonly GuestDemand[] {
+  if (rollout === undefined) return pending;
+  const held = new Set(own.map(({ instance }) => instance));
+  const extra = pending.filter(({ task }) => !held.has(task.instance)).slice(rollout.missing);
+  const neverPreempts = 'the rollout of its Deployment uses the room of its old Pods instead';
+  const groups = new Map(
+    [...Map.groupBy(extra, ({ task }) => task.group)]
+      .filter(([, [first]]) => first !== undefined && rollout.predecessorsOf(first.pod).length > 0)
+      .map(([group]) => [group, { ...group, neverPreempts }]),
+  );
+  const isExtra = new Set(extra);
+  return pending.map((demand) => {
+    const group = isExtra.has(demand) ? groups.get(demand.task.group) : undefined;
+    return group === undefined ? demand : { ...demand, task: { ...demand.task, group } };
+  });
+}
+
+/**
+ * An owner that creates all its Pods at once would have created the missing members by now, if it
+ * could. A gang that has a name may still get members from other owners.
+ */
+function missingMembers({ head, gang, expected }: GuestGangPlan): JobFault | undefined {
+  const { owner } = head.guest;
+  const isOwnGang = readSettings(head).gangName === undefined;
+  if (expected === 0 || !isOwnGang || !ownerKindOf(owner).createsAllAtOnce) return undefined;
+  const size = gang?.minCount ?? 0;
+  return {
+    reason: PENDING,
+    message: `its gang needs ${size} Pods, and ${owner.kind} ${owner.name} has created ${size - expected}; if it wants ${size}, look for FailedCreate in the events of the namespace, as when a ResourceQuota refuses the others`,
+  };
+}
+
 /** Returns why no member of the gang may start. */
 function whyGangWaits(gang: GuestGangPlan, { pending, blocked }: PodSetDemand): string | undefined {
   if (gang.unbound !== undefined)
     return `its gang waits for member ${gang.unbound.metadata.name}, for which kube-scheduler finds no node`;
+  if (gang.isPreempted) return 'its gang is being preempted, and then waits as a whole';
   if (gang.incomplete?.isStopping) return 'its gang is being stopped, and then waits as a whole';
   const [first] = blocked;
   const isShort = pending.length + gang.expected < (gang.gang?.minCount ?? 0);

@@ -41,7 +41,12 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   const isManaged = isGated || admitted !== undefined || (facts.admits && !isSystemPod(pod));
   if (!isManaged && !facts.admits && facts.namespaceRole === undefined) return undefined;
   const settings = readSettings(pod);
-  const { role, tier, priority, fault } = admitted
+  const {
+    role,
+    tier,
+    priority: own,
+    fault,
+  } = admitted
     ? {
         ...admitted,
         role: decidePayer(rolePath(admitted.role), payerFacts(pod, facts)),
@@ -52,13 +57,16 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     controllerOf(pod) === undefined
       ? tier !== 'production'
       : !facts.hasOwnNode || tier === 'revocable';
+  const priority = own === 0 && isManaged && !fault ? classPriorityOf(pod, settings) : own;
+  // A rollout may change the PriorityClass, and its Pods must still take each other's place.
+  const terms = { role, tier, priority: controllerOf(pod) === undefined ? priority : own };
   const joinsGang = isGated || admitted?.set.startsWith(GANG_PREFIX) === true;
   return {
     role,
     tier,
     priority,
     owner: guestOwnerOf(pod),
-    set: admitted?.set ?? setNameOf(pod, { role, tier, priority }, gangOf(pod, settings, facts)),
+    set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
     instance: admitted?.instance ?? ordinalOf(pod) ?? NO_INSTANCE,
     isGated,
     releasedAtMs: admitted && parseTime(admitted.at),
@@ -69,6 +77,10 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     fault,
   };
 }
+
+/** Mezzo's own setting takes precedence, even if it is 0. */
+const classPriorityOf = ({ spec }: Pod, settings: Settings): number =>
+  settings.priority === undefined ? (spec.priority ?? 0) : 0;
 
 const payerFacts = ({ metadata }: Pod, { roles, namespaceRole }: GuestFacts): PayerFacts => ({
   roles: roles(),

@@ -1,6 +1,7 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { DEFAULT_GANG_TIMEOUT_SECONDS } from '../../../common/schema/crd/gang.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Budgets } from '../placement/preemption/budgets.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -21,6 +22,10 @@ export interface GuestGangFacts {
   readonly incompleteSinceMs: number | undefined;
   /** The number of members without a released Pod whose room is held or being made. */
   readonly promised: number;
+  /** The old Pods whose room is held for their successors. */
+  readonly vacated: readonly Pick<Pod, 'metadata'>[];
+  /** Returns the uids of the victims of all unfinished preemptions. */
+  readonly victims: () => ReadonlySet<string | undefined>;
   readonly budgets: () => Pick<Budgets, 'limitOf'>;
   readonly leadsSinceMs: number;
   readonly nowMs: number;
@@ -39,6 +44,8 @@ export interface GuestGangPlan {
   readonly holdUntilMs: number;
   /** A released member for which kube-scheduler finds no node. */
   readonly unbound?: GuestPod | undefined;
+  /** True if preemptions are about to take the gang below its minimum. */
+  readonly isPreempted?: boolean;
   readonly incomplete?: Incomplete | undefined;
 }
 
@@ -74,13 +81,17 @@ export function decideGuestGang(facts: GuestGangFacts): GuestGangPlan | undefine
   };
   if (isForming || plan.gang === undefined) return plan;
   const placed = staying.filter((pod) => !isUnschedulable(pod));
-  if (placed.length >= minCount) return plan;
+  const victims = facts.victims();
+  const spared = placed.filter(({ metadata }) => !victims.has(metadata.uid));
+  if (spared.length >= minCount) return plan;
+  if (spared.length < placed.length) return { ...plan, isPreempted: true };
   const unbound = staying.find(isUnschedulable);
   // A member that its controller replaces leaves its room to the successor.
-  const replaced = members.leaving.filter(
-    (pod) => !disruptionTargetOf(pod) && !isStuckTerminating(pod, nowMs),
-  );
-  const isCovered = placed.length + facts.promised + replaced.length >= minCount;
+  const replaced = members.leaving.filter((pod) => !disruptionTargetOf(pod));
+  const coming = new Set([...replaced, ...facts.vacated].map(({ metadata }) => metadata.name));
+  for (const pod of members.leaving)
+    if (isStuckTerminating(pod, nowMs)) coming.delete(pod.metadata.name);
+  const isCovered = placed.length + facts.promised + coming.size >= minCount;
   if (isCovered || (gated.length === 0 && unbound === undefined)) return { ...plan, unbound };
   return { ...plan, unbound, incomplete: decideIncomplete(facts, placed, timeoutMs) };
 }

@@ -20,6 +20,10 @@ export interface TicketFacts {
   readonly former: ReadonlyMap<string, Ticket>;
   /** The numbers for which stored records hold room, each with its Pod's name if that is stored. */
   readonly promised: ReadonlyMap<number, string | undefined>;
+  /** The numbers by which the room of old Pods is held for their successors. */
+  readonly vacancies: readonly number[];
+  /** The uids of the Pods that are being released. They keep their numbers. */
+  readonly releasing: ReadonlySet<string | undefined>;
   /** The `sinceMs` of Pods that were deleted while they waited, oldest first. */
   readonly vacated: readonly number[];
   readonly nowMs: number;
@@ -37,7 +41,8 @@ export interface Tickets {
  * Numbers the gated Pods of a PodSet. Held room and the place in the queue belong to the set, so a
  * new Pod takes those of a Pod that was deleted or only expected, and a new leader needs no memory.
  */
-export function decideTickets({ members, former, promised, vacated, nowMs }: TicketFacts): Tickets {
+export function decideTickets(facts: TicketFacts): Tickets {
+  const { members, former, promised, vacated, nowMs } = facts;
   const used = new Set([...members.staying, ...members.leaving].map(({ guest }) => guest.instance));
   const byName = new Map(Array.from(promised, ([instance, name]) => [name, instance]));
   const [kept, added]: [Ticket[], Ticket[]] = [[], []];
@@ -59,9 +64,24 @@ export function decideTickets({ members, former, promised, vacated, nowMs }: Tic
   const unused = unusedNumbers(used, promised);
   const numbered = (ticket: Ticket): Ticket =>
     ticket.instance === NO_INSTANCE ? { ...ticket, instance: unused.next().value } : ticket;
-  const queue = [...kept, ...heirs].sort(byAge).map(numbered);
+  const queue = inVacancies([...kept, ...heirs].sort(byAge), facts).map(numbered);
   const tickets = new Map(queue.map((ticket) => [ticket.pod.metadata.uid ?? '', ticket]));
   return { tickets, vacated: vacated.slice(heirs.length), unused };
+}
+
+/** Gives the room of old Pods to the first Pods in the queue for which no room is held yet. */
+function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Ticket[] {
+  const { vacancies, promised, releasing } = facts;
+  if (vacancies.length === 0) return queue;
+  const [held, taken] = [new Set(vacancies), new Set(queue.map(({ instance }) => instance))];
+  const open = vacancies.filter((instance) => !taken.has(instance));
+  return queue.map((ticket) => {
+    const { pod, instance } = ticket;
+    const hasOrdinal = pod.guest.instance !== NO_INSTANCE;
+    const hasRoom = held.has(instance) || promised.has(instance) || releasing.has(pod.metadata.uid);
+    if (hasOrdinal || hasRoom || pod.guest.fault !== undefined) return ticket;
+    return { ...ticket, instance: open.shift() ?? instance };
+  });
 }
 
 const byAge = (left: Ticket, right: Ticket): number =>

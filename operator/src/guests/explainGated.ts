@@ -106,7 +106,7 @@ function explainShape(
   const message = [
     summary,
     ...notesOn(queue, sources.nowMs),
-    ...(fits ? [] : rolloutNote(world, pod)),
+    ...(fits || group.neverPreempts ? [] : rolloutNote(world, pod)),
   ]
     .join('; ')
     .slice(0, MAX_SUMMARY);

@@ -17,7 +17,7 @@ import { isSpecChange } from '../runtime/controller.ts';
 import { cacheKey } from '../runtime/objectIndex.ts';
 import type { World } from '../runtime/world.ts';
 import { roleLabel } from '../tasks/buildTaskPod.ts';
-import { disruptionTargetOf } from '../tasks/endCause.ts';
+import { leavesRoom } from '../tasks/ownerKinds.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
 import { decideGuest } from './decideGuest.ts';
 import { ordinalOf, parentNameOf } from './rules/owners.ts';
@@ -114,14 +114,13 @@ const OF_RELEASED = [...OF_COUNTED, ADMITTED_AS, ANNOTATION.agent, ANNOTATION.re
  * Pod that its StatefulSet deletes is marked as restarting, so that its place is kept.
  */
 function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
-  const { annotations = {}, deletionTimestamp } = pod.metadata;
+  const { annotations = {} } = pod.metadata;
   const ungated = guest.releasedAtMs === undefined ? OF_COUNTED : OF_RELEASED;
   const valid = guest.isGated ? OF_GATED : ungated;
   const kept = Object.entries(annotations).filter(
     ([key]) => !OF_TASKS.has(key) || valid.includes(key),
   );
-  const isReplaced = deletionTimestamp !== undefined && disruptionTargetOf(pod) === undefined;
-  if (isReplaced && guest.isEvictable && ordinalOf(pod) !== undefined)
+  if (ordinalOf(pod) !== undefined && leavesRoom({ ...pod, guest }))
     kept.push([ANNOTATION.intent, 'restart']);
   return Object.fromEntries(kept);
 }

@@ -12,6 +12,8 @@ import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
 import { nominate } from '../tasks/handOver.ts';
+import { trackAgain, trackedAgainAtMs } from '../tasks/jobTracking.ts';
+import { leavesRoom } from '../tasks/ownerKinds.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { FIRST_REPORT_MS } from './explainGated.ts';
@@ -29,9 +31,12 @@ import { keyOfPodSet } from './podSetWorkloads.ts';
 import { isRefusal } from './refusals.ts';
 import { isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
+import { ownerKeyOfPod } from './shownJob.ts';
+import { type RolloutOptions, StuckRollouts } from './stuckRollouts.ts';
 
 type Options = QueueOptions &
-  ReportOptions & {
+  ReportOptions &
+  RolloutOptions & {
     readonly log: Logger;
     readonly metrics: Pick<Metrics, 'gatedPodDeleted'>;
     readonly successors: Pick<SuccessorHolds, 'storedFor'>;
@@ -43,6 +48,8 @@ const REFRESH_MS = { min: FIRST_REPORT_MS, max: 5_000 };
 const REFRESH_MS_PER_SET = 20;
 /** A reconcile reads every Pod of the set, so a large set rests 1 ms per Pod in between. */
 const REST = { fromPods: 20, longestMs: 750 };
+/** The interval at which an owner is read while room is held for its next Pod. */
+const OWNER_CHECK_MS = 2_000;
 const MAX_SETS = 10_000;
 
 /** Queues the gated Pods of each PodSet, reports why they wait, and keeps the PodSet's object. */
@@ -52,6 +59,7 @@ export class PodSetController implements Controller {
   readonly #options: Options;
   readonly #queues: PodSetQueues;
   readonly #reports: PodSetReports;
+  readonly #rollouts: StuckRollouts;
   readonly #justReported: ExpiringCache<true>;
 
   constructor(options: Options) {
@@ -59,6 +67,7 @@ export class PodSetController implements Controller {
     this.#options = options;
     this.#queues = new PodSetQueues(options);
     this.#reports = new PodSetReports(options);
+    this.#rollouts = new StuckRollouts(options);
     this.#justReported = new ExpiringCache(clock, MAX_SETS);
     this.watches = [
       watch(world.pods, (event) => this.#see(event)),
@@ -69,7 +78,13 @@ export class PodSetController implements Controller {
 
   async reconcile(key: string): Promise<WorkResult> {
     const queue = await this.#queues.update(key);
-    const steps = [this.#clearNominations, this.#report, this.#stopIncomplete];
+    const steps = [
+      this.#clearNominations,
+      this.#trackAgain,
+      this.#rollouts.makeRoom,
+      this.#report,
+      this.#stopIncomplete,
+    ];
     // A refused write must not put the set into a back-off, in which its reasons would grow old.
     const hasFailed = await tryEach(steps, (step) => step(queue)).catch((error: unknown) => {
       if (!isKubeError(error, 'forbidden', 'invalid', 'notFound', 'undecided')) throw error;
@@ -102,7 +117,16 @@ export class PodSetController implements Controller {
       }
     }
     if (!isDeleted && before.guest?.isGated) this.#reports.reportGateRemoved(pod);
-    return [...new Set([...podSetKeysOf(before), ...podSetKeysOf(pod)])];
+    // The successor may be in another PodSet, which must then take the room over.
+    const isVacancy = leavesRoom(pod) && !leavesRoom(before);
+    const related = isVacancy
+      ? this.#options.world.pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? '')
+      : [];
+    return [
+      ...new Set(
+        [before, pod, ...related.filter(({ guest }) => guest?.isGated)].flatMap(podSetKeysOf),
+      ),
+    ];
   }
 
   readonly #clearNominations = async ({ members }: PodSetQueue): Promise<void> => {
@@ -115,6 +139,15 @@ export class PodSetController implements Controller {
       if (!isReleasing && world.pods.get(pod.metadata) === pod)
         await nominate(kube, pod, undefined);
     });
+  };
+
+  /** Lets a Job count those of its Pods again whose eviction was interrupted. */
+  readonly #trackAgain = async ({ members }: PodSetQueue): Promise<void> => {
+    const { kube, clock } = this.#options;
+    const due = [...members.staying, ...members.ended].filter(
+      (pod) => (trackedAgainAtMs(pod) ?? Number.POSITIVE_INFINITY) <= clock.nowMs(),
+    );
+    await tryEach(due, (pod) => trackAgain(kube, pod));
   };
 
   readonly #report = async (queue: PodSetQueue): Promise<void> => {
@@ -168,8 +201,8 @@ export class PodSetController implements Controller {
     });
   };
 
-  #nextCheckMs({ key, tickets, pending, gang }: PodSetQueue): number {
-    const { world, clock } = this.#options;
+  #nextCheckMs({ key, members, tickets, pending, gang }: PodSetQueue): number {
+    const { world, clock, successors } = this.#options;
     const nowMs = clock.nowMs();
     const stored = world.podSets.get(parseJobKey(key));
     const newestMs = [...tickets.values()].reduce((last, { seenMs }) => Math.max(last, seenMs), 0);
@@ -178,8 +211,10 @@ export class PodSetController implements Controller {
       tickets.size > 0 && nowMs + Math.min((nowMs - newestMs) / 4, longestMs),
       pending.length > 0 && gang !== undefined && gang.holdUntilMs > nowMs && gang.holdUntilMs,
       gang?.incomplete !== undefined && gang.incomplete.untilMs > nowMs && gang.incomplete.untilMs,
-      // No event reports that the hold of a successor has expired.
+      // No event reports that the hold of a successor has expired, or that its owner has changed.
+      successors.storedFor(key) !== undefined && nowMs + OWNER_CHECK_MS,
       stored?.status?.successors !== undefined && nowMs + longestMs,
+      ...[...members.staying, ...members.ended].flatMap((pod) => trackedAgainAtMs(pod) ?? []),
       tickets.size === 0 && stored !== undefined && neededUntilMs(stored.status ?? {}),
     ];
     return Math.max(REFRESH_MS.min, Math.min(...times.filter((ms) => ms !== false)) - nowMs);

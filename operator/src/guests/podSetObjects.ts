@@ -18,7 +18,7 @@ const CREATION_MS = 10_000;
 export function newPodSet(key: string, { guest }: GuestPod): PodSetObject {
   const { namespace, name } = parseJobKey(key);
   const { owner, role, tier, priority } = guest;
-  const spec = { owner, role, tier, priority };
+  const spec = { owner, role, tier, priority: Math.max(0, priority) };
   return { apiVersion: API_VERSION, kind: POD_SETS.kind, metadata: { namespace, name }, spec };
 }
 

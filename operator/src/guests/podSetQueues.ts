@@ -1,6 +1,6 @@
 import { parseJobKey } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
 import { gatherClaims, usersOf } from '../jobs/claims/gatherClaims.ts';
@@ -8,30 +8,37 @@ import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import type { RevisionSpec } from '../jobs/shared/revision.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { tryEach } from '../runtime/tryEach.ts';
-import type { World } from '../runtime/world.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { podNameOf } from '../scheduler/records/decidePause.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
+import type { Workloads } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { decideDemand, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangPlan } from './decideGuestGang.ts';
+import type { SuccessionPlan } from './decideSuccession.ts';
 import { decideTickets, type Tickets } from './decideTickets.ts';
 import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
 import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
 import { isService, needsOf } from './rules/needs.ts';
+import { applySuccession, gatherOwner, type SuccessionOptions } from './successions.ts';
 
-export interface QueueOptions {
-  readonly world: World;
-  readonly kube: KubeApi;
+export interface QueueOptions extends SuccessionOptions {
   readonly clock: Clock;
   readonly workloads: PodSetWorkloads;
+  /** The workloads of all kinds that have an unfinished preemption. */
+  readonly preempting: Workloads['preempting'];
+  /** Returns the Pods that are being created or released. */
+  readonly coming: () => readonly Pod[];
   readonly scheduler: Pick<WorkloadScheduler, 'sync'>;
 }
 
 /** The Pods of a PodSet, and what the gated ones wait for. */
-export interface PodSetQueue extends PodSetDemand, Pick<Tickets, 'tickets'> {
+export interface PodSetQueue
+  extends PodSetDemand,
+    Pick<Tickets, 'tickets'>,
+    Pick<SuccessionPlan, 'rollout'> {
   readonly key: string;
   readonly members: Members;
   readonly gang: GuestGangPlan | undefined;
@@ -69,34 +76,55 @@ export class PodSetQueues {
   }
 
   async update(key: string): Promise<PodSetQueue> {
-    const { world, clock, workloads, scheduler } = this.#options;
+    const { world, clock, workloads, scheduler, coming } = this.#options;
+    const owner = await gatherOwner(this.#options, key);
     const members = membersAmong(world.pods.byIndex('podSet', key));
     const claims = await this.#claimsOf(key, members);
     const nowMs = clock.nowMs();
     const status = workloads.objectOf(key)?.status ?? {};
     const promised = promisedIn(status);
+    const succession = applySuccession(this.#options, key, owner);
     const former = this.#tickets.get(key) ?? new Map();
     const places = this.#vacated.get(key)?.sort((left, right) => left - right) ?? [];
     const { tickets, vacated, unused } = decideTickets({
       members,
       former,
       promised,
+      vacancies: succession.own.map(({ instance }) => instance),
+      releasing: new Set(
+        succession.own.length === 0 ? [] : coming().map(({ metadata }) => metadata.uid),
+      ),
       vacated: places,
       nowMs,
     });
     places.splice(0, places.length - vacated.length);
     if (tickets.size === 0) this.#tickets.delete(key);
     else this.#tickets.set(key, tickets);
-    const gang = this.#gangOf(members, status, nowMs);
+    const gang = this.#gangOf(members, status, succession);
     const policy = gatherJobPolicy(world);
-    const demand = decideDemand({ tickets, unused, promised, gang, claims, policy, nowMs });
-    const queue = { ...demand, key, members, gang, tickets };
+    const demand = decideDemand({
+      tickets,
+      unused,
+      promised,
+      gang,
+      succession,
+      claims,
+      policy,
+      nowMs,
+    });
+    const queue = { ...demand, key, members, gang, tickets, rollout: succession.rollout };
     workloads.set(key, this.#viewOf(queue));
     scheduler.sync(key);
     return queue;
   }
 
-  #gangOf(members: Members, { gang, gathering, preemptions }: PodSetStatus, nowMs: number) {
+  #gangOf(
+    members: Members,
+    { gang, gathering, preemptions }: PodSetStatus,
+    { own }: SuccessionPlan,
+  ) {
+    const { world, clock, preempting } = this.#options;
+    const nowMs = clock.nowMs();
     const certain = promisedIn({
       preemptions,
       gathering: gathering?.phase === 'Starting' ? gathering : undefined,
@@ -107,7 +135,14 @@ export class PodSetQueues {
       members,
       incompleteSinceMs: timeOf(gang?.incompleteSince),
       promised: certain.size,
-      budgets: () => new Budgets(this.#options.world.budgets.list(), new Map()),
+      vacated: own.flatMap(({ old, isRoomless }) => (isRoomless ? [] : old.pod)),
+      victims: () =>
+        new Set(
+          preempting()
+            .flatMap(({ records }) => records.preemptions.filter(isOpen))
+            .flatMap(({ victims }) => victims.map(({ uid }) => uid)),
+        ),
+      budgets: () => new Budgets(world.budgets.list(), new Map()),
       leadsSinceMs: this.#firstUpdateMs,
       nowMs,
     });

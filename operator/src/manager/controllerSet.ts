@@ -352,6 +352,7 @@ const guestControllers = (
   new PodSetController({
     ...options,
     workloads: podSets,
+    preempting: () => workloads.preempting(),
     scheduler: parts.scheduler,
     preemption: parts.preemption,
     successors: parts.holds.successors,

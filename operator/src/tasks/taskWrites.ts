@@ -11,6 +11,7 @@ import { hasLeft } from './discovery.ts';
 import { disruptionOf } from './endCause.ts';
 import { type EvictionApi, evictPod } from './evictPod.ts';
 import { jobOfPod } from './jobOfPod.ts';
+import { trackAgain, untrack } from './jobTracking.ts';
 import { programEndOf } from './program.ts';
 import type { Intent } from './rules/podState.ts';
 import { DELETED_BY_OTHERS, type TaskView } from './taskView.ts';
@@ -149,21 +150,24 @@ async function evictTask(
   }
 }
 
-/** Evicts a guest. Nothing is written to its Pod, and it is never deleted. */
+/** Evicts a guest. It is never deleted, and its Job does not count the eviction as a failure. */
 async function evictGuest(
-  kube: EvictionApi,
+  kube: EvictionApi & Pick<KubeApi, 'patch'>,
   task: TaskView,
   order: KillTaskOrder,
 ): Promise<KillOutcome> {
   const message = await evictionRefusal(kube, task);
   if (message !== undefined) return { kind: 'blocked', message };
   await order.onAllowed?.();
+  let { pod } = task;
   try {
-    const { resourceVersion: _version, ...options } = deletionOf(task.pod, order);
-    await kube.evict(keyOf(task.pod), options);
+    pod = await untrack(kube, pod, order.nowMs);
+    const { resourceVersion: _version, ...options } = deletionOf(pod, order);
+    await kube.evict(keyOf(pod), options);
     return { kind: 'stopped' };
   } catch (error) {
     if (!isEvictionRefused(error)) throw error;
+    await trackAgain(kube, pod);
     return { kind: 'blocked', message: missingRight(error.message) };
   }
 }

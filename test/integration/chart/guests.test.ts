@@ -94,12 +94,21 @@ async function withoutMezzo(check: () => Promise<unknown>): Promise<void> {
 const isNewPodGated = (expected: boolean) =>
   eventually(async () => expect(isGated(await tryCreate({}))).toBe(expected));
 
+const TRACKING = 'batch.kubernetes.io/job-tracking';
+const UNTRACKED = 'mezzo.dev/untracked-at';
+const finalize = (finalizers: readonly string[], at: string | null) => ({
+  metadata: { finalizers, annotations: { [UNTRACKED]: at } },
+});
+
 const PODS_BY_STATE = {
   gated: { spec: { schedulingGates: [OURS, THEIRS] } },
   released: { namespace: 'plain', metadata: RECORD },
   running: { namespace: 'plain', metadata: RECORD, spec: { nodeName: 'node-1' } },
   older: { spec: { nodeName: 'node-1' } },
   counted: { namespace: 'plain' },
+  olderOfJob: { metadata: { finalizers: [TRACKING, 'other.dev/x'] }, spec: { nodeName: 'node-1' } },
+  countedOfJob: { namespace: 'plain', metadata: { finalizers: [TRACKING] } },
+  untracked: { metadata: { annotations: { [UNTRACKED]: 'now' } }, spec: { nodeName: 'node-1' } },
   system: { namespace: 'kube-extra', spec: { schedulingGates: [OURS, THEIRS] } },
   own: { namespace: SYSTEM, metadata: RECORD, spec: { schedulingGates: [OURS, THEIRS] } },
 } as const satisfies Record<string, PodParts>;
@@ -171,6 +180,11 @@ describe('the admission policies', () => {
     ['writes the status of', 'running', 'while it has no node', { status: { message: 'x' } }],
     ['releases', 'system', 'may not release Pods', RELEASE],
     ['releases', 'own', 'may not release Pods', RELEASE],
+    ['untracks', 'olderOfJob', ALLOWED, finalize(['other.dev/x'], 'now')],
+    ['tracks', 'untracked', ALLOWED, finalize([TRACKING], null)],
+    ['tracks', 'older', "only remove a Job's finalizer", finalize([TRACKING], null)],
+    ['untracks', 'countedOfJob', "only remove a Job's finalizer", finalize([], 'now')],
+    ['frees', 'olderOfJob', "only remove a Job's finalizer", finalize([], 'now')],
     ['nominates', 'gated', ALLOWED, NOMINATE],
     ['nominates', 'released', ALLOWED, NOMINATE],
     ['releases', 'gated', ALLOWED, RELEASE],

@@ -1,11 +1,18 @@
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
+import {
+  BATCH_JOBS,
+  DEPLOYMENTS,
+  PODS,
+  REPLICA_SETS,
+  STATEFUL_SETS,
+} from '../../../common/schema/kubeKinds.ts';
 import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
 import { timestamp } from '../../support/fakeApi/objectRules.ts';
-import type { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { KubeScheduler } from '../../support/kubeScheduler/kubeScheduler.ts';
+import { keyOf } from '../jobs.ts';
 import { isTerminal } from '../podFacts.ts';
-import { gatePolicy, isActive, isRunning } from './guestFacts.ts';
+import { gatePolicy, isActive, isRunning, isTracked, JOB_TRACKING } from './guestFacts.ts';
 import { PodOwner } from './podOwner.ts';
 
 // Stand-ins that name, label, own and replace their Pods as the real programs do.
@@ -17,13 +24,12 @@ const kindIn = (group: string, kind: string): ResourceRef => ({
   plural: `${kind.toLowerCase()}s`,
   namespaced: true,
 });
-const REPLICA_SETS = kindIn('apps', 'ReplicaSet');
-const STATEFUL_SETS = kindIn('apps', 'StatefulSet');
 const DAEMON_SETS = kindIn('apps', 'DaemonSet');
 
 /** Adds the kinds of the owners, the gate policy and kube-scheduler to a cluster. */
 export function hostGuests(api: FakeApiServer, schedulingMs?: number): KubeScheduler {
-  for (const ref of [REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, BATCH_JOBS]) api.register({ ref });
+  for (const ref of [DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, BATCH_JOBS])
+    api.register({ ref });
   api.clearsNominations = true;
   api.admissions.add(gatePolicy(api));
   return new KubeScheduler(api, schedulingMs);
@@ -45,22 +51,74 @@ abstract class RollingOwner extends PodOwner {
   }
 }
 
-/** Replaces a Pod as soon as it terminates. A rollout has maxSurge 0 and maxUnavailable 1. */
+interface ReplicaSet {
+  readonly hash: string;
+  readonly template: PodTemplateSpec;
+  wanted: number;
+}
+
+/**
+ * Replaces a Pod as soon as it terminates, also in an old ReplicaSet.
+ * Source: Kubernetes `pkg/controller/deployment/rolling.go`.
+ */
 export class Deployment extends RollingOwner {
+  /** The default of Kubernetes is 25 % for both. */
+  strategy: Record<'maxSurge' | 'maxUnavailable', number | string> = {
+    maxSurge: 0,
+    maxUnavailable: 1,
+  };
+  /** The last one is the current one. */
+  readonly #sets: ReplicaSet[] = [];
+
   protected sync(): void {
-    const { hash, replicas } = this;
-    const isCurrent = ({ metadata }: Pod): boolean =>
-      metadata.labels?.['pod-template-hash'] === hash;
-    const current = this.pods.filter(isCurrent);
-    const old = this.pods.filter((pod) => !isCurrent(pod) && isActive(pod));
-    const kept = Math.max(0, Math.min(old.length, replicas - 1 - current.filter(isRunning).length));
-    this.keepActive(old, kept, () => undefined);
-    const owner = this.ownerObject(REPLICA_SETS, `${this.name}-${hash}`);
-    this.keepActive(current, replicas - kept, () =>
-      this.createPod(`${owner.metadata.name}-${this.created}`, owner, {
-        'pod-template-hash': hash,
-      }),
-    );
+    const { hash, template, replicas, strategy } = this;
+    if (this.#sets.at(-1)?.hash !== hash) this.#sets.push({ hash, template, wanted: 0 });
+    const revisionOf = (set: ReplicaSet) => ({
+      metadata: {
+        annotations: { 'deployment.kubernetes.io/revision': `${this.#sets.indexOf(set) + 1}` },
+      },
+    });
+    const current = this.#sets.at(-1) as ReplicaSet;
+    this.publish(DEPLOYMENTS, this.name, {
+      ...revisionOf(current),
+      spec: { replicas, strategy: { rollingUpdate: strategy } },
+      status: { availableReplicas: this.running.length },
+    });
+    this.#scaleSets(current);
+    for (const set of this.#sets) {
+      const owner = this.ownerObject(REPLICA_SETS, `${this.name}-${set.hash}`, revisionOf(set));
+      const labels = { 'pod-template-hash': set.hash };
+      const ofSet = set === current ? template : set.template;
+      this.keepActive(this.#podsOf(set), set.wanted, () =>
+        this.createPod(`${owner.metadata.name}-${this.created}`, owner, labels, ofSet),
+      );
+    }
+  }
+
+  #scaleSets(current: ReplicaSet): void {
+    const { replicas, strategy } = this;
+    const countOf = (value: number | string, round: (count: number) => number): number =>
+      typeof value === 'number' ? value : round((replicas * Number.parseInt(value, 10)) / 100);
+    const most = replicas + countOf(strategy.maxSurge, Math.ceil);
+    const least = replicas - countOf(strategy.maxUnavailable, Math.floor);
+    const total = () => this.#sets.reduce((sum, { wanted }) => sum + wanted, 0);
+    const unready = (set: ReplicaSet) =>
+      Math.max(0, set.wanted - this.#podsOf(set).filter(isRunning).length);
+    const old = this.#sets.slice(0, -1);
+    const shrink = (set: ReplicaSet, by: number) => {
+      set.wanted -= Math.max(0, Math.min(set.wanted, by));
+    };
+    shrink(current, current.wanted - replicas);
+    for (const set of old) shrink(set, Math.min(unready(set), total() - least - unready(current)));
+    for (const set of old) {
+      const available = total() - this.#sets.reduce((sum, each) => sum + unready(each), 0);
+      shrink(set, Math.max(available - least, total() - most));
+    }
+    current.wanted = Math.min(replicas, current.wanted + Math.max(0, most - total()));
+  }
+
+  #podsOf({ hash }: ReplicaSet): readonly Pod[] {
+    return this.pods.filter(({ metadata }) => metadata.labels?.['pod-template-hash'] === hash);
   }
 }
 
@@ -74,12 +132,13 @@ export class StatefulSet extends RollingOwner {
 
   protected sync(): void {
     const revision = `${this.name}-${this.hash}`;
+    const owner = this.publish(STATEFUL_SETS, this.name, { spec: { replicas: this.replicas } });
     const members: Pod[] = [];
     for (let index = 0; index < this.replicas; index += 1) {
       const name = `${this.name}-${index}`;
       const pod = this.pods.find(({ metadata }) => metadata.name === name);
       if (pod === undefined)
-        return this.createPod(name, this.ownerObject(STATEFUL_SETS, this.name), {
+        return this.createPod(name, owner, {
           'controller-revision-hash': revision,
           'statefulset.kubernetes.io/pod-name': name,
           'apps.kubernetes.io/pod-index': String(index),
@@ -97,22 +156,67 @@ export class StatefulSet extends RollingOwner {
   }
 }
 
-/** Runs `replicas` Pods at a time until `completions` have succeeded or the deadline has passed. */
+/**
+ * Runs `replicas` Pods at a time until `completions` have succeeded, the deadline has passed, or too
+ * many Pods have failed. A deleted Pod counts as failed if it still has the tracking finalizer.
+ */
 export class BatchJob extends PodOwner {
   completions: number | undefined;
   activeDeadlineSeconds: number | undefined;
+  /** The defaults of Kubernetes are 6, and 10 s that double with each failure. */
+  backoffLimit = Number.POSITIVE_INFINITY;
+  backOffMs = 0;
+  failures = 0;
+  protected override readonly finalizers = [JOB_TRACKING];
+  #isBackingOff = false;
+
+  get hasFailed(): boolean {
+    return this.failures > this.backoffLimit;
+  }
+
+  /** The Job does not count the Pods that it stops itself. */
+  override deletePod(pod: Pod): void {
+    this.#untrack(pod);
+    super.deletePod(pod);
+  }
 
   protected sync(): void {
     const { api, name, replicas, completions = replicas, activeDeadlineSeconds } = this;
     if (this.created === 0 && activeDeadlineSeconds !== undefined)
       api.clock.setTimer(activeDeadlineSeconds * 1000, () => this.remove());
-    const owner = this.ownerObject(BATCH_JOBS, name, {
+    for (const pod of this.pods.filter((each) => isTracked(each) && !isActive(each))) {
+      if (pod.status?.phase !== 'Succeeded') this.#countFailure();
+      this.#untrack(pod);
+    }
+    const conditions = this.hasFailed ? [{ type: 'Failed', status: 'True' }] : [];
+    const owner = this.publish(BATCH_JOBS, name, {
       spec: { parallelism: replicas, completions, activeDeadlineSeconds },
-      status: { startTime: timestamp(api.clock.nowMs()) },
+      status: {
+        ...(this.created === 0 && { startTime: timestamp(api.clock.nowMs()) }),
+        succeeded: this.succeeded,
+        conditions,
+      },
     });
-    this.keepActive(this.pods, Math.min(replicas, completions - this.succeeded), () =>
-      this.createPod(`${name}-${this.created}`, owner, { 'batch.kubernetes.io/job-name': name }),
-    );
+    const wanted = this.hasFailed ? 0 : Math.min(replicas, completions - this.succeeded);
+    this.keepActive(this.pods, wanted, () => {
+      const labels = { 'batch.kubernetes.io/job-name': name };
+      if (!this.#isBackingOff) this.createPod(`${name}-${this.created}`, owner, labels);
+    });
+  }
+
+  #countFailure(): void {
+    this.failures += 1;
+    if (this.backOffMs === 0) return;
+    this.#isBackingOff = true;
+    this.api.clock.setTimer(this.backOffMs * 2 ** (this.failures - 1), () => {
+      this.#isBackingOff = false;
+      this.syncSoon();
+    });
+  }
+
+  #untrack(pod: Pod): void {
+    const [patch, by] = [{ metadata: { finalizers: null } }, `controller of ${this.name}`];
+    if (isTracked(pod)) tolerant(() => this.api.patch(PODS, keyOf(pod), 'merge', patch, { by }));
   }
 }
 

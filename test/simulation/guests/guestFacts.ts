@@ -15,6 +15,12 @@ export const GATE = 'mezzo.dev/admission';
 export const isGated = ({ spec }: Pod): boolean =>
   spec.schedulingGates?.some(({ name }) => name === GATE) === true;
 
+export const JOB_TRACKING = 'batch.kubernetes.io/job-tracking';
+
+/** Whether a Job will count the end of the Pod as a success or a failure. */
+export const isTracked = ({ metadata }: Pod): boolean =>
+  metadata.finalizers?.includes(JOB_TRACKING) === true;
+
 /** Whether the Pod's controller counts it as a replica. */
 export const isActive = (pod: Pod): boolean =>
   !isTerminal(pod) && pod.metadata.deletionTimestamp === undefined;

@@ -61,6 +61,8 @@ export function guestJobs(api: FakeApiServer): readonly ServiceJobObject[] {
       priority: Number(labels['mezzo.dev/priority'] ?? 0),
       instances: pods.filter(isActive).length + finished.length,
       podTemplate: pod,
+      // The last ready Pod of a Deployment is evicted last.
+      ...(ownerReferences?.[0]?.kind === 'ReplicaSet' && { sla: { minAvailable: 1 } }),
       ...(minCount > 0 && { gang: { minCount, timeoutSeconds } }),
     };
     const status = { ...sets[0]?.status, finished: [...finished.keys()].join() };

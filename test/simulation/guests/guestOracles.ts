@@ -16,6 +16,8 @@ import {
   isInAdmittedNamespace,
   isRelease,
   isReleased,
+  isTracked,
+  JOB_TRACKING,
 } from './guestFacts.ts';
 import { explainsWaiting, judgeEvent } from './judgeEvents.ts';
 
@@ -32,9 +34,17 @@ interface Write {
 
 const RECORD = /^mezzo\.dev\/(admitted|admitted-as|agent|reserved|resources)$/;
 
+const UNTRACKED = 'mezzo.dev/untracked-at';
+
+/** A Job's finalizer counts as present while the annotation says that Mezzo will restore it. */
+const finalizersOf = ({ metadata: { finalizers = [], annotations = {} } }: Pod) =>
+  [...finalizers, ...(UNTRACKED in annotations ? [JOB_TRACKING] : [])].toSorted();
+
 const entriesOf = ({ metadata }: Pod, isRecord: boolean) =>
   [metadata.labels, metadata.annotations].map((map = {}) =>
-    Object.fromEntries(Object.entries(map).filter(([key]) => RECORD.test(key) === isRecord)),
+    Object.fromEntries(
+      Object.entries(map).filter(([key]) => key !== UNTRACKED && RECORD.test(key) === isRecord),
+    ),
   );
 
 const authorsPart = (pod: Pod) => [
@@ -43,10 +53,14 @@ const authorsPart = (pod: Pod) => [
   { ...pod.spec, schedulingGates: [] },
 ];
 
+function passesLimit(books: Books, pod: Pod): boolean {
+  const record = books.facts.recordOf(pod);
+  return record !== undefined && isOverLimit(books, record);
+}
+
 function isProtected(books: Books, pod: Pod): boolean {
   const { facts } = books;
-  const record = facts.recordOf(pod);
-  if (record !== undefined && isOverLimit(books, record)) return false;
+  if (passesLimit(books, pod)) return false;
   return (
     isExempt(pod) ||
     !(isReleased(pod) || isInAdmittedNamespace(facts.api, pod)) ||
@@ -74,8 +88,13 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
   ],
   [
     'untouched',
-    'a Pod gets a finalizer',
-    ({ before, after }) => !equalJson(before.metadata.finalizers, after.metadata.finalizers),
+    'a Pod gets or loses a finalizer',
+    ({ before, after }) => !equalJson(finalizersOf(before), finalizersOf(after)),
+  ],
+  [
+    'eviction',
+    'a Job counts an eviction as a failure',
+    ({ books, before, stops }) => stops && isTracked(before) && !passesLimit(books, before),
   ],
   [
     'untouched',
@@ -127,5 +146,8 @@ export function judgeGuests(api: FakeApiServer): readonly Finding[] {
     ...waiting
       .filter(({ status }) => status?.nominatedNodeName)
       .map(about('release', 'a gated Pod stays nominated')),
+    ...pods
+      .filter(({ metadata }) => !metadata.deletionTimestamp && metadata.annotations?.[UNTRACKED])
+      .map(about('untouched', 'a Job no longer counts a Pod that was not evicted')),
   ];
 }

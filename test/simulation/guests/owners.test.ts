@@ -96,9 +96,10 @@ describe('controllers with their own clocks and counters', () => {
     });
   });
 
-  test('the stored hold of a StatefulSet that was scaled down ends under a new leader', async () => {
+  test('the stored hold of a StatefulSet whose controller hangs ends under a new leader', async () => {
     const { world, db, rival } = await contendedStatefulSet();
-    db.scale(2);
+    db.isRemoved = true;
+    for (const pod of db.running.slice(-1)) db.deletePod(pod);
     await world.pass(10);
     world.leader.clock.kill();
     world.startOperator();

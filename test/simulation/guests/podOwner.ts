@@ -13,6 +13,12 @@ export interface OwnerOptions {
   readonly replicas: number;
 }
 
+interface Fields {
+  readonly metadata?: object;
+  readonly spec?: object;
+  readonly status?: object;
+}
+
 const SYNC_DELAY_MS = 20;
 /** The pause after admission has refused a Pod. */
 const RETRY_MS = 2_000;
@@ -27,10 +33,13 @@ export abstract class PodOwner {
   created = 0;
   isRemoved = false;
   protected readonly restartPolicy: string = 'Never';
+  /** The finalizers of its new Pods. */
+  protected readonly finalizers: readonly string[] | undefined;
   protected readonly api: FakeApiServer;
   readonly #pods = new Map<string, Pod>();
   readonly #succeeded = new Set<string>();
   #isDue = false;
+  #published: { readonly ref: ResourceRef; readonly fields: string } | undefined;
 
   constructor({ api, name, namespace, template, replicas }: OwnerOptions) {
     this.api = api;
@@ -73,9 +82,12 @@ export abstract class PodOwner {
     this.syncSoon();
   }
 
-  /** Stops the controller, and deletes its Pods. */
+  /** Stops the controller, and deletes its object and its Pods. */
   remove(): void {
+    const { api, name, namespace } = this;
+    const { ref } = this.#published ?? {};
     this.isRemoved = true;
+    if (ref !== undefined) tolerant(() => api.delete(ref, { name, namespace }));
     for (const pod of this.pods) this.deletePod(pod);
   }
 
@@ -100,9 +112,19 @@ export abstract class PodOwner {
   }
 
   /** Returns the object that owns the Pods, and creates it on first use. */
-  protected ownerObject(ref: ResourceRef, name: string, fields: object = {}): KubeObject {
-    const metadata = { name, namespace: this.namespace };
-    return this.api.peek(ref, metadata) ?? this.api.create(ref, { metadata, ...fields });
+  protected ownerObject(ref: ResourceRef, name: string, fields: Fields = {}): KubeObject {
+    const key = { name, namespace: this.namespace };
+    const metadata = { ...fields.metadata, ...key };
+    return this.api.peek(ref, key) ?? this.api.create(ref, { ...fields, metadata });
+  }
+
+  /** Keeps the owner's own object up to date, and returns it. */
+  protected publish(ref: ResourceRef, name: string, fields: Fields): KubeObject {
+    const [object, text] = [this.ownerObject(ref, name, fields), JSON.stringify(fields)];
+    const isChanged = this.#published !== undefined && this.#published.fields !== text;
+    this.#published = { ref, fields: text };
+    const key = { name, namespace: this.namespace };
+    return isChanged ? this.api.patch(ref, key, 'merge', JSON.parse(text)) : object;
   }
 
   protected createPod(
@@ -126,6 +148,7 @@ export abstract class PodOwner {
       namespace: this.namespace,
       labels: { ...template.metadata?.labels, ...labels },
       ownerReferences,
+      ...(this.finalizers && { finalizers: [...this.finalizers] }),
     };
     const asked: Pod = { metadata, spec: { restartPolicy: this.restartPolicy, ...template.spec } };
     const pod = this.api.create(PODS, asked, { by: `controller of ${this.name}` }) as Pod;

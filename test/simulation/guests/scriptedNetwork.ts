@@ -1,5 +1,5 @@
 import type { WatchEnd } from '../../../common/ports/kubeApi.ts';
-import { DirectTransport } from '../../support/fakeApi/directTransport.ts';
+import { SlowTransport } from '../../support/fakeApi/directTransport.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import type { Exchange, Transport, WatchExchange } from '../../support/fakeApi/fakeKubeClient.ts';
 import type { ProcessClock } from '../../support/fakeClock.ts';
@@ -10,6 +10,8 @@ export class ScriptedNetwork {
   readonly writes: string[] = [];
   /** Chooses the fault of a call. */
   faultOf: (what: string) => 'requestLost' | 'replyLost' | undefined = () => undefined;
+  /** The time that each call takes. */
+  delayMs = 0;
   #connection = new AbortController();
 
   /** Ends all watches, and refuses all calls until `reconnect`. */
@@ -22,7 +24,11 @@ export class ScriptedNetwork {
   }
 
   transportFor(clock: ProcessClock): Transport {
-    const direct = new DirectTransport(clock, () => undefined);
+    const direct = new SlowTransport(
+      clock,
+      () => undefined,
+      () => this.delayMs,
+    );
     return {
       replicaLag: () => 0,
       exchange: (exchange) =>

@@ -8,7 +8,7 @@ const range = (count: number): number[] => [...Array(count).keys()];
 // The single seeds have found faults.
 test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
   { scenario: 'faults', seeds: [1, 3] },
-  { scenario: 'untidy-guests', seeds: [...range(8), 61_001_448] },
+  { scenario: 'untidy-guests', seeds: [...range(8), 231, 61_001_327, 61_001_448, 62_000_277] },
   {
     scenario: 'sharing-guests',
     seeds: [

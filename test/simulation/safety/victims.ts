@@ -1,6 +1,8 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../../common/schema/mezzoKinds.ts';
-import { isEvicted } from '../guests/guestFacts.ts';
+import { isEvicted, isGated, isRunning } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import {
@@ -23,7 +25,7 @@ import {
 } from './facts/demand.ts';
 import { type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
-import { type PodRecord, stopIntent } from './facts/podRecord.ts';
+import { deploymentOf, type PodRecord, stopIntent } from './facts/podRecord.ts';
 import { totalOf } from './facts/reservations.ts';
 import { isOverLimit } from './limits.ts';
 
@@ -56,6 +58,7 @@ export const victims = (books: Books): Check => ({
         message: `${change.by} deleted ${podKey(victim.pod)}, so no budget could refuse that`,
       };
     if (followsItsGang(facts, victim) || isOverLimit(books, victim)) return;
+    if (makesWayForRollout(facts, victim)) return;
     const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS + REACTION_MS);
     const ranks = ranksOf(facts, victim, sinceMs);
     const mayTake = (taker: Rank): boolean =>
@@ -104,6 +107,34 @@ const frameworkRanks = ({ api }: Facts): readonly Rank[] =>
 function followsItsGang(facts: Facts, victim: PodRecord): boolean {
   const gang = readGang(facts, victim);
   return gang !== undefined && gang.members.length + 1 < gang.quorum;
+}
+
+/** Whether a newer Pod of the victim's Deployment waits, and all other replicas keep running. */
+function makesWayForRollout(facts: Facts, victim: PodRecord): boolean {
+  const { api } = facts;
+  const { namespace = '' } = victim.pod.metadata;
+  const name = deploymentOf(victim);
+  const deployment = name === undefined ? undefined : api.peek(DEPLOYMENTS, { namespace, name });
+  const { replicas = 0, strategy } = (deployment as DeploymentObject | undefined)?.spec ?? {};
+  const others = facts
+    .podsOf(victim.owner ?? '')
+    .filter((other) => other !== victim && other.endedMs === undefined);
+  const setOf = ({ pod }: PodRecord) => pod.metadata.ownerReferences?.[0]?.uid;
+  const isNewer = (other: PodRecord): boolean =>
+    isGated(other.pod) && setOf(other) !== setOf(victim) && other.createdMs > victim.createdMs;
+  return (
+    strategy?.rollingUpdate?.maxUnavailable !== 0 &&
+    replicas > 1 &&
+    others.filter(({ pod }) => isRunning(pod)).length >= replicas - 1 &&
+    others.some(isNewer)
+  );
+}
+
+interface DeploymentObject extends KubeObject {
+  readonly spec: {
+    readonly replicas: number;
+    readonly strategy: { readonly rollingUpdate?: { readonly maxUnavailable: number | string } };
+  };
 }
 
 const isTooLarge = (facts: Facts, { sizes }: Waiter): boolean =>

@@ -76,7 +76,9 @@ export function heldPlaces(job: SharedJob): readonly string[] {
       decodeIndexRanges(instances).has(instance),
     );
   const records = openRecords(job).filter(({ instance }) => !isGathered(instance));
-  return [...job.places, ...records.map(({ agent }) => agent)];
+  // The status of a guest's PodSet also stores the room that its old Pods have left.
+  const { successors = [] } = job.status as { successors?: readonly { agent: string }[] };
+  return [...job.places, ...[...records, ...successors].map(({ agent }) => agent)];
 }
 
 export const isBackingOff = ({ nowMs }: Scene, job: SharedJob): boolean => nowMs < job.retryMs;

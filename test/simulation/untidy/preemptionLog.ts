@@ -174,9 +174,7 @@ export class PreemptionLog {
     const job = before.jobs.find((candidate) => candidate.name === name);
     if (job === undefined || waitingCount(before, job) > 0) return [];
     // The successor of a task needs no more than the task holds, so no guarantee keeps it waiting.
-    const quotas = before.quotas.map((quota) =>
-      job.isGuest ? quota : { ...quota, guarantees: {} },
-    );
+    const quotas = before.quotas.map((quota) => ({ ...quota, guarantees: {} }));
     const keepsPlaces = before.pods
       .filter((pod) => pod.task?.job === name && pod.state !== 'lost')
       .every((pod) =>

@@ -156,13 +156,15 @@ export class PodRun {
     const next = { status: ready ? 'True' : 'False', lastTransitionTime: this.#now() };
     const condition = was?.status === next.status ? was : { type: 'ContainersReady', ...next };
     const containers = state === undefined ? [] : (pod?.spec.containers ?? []);
+    const disruptions =
+      pod?.status?.conditions?.filter(({ type }) => type === 'DisruptionTarget') ?? [];
     this.#patch({
       phase,
       ...(reason && { reason }),
       ...(message && { message }),
       podIP: '10.1.0.5',
       ...(this.#startTime && { startTime: this.#startTime }),
-      conditions: [condition, { ...condition, type: 'Ready' }],
+      conditions: [condition, { ...condition, type: 'Ready' }, ...disruptions],
       containerStatuses: containers.map(({ name }, index) => ({
         name,
         ready,

@@ -595,7 +595,7 @@ spec:
                       maxLength: 64
                   x-kubernetes-preserve-unknown-fields: true
                 successors:
-                  description: Room that is held for the successors of deleted Pods of a StatefulSet.
+                  description: Room that is held for the successors of Pods that their owner replaces.
                   type: array
                   maxItems: 100
                   items:
@@ -608,16 +608,20 @@ spec:
                       - revocable
                     properties:
                       pod:
-                        description: Name of the deleted Pod, which its successor gets too.
+                        description: Name of the old Pod.
+                        type: string
+                        maxLength: 253
+                      uid:
+                        description: Uid of the old Pod.
                         type: string
                         maxLength: 253
                       instance:
-                        description: Ordinal of the Pod.
+                        description: Number by which the room is held. In a StatefulSet it is the ordinal of the Pod.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
                       revision:
-                        description: Revision of the StatefulSet that the deleted Pod ran.
+                        description: Revision of its owner that the old Pod ran.
                         type: string
                         maxLength: 253
                       agent:
@@ -625,7 +629,7 @@ spec:
                         type: string
                         maxLength: 253
                       resources:
-                        description: Resources of the deleted Pod.
+                        description: Resources of the old Pod.
                         type: object
                         maxProperties: 32
                         additionalProperties:
@@ -633,7 +637,7 @@ spec:
                           type: string
                           maxLength: 32
                       revocable:
-                        description: Revocable resources of the deleted Pod.
+                        description: Revocable resources of the old Pod.
                         type: object
                         maxProperties: 32
                         additionalProperties:

@@ -56,9 +56,14 @@ defaults are repeated here.
 ('mezzo.dev/admitted' in {{ . }}.metadata.?labels.orValue({}) || 'mezzo.dev/admitted-as' in {{ . }}.metadata.?annotations.orValue({}))
 {{- end -}}
 
-{{/* CEL: the request changes a guest that waits for Mezzo, or that Mezzo has released. */}}
+{{/* CEL: the request removes or restores the finalizer by which a Job counts its Pod. */}}
+{{- define "mezzo.guests.changesTracking" -}}
+(('batch.kubernetes.io/job-tracking' in object.metadata.?finalizers.orValue([])) != ('batch.kubernetes.io/job-tracking' in oldObject.metadata.?finalizers.orValue([])))
+{{- end -}}
+
+{{/* CEL: the request changes a guest that waits for Mezzo or that Mezzo has released, or the tracking of any Job's Pod. */}}
 {{- define "mezzo.guests.isUpdate" -}}
-(request.operation == 'UPDATE' && !{{ include "mezzo.isTask" "oldObject" }} && ('mezzo.dev/admitted' in oldObject.metadata.?labels.orValue({}) || {{ include "mezzo.guests.isGated" "oldObject" }}))
+(request.operation == 'UPDATE' && !{{ include "mezzo.isTask" "oldObject" }} && ('mezzo.dev/admitted' in oldObject.metadata.?labels.orValue({}) || {{ include "mezzo.guests.isGated" "oldObject" }} || {{ include "mezzo.guests.changesTracking" . }}))
 {{- end -}}
 
 {{/*

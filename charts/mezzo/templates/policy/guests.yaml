@@ -9,8 +9,8 @@
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
 {{- $isAccount := printf "request.userInfo.username == 'system:serviceaccount:%s:%%s'" .Release.Namespace -}}
 {{- $isOperator := printf $isAccount (include "mezzo.operator.serviceAccount" .) -}}
-# Restricts what operator and watchdog write to the Pods of other controllers: the nomination and the release. The policy task-pods
-# checks all other writes of the operator.
+# Restricts what operator and watchdog write to the Pods of other controllers: the nomination, the release, and the finalizer by
+# which a Job would count an eviction as a failure. The policy task-pods checks all other writes of the operator.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -38,26 +38,42 @@ spec:
       expression: {{ include "mezzo.guests.isGated" "oldObject" }}
     - name: isRelease
       expression: variables.wasGated && !{{ include "mezzo.guests.isGated" "object" }}
+    - name: isTracking
+      expression: >-
+        {{ $isOperator }} && request.?subResource.orValue('') == '' && !variables.wasGated &&
+        {{ include "mezzo.guests.changesTracking" . }}
+    - name: ownMetadata
+      expression: "['labels', 'annotations', 'generation', 'managedFields'] + (variables.isTracking ? ['finalizers'] : [])"
     - name: ownLabels
       expression: "variables.isRelease ? ['mezzo.dev/admitted'] : []"
     - name: ownAnnotations
-      expression: "variables.isRelease ? {{ include "mezzo.guests.record" . }} : []"
+      expression: "variables.isRelease ? {{ include "mezzo.guests.record" . }} : variables.isTracking ? ['mezzo.dev/untracked-at'] : []"
   validations:
     - expression: >-
         !request.namespace.startsWith('kube-') && request.namespace != '{{ .Release.Namespace }}'
         {{- with .Values.operator.watchNamespaces }} && request.namespace in {{ toJson . }}{{ end }}
       reason: Forbidden
       message: Mezzo may not release Pods in its own namespace, in kube-* namespaces or outside the chart value operator.watchNamespaces
-    - expression: oldObject.spec.?nodeName.orValue('') == ''
+    - expression: variables.isTracking || oldObject.spec.?nodeName.orValue('') == ''
       reason: Forbidden
       message: Mezzo may change the Pod of another controller only while it has no node
+    - expression: >-
+        !variables.isTracking ||
+        object.metadata.?finalizers.orValue([]).filter(f, f != 'batch.kubernetes.io/job-tracking') ==
+        oldObject.metadata.?finalizers.orValue([]).filter(f, f != 'batch.kubernetes.io/job-tracking') &&
+        ('batch.kubernetes.io/job-tracking' in object.metadata.?finalizers.orValue([]) ?
+        'mezzo.dev/untracked-at' in oldObject.metadata.?annotations.orValue({}) :
+        'mezzo.dev/admitted' in oldObject.metadata.?labels.orValue({}) ||
+        namespaceObject.metadata.?labels[?'mezzo.dev/admit'].orValue('') == 'true')
+      reason: Forbidden
+      message: Mezzo may only remove a Job's finalizer from a Pod that it may evict, and restore it
     - expression: >-
         variables.isStatus || {{ include "mezzo.equalExcept" (list "object.spec" "oldObject.spec" "['schedulingGates']") }} &&
         oldObject.spec.?schedulingGates.orValue([]).all(g, g.name == 'mezzo.dev/admission' || g in object.spec.?schedulingGates.orValue([]))
       reason: Forbidden
       message: in the spec of another controller's Pod, Mezzo may only remove the gate mezzo.dev/admission
     - expression: >-
-        {{ include "mezzo.equalExcept" (list "object.metadata" "oldObject.metadata" "['labels', 'annotations', 'generation', 'managedFields']") }} &&
+        {{ include "mezzo.equalExcept" (list "object.metadata" "oldObject.metadata" "variables.ownMetadata") }} &&
         {{ include "mezzo.equalExcept" (list "object.metadata.?labels.orValue({})" "oldObject.metadata.?labels.orValue({})" "variables.ownLabels") }} &&
         {{ include "mezzo.equalExcept" (list "object.metadata.?annotations.orValue({})" "oldObject.metadata.?annotations.orValue({})" "variables.ownAnnotations") }}
       reason: Forbidden

@@ -193,9 +193,12 @@ rules:
   - apiGroups: [mezzo.dev]
     resources: [podsets]
     verbs: [create, update, patch, delete, admit]
-  # For the deadline of a Job whose Pod waits.
+  # For the deadline of a Job whose Pod waits, and to learn whether a successor of a Pod will come.
   - apiGroups: [batch]
     resources: [jobs]
+    verbs: [get]
+  - apiGroups: [apps]
+    resources: [deployments, replicasets, statefulsets]
     verbs: [get]
   # The budget of a job's sla.minAvailable.
   - apiGroups: [policy]

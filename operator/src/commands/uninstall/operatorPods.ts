@@ -1,24 +1,12 @@
 import { sleep } from '../../../../common/ports/clock.ts';
-import {
-  isKubeError,
-  type KubeObject,
-  type ResourceRef,
-} from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { isKubeError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { DEPLOYMENTS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import { listAll } from '../objects.ts';
 import type { CommandTools } from '../tools.ts';
 import type { UninstallOptions } from './types.ts';
 
 const POLL_MS = 500;
 const OPERATOR_STOP_TIMEOUT_MS = 90_000;
-
-const DEPLOYMENTS: ResourceRef = {
-  group: 'apps',
-  version: 'v1',
-  plural: 'deployments',
-  kind: 'Deployment',
-  namespaced: true,
-};
 
 interface Deployment extends KubeObject {
   readonly spec?: {

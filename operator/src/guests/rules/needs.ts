@@ -1,4 +1,9 @@
-import { ADMITTED_AS, ADMITTED_LABEL, podSetKeyOf } from '../../../../common/model/guest.ts';
+import {
+  ADMITTED_AS,
+  ADMITTED_LABEL,
+  GUEST_SETTING,
+  podSetKeyOf,
+} from '../../../../common/model/guest.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
@@ -10,6 +15,7 @@ import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import type { AdmittedAs } from '../../tasks/admittedAs.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from './members.ts';
+import { readSettings, settingOf } from './settings.ts';
 
 /** What a gated guest needs of an agent, apart from its claims and its gang. */
 interface Needs {
@@ -34,7 +40,15 @@ function readNeeds(pod: GuestPod): Needs {
   const { role, tier, priority, resources, revocable } = taskViewOf(pod);
   const jobKey = podSetKeyOf(namespace, pod.guest.set);
   const placement = readPlacement(pod, namespace);
-  const terms = { role, tier, priority, resources, revocable, spread: isService(pod) };
+  const terms = {
+    role,
+    tier,
+    priority,
+    resources,
+    revocable,
+    spread: isService(pod),
+    ...rightsOf(pod),
+  };
   const claims = pod.spec.volumes?.flatMap(
     (volume) => volume.persistentVolumeClaim ?? volume.ephemeral ?? [],
   );
@@ -46,9 +60,22 @@ function readNeeds(pod: GuestPod): Needs {
   };
 }
 
+/** A Pod that is production by default is protected from evictions, but may not cause them. */
+function rightsOf(pod: GuestPod): Pick<TaskGroup, 'onlyReclaims' | 'neverPreempts'> {
+  const isByDefault = pod.guest.tier === 'production' && !settingOf(pod, GUEST_SETTING.tier);
+  return {
+    ...(isByDefault && { onlyReclaims: true }),
+    ...(pod.spec.preemptionPolicy === 'Never' && {
+      neverPreempts: 'its PriorityClass has preemptionPolicy Never',
+    }),
+  };
+}
+
 /** Returns the guest as it will be after its release, except for its agent. */
 export function releasedPod(pod: GuestPod, { instance, group }: PendingTask, nowMs: number): Pod {
-  const { role, tier, priority, set } = pod.guest;
+  const { role, tier, set } = pod.guest;
+  // The value of a PriorityClass needs no record, because it cannot change.
+  const priority = readSettings(pod).priority ?? 0;
   const { uid = '', labels, annotations } = pod.metadata;
   const terms: AdmittedAs = { uid, role, tier, priority, set, instance, at: isoTime(nowMs) };
   const devices = group.devices && JSON.stringify(formatResources(group.devices));

@@ -15,6 +15,10 @@ export type PreemptionRule = (typeof PREEMPTION_RULES)[number];
 /** The properties that decide which task may preempt which. */
 export type Rank = Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'onlyReclaims'>;
 
+/** True for work that may preempt all lower tiers, whatever its role's share is. */
+export const preemptsByTier = ({ tier, onlyReclaims }: Rank): boolean =>
+  tier === 'production' && onlyReclaims !== true;
+
 /**
  * Returns the rule that allows a waiting task to preempt a running task of another job, if any.
  *

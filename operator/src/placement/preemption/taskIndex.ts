@@ -25,6 +25,8 @@ import type { Rank } from './rules.ts';
 export interface Standing extends Rank, Pick<TaskGroup, 'gang'> {
   /** How many ready tasks the job can lose before it falls below `sla.minAvailable`. */
   readonly spare: number;
+  /** The number of live Pods that the task owns, and that are deleted with it. Default: 0. */
+  readonly dependants?: number;
 }
 
 /** Counts the running tasks that have the same `TaskClass` and tolerate the same taints. */

@@ -12,6 +12,7 @@ import {
 import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { ownPath } from '../../sharing/decideEntitlements.ts';
+import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Forecast } from './forecast.ts';
@@ -55,6 +56,8 @@ export class VictimOrder {
   /** The number of members that each gang loses as victims in the forecast, by job uid. */
   readonly #lostMembers = new Map<string | undefined, number>();
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
+  /** The number of ready Pods of each PodSet of a service, by job uid. */
+  readonly #replicas = new Map<string | undefined, number>();
   readonly #shares = new Map<string, readonly number[]>();
   readonly #held = new Map<string, Resources>();
   /** The removed and restored tasks that are not yet reflected in `#held`. */
@@ -122,7 +125,8 @@ export class VictimOrder {
    * 1. the fewest production tasks;
    * 2. the fewest tasks whose eviction was refused before, so that all others are tried first;
    * 3. the lowest tier;
-   * 4. the fewest tasks that a job needs for its `sla.minAvailable`, or a gang for its minimum;
+   * 4. the fewest tasks that others depend on: those that a job needs for its `sla.minAvailable` or
+   *    a gang for its minimum, the last ready Pod of a service, and the Pods that a victim owns;
    * 5. no task that may take longer than `MAX_WAIT_MS` to stop;
    * 6. the fewest tasks, where a gang that falls below its minimum counts whole, and only once;
    * 7. the roles that are furthest above their share;
@@ -183,7 +187,9 @@ export class VictimOrder {
   #neededAmong(victims: readonly TaskView[]): number {
     let needed = 0;
     for (const [at, task] of victims.entries()) {
-      const { spare } = this.standingOf(task);
+      const { spare: ofJob, dependants = 0 } = this.standingOf(task);
+      const spare = Math.min(ofJob, this.#spareReplicas(task));
+      needed += dependants;
       if (spare === Number.POSITIVE_INFINITY || !isServing(task)) continue;
       const before = victims
         .slice(0, at)
@@ -191,6 +197,16 @@ export class VictimOrder {
       if (before.length + (this.#lost.get(task.jobUid) ?? 0) >= spare) needed += 1;
     }
     return needed;
+  }
+
+  /** Returns how many ready Pods a Deployment or StatefulSet can lose and still serve. */
+  #spareReplicas({ pod, jobUid }: TaskView): number {
+    if (!ownerKindOf(pod.guest?.owner).isService) return Number.POSITIVE_INFINITY;
+    const ready =
+      this.#replicas.get(jobUid) ??
+      this.#forecast.index.tasksOfJob(jobUid).filter(isServing).length;
+    this.#replicas.set(jobUid, ready);
+    return ready - 1;
   }
 
   /**

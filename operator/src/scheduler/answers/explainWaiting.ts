@@ -66,7 +66,10 @@ export function explainWaiting(
     holder: group.jobKey,
   });
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
-  const why = whyNotPreempting(role, { sinceMs, nowMs });
+  const why =
+    group.neverPreempts === undefined
+      ? whyNotPreempting(role, { sinceMs, nowMs })
+      : `other tasks could make room, but ${group.neverPreempts}`;
   const noPlan = preemption?.whyNot(group.jobKey);
   const report = decidePendingReport(simulation, group, {
     roomBeingMade: beingMade,

@@ -1,17 +1,21 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { holdKey } from '../../capacity/hold.ts';
+import { type Hold, holdKey } from '../../capacity/hold.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
+import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { isReplaced, type Successor, successorOf } from '../../tasks/successor.ts';
-import { chargedTaskOf } from '../../tasks/taskView.ts';
+import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
-/** A task that an update has stopped, and whose successor does not exist yet. */
+/** A task that its job or owner replaces, and whose successor has no place yet. */
 export interface Replacement {
   readonly jobKey: string;
   /** The old task when it was first seen stopping. */
@@ -25,6 +29,10 @@ export interface Replacement {
   /** Monotonic times at which the old task was first seen stopping, and first seen ended. */
   readonly stoppedMs: number;
   endedMs?: number;
+  /** The monotonic time since which a guest's successor has waited for the room of the ended Pod. */
+  claimedMs?: number;
+  /** True if the last reading of the holds found no room to hold. */
+  isRoomless?: boolean;
   /** The time at which the back-off of the successor ends, if it has one. */
   dueMs?: number | undefined;
   /** True if, at some time since the stop, this leader did not hold all room of the successor. */
@@ -53,6 +61,8 @@ export class Replacements {
   /** The keys come from `holdKey`. */
   readonly byInstance = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
   readonly #sources: Sources;
+  /** The keys of the replacements that a former leader has stored, by the uid of the old Pod. */
+  readonly #stored = new Map<string | undefined, Pick<Hold, 'jobKey' | 'instance'>>();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -68,9 +78,7 @@ export class Replacements {
    */
   inherit(): void {
     const { world, clock } = this.#sources;
-    for (const { jobKey, old } of world.podSets.list().flatMap(oldTasksIn))
-      if (!this.byInstance.has(holdKey({ jobKey, instance: old.instance })))
-        this.#add({ jobKey, old, successor: old, hasFailed: false });
+    this.#inheritStored();
     const { old = [], others = [] } = Object.groupBy(world.pods.list(), (pod) =>
       this.#isOld(pod) ? 'old' : 'others',
     );
@@ -92,15 +100,71 @@ export class Replacements {
     }
   }
 
+  /**
+   * Merges the replacements that PodSets store with those that this process saw before it led. It has
+   * not asked any owner yet, so it keeps only recent ones whose PodSet is about to be reconciled.
+   */
+  #inheritStored(): void {
+    const { world, clock } = this.#sources;
+    const stored = world.podSets.list().flatMap(oldTasksIn);
+    for (const { jobKey, old } of stored)
+      this.#stored.set(old.pod.metadata.uid, { jobKey, instance: old.instance });
+    const seen = [...this.byInstance].filter(([, { old }]) => old.pod.guest !== undefined);
+    for (const [key] of seen) this.byInstance.delete(key);
+    for (const [, replacement] of seen) {
+      const { jobKey, old, stoppedMs } = replacement;
+      // A Pod that still exists is read again.
+      if (world.pods.get(old.pod.metadata)?.metadata.uid === old.pod.metadata.uid) continue;
+      const { holdMs = 0 } = ownerKindOf(old.pod.guest?.owner).succession ?? {};
+      const isRecent =
+        clock.monotonicMs() - stoppedMs < holdMs && world.pods.byIndex('podSet', jobKey).length > 0;
+      if (!isRecent) continue;
+      const key = this.#stored.get(old.pod.metadata.uid) ?? { jobKey, instance: old.instance };
+      const renumbered = { ...old, instance: key.instance };
+      this.byInstance.set(holdKey(key), { ...replacement, jobKey: key.jobKey, old: renumbered });
+    }
+    for (const { jobKey, old } of stored)
+      if (!this.byInstance.has(holdKey({ jobKey, instance: old.instance })))
+        this.#add({ jobKey, old, successor: old, hasFailed: false });
+  }
+
+  /** Adds the replacement of a guest whose successor is to start on `agent`, and returns its key. */
+  addGuest(task: TaskView, agent: AgentId): Pick<Hold, 'jobKey' | 'instance'> {
+    const { resources, revocable } = task;
+    const { jobKey, instance } = this.#keyFor(task);
+    const old = { ...task, instance };
+    this.#add({ jobKey, old, successor: { agent, resources, revocable }, hasFailed: false });
+    return { jobKey, instance };
+  }
+
+  /**
+   * Returns the PodSet and the number by which a guest's successor takes the held room. If the owner
+   * does not number its Pods, this is an unused number, unless a former leader has stored one.
+   */
+  #keyFor({ pod, jobKey = '', instance }: TaskView): Pick<Hold, 'jobKey' | 'instance'> {
+    if (ownerKindOf(pod.guest?.owner).succession?.isNumbered === true) return { jobKey, instance };
+    const { uid = '' } = pod.metadata;
+    const stored = this.#stored.get(uid);
+    if (stored !== undefined) return stored;
+    const pods = this.#sources.world.pods.byIndex('podSet', jobKey);
+    const isUsed = (number: number): boolean =>
+      this.byInstance.has(holdKey({ jobKey, instance: number })) ||
+      pods.some(({ guest }) => guest?.instance === number);
+    let offset = Number.parseInt(shortHash(uid, 8), 36) % FIRST_SUCCESSOR;
+    while (isUsed(FIRST_SUCCESSOR + offset)) offset = (offset + 1) % FIRST_SUCCESSOR;
+    return { jobKey, instance: FIRST_SUCCESSOR + offset };
+  }
+
   #isOld(pod: Pod): boolean {
-    return isReplaced(pod) || hasFailedWithoutQuota(this.#sources.world, pod);
+    return isReplaced(pod) || leavesRoom(pod) || hasFailedWithoutQuota(this.#sources.world, pod);
   }
 
   #see(pod: Pod): void {
     const old = chargedTaskOf(pod);
     if (old?.jobKey === undefined) return;
     const { jobKey } = old;
-    if (this.#isOld(pod))
+    if (leavesRoom(pod)) this.addGuest(old, old.agent);
+    else if (this.#isOld(pod))
       this.#add({ jobKey, old, successor: successorOf(old), hasFailed: !isReplaced(pod) });
     else if (!old.terminal) this.byInstance.delete(holdKey({ jobKey, instance: old.instance }));
   }
@@ -112,6 +176,9 @@ export class Replacements {
   }
 }
 
+/** The numbers of successors start here, far above those that a PodSet gives to its other Pods. */
+const FIRST_SUCCESSOR = MAX_INDEX / 2;
+
 const byGeneration = (left: Pod, right: Pod): number =>
   (chargedTaskOf(left)?.generation ?? 0) - (chargedTaskOf(right)?.generation ?? 0);
 
@@ -119,6 +186,8 @@ function isNews(event: CacheEvent<Pod>): boolean {
   if (event.kind !== 'modified') return event.kind === 'added';
   const { object, previous } = event;
   if (previous.guest?.isGated === true) return true;
+  if (object.guest !== undefined)
+    return leavesRoom(object) && !leavesRoom(previous) && !previous.metadata.deletionTimestamp;
   if (isReplaced(object) !== isReplaced(previous)) return true;
   return !isReplaced(object) && hasEnded(object) && !hasEnded(previous);
 }

@@ -1,13 +1,14 @@
 /**
- * Mezzo cannot keep the deleted Pod of a StatefulSet until its successor runs. So the replacements
+ * Mezzo cannot keep the deleted Pod of another controller until its successor runs. So the replacements
  * of such Pods are stored in `status.successors` of their PodSet, where a new leader finds them.
  */
 import type { z } from 'zod';
-import { podSetKeyOf } from '../../../../common/model/guest.ts';
+import { type Guest, podSetKeyOf } from '../../../../common/model/guest.ts';
 import { agentId, rolePath } from '../../../../common/model/ids.ts';
 import type { SuccessorRecord } from '../../../../common/schema/crd/podSet.ts';
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
+import { POD_TEMPLATE_HASH } from '../../tasks/jobOfPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 export type StoredSuccessor = z.infer<typeof SuccessorRecord>;
@@ -19,18 +20,19 @@ export interface OldTask
   readonly reserved?: TaskView['reserved'];
   readonly pod: {
     readonly metadata: TaskView['pod']['metadata'];
-    readonly guest?: { readonly set: string } | undefined;
+    readonly guest?: Pick<Guest, 'set' | 'owner'> | undefined;
   };
 }
 
 const REVISION = 'controller-revision-hash';
 
-/** Returns the revision of its StatefulSet that a Pod runs. */
+/** Returns the revision of its StatefulSet or Deployment that a Pod runs. */
 export const revisionOf = ({ metadata }: OldTask['pod']): string | undefined =>
-  metadata.labels?.[REVISION];
+  metadata.labels?.[REVISION] ?? metadata.labels?.[POD_TEMPLATE_HASH];
 
 export const storedSuccessorOf = (old: OldTask): StoredSuccessor => ({
   pod: old.pod.metadata.name,
+  uid: old.pod.metadata.uid,
   instance: old.instance,
   revision: revisionOf(old.pod),
   agent: old.agent,
@@ -45,7 +47,10 @@ export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
   return (status?.successors ?? []).map((stored) => {
     const labels = stored.revision === undefined ? {} : { [REVISION]: stored.revision };
     const old: OldTask = {
-      pod: { metadata: { namespace, name: stored.pod, labels }, guest: { set } },
+      pod: {
+        metadata: { namespace, name: stored.pod, labels, ...(stored.uid && { uid: stored.uid }) },
+        guest: { set, owner: spec.owner },
+      },
       instance: stored.instance,
       agent: agentId(stored.agent),
       role: rolePath(spec.role),

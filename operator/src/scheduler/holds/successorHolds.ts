@@ -8,7 +8,9 @@ import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import { replacedBy } from '../../placement/quotaChecks.ts';
+import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
+import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
@@ -19,8 +21,6 @@ import { revisionOf, type StoredSuccessor, storedSuccessorOf } from './storedRep
 const MAX_VACANT_MS = 10_000;
 /** Replaces `MAX_VACANT_MS` for a successor that must preempt, because a pass may be late. */
 const MAX_PREEMPTING_VACANT_MS = 40_000;
-/** Replaces `MAX_VACANT_MS` for the Pod of a StatefulSet, whose controller may be slow. */
-const MAX_GUEST_VACANT_MS = 60_000;
 /**
  * Maximum time for which room is held beside a task that is slow to stop. After that, the additional
  * room of a larger successor is free again until the task has ended.
@@ -52,6 +52,11 @@ export function agentTakingSuccessors(
 const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boolean =>
   isEmpty(resources) && isEmpty(revocable);
 
+/** The room that a guest has left to its successor. */
+export interface Vacancy extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomless'> {
+  readonly instance: number;
+}
+
 interface Options {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'quotas'>;
   readonly workloads: Pick<Workloads, 'get'>;
@@ -63,8 +68,8 @@ interface Options {
  * Holds the room and the quota of each task that an update stops for the task's successor.
  *
  * The holds are read from the annotations of the old Pods. A job keeps its old Pod until the
- * successor exists, so a new leader finds the holds too. Mezzo cannot keep the Pod of a StatefulSet,
- * so its PodSet stores the replacement.
+ * successor exists, so a new leader finds the holds too. Mezzo cannot keep the Pod of another
+ * controller, so its PodSet stores the replacement.
  */
 export class SuccessorHolds implements HoldSource {
   readonly #options: Options;
@@ -92,6 +97,8 @@ export class SuccessorHolds implements HoldSource {
         const live = this.#liveTask(replacement);
         if (live === undefined) replacement.endedMs ??= this.#options.clock.monotonicMs();
         replacement.dueMs = pending.get(instance)?.notBeforeMs ?? replacement.dueMs;
+        if (live === undefined && pending.has(instance))
+          replacement.claimedMs ??= this.#options.clock.monotonicMs();
         if (this.#isOver(replacement, workload, pending.get(instance))) {
           this.release({ jobKey, instance });
           continue;
@@ -102,10 +109,11 @@ export class SuccessorHolds implements HoldSource {
         const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
         const victims = live === undefined ? [] : [live];
         const quota = replacedBy({ tier }, old);
-        const replaces =
-          quota && !this.#keepsQuota(replacement) ? { unreserved: quota.unreserved } : quota;
+        const keepsQuota = this.#keepsQuota(replacement, pending.get(instance));
+        const replaces = quota && !keepsQuota ? { unreserved: quota.unreserved } : quota;
         const whole = { ...target, instance, resources, revocable, victims, replaces };
-        const request = this.#requestOf(whole, replacement);
+        const request = this.#requestOf(whole, replacement, keepsQuota);
+        replacement.isRoomless = request === undefined;
         if (request === undefined || !isWhole(request)) replacement.hasGap = true;
         if (live === undefined && (request === undefined || holdsNothing(request)))
           replacement.hasLapsed = true;
@@ -124,13 +132,43 @@ export class SuccessorHolds implements HoldSource {
     return stored.length === 0 ? undefined : stored;
   }
 
+  /** Returns the room that guests have left to their successors, oldest first. */
+  vacancies(): readonly Vacancy[] {
+    return [...this.#replacements.byInstance.values()]
+      .filter(({ old }) => old.pod.guest !== undefined)
+      .map(({ jobKey, old, isRoomless = false }) => ({
+        jobKey,
+        old,
+        isRoomless,
+        instance: old.instance,
+      }));
+  }
+
+  /** Holds room on `agent` for the successor of a guest that Mezzo is about to evict for it. */
+  expect(task: TaskView, agent: Hold['agent']): Pick<Hold, 'jobKey' | 'instance'> {
+    return this.#replacements.addGuest(task, agent);
+  }
+
+  /** Gives a vacancy to another PodSet of the same owner. */
+  move(vacancy: Vacancy, jobKey: string): void {
+    const { byInstance } = this.#replacements;
+    const replacement = byInstance.get(holdKey(vacancy));
+    if (replacement === undefined || vacancy.jobKey === jobKey) return;
+    this.release(vacancy);
+    byInstance.set(holdKey({ ...vacancy, jobKey }), { ...replacement, jobKey });
+  }
+
   /** Ends the hold of an instance. */
   release({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>): void {
     this.#replacements.byInstance.delete(holdKey({ jobKey, instance }));
   }
 
   /** Returns the request for all room of the successor, or else for the room of the old task. */
-  #requestOf(whole: HoldRequest, replacement: Replacement): HoldRequest | undefined {
+  #requestOf(
+    whole: HoldRequest,
+    replacement: Replacement,
+    keepsQuota: boolean,
+  ): HoldRequest | undefined {
     const { old, successor, hasGap } = replacement;
     const [live] = whole.victims;
     const isLarger = !fits(whole.resources, old.resources);
@@ -143,9 +181,7 @@ export class SuccessorHolds implements HoldSource {
     if (isChecked && this.#hasRoom(whole, replacement)) {
       const stoppingMs = this.#options.clock.monotonicMs() - replacement.stoppedMs;
       if (live !== undefined && stoppingMs >= MAX_STOPPING_MS) return undefined;
-      const isLate =
-        (!this.#keepsQuota(replacement) || (isLarger && hasGap)) &&
-        this.#options.world.quotas.size > 0;
+      const isLate = (!keepsQuota || (isLarger && hasGap)) && this.#options.world.quotas.size > 0;
       return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
     }
     if (whole.tier === 'revocable') return undefined;
@@ -159,12 +195,13 @@ export class SuccessorHolds implements HoldSource {
 
   /**
    * True if the successor may use the quota of the old task, even above a limit. Only an update may
-   * do that, and a StatefulSet's Pod is part of an update if its successor has another revision.
+   * do that, and a guest is part of an update if its successor has another revision.
    */
-  #keepsQuota({ old, hasLapsed }: Replacement): boolean {
+  #keepsQuota({ old, hasLapsed }: Replacement, pending: Demand | undefined): boolean {
     const { world } = this.#options;
     if (hasLapsed || old.pod.guest === undefined) return !hasLapsed;
-    const next = world.pods.get(old.pod.metadata) ?? old.pod;
+    const name = pending?.task.podName ?? old.pod.metadata.name;
+    const next = world.pods.get({ ...old.pod.metadata, name }) ?? old.pod;
     return revisionOf(next) !== revisionOf(old.pod) || !isOverCommitted(world, old.role);
   }
 
@@ -176,16 +213,13 @@ export class SuccessorHolds implements HoldSource {
   }
 
   #isOver(
-    { old, successor, endedMs, dueMs, hasFailed }: Replacement,
+    replacement: Replacement,
     workload: Workload | undefined,
     pending: Demand | undefined,
   ): boolean {
+    const { old, successor, endedMs, dueMs, hasFailed } = replacement;
     const vacantMs = endedMs === undefined ? 0 : this.#options.clock.monotonicMs() - endedMs;
-    if (old.pod.guest !== undefined) {
-      // A successor with another role or tier is in another PodSet, and cannot use the hold.
-      const next = this.#options.world.pods.get(old.pod.metadata) ?? old.pod;
-      return vacantMs >= MAX_GUEST_VACANT_MS || next.guest?.set !== old.pod.guest.set;
-    }
+    if (old.pod.guest !== undefined) return this.#isOverForGuest(replacement, vacantMs);
     if (workload === undefined || workload.uid !== old.jobUid) return true;
     if (endedMs === undefined) return false;
     if (pending === undefined && !workload.needs(old.instance)) return true;
@@ -196,14 +230,28 @@ export class SuccessorHolds implements HoldSource {
     return vacantMs >= (successor.needsVictims === true ? MAX_PREEMPTING_VACANT_MS : MAX_VACANT_MS);
   }
 
+  #isOverForGuest(replacement: Replacement, vacantMs: number): boolean {
+    const { old, stoppedMs, claimedMs = Number.POSITIVE_INFINITY } = replacement;
+    const { holdMs = 0, isNumbered } = ownerKindOf(old.pod.guest?.owner).succession ?? {};
+    const isLongAgo = (ms: number) => this.#options.clock.monotonicMs() - ms >= MAX_VACANT_MS;
+    // The eviction that was to make room has failed.
+    if (this.#liveTask(replacement)?.deleting === false && isLongAgo(stoppedMs)) return true;
+    // A successor with another role or tier is in another PodSet, and cannot use the hold.
+    const next = this.#options.world.pods.get(old.pod.metadata) ?? old.pod;
+    if (isNumbered === true && next.guest?.set !== old.pod.guest?.set) return true;
+    // A successor that has long been waiting for the free room cannot use it either.
+    return isLongAgo(claimedMs) || vacantMs >= holdMs;
+  }
+
   /** False if the successor cannot start on the agent. A hold there would only use up its quota. */
   #hasRoom(request: HoldRequest, replacement: Replacement): boolean {
     const { agent, role, jobKey, instance, resources } = request;
     const figures = agentTakingSuccessors(this.#options.world, this.#options.allocation(), agent);
     if (figures === undefined) return false;
     if (replacement.room?.agent !== figures.agent || replacement.room.ledger !== figures.ledger) {
+      const oldKey = cacheKey(replacement.old.pod.metadata);
       const tasks = figures.ledger.tasks.filter(
-        (task) => task.jobKey !== jobKey || task.instance !== instance,
+        (task) => task.key !== oldKey && (task.jobKey !== jobKey || task.instance !== instance),
       );
       const others = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
       const ownSlots = figures.ledger.tasks.length - tasks.length;

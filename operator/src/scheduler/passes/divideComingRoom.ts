@@ -3,6 +3,7 @@ import { add, sumOf } from '../../../../common/model/resources.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
 import { decidePreemption } from '../../placement/preemption/decidePreemption.ts';
+import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
 import type { PlannedTask } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
@@ -25,7 +26,7 @@ export function productionRivals(
   hasOwnRoom: ReadonlySet<string>,
 ): readonly Contender[] {
   const production = contenders.filter(
-    ({ tasks, stopsNothing }) => tasks[0].group.tier === 'production' && !stopsNothing,
+    ({ tasks, stopsNothing }) => preemptsByTier(tasks[0].group) && !stopsNothing,
   );
   const roles = [...Map.groupBy(production, ({ tasks }) => tasks[0].group.role).values()].filter(
     (inRole) =>

@@ -4,6 +4,7 @@ import { isPinned } from '../../placement/gangStarts.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import type { Wanted } from '../../placement/preemption/draftRoom.ts';
 import { hasVictims, type Terms } from '../../placement/preemption/rights.ts';
+import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { NO_HELP, type NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from '../records/preemptionRecords.ts';
 import type { PlannedTask, PlanTools } from './applyPlans.ts';
@@ -98,7 +99,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   const { usable, kept } = splitGatherers(tools, state, group);
   // Without a hold, another task could take the room of terminating tasks. The room is held only if
   // this group would then preempt that other task anyway.
-  const mayHold = victims.now || (group.tier === 'production' && !terms.stopsNothing);
+  const mayHold = victims.now || (preemptsByTier(group) && !terms.stopsNothing);
   // A partial hold uses up quota, so offers of other agents may be too small until it is replaced.
   const needsHold = isWhole || usable.length > 0 || hasWaited;
   const mayRescind = forecast.hasOffers && !terms.stopsNothing;
@@ -183,17 +184,18 @@ const PACED: NoPlan = {
  * or a rule of reclaim protects its possible victims.
  */
 function withoutVictims(
-  { tier, role }: TaskGroup,
+  group: TaskGroup,
   { stopsNothing }: Terms,
   { isPaced, sparesLowerPriority }: ReturnType<typeof hasVictims>,
 ): NoPlan | undefined {
+  const { role } = group;
   if (isPaced) return PACED;
   if (sparesLowerPriority)
     return {
       kind: 'waiting',
       why: `tasks of role ${role} with a lower priority are not preempted while they are within its guarantee, base share or entitlement and this instance would be beyond it; make the instance smaller, or stop those tasks`,
     };
-  if (tier !== 'production' || stopsNothing) return undefined;
+  if (!preemptsByTier(group) || stopsNothing) return undefined;
   const why = `${NO_HELP}: no running task has a lower tier, or a lower priority in role ${role}`;
   return { kind: 'noVictims', why };
 }

@@ -146,7 +146,8 @@ export class PreemptionPasses {
       purposes.size === 0 ? undefined : purposes.get(holdKey({ jobKey: group.jobKey, instance }));
     const mayPreempt = (task: PendingTask): boolean => {
       const fromMs = preemptsFromMs(roleOf.get(task.group.role), task.sinceMs, delayMs);
-      return fromMs !== undefined && (nowMs >= fromMs || purposeOf(task)?.hasWaited === true);
+      if (fromMs === undefined || task.group.neverPreempts !== undefined) return false;
+      return nowMs >= fromMs || purposeOf(task)?.hasWaited === true;
     };
     const needy = waiting.filter(
       (task) => task.group.tier !== 'revocable' && purposeOf(task)?.covers !== 'whole',

@@ -1,5 +1,6 @@
 import { isPodSetKey } from '../../../../common/model/guest.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Standing, TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { isServing } from '../../placement/preemption/victimOrder.ts';
@@ -42,7 +43,7 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
     const spare = minAvailable > 0 ? serving().length - minAvailable : Number.POSITIVE_INFINITY;
     return { role, tier, priority, spare, ...(gang && { gang }) };
   };
-  return ({ pod, jobKey, jobUid, role, tier, priority }) => {
+  return ({ pod, key, jobKey, jobUid, role, tier, priority }) => {
     let job = jobUid === undefined ? undefined : byJob.get(jobUid);
     if (job === undefined && jobKey !== undefined && jobUid !== undefined && !byJob.has(jobUid)) {
       job = ofJob(jobKey, jobUid);
@@ -56,9 +57,18 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
       return { role, tier, priority, spare: Number.POSITIVE_INFINITY, ...gang };
     }
     // Each guest keeps its own role, tier and priority, because the members of a gang may differ.
-    if (pod.guest !== undefined) return { ...job, role, tier, priority };
+    if (pod.guest !== undefined)
+      return { ...job, role, tier, priority, dependants: dependantsOf(world, key) };
     const isSame = job.role === role && (job.tier === 'revocable') === (tier === 'revocable');
     const isLent = tier === 'revocable' || job.tier === 'revocable';
     return isSame ? job : { ...job, role, tier: isLent ? tier : job.tier };
   };
+}
+
+/** Counts the Pods that a Pod owns, as a Spark driver owns its executors. */
+function dependantsOf({ pods }: World, key: string): number {
+  let count = 0;
+  for (const child of pods.byIndex('dependsOn', `Pod/${key}`))
+    if (!hasEnded(child) && child.metadata.deletionTimestamp === undefined) count += 1;
+  return count;
 }

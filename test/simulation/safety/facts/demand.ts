@@ -37,9 +37,8 @@ const jobRank = ({ spec }: JobObject): Rank => ({
 export function ranksOf(facts: Facts, record: PodRecord, sinceMs: number): readonly Rank[] {
   const { pod, owner = '', role = '', tier } = record;
   const ranks = facts.jobs.get(owner)?.since(sinceMs).map(jobRank) ?? [];
-  return ranks.length > 0
-    ? ranks
-    : [{ role, tier, priority: Number(settingOf(pod, 'priority') ?? 0) }];
+  const priority = Number(settingOf(pod, 'priority') ?? pod.spec.priority ?? 0);
+  return ranks.length > 0 ? ranks : [{ role, tier, priority }];
 }
 
 /** Whether a task may preempt another by tier or priority. Source: docs/concepts/preemption.md. */
@@ -99,6 +98,14 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
   return waiter.count > 0 ? [waiter] : [];
 }
 
+/** A guest whose author has named no tier may take no more than a preemptible one. */
+function takersOf(facts: Facts, record: PodRecord, sinceMs: number): readonly Rank[] {
+  const { pod } = record;
+  if (pod.spec.preemptionPolicy === 'Never') return [];
+  const tier = settingOf(pod, 'tier') ?? 'preemptible';
+  return ranksOf(facts, record, sinceMs).map((rank) => ({ ...rank, tier }));
+}
+
 function guestWaiters(facts: Facts, sinceMs: number): readonly Waiter[] {
   const gated = facts.pods.filter(
     ({ kind, placed, endedMs = Infinity }) =>
@@ -110,7 +117,7 @@ function guestWaiters(facts: Facts, sinceMs: number): readonly Waiter[] {
     return {
       owner,
       count: Math.max(records.length + children, Number(settingOf(pod, 'gang-size') ?? 0)),
-      ranks: records.flatMap((record) => ranksOf(facts, record, sinceMs)),
+      ranks: records.flatMap((record) => takersOf(facts, record, sinceMs)),
       sizes: records.map(({ amounts }) => amounts),
       isUpdating: false,
       hasRules: hasRules(pod.spec),

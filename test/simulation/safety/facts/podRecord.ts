@@ -20,7 +20,7 @@ export interface Stamp {
 export interface PodRecord {
   readonly pod: Pod;
   readonly kind: 'task' | 'guest' | 'foreign';
-  /** The uid of the job or controller, or the name that a guest's gang has. */
+  /** The uid of the job or controller, or the name of a guest's gang or Deployment. */
   readonly owner: string | undefined;
   /** The role that pays. A foreign Pod has none. */
   readonly role: string | undefined;
@@ -54,6 +54,13 @@ export const hasFinished = ({ pod, stopped }: PodRecord): boolean =>
 export const instanceOf = ({ pod }: PodRecord): string | undefined =>
   pod.metadata.labels?.[LABEL.instance];
 
+/** Returns the name of the Deployment whose ReplicaSet owns a Pod. */
+export function deploymentOf({ pod: { metadata } }: Pick<PodRecord, 'pod'>): string | undefined {
+  const hash = metadata.labels?.['pod-template-hash'];
+  const { kind, name } = metadata.ownerReferences?.[0] ?? {};
+  return kind === 'ReplicaSet' && hash !== undefined ? name?.slice(0, -hash.length - 1) : undefined;
+}
+
 export const isOperator = (by: string): boolean => by.startsWith('operator');
 
 /** Returns why an operator stopped the Pod. Nothing is written to a guest, which is only evicted. */
@@ -72,8 +79,8 @@ function readTier(api: FakeApiServer, pod: Pod): string {
 function readOwner(pod: Pod): string | undefined {
   const { namespace, labels, ownerReferences } = pod.metadata;
   if (isMezzo(pod)) return labels?.[LABEL.jobUid];
-  const gang = settingOf(pod, 'gang');
-  return gang === undefined ? ownerReferences?.[0]?.uid : `${namespace}/${gang}`;
+  const name = settingOf(pod, 'gang') ?? deploymentOf({ pod });
+  return name === undefined ? ownerReferences?.[0]?.uid : `${namespace}/${name}`;
 }
 
 interface PodWrite extends Stamp {

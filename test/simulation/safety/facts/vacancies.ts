@@ -1,14 +1,15 @@
 import { LABEL } from '../../../../common/model/labels.ts';
 import { podKey } from '../../podFacts.ts';
 import type { Facts, PodChange } from './facts.ts';
-import { instanceOf, type PodRecord, stopIntent } from './podRecord.ts';
+import { deploymentOf, instanceOf, type PodRecord, stopIntent } from './podRecord.ts';
 
 /** The last instances of an update are stopped, started and watched within this time. */
 const WATCH_MS = 60_000;
 
 const slotOf = (record: PodRecord): string =>
   record.kind === 'guest' ? podKey(record.pod) : `${record.owner} ${instanceOf(record)}`;
-const revisionOf = ({ pod }: PodRecord) => pod.metadata.labels?.['controller-revision-hash'];
+const revisionOf = ({ pod: { metadata } }: PodRecord) =>
+  metadata.labels?.['controller-revision-hash'] ?? metadata.labels?.['pod-template-hash'];
 const templateOf = ({ pod }: PodRecord) => pod.metadata.labels?.[LABEL.templateHash];
 
 /** The tasks that have ended during an update, and whose quota nobody has used since. */
@@ -32,8 +33,14 @@ export class Vacancies {
 
   /** Returns the old task whose quota a new task takes over, if there is one. */
   fill(launched: PodRecord): PodRecord | undefined {
-    const old = this.#bySlot.get(slotOf(launched));
-    this.#bySlot.delete(slotOf(launched));
+    const name = deploymentOf(launched);
+    // The new Pod of a Deployment may replace any of its old Pods.
+    const isPredecessor = (other: PodRecord): boolean =>
+      name === undefined
+        ? slotOf(other) === slotOf(launched)
+        : deploymentOf(other) === name && revisionOf(other) !== revisionOf(launched);
+    const old = [...this.#bySlot.values()].findLast(isPredecessor);
+    if (old !== undefined) this.#bySlot.delete(slotOf(old));
     // Only a new revision shows that a StatefulSet has deleted its Pod for an update.
     return old?.kind === 'guest' && revisionOf(old) === revisionOf(launched) ? undefined : old;
   }

@@ -1,0 +1,108 @@
+import { fits } from '../../../common/model/resources.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import type { Vacancy } from '../scheduler/holds/successorHolds.ts';
+import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
+import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { podSetKeysOf } from './guestBook.ts';
+import type { GuestPod, Members } from './rules/members.ts';
+
+export interface SuccessionFacts {
+  /** The key of the PodSet that is being reconciled. */
+  readonly key: string;
+  /** The Pods of the PodSet's owner. They may be in several PodSets, as in a rollout to a new size. */
+  readonly ofOwner: Members;
+  /** The room that is held for the successors of the owner's Pods, oldest first. */
+  readonly vacancies: readonly Vacancy[];
+  /** The owner's object. It is `gone` if it was deleted, and undefined if it could not be read. */
+  readonly owner: OwnerObject | 'gone' | undefined;
+}
+
+export interface SuccessionPlan {
+  /** The vacancies for which no successor will come. */
+  readonly unneeded: readonly Vacancy[];
+  /** The vacancies for the Pods of this PodSet. Some may have to move here from another PodSet. */
+  readonly own: readonly Vacancy[];
+  /** Set during a rollout that can go on in the room of the Deployment's old Pods. */
+  readonly rollout?: Rollout | undefined;
+}
+
+export interface Rollout {
+  readonly deployment: OwnerObject;
+  /** The number of replicas that have neither a place nor a vacancy. Further Pods are extra. */
+  readonly missing: number;
+  /** Returns the live Pods of other revisions whose room would suffice for a gated Pod. */
+  readonly predecessorsOf: (pod: GuestPod) => readonly TaskView[];
+}
+
+/**
+ * Decides which of the room that an owner's Pods have left stays held, and for which PodSet.
+ *
+ * Example: a Deployment of 4 deletes one Pod. In a rollout it still wants 4 Pods, so the room is held
+ * for the next new Pod. After a scale-down to 3, the room is free for others at once.
+ */
+export function decideSuccession(facts: SuccessionFacts): SuccessionPlan {
+  const { key, ofOwner, vacancies } = facts;
+  const due = dueVacancies(facts);
+  const isOwn = (vacancy: Vacancy): boolean => {
+    const sets = ofOwner.gated.filter((pod) => mayTake(pod, vacancy)).flatMap(podSetKeysOf);
+    return (sets.includes(vacancy.jobKey) ? vacancy.jobKey : (sets[0] ?? vacancy.jobKey)) === key;
+  };
+  return {
+    unneeded: vacancies.filter((vacancy) => !due.includes(vacancy)),
+    own: due.filter(isOwn),
+    rollout: rolloutOf(facts, due.length),
+  };
+}
+
+function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly Vacancy[] {
+  const { succession } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
+  if (owner === undefined || succession === undefined) return vacancies;
+  if (owner === 'gone' || owner.metadata.deletionTimestamp !== undefined) return [];
+  const wanted = succession.wanted(owner);
+  // The cache may not show yet that an old Pod was evicted for its successor.
+  const old = new Set(vacancies.map((vacancy) => vacancy.old.pod.metadata.uid));
+  const staying = ofOwner.staying.filter(({ metadata }) => !old.has(metadata.uid));
+  if (!succession.isNumbered) return vacancies.slice(0, Math.max(0, wanted - staying.length));
+  const first = owner.spec?.ordinals?.start ?? 0;
+  return vacancies.filter(({ instance }) => instance >= first && instance < first + wanted);
+}
+
+function mayTake(pod: GuestPod, { old }: Vacancy): boolean {
+  return ownerKindOf(pod.guest.owner).succession?.isNumbered === false && fitsIn(pod, old);
+}
+
+/** True if a gated Pod needs nothing that the old Pod does not have. */
+function fitsIn(pod: GuestPod, old: Vacancy['old']): boolean {
+  const { role, tier, resources, revocable } = taskViewOf(pod);
+  const isSameRank = role === old.role && tier === old.tier;
+  return isSameRank && fits(resources, old.resources) && fits(revocable, old.revocable);
+}
+
+/** True while a Deployment has Pods of several ReplicaSets, and some of them wait. */
+export function isRollingOut({ gated, staying, leaving }: Members): boolean {
+  if (gated[0]?.guest.owner.kind !== 'Deployment') return false;
+  return new Set([...gated, ...staying, ...leaving].map(replicaSetOf)).size > 1;
+}
+
+export const replicaSetOf = (pod: GuestPod): string => controllerOf(pod)?.name ?? '';
+
+/**
+ * A Deployment of one replica cannot shrink without losing its service, and `maxUnavailable: 0`
+ * forbids shrinking. The new Pods of these Deployments look for room like any other Pod.
+ */
+function rolloutOf({ owner, ofOwner }: SuccessionFacts, vacancies: number): Rollout | undefined {
+  if (typeof owner !== 'object' || !isRollingOut(ofOwner)) return undefined;
+  const { replicas = 1, strategy } = owner.spec ?? {};
+  const { maxUnavailable = '25%' } = strategy?.rollingUpdate ?? {};
+  if (replicas < 2 || Number.parseInt(String(maxUnavailable), 10) === 0) return undefined;
+  const { gated, staying, leaving } = ofOwner;
+  return {
+    deployment: owner,
+    missing: Math.max(0, replicas - staying.length - vacancies),
+    predecessorsOf: (pod) =>
+      [...gated, ...staying, ...leaving]
+        .filter((other) => replicaSetOf(other) !== replicaSetOf(pod))
+        .map(taskViewOf)
+        .filter((old) => fitsIn(pod, old)),
+  };
+}

@@ -1,0 +1,68 @@
+import { parseJobKey } from '../../../common/model/keys.ts';
+import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import type { World } from '../runtime/world.ts';
+import type { SuccessorHolds, Vacancy } from '../scheduler/holds/successorHolds.ts';
+import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
+import {
+  decideSuccession,
+  isRollingOut,
+  type SuccessionFacts,
+  type SuccessionPlan,
+} from './decideSuccession.ts';
+import { membersAmong } from './rules/members.ts';
+
+export interface SuccessionOptions {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly successors: Pick<SuccessorHolds, 'vacancies' | 'release' | 'move'>;
+}
+
+/** A PodSet's owner is read only while it has left room or rolls out, so no owner is watched. */
+export async function gatherOwner(
+  options: SuccessionOptions,
+  key: string,
+): Promise<SuccessionFacts['owner']> {
+  const { owner, ofOwner, vacancies } = readOwnerPods(options, key);
+  const { ref } = ownerKindOf(owner).succession ?? {};
+  if (!owner || !ref || (vacancies.length === 0 && !isRollingOut(ofOwner))) return undefined;
+  // Other API groups have kinds of the same name. A stored vacancy does not record the group.
+  const pod = Object.values(ofOwner).flat()[0] ?? vacancies[0]?.old.pod;
+  const group = pod && controllerOf(pod)?.apiVersion.split('/')[0];
+  if (group !== undefined && group !== ref.group) return undefined;
+  const name = { namespace: parseJobKey(key).namespace, name: owner.name };
+  return await options.kube.get<OwnerObject>(ref, name).catch((error: unknown) => {
+    if (!isKubeError(error)) throw error;
+    return error.code === 'notFound' && group !== undefined ? 'gone' : undefined;
+  });
+}
+
+/** Frees the room for which no successor comes, and moves vacancies to the PodSet that needs them. */
+export function applySuccession(
+  options: SuccessionOptions,
+  key: string,
+  owner: SuccessionFacts['owner'],
+): SuccessionPlan {
+  const plan = decideSuccession({ ...readOwnerPods(options, key), key, owner });
+  for (const vacancy of plan.unneeded) options.successors.release(vacancy);
+  for (const vacancy of plan.own) options.successors.move(vacancy, key);
+  return plan;
+}
+
+function readOwnerPods({ world, successors }: SuccessionOptions, key: string) {
+  const { namespace } = parseJobKey(key);
+  const all = successors.vacancies();
+  const owner =
+    world.pods.byIndex('podSet', key)[0]?.guest?.owner ??
+    all.find(({ jobKey }) => jobKey === key)?.old.pod.guest?.owner;
+  const ownerKey = owner && ownerKindOf(owner).succession && ownerKeyOf(namespace, owner);
+  const isOfOwner = ({ old: { pod } }: Vacancy): boolean =>
+    pod.guest !== undefined &&
+    ownerKeyOf(pod.metadata.namespace ?? '', pod.guest.owner) === ownerKey;
+  return {
+    owner,
+    ofOwner: membersAmong(ownerKey === undefined ? [] : world.pods.byIndex('guestOwner', ownerKey)),
+    vacancies: all.filter(isOfOwner),
+  };
+}

@@ -1,0 +1,123 @@
+/**
+ * Everything that Mezzo knows of the controllers that own guests. `OWNER_KINDS` has one row for each
+ * kind. A kind without a row gets `UNKNOWN`, which promises nothing about its Pods.
+ * Source: Kueue, `pkg/controller/jobframework/interface.go`; the controllers in Kubernetes.
+ */
+import type { GuestOwner } from '../../../common/model/guest.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { BATCH_JOBS, DEPLOYMENTS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { disruptionTargetOf } from './endCause.ts';
+
+/** The fields that Mezzo reads of a Deployment, a StatefulSet or a Job. */
+export interface OwnerObject extends KubeObject {
+  readonly spec?: {
+    readonly replicas?: number;
+    readonly ordinals?: { readonly start?: number };
+    readonly paused?: boolean;
+    readonly strategy?: { readonly rollingUpdate?: { readonly maxUnavailable?: number | string } };
+    readonly parallelism?: number;
+    readonly completions?: number;
+    readonly suspend?: boolean;
+  };
+  readonly status?: {
+    readonly availableReplicas?: number;
+    readonly succeeded?: number;
+    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+  };
+}
+
+export interface OwnerKind {
+  /** True if the Pods are replicas of a service, which is lost with its last ready Pod. */
+  readonly isService: boolean;
+  /** True if the owner creates all its Pods without waiting for one of them to start. */
+  readonly createsAllAtOnce: boolean;
+  /** Set if the owner replaces Pods that it has lost, and their room is held for the successors. */
+  readonly succession?: Succession;
+}
+
+interface Succession {
+  readonly ref: ResourceRef;
+  /** True if the successor has the name and the number of its predecessor. */
+  readonly isNumbered: boolean;
+  /** The longest time that the owner may need to create a successor, after the old Pod has ended. */
+  readonly holdMs: number;
+  /** True if the Pod is leaving, or has ended, in a way after which a successor may come. */
+  readonly leavesRoom: (pod: Pod) => boolean;
+  /** Returns the number of Pods that the owner wants to run now. */
+  readonly wanted: (owner: OwnerObject) => number;
+}
+
+const isDeleted = ({ metadata }: Pod): boolean => metadata.deletionTimestamp !== undefined;
+const replicasOf = ({ spec }: OwnerObject): number => spec?.replicas ?? 1;
+
+const JOB_ENDS: ReadonlySet<string> = new Set([
+  'FailureTarget',
+  'Failed',
+  'SuccessCriteriaMet',
+  'Complete',
+]);
+
+/** Source: Kubernetes `pkg/controller/job/job_controller.go`, `manageJob`. */
+function activePodsOf({ spec = {}, status = {} }: OwnerObject): number {
+  const { parallelism = 1, completions, suspend } = spec;
+  const { succeeded = 0, conditions = [] } = status;
+  const hasEnded = conditions.some((each) => JOB_ENDS.has(each.type) && each.status === 'True');
+  if (hasEnded || suspend === true) return 0;
+  if (completions === undefined) return succeeded > 0 ? 0 : parallelism;
+  return Math.min(parallelism, completions - succeeded);
+}
+
+const OWNER_KINDS: Readonly<Record<string, OwnerKind>> = {
+  Deployment: {
+    isService: true,
+    createsAllAtOnce: true,
+    succession: {
+      ref: DEPLOYMENTS,
+      isNumbered: false,
+      holdMs: 60_000,
+      leavesRoom: isDeleted,
+      wanted: replicasOf,
+    },
+  },
+  ReplicaSet: { isService: true, createsAllAtOnce: true },
+  StatefulSet: {
+    isService: true,
+    createsAllAtOnce: false,
+    succession: {
+      ref: STATEFUL_SETS,
+      isNumbered: true,
+      holdMs: 60_000,
+      leavesRoom: isDeleted,
+      wanted: replicasOf,
+    },
+  },
+  Job: {
+    isService: false,
+    createsAllAtOnce: true,
+    succession: {
+      ref: BATCH_JOBS,
+      isNumbered: false,
+      // The back-off of a Job grows to ten minutes.
+      holdMs: 660_000,
+      // Only a gang is harmed if the replacement has to wait.
+      leavesRoom: (pod) =>
+        pod.guest?.gang !== undefined &&
+        (pod.status?.phase === 'Failed' || (isDeleted(pod) && pod.status?.phase !== 'Succeeded')),
+      wanted: activePodsOf,
+    },
+  },
+};
+
+const UNKNOWN: OwnerKind = { isService: false, createsAllAtOnce: false };
+
+export const ownerKindOf = (owner: GuestOwner | undefined): OwnerKind =>
+  owner !== undefined && Object.hasOwn(OWNER_KINDS, owner.kind)
+    ? (OWNER_KINDS[owner.kind] as OwnerKind)
+    : UNKNOWN;
+
+/** True if a guest's room is held for a successor. The room of an evicted Pod is meant for others. */
+export const leavesRoom = (pod: Pod): boolean =>
+  pod.guest?.isEvictable === true &&
+  disruptionTargetOf(pod) === undefined &&
+  ownerKindOf(pod.guest.owner).succession?.leavesRoom(pod) === true;

@@ -1,0 +1,166 @@
+import { describe, expect, test } from '@jest/globals';
+import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
+import { type GuestPlan, guestTemplate } from './guestPlan.ts';
+import { GuestWorld } from './guestWorld.ts';
+
+const DEFAULT_STRATEGY = { maxSurge: '25%', maxUnavailable: '25%' };
+const GANG = { annotations: { 'mezzo.dev/gang-size': '4' } };
+
+const renewed = ({ running }: Deployment): number =>
+  running.filter(({ metadata }) => metadata.labels?.['pod-template-hash'] !== '7d9c1').length;
+
+/** Rolls `web` out, and returns the lowest number of Pods that ran until all were new. */
+async function rollOut(world: GuestWorld, web: Deployment, plan?: GuestPlan): Promise<number> {
+  let fewest = web.running.length;
+  web.rollOut(plan && guestTemplate('web', plan));
+  await world.until(() => {
+    fewest = Math.min(fewest, web.running.length);
+    return renewed(web) === web.replicas && web.pods.length === web.replicas;
+  }, 90);
+  return fewest;
+}
+
+/** `web` fills the only node, and production Pods of another role wait. */
+async function onFullNode(replicas: number, plan: GuestPlan = {}) {
+  const world = await GuestWorld.start({ nodes: [replicas] });
+  const web = await world.deploy('web/web', replicas, { tier: 'production', ...plan });
+  web.strategy = DEFAULT_STRATEGY;
+  const rival = world.run(BatchJob, 'batch/rival', 2, { tier: 'production' });
+  await world.pass(5);
+  return { world, web, rival };
+}
+
+describe('the rollout of a Deployment on a full cluster', () => {
+  test.each([
+    { what: 'four replicas', replicas: 4, plan: {} },
+    { what: 'a gang', replicas: 4, plan: GANG },
+    { what: 'Pods that stop slowly', replicas: 4, plan: { stopSeconds: 12 } },
+    { what: 'three replicas, of which none may be missing', replicas: 3, plan: {} },
+    { what: 'two replicas', replicas: 2, plan: {} },
+  ])('keeps the room of $what', async ({ replicas, plan }) => {
+    const { world, web, rival } = await onFullNode(replicas, plan);
+    expect(await rollOut(world, web)).toBe(replicas - 1);
+    expect(rival.gated).toHaveLength(2);
+  });
+
+  test('goes on after the request for an eviction was lost', async () => {
+    const { world, web, rival } = await onFullNode(3);
+    let evictions = 0;
+    // The first request is a dry run.
+    world.network.faultOf = (what) =>
+      what.startsWith('evict') && ++evictions === 2 ? 'requestLost' : undefined;
+    expect(await rollOut(world, web)).toBe(2);
+    expect(rival.gated).toHaveLength(2);
+  });
+
+  test('keeps the room for smaller Pods, which are in another PodSet', async () => {
+    const { world, web, rival } = await onFullNode(4);
+    expect(await rollOut(world, web, { tier: 'production', cpus: 0.9 })).toBe(3);
+    expect(rival.gated).toHaveLength(2);
+  });
+
+  test('keeps the room of Pods that ran before their namespace was admitted', async () => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    world.namespace('web', 'web', 'counted');
+    const web = await world.deploy('web/web', 4);
+    web.strategy = DEFAULT_STRATEGY;
+    world.namespace('web', 'web', 'admitted');
+    const rival = world.run(BatchJob, 'batch/rival', 2);
+    await world.pass(5);
+    await rollOut(world, web);
+    expect(rival.gated).toHaveLength(2);
+  });
+
+  test.each([3, 4])('keeps the room of %i replicas across a change of leader', async (replicas) => {
+    const { world, web, rival } = await onFullNode(replicas, { stopSeconds: 5 });
+    web.rollOut();
+    await world.until(() => web.running.length < replicas);
+    await world.pass(2);
+    world.leader.clock.kill();
+    world.startOperator();
+    await world.until(() => renewed(web) === replicas, 90);
+    expect(rival.gated).toHaveLength(2);
+  });
+
+  test.each([3, 4])('of %i production replicas preempts nothing', async (replicas) => {
+    const world = await GuestWorld.start({ nodes: [replicas + 2] });
+    const web = await world.deploy('web/web', replicas, { tier: 'production' });
+    const batch = await world.deploy('batch/batch', 2);
+    web.strategy = DEFAULT_STRATEGY;
+    await rollOut(world, web);
+    expect(batch.created).toBe(2);
+  });
+});
+
+describe("the rollout of a Deployment at its role's limit", () => {
+  async function atLimit(replicas: number, limit = replicas) {
+    const world = await GuestWorld.start({ nodes: [8] });
+    const web = await world.deploy('web/web', replicas);
+    web.strategy = DEFAULT_STRATEGY;
+    world.quota('web', { limits: { cpus: limit }, force: true });
+    await world.pass(5);
+    return { world, web };
+  }
+
+  test.each([3, 2])('of %i CPUs ends, and lacks one of three replicas at most', async (limit) => {
+    const { world, web } = await atLimit(3, limit);
+    expect(await rollOut(world, web)).toBe(2);
+  });
+
+  test('uses the extra Pod if the limit allows it', async () => {
+    const { world, web } = await atLimit(3, 4);
+    expect(await rollOut(world, web)).toBe(3);
+  });
+
+  test.each([
+    { what: 'its only replica', replicas: 1 },
+    { what: 'a Pod with maxUnavailable 0', strategy: { maxSurge: 1, maxUnavailable: 0 } },
+    { what: 'a Pod for a larger one', plan: { cpus: 1.5 } },
+    { what: 'a Pod for one that no node accepts', plan: { podSpec: { nodeSelector: { a: 'b' } } } },
+  ])('does not evict $what', async ({ replicas = 3, strategy = DEFAULT_STRATEGY, plan = {} }) => {
+    const { world, web } = await atLimit(replicas);
+    web.strategy = strategy;
+    web.rollOut(guestTemplate('web', plan));
+    await world.pass(90);
+    expect([web.running.length, web.created]).toEqual([replicas, replicas + 1]);
+  });
+
+  test('respects a disruption budget, names it, and goes on once it is gone', async () => {
+    const { world, web } = await atLimit(3);
+    const key = { name: 'web', namespace: 'web' };
+    const spec = { selector: { matchLabels: { app: 'web' } }, maxUnavailable: 0 };
+    world.api.create(DISRUPTION_BUDGETS, { metadata: key, spec } as never);
+    web.rollOut();
+    await world.untilEvent(() => web.gated[0], /RolloutBlocked: .*disruption budget/, 15);
+    expect(web.running).toHaveLength(3);
+    world.api.delete(DISRUPTION_BUDGETS, key);
+    await world.until(() => renewed(web) === 3, 60);
+  });
+});
+
+test.each([
+  { kind: 'Deployment', Owner: Deployment },
+  { kind: 'StatefulSet', Owner: StatefulSet },
+])('a $kind that is scaled down keeps no room, so nothing is preempted', async ({ Owner }) => {
+  const world = await GuestWorld.start({ nodes: [3] });
+  const db = world.run<Deployment | StatefulSet>(Owner, 'web/db', 2, { tier: 'production' });
+  await world.until(() => db.running.length === 2);
+  const batch = await world.deploy('batch/batch', 1);
+  db.scale(0);
+  await world.until(() => db.pods.length === 0);
+  await world.deploy('web/urgent', 2, { tier: 'production' });
+  expect(batch.created).toBe(1);
+});
+
+test('a standby keeps no room for the Deployments that it saw being deleted', async () => {
+  const world = await GuestWorld.start({ nodes: [2] });
+  world.startOperator();
+  const gone = await world.deploy('web/gone', 2);
+  await world.pass(5);
+  gone.remove();
+  await world.pass(5);
+  world.leader.clock.kill();
+  const next = world.run(Deployment, 'batch/next', 2);
+  await world.until(() => next.running.length === 2, 25);
+});
