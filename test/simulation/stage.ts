@@ -90,6 +90,12 @@ export class Stage {
     if (this.#operators === 0) this.#startOperator();
   }
 
+  #faultOn(write: string): WriteFault | undefined {
+    const fault = this.faultOf(write);
+    if (fault !== undefined) this.#safety.books.facts.noteFailedWrite(write);
+    return fault;
+  }
+
   /** Judges the guests, and returns whether they or a safety check still wait for the operator. */
   isWaiting(): boolean {
     return this.guests?.judgeState() === true || this.#safety.isWaiting();
@@ -132,7 +138,7 @@ export class Stage {
     const refusal = (): string | undefined => (clock.state === 'killed' ? 'killed' : undefined);
     this.#stopOperator = () => clock.kill();
     const transport = new FailingTransport(this.clock, refusal, (what) =>
-      clock.state === 'killed' ? undefined : this.faultOf(what),
+      clock.state === 'killed' ? undefined : this.#faultOn(what),
     );
     this.operator = createTestOperator({
       kube: sabotage(new FakeKubeClient(this.api, identity, transport), identity),

@@ -40,7 +40,6 @@ import { createVolumeController } from '../reservations/volumes/volumeController
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { Channel, type Controller, watch } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
-import { rememberFor } from '../runtime/rememberFor.ts';
 import type { World } from '../runtime/world.ts';
 import { combineWorkloads } from '../scheduler/combineWorkloads.ts';
 import { Holds } from '../scheduler/holds/holds.ts';
@@ -62,6 +61,7 @@ import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { Feed } from '../views/feed/feed.ts';
 import { inViewSlices, roleViewSteps, type ViewInput } from '../views/gatherViews.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
+import { shownShares } from './shownShares.ts';
 
 export interface ControllerSetOptions {
   readonly world: World;
@@ -211,21 +211,6 @@ function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerA
   });
 }
 
-/** Entitlements take about 40 ms at 1,000 roles, so the views of a large tree reuse them longer. */
-const MANY_ROLES = 100;
-const SHOWN_SHARES_MS = 10_000;
-
-function shownShares(
-  { world, clock, mayAct, knowsWaiting = mayAct }: ControllerSetOptions,
-  preemption: PreemptionController,
-) {
-  const cached = rememberFor(clock, SHOWN_SHARES_MS, () => preemption.shares());
-  return () => {
-    if (!knowsWaiting()) return undefined;
-    return world.roles.size > MANY_ROLES ? cached() : preemption.shares();
-  };
-}
-
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
 function createAllocation(options: ControllerSetOptions, ownSources: readonly WorkloadSource[]) {
   const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
@@ -248,6 +233,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     mayAct: options.mayAct,
     launcher,
     holds: () => holds.list(),
+    holdApprovals: () => holds.approvals,
     frameworkReservations,
     reservations: reservedNow(() => frameworkReservations.current()),
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),

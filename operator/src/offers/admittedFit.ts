@@ -26,6 +26,7 @@ interface AdmittedFitOptions {
   readonly addFilter: (filter: OfferFilter) => void;
   /** Called when a task gets more than it took from its offer. */
   readonly onAddition: () => void;
+  readonly holdApprovals: () => number;
 }
 
 /**
@@ -42,8 +43,8 @@ export class AdmittedFit {
   readonly #options: AdmittedFitOptions;
   readonly #consumption: ConsumptionCache;
   #additions = 0;
-  /** How many of the additions a cycle has compared with all outstanding offers. */
-  #checked = 0;
+  /** How many additions and approved holds a cycle has compared with all outstanding offers. */
+  #checked = { additions: 0, approvals: 0 };
 
   constructor(options: AdmittedFitOptions) {
     this.#options = options;
@@ -71,20 +72,23 @@ export class AdmittedFit {
    * offers that no longer fit.
    */
   beginCheck(): () => void {
-    const additions = this.#additions;
+    const counts = { additions: this.#additions, approvals: this.#options.holdApprovals() };
     return () => {
-      this.#checked = additions;
+      this.#checked = counts;
     };
   }
 
   /**
-   * Returns the offers of one accept call that no longer fit because of an addition that no cycle
-   * has seen yet. A cycle that was under way may even have made them after the addition.
+   * Returns the offers of one accept call that no longer fit because of an addition or a usable hold
+   * that no cycle has seen yet. A cycle that was under way may even have made them afterwards.
    */
   overdrawn(offers: readonly OutstandingOffer[]): readonly Rescind[] {
     const [first] = offers;
-    if (first === undefined || this.#checked === this.#additions) return [];
-    const { world, agentCache } = this.#options;
+    const { world, agentCache, holdApprovals } = this.#options;
+    const isChecked =
+      this.#checked.additions === this.#additions &&
+      (world.quotas.size === 0 || this.#checked.approvals === holdApprovals());
+    if (first === undefined || isChecked) return [];
     const consumed = this.#consumption.now();
     const { specs: roles } = roleTableOf(world.roles.list(), world.quotas.list());
     const facts = agentCache.record(first.agent)?.facts;

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { agentId, frameworkId, offerId, rolePath, taskId } from '../../../common/model/ids.ts';
 import { NODES } from '../../../common/schema/kubeKinds.ts';
+import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
@@ -39,6 +40,7 @@ function pausingLoop(
     epoch: () => 1,
     mayAct: () => true,
     holds: () => [...holds],
+    holdApprovals: () => holds.length,
     reservations: () => new Map(),
     inMaintenance: () => new Set(),
     unavailable: () => new Map(),
@@ -94,6 +96,26 @@ test('a cycle does not offer held room if the hold has ended in a pause', async 
   expect(member.offers.map(({ resources, fromHold }) => [resources['cpus'], fromHold])).toEqual([
     [4000, {}],
   ]);
+});
+
+test('an offer cannot be accepted once a hold on another agent has taken its quota', async () => {
+  const [clock, member] = [new FakeClock(), new Member()];
+  const all = new OperatorWorld(clock);
+  all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
+  all.node('node-2', { cpu: '1', pods: '10' });
+  all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '5' } });
+  const holds: Hold[] = [];
+  const loop = pausingLoop(all, clock, holds);
+  loop.start();
+  loop.scheduling.register(FRAMEWORK, member);
+  await clock.advance(100);
+  const offer = member.offers.find(({ agent }) => agent === 'node-1');
+  const owner = { role: rolePath('web'), jobKey: 'j', instance: 0, agent: agentId('node-3') };
+  all.node('node-3', { cpu: '4', pods: '10' });
+  holds.push({ ...USABLE_HOLD, ...owner, resources: { cpus: 3000 } });
+  const launch = [{ kind: 'launch', launch: LAUNCH }] as const;
+  const outcome = loop.scheduling.perform(FRAMEWORK.id, offer ? [offer.id] : [], launch, 0);
+  expect([offer?.resources['cpus'], outcome.kind]).toEqual([4000, 'invalidOffers']);
 });
 
 test('an offer waits for up to 250 ms while Pods are queued in the launcher', async () => {

@@ -7,8 +7,20 @@ const range = (count: number): number[] => [...Array(count).keys()];
 // `npm run sim -- --scenario NAME --seed S --verbose` prints the history of a seed that fails.
 // The single seeds have found faults.
 test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
-  { scenario: 'faults', seeds: [1, 3] },
-  { scenario: 'untidy-guests', seeds: [...range(8), 231, 61_001_327, 61_001_448, 62_000_277] },
+  { scenario: 'faults', seeds: [1, 3, 64_000_142] },
+  {
+    scenario: 'untidy-guests',
+    seeds: [
+      ...range(8),
+      231,
+      61_001_327,
+      61_001_448,
+      62_000_277,
+      65_000_856,
+      65_001_227,
+      65_001_780,
+    ],
+  },
   {
     scenario: 'sharing-guests',
     seeds: [
@@ -23,6 +35,8 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       57_000_992,
       60_000_383,
       60_001_728,
+      65_000_882,
+      65_001_248,
     ],
   },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {

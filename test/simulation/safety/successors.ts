@@ -60,8 +60,8 @@ export function successors(books: Books): Check {
           gap.lackedRoom = !hasRoom(books, gap);
         const awaited = awaitedPods(facts, gap);
         if (awaited.some((record) => facts.stuckMs(record) < facts.nowMs)) gaps.delete(gap);
-        if (!facts.hasHad(patienceMs(facts, gap), lastEndMs(awaited)) || !gaps.delete(gap))
-          continue;
+        const dueMs = Math.max(lastEndMs(awaited), nextTryMs(facts, gap));
+        if (!facts.hasHad(patienceMs(facts, gap), dueMs) || !gaps.delete(gap)) continue;
         if (isClosed(facts, gap) || EXCUSES.some((excuses) => excuses(facts, gap))) continue;
         yield {
           kind: 'an update stops an instance whose successor gets no room',
@@ -104,6 +104,19 @@ function patienceMs(facts: Facts, { old, stoppedMs }: Gap): number {
     kind === 'task' && tier === 'preemptible' && owner === undefined;
   const mayWarn = old.tier === 'preemptible' && facts.aliveSince(stoppedMs).some(isOfFramework);
   return PATIENCE_MS + (mayWarn ? WARNING_MS : 0);
+}
+
+/**
+ * A creation that the network failed shows that the successor had room. The pause before the next
+ * try doubles, so it is about as long as all earlier pauses together.
+ */
+function nextTryMs({ failedCreations }: Facts, { old, stoppedMs }: Gap): number {
+  const slot = old.pod.metadata.name.replace(/\d+$/, '');
+  const tries = failedCreations.filter(
+    ({ name, atMs }) => name.startsWith(slot) && atMs >= stoppedMs,
+  );
+  const [firstMs = 0, lastMs = 0] = [tries[0]?.atMs, tries.at(-1)?.atMs];
+  return lastMs + (lastMs - firstMs);
 }
 
 const lastEndMs = (pods: readonly PodRecord[]): number =>

@@ -13,8 +13,10 @@ export const gangs: SharingOracle = {
     const victims = records.flatMap(({ tasks }) => tasks);
     for (const job of scene.jobs) {
       const members = activeTasks(scene, job);
-      const left = members.filter((pod) => !victims.includes(pod)).length;
-      if (members.length >= quorum(job) && left > 0 && left < quorum(job))
+      const left = members.filter((pod) => !victims.includes(pod));
+      // The scene includes tasks that are only promised room. They have no uid, and cannot be named.
+      const isAnyUnnamed = left.some(({ uid }) => uid !== undefined);
+      if (members.length >= quorum(job) && isAnyUnnamed && left.length < quorum(job))
         yield 'a preemption names only a part of a gang';
     }
   },

@@ -111,6 +111,19 @@ function hasLostItsStart(scene: Scene, job: SharedJob): boolean {
   return phase === 'Starting' && scene.pods.some(isLost);
 }
 
+/** A gatherer has more places than waiting instances if one has finished. It needs no surplus place. */
+function freePlacesElsewhere(scene: Scene, gatherer: SharedJob, node: string): number {
+  return scene.agents
+    .filter(({ name }) => name !== node)
+    .map((agent) => {
+      const started = activeTasks(scene, gatherer).filter((pod) => pod.node === agent.name).length;
+      const places = gatherer.places.filter((name) => name === agent.name).length - started;
+      const room = Math.floor(freeOn(scene, agent, 'cpus').unreserved / cpus(gatherer));
+      return Math.max(0, Math.min(places, room));
+    })
+    .reduce((sum, count) => sum + count, 0);
+}
+
 export const holds: SharingOracle = {
   *onLaunch({ scene, job, pod }) {
     const agent = scene.agents.find(({ name }) => name === pod.node);
@@ -123,10 +136,8 @@ export const holds: SharingOracle = {
       const sinceMs = Date.parse(gatherer.status.gathering?.since ?? '');
       const started = activeTasks(scene, gatherer).filter(({ node }) => node === pod.node).length;
       const places = gatherer.places.filter((name) => name === pod.node).length - started;
-      if (
-        left >= Math.min(places, waitingCount(scene, gatherer)) * cpus(gatherer) ||
-        scene.nowMs - sinceMs < NOTICE_MS
-      )
+      const lacking = waitingCount(scene, gatherer) - freePlacesElsewhere(soon, gatherer, pod.node);
+      if (left >= Math.min(places, lacking) * cpus(gatherer) || scene.nowMs - sinceMs < NOTICE_MS)
         continue;
       if (!mayTakeHeldRoom(scene, job, gatherer) && !isBackfill(scene, job, gatherer))
         yield 'a task takes room that is gathered for another job';

@@ -4,7 +4,7 @@ import { SCENARIOS } from '../scenarios.ts';
 /** These seeds have found faults. */
 const REGRESSIONS = [
   84, 152, 261, 1477, 1596, 1896, 5507, 6423, 7555, 8351, 19498, 55_000_398, 56_001_256, 61_000_446,
-  61_000_644, 61_000_969, 63_000_184,
+  61_000_644, 61_000_969, 63_000_184, 63_001_697,
 ];
 const SEEDS = [...Array(50).keys(), ...REGRESSIONS];
 

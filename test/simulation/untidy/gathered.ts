@@ -20,8 +20,16 @@ import { faultsOn, outranks, without } from './reference.ts';
 export const gathersOn = ({ status }: Job): readonly string[] =>
   (status.gathering?.places ?? []).map(({ agent }) => agent);
 
-/** Returns the agents of the job's unfinished preemptions whose instances have no Pod yet. */
-const preemptsOn = ({ pods }: Cluster, job: Job): readonly string[] =>
+/** Held room. The victims on its node still use a part of the room that the instance will get. */
+interface Place {
+  readonly node: string;
+  readonly victims?: readonly LivePod[];
+}
+
+const gatheredPlaces = (job: Job): readonly Place[] => gathersOn(job).map((node) => ({ node }));
+
+/** Returns the places of the job's unfinished preemptions whose instances have no Pod yet. */
+const preemptsOn = ({ pods }: Cluster, job: Job): readonly Place[] =>
   (job.status.preemptions ?? [])
     .filter(isOpen)
     .filter(({ instance }) =>
@@ -32,22 +40,33 @@ const preemptsOn = ({ pods }: Cluster, job: Job): readonly string[] =>
           (pod.state !== 'starting' && pod.state !== 'running'),
       ),
     )
-    .map(({ agent }) => agent);
+    .map(({ agent, victims }) => ({
+      node: agent,
+      victims: pods.filter(
+        (pod) => pod.node === agent && victims.some(({ uid }) => uid === pod.uid),
+      ),
+    }));
 
 /**
  * Adds the holds of some jobs to the cluster. A hold takes room and quota like a task, but it has no
  * labels or ports, and it is never a victim.
  */
-function withHolds(cluster: Cluster, holders: readonly Job[], holdsOn = gathersOn): Cluster {
+function withHolds(cluster: Cluster, holders: readonly Job[], holdsOn = gatheredPlaces): Cluster {
   let state = cluster;
   for (const job of holders)
-    for (const node of holdsOn(job)) {
+    for (const { node, victims = [] } of holdsOn(job)) {
       const agent = cluster.agents.find(({ name }) => name === node);
       if (agent === undefined) continue;
       const before = state;
+      const lacking = perResource((name) =>
+        victims.reduce(
+          (rest, { amounts }) => Math.max(0, rest - (amounts[name] ?? 0)),
+          job.amounts[name] ?? 0,
+        ),
+      );
       const take = (part: (free: ReturnType<typeof freeOn>) => number) =>
         perResource((name) =>
-          Math.min(job.amounts[name] ?? 0, part(freeOn(before, agent, name, job.role))),
+          Math.min(lacking[name] ?? 0, part(freeOn(before, agent, name, job.role))),
         );
       const name = `the hold of ${job.name}`;
       const hold: LivePod = {

@@ -67,11 +67,12 @@ export function decidePreemption(
     return { plans: [], noPlan: undefined, changesAtMs: Number.POSITIVE_INFINITY };
   const possible = forecast.agentsFor(group);
   const agents = wanted.agents ? possible.filter(({ id }) => wanted.agents?.has(id)) : possible;
-  const { drafts, rules, noPlan, changesAtMs } =
+  const drafted =
     wanted.whole === undefined
       ? draftRoom(state, group, wanted, agents)
       : draftGang(state, group, wanted, domainsOf(forecast, agents, wanted.whole));
-  spareVictims(state, group, drafts);
+  const { drafts, noPlan, changesAtMs } = drafted;
+  const rules = spareVictims(state, group, drafted, wanted);
   for (const draft of drafts) draft.victims = withBrokenGangs(state, draft.victims, MAX_VICTIMS);
   // `planOf` expects all victims to be removed from the forecast, but the task that it plans not to
   // be placed yet. So take the tasks out here; `planOf` places each one again.

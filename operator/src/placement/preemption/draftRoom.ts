@@ -6,7 +6,7 @@ import { Candidates } from './candidates.ts';
 import { Rights, type Terms } from './rights.ts';
 import type { PreemptionRule } from './rules.ts';
 import { explain, type NoPlan, searchAgents } from './searchAgents.ts';
-import type { Draft } from './spareVictims.ts';
+import type { Draft, VictimRules } from './spareVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 
 /** The number of tasks that need room, and the bounds of the search. */
@@ -41,8 +41,7 @@ export interface Whole {
  */
 export interface Drafted {
   readonly drafts: readonly Draft[];
-  /** The rule that allows the preemption of each victim. */
-  readonly rules: ReadonlyMap<TaskView, PreemptionRule | undefined>;
+  readonly rules: VictimRules;
   readonly noPlan: NoPlan | undefined;
   /** The time at which further tasks become possible victims, if nothing else changes. */
   readonly changesAtMs: number;

@@ -5,6 +5,8 @@ import { seenPodOf } from '../seenPod.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { Placed } from './forecast.ts';
 import { obstacleOn } from './obstacle.ts';
+import { Rights, type Terms } from './rights.ts';
+import type { PreemptionRule } from './rules.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 import { compareDamage } from './victimOrder.ts';
 
@@ -14,26 +16,32 @@ export interface Draft {
   victims: readonly TaskView[];
 }
 
+/** The rule that allows the preemption of each victim. */
+export type VictimRules = ReadonlyMap<TaskView, PreemptionRule | undefined>;
+
 /** The number of agents to which `spareVictims` tries to move a task. */
 const MAX_OTHER_AGENTS = 32;
 
 /**
  * Removes unnecessary victims from the provisional plans (`drafts`), the most damaging first. Tasks
  * are planned one by one. A victim chosen for a later task may free enough room for an earlier task
- * too, which then no longer needs its own victim.
+ * too, which then no longer needs its own victim. Returns the rules for the remaining victims.
  */
 export function spareVictims(
   state: PreemptionState,
   group: TaskGroup,
-  drafts: readonly Draft[],
-): void {
+  drafted: { readonly drafts: readonly Draft[]; readonly rules: VictimRules },
+  terms: Terms,
+): VictimRules {
   const { forecast, order } = state;
+  const { drafts } = drafted;
+  let { rules } = drafted;
   const worstFirst = drafts
     .flatMap((draft) =>
       draft.victims.map((task) => ({ draft, task, damage: order.damageOf([task]) })),
     )
     .sort((left, right) => compareDamage(right.damage, left.damage));
-  if (drafts.length < 2 || worstFirst.length < 2) return;
+  if (drafts.length < 2 || worstFirst.length < 2) return rules;
   // A victim that runs on another agent than its waiting task can help on many agents, for example
   // by ending an anti-affinity conflict in a zone. Tasks may then move to any agent.
   const isAnyRemote = worstFirst.some(({ draft, task }) => task.agent !== draft.placed.agent.id);
@@ -54,12 +62,48 @@ export function spareVictims(
     const affected = drafts.filter(
       (other) => affectsAll || other === draft || other.placed.agent.id === task.agent,
     );
-    if (!trySparing(state, group, task, { affected, roomy })) continue;
+    const without = rulesWithout(state, group, task, { drafts, rules, terms });
+    if (without === undefined || !trySparing(state, group, task, { affected, roomy })) continue;
+    rules = without;
     draft.victims = draft.victims.filter((victim) => victim !== task);
     roomy = withRoom();
   }
   if (drafts.flatMap(({ victims }) => victims).length < worstFirst.length)
     reassign(state, group, drafts);
+  return rules;
+}
+
+/**
+ * A spared task of the group's own role still counts in that role's share, so the role may lose its
+ * right to reclaim the other victims, or keep only a weaker one. Returns the rules that hold if
+ * `spared` keeps running, or undefined if a victim is then left without a rule.
+ */
+function rulesWithout(
+  state: PreemptionState,
+  group: TaskGroup,
+  spared: TaskView,
+  { drafts, rules, terms }: { drafts: readonly Draft[]; rules: VictimRules; terms: Terms },
+): VictimRules | undefined {
+  const [top] = group.role.split('/');
+  if (spared.role.split('/')[0] !== top) return rules;
+  const { taker } = new Rights(state, group, terms);
+  const depthOf = ({ role }: TaskView) => taker?.levels.indexOf(taker.levelTo(role)) ?? 0;
+  const reclaimed = drafts
+    .flatMap(({ victims }) => victims)
+    .filter((task) => rules.get(task)?.startsWith('Reclaim') && depthOf(task) > depthOf(spared));
+  const last = drafts.at(-1);
+  if (reclaimed.length === 0 || last === undefined) return rules;
+  state.forecast.unplace(last.placed);
+  for (const task of [spared, ...reclaimed]) expectEnd(state, task, -1);
+  const rights = new Rights(state, group, { ...terms, isLastResort: true });
+  const found = reclaimed.map((task) => {
+    const rule = rights.ruleFor(task);
+    expectEnd(state, task);
+    return [task, rule] as const;
+  });
+  expectEnd(state, spared);
+  last.placed = state.forecast.place(group, last.placed.agent);
+  return found.every(([, rule]) => rule) ? new Map([...rules, ...found]) : undefined;
 }
 
 /**

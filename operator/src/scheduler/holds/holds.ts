@@ -17,7 +17,8 @@
  *
  * The state that a pass decides for a hold is called a *verdict*. Verdicts exist only in the
  * leader's memory. A hold without a verdict, such as one that a new leader has just restored,
- * starts in the state that `purpose.unchecked` names.
+ * starts in the state that `purpose.unchecked` names. So does a hold that returns after a gap, because
+ * other tasks may have been offered its quota meanwhile.
  */
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -53,6 +54,10 @@ export class Holds {
    */
   readonly #sources: readonly HoldSource[];
   #verdicts = new Map<string, Decided>();
+  /** The requests of the last `list`, by `verdictKey`. */
+  #listed: ReadonlySet<string> = new Set();
+  #gaps = 0;
+  #approvals = 0;
 
   /**
    * `laterSources` are extra sources that depend on a kind of job, such as the holds for local
@@ -69,7 +74,21 @@ export class Holds {
   list(): readonly Hold[] {
     const book = this.#read();
     this.gathered.addTo(book);
+    const listed = new Set(book.requests.map(verdictKey));
+    for (const key of this.#listed)
+      if (!listed.has(key) && this.#verdicts.delete(key)) this.#gaps += 1;
+    this.#listed = listed;
     return book.holds;
+  }
+
+  /** Counts the verdicts that were lost with their holds. Such a hold may be back, and need a new one. */
+  get gaps(): number {
+    return this.#gaps;
+  }
+
+  /** Counts the holds that a pass has made usable. An offer of that time may contain their quota. */
+  get approvals(): number {
+    return this.#approvals;
   }
 
   /**
@@ -86,6 +105,7 @@ export class Holds {
    */
   judge(verdicts: readonly Verdict[]): ReadonlySet<RolePath> {
     const changed = verdicts.filter(({ target, state }) => state !== this.#verdictOn(target).state);
+    this.#countApprovals(changed);
     this.#verdicts = new Map(
       verdicts.map(({ target, state, deferred }) => [verdictKey(target), { state, deferred }]),
     );
@@ -98,6 +118,11 @@ export class Holds {
    */
   expect(verdicts: readonly Verdict[]): void {
     for (const { target, state } of verdicts) this.#verdicts.set(verdictKey(target), { state });
+    this.#countApprovals(verdicts);
+  }
+
+  #countApprovals(verdicts: readonly Verdict[]): void {
+    this.#approvals += verdicts.filter(({ state }) => state === 'usable').length;
   }
 
   #read(): HoldBook {

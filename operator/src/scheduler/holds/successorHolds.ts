@@ -12,6 +12,7 @@ import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { isStuckTerminating } from '../../tasks/terminating.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 import { isOverCommitted, type Replacement, Replacements } from './replacements.ts';
@@ -234,8 +235,12 @@ export class SuccessorHolds implements HoldSource {
     const { old, stoppedMs, claimedMs = Number.POSITIVE_INFINITY } = replacement;
     const { holdMs = 0, isNumbered } = ownerKindOf(old.pod.guest?.owner).succession ?? {};
     const isLongAgo = (ms: number) => this.#options.clock.monotonicMs() - ms >= MAX_VACANT_MS;
+    const live = this.#liveTask(replacement);
     // The eviction that was to make room has failed.
-    if (this.#liveTask(replacement)?.deleting === false && isLongAgo(stoppedMs)) return true;
+    if (live?.deleting === false && isLongAgo(stoppedMs)) return true;
+    // A successor with a name of its own need not wait for a stuck Pod, and looks for other room.
+    const isStuck = live && isStuckTerminating(live.pod, this.#options.clock.nowMs());
+    if (isStuck === true && isNumbered === false) return true;
     // A successor with another role or tier is in another PodSet, and cannot use the hold.
     const next = this.#options.world.pods.get(old.pod.metadata) ?? old.pod;
     if (isNumbered === true && next.guest?.set !== old.pod.guest?.set) return true;

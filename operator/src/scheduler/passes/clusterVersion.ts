@@ -50,6 +50,7 @@ export class VersionWatch {
         workloads.get(request.jobKey)?.isPendingKnown,
         !isWhole(request) && pendingGroupOf(workloads, request) === undefined,
       ]),
+      holds.gaps,
       refusedEvictions,
       hasReclaim(snapshot.roles) && shares.now().entitlements,
       ...workloads.gathering().flatMap(({ object, pending }) => [object, pending.length]),

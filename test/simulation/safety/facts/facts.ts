@@ -56,6 +56,8 @@ export class Facts {
   /** The readable specs of each job, by uid. */
   readonly jobs = new Map<string, Versions<JobObject>>();
   readonly edits: Edit[] = [];
+  /** When the network failed the creation of a Pod, by the name of that Pod. */
+  readonly failedCreations: { readonly name: string; readonly atMs: number }[] = [];
   /** The operator that wrote last, and the time of its first write since another one wrote. */
   leader: { readonly name: string; readonly sinceMs: number } | undefined;
   /** The periods in which no operator is known to have led. */
@@ -163,6 +165,13 @@ export class Facts {
   stuckMs({ pod: { metadata }, endedMs }: PodRecord): number {
     if (endedMs !== undefined || metadata.deletionTimestamp === undefined) return Infinity;
     return this.nowMs + Date.parse(metadata.deletionTimestamp) - this.api.clock.nowMs() + STUCK_MS;
+  }
+
+  /** Input: the failed write, as in `create pods web-0-1`. */
+  noteFailedWrite(write: string): void {
+    const [verb, plural, name = ''] = write.split(' ');
+    if (verb === 'create' && plural === 'pods')
+      this.failedCreations.push({ name, atMs: this.nowMs });
   }
 
   noteWriter(by: string): void {
