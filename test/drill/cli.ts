@@ -23,6 +23,7 @@ import { stage } from './stage.ts';
 import { storeDrill } from './stores/storeDrill.ts';
 import { CASSANDRA, KAFKA } from './stores/stores.ts';
 import { isWorker, supervise } from './supervise.ts';
+import { unchanged } from './unchanged/unchanged.ts';
 import { waste } from './waste.ts';
 import { webhook } from './webhook.ts';
 import { why } from './why.ts';
@@ -49,6 +50,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   soak,
   spark,
   stage,
+  unchanged,
   waste,
   webhook,
   why,

@@ -1,0 +1,119 @@
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { bundle, PROGRAMS } from '../../../images/bundle.ts';
+import { describeEnd } from '../../../local-cluster/support/managedProcess.ts';
+import { eventually, OperatorCluster } from '../../integration/operator/operatorCluster.ts';
+import { type Drill, type Finding, none } from '../drill.ts';
+import { ClusterWatch } from './clusterWatch.ts';
+import { drawStory } from './drawStory.ts';
+import { PROMISES } from './judgeChapter.ts';
+import { type Outcome, playStory, type Stage } from './playStory.ts';
+
+const OPTIONS = {
+  stories: { type: 'string', default: '20' },
+  from: { type: 'string', default: '1' },
+} as const;
+
+const SIDE_BY_SIDE = 34;
+/** The stories begin one after another, so that they are in different steps at each kill. */
+const STAGGER_MS = 1_000;
+const KILL_AFTER_MS = 50_000;
+/** The time in which a Pod that was bound during an outage appears in its owner's status. */
+const STATUS_DELAY_MS = 3_000;
+
+export const unchanged: Drill = {
+  judges:
+    'seeded stories of Deployments, StatefulSets, Jobs and bare Pods on a full cluster: by their own statuses, none fails or gets stuck',
+  async run(say, args = []) {
+    const { values } = parseArgs({ args: [...args], options: OPTIONS });
+    const [count, from] = [Number(values.stories), Number(values.from)];
+    if (![count, from].every((value) => Number.isSafeInteger(value) && value >= 1))
+      throw new Error('--stories and --from must be whole numbers of at least 1');
+    const all = await OperatorCluster.start({
+      chart: true,
+      scheduler: true,
+      fakeNodes: 1,
+      // The default of 20 calls a second for each controller would be shared by all stories.
+      controllerManagerArgs: ['--kube-api-qps=200', '--kube-api-burst=400'],
+    });
+    const watch = new ClusterWatch(all.kube);
+    const over = new AbortController();
+    try {
+      const operator = { awayUntilMs: Infinity, kills: 0 };
+      const isOperatorAway = () => performance.now() < operator.awayUntilMs;
+      const seeds = Array.from({ length: count }, (_, index) => from + index);
+      const outcomes = await Promise.race([
+        playAll({ kube: all.kube, watch, isOperatorAway }, seeds, say),
+        keepKilling(all, operator, over.signal),
+      ]);
+      say(`${count} stories from seed ${from}; the operator was killed ${operator.kills} times`);
+      return findingsOf(outcomes);
+    } finally {
+      over.abort();
+      await watch.stop();
+      await all.stop();
+    }
+  },
+};
+
+/** Runs one operator after another. Rejects if one ends by itself, or when the signal aborts. */
+async function keepKilling(
+  all: OperatorCluster,
+  state: { awayUntilMs: number; kills: number },
+  signal: AbortSignal,
+): Promise<never> {
+  // A bundle starts faster than the sources.
+  const programs = { operator: PROGRAMS.operator, journal: PROGRAMS.journal };
+  const [bundled] = await bundle(join(all.cluster.dir, 'dist'), programs);
+  for (; ; state.kills += 1) {
+    signal.throwIfAborted();
+    const operator = await all.startOperator('operator', [], { program: bundled?.path ?? '' });
+    await eventually('the operator to lead', async () => (await operator.isLeading()) || undefined);
+    state.awayUntilMs = performance.now() + STATUS_DELAY_MS;
+    await sleep(KILL_AFTER_MS, undefined, { signal });
+    if (operator.process.ended() !== undefined)
+      throw new Error(await describeEnd(operator.process));
+    state.awayUntilMs = Infinity;
+    await all.kill(operator);
+  }
+}
+
+async function playAll(
+  stage: Stage,
+  seeds: readonly number[],
+  say: (line: string) => void,
+): Promise<readonly Outcome[]> {
+  const outcomes: Outcome[] = [];
+  const queue = seeds.values();
+  const lanes = seeds.slice(0, SIDE_BY_SIDE).map(async (_, lane) => {
+    await sleep(lane * STAGGER_MS);
+    for (const seed of queue) {
+      const startMs = performance.now();
+      const outcome = await playStory(stage, drawStory(seed));
+      const { report } = outcome;
+      const seconds = Math.round((performance.now() - startMs) / 1_000);
+      outcomes.push(outcome);
+      say(`seed ${seed}: ${report.length === 0 ? 'right' : 'WRONG'} after ${seconds} s`);
+      const replay = `replay: npm run drill -- unchanged --stories 1 --from ${seed}`;
+      if (report.length > 0) say([...report, replay].map((line) => `  ${line}`).join('\n'));
+    }
+  });
+  await Promise.all(lanes);
+  return outcomes.toSorted((left, right) => left.seed - right.seed);
+}
+
+function findingsOf(outcomes: readonly Outcome[]): readonly Finding[] {
+  const seedsWhere = (isWrong: (outcome: Outcome) => boolean): readonly string[] =>
+    outcomes.filter(isWrong).map(({ seed }) => `seed ${seed}`);
+  const promises = Object.entries(PROMISES).map(([name, { text }]) => {
+    const verdictsOf = ({ verdicts }: Outcome) =>
+      verdicts.filter(({ promise }) => promise === name);
+    return none(
+      `stories that break "${text}" (${outcomes.flatMap(verdictsOf).length} checks)`,
+      seedsWhere((outcome) => verdictsOf(outcome).some(({ fault }) => fault !== undefined)),
+    );
+  });
+  const unplayed = seedsWhere(({ error }) => error !== undefined);
+  return [...promises, none('stories that could not be played', unplayed)];
+}
