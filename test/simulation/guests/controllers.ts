@@ -37,29 +37,37 @@ export function hostGuests(api: FakeApiServer, schedulingMs?: number): KubeSched
 
 abstract class RollingOwner extends PodOwner {
   protected override readonly restartPolicy = 'Always';
-  #revision = 1;
-
-  protected get hash(): string {
-    return `7d9c${this.#revision}`;
-  }
+  protected hash = '7d9c1';
+  #templates = 1;
 
   /** Replaces all Pods, one at a time. */
   rollOut(template = this.template): void {
     this.template = template;
-    this.#revision += 1;
+    this.#templates += 1;
+    this.hash = `7d9c${this.#templates}`;
     this.syncSoon();
   }
 }
+
+const REVISION = 'deployment.kubernetes.io/revision';
+
+const countOf = (
+  value: number | string,
+  replicas: number,
+  round: (count: number) => number,
+): number =>
+  typeof value === 'number' ? value : round((replicas * Number.parseInt(value, 10)) / 100);
 
 interface ReplicaSet {
   readonly hash: string;
   readonly template: PodTemplateSpec;
   wanted: number;
+  revision: number;
 }
 
 /**
  * Replaces a Pod as soon as it terminates, also in an old ReplicaSet.
- * Source: Kubernetes `pkg/controller/deployment/rolling.go`.
+ * Source: Kubernetes `pkg/controller/deployment/rolling.go` and `sync.go`.
  */
 export class Deployment extends RollingOwner {
   /** The default of Kubernetes is 25 % for both. */
@@ -67,23 +75,43 @@ export class Deployment extends RollingOwner {
     maxSurge: 0,
     maxUnavailable: 1,
   };
-  /** The last one is the current one. */
+  /** The oldest comes first. */
   readonly #sets: ReplicaSet[] = [];
+  /** The replicas for which the ReplicaSets were last sized. */
+  #sizedFor = this.replicas;
+
+  /** Returns to the former template. Its ReplicaSet and the Pods that it still has are kept. */
+  undo(): void {
+    const former = this.#sets.toSorted((left, right) => left.revision - right.revision).at(-2);
+    if (former === undefined) return;
+    this.hash = former.hash;
+    this.template = former.template;
+    this.syncSoon();
+  }
 
   protected sync(): void {
     const { hash, template, replicas, strategy } = this;
-    if (this.#sets.at(-1)?.hash !== hash) this.#sets.push({ hash, template, wanted: 0 });
-    const revisionOf = (set: ReplicaSet) => ({
-      metadata: {
-        annotations: { 'deployment.kubernetes.io/revision': `${this.#sets.indexOf(set) + 1}` },
-      },
+    const latest = Math.max(0, ...this.#sets.map(({ revision }) => revision));
+    const current = this.#sets.find((set) => set.hash === hash) ?? {
+      hash,
+      template,
+      wanted: 0,
+      revision: -1,
+    };
+    if (!this.#sets.includes(current)) this.#sets.push(current);
+    if (current.revision < latest) current.revision = latest + 1;
+    const revisionOf = ({ revision }: ReplicaSet) => ({
+      metadata: { annotations: { [REVISION]: `${revision}` } },
     });
-    const current = this.#sets.at(-1) as ReplicaSet;
+    const replicaSet = this.ownerObject(REPLICA_SETS, `${this.name}-${hash}`, revisionOf(current));
+    if (replicaSet.metadata.annotations?.[REVISION] !== `${current.revision}`)
+      this.api.patch(REPLICA_SETS, keyOf(replicaSet), 'merge', revisionOf(current));
     this.publish(DEPLOYMENTS, this.name, {
       ...revisionOf(current),
       spec: { replicas, strategy: { rollingUpdate: strategy } },
       status: { availableReplicas: this.running.length },
     });
+    if (this.#sizedFor !== replicas) this.#scaleInProportion();
     this.#scaleSets(current);
     for (const set of this.#sets) {
       const owner = this.ownerObject(REPLICA_SETS, `${this.name}-${set.hash}`, revisionOf(set));
@@ -95,16 +123,37 @@ export class Deployment extends RollingOwner {
     }
   }
 
+  #withSurge(replicas: number): number {
+    return replicas === 0 ? 0 : replicas + countOf(this.strategy.maxSurge, replicas, Math.ceil);
+  }
+
+  /** A change of `replicas` during a rollout resizes the old ReplicaSets too. */
+  #scaleInProportion(): void {
+    const active = this.#sets.filter(({ wanted }) => wanted > 0);
+    const before = this.#withSurge(this.#sizedFor);
+    const allowed = active.length > 1 ? this.#withSurge(this.replicas) : this.replicas;
+    this.#sizedFor = this.replicas;
+    let left = active.reduce((rest, { wanted }) => rest - wanted, allowed);
+    const clamp = left > 0 ? Math.min : Math.max;
+    if (left > 0) active.reverse();
+    active.sort((first, second) => second.wanted - first.wanted);
+    for (const set of active) {
+      const change = left && clamp(left, Math.round((set.wanted * allowed) / before) - set.wanted);
+      set.wanted += change;
+      left -= change;
+    }
+    const [largest] = active;
+    if (largest) largest.wanted = Math.max(0, largest.wanted + left);
+  }
+
   #scaleSets(current: ReplicaSet): void {
     const { replicas, strategy } = this;
-    const countOf = (value: number | string, round: (count: number) => number): number =>
-      typeof value === 'number' ? value : round((replicas * Number.parseInt(value, 10)) / 100);
-    const most = replicas + countOf(strategy.maxSurge, Math.ceil);
-    const least = replicas - countOf(strategy.maxUnavailable, Math.floor);
+    const most = this.#withSurge(replicas);
+    const least = replicas - countOf(strategy.maxUnavailable, replicas, Math.floor);
     const total = () => this.#sets.reduce((sum, { wanted }) => sum + wanted, 0);
     const unready = (set: ReplicaSet) =>
       Math.max(0, set.wanted - this.#podsOf(set).filter(isRunning).length);
-    const old = this.#sets.slice(0, -1);
+    const old = this.#sets.filter((set) => set !== current);
     const shrink = (set: ReplicaSet, by: number) => {
       set.wanted -= Math.max(0, Math.min(set.wanted, by));
     };
@@ -112,7 +161,7 @@ export class Deployment extends RollingOwner {
     for (const set of old) shrink(set, Math.min(unready(set), total() - least - unready(current)));
     for (const set of old) {
       const available = total() - this.#sets.reduce((sum, each) => sum + unready(each), 0);
-      shrink(set, Math.max(available - least, total() - most));
+      shrink(set, available - least);
     }
     current.wanted = Math.min(replicas, current.wanted + Math.max(0, most - total()));
   }

@@ -10,6 +10,7 @@ import {
   SparkApplication,
   StatefulSet,
 } from './controllers.ts';
+import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 function release(world: GuestWorld, pod: Pod, nominatedNodeName: string): void {
@@ -77,4 +78,32 @@ test('the pretend controllers create, replace and finish their Pods', async () =
   expect(owners.map(({ created }) => created)).toEqual([4, 4, 3, 2, 2]);
   expect(owners.map(({ running }) => running.length)).toEqual([2, 2, 3, 0, 0]);
   expect(owners.map(({ succeeded }) => succeeded)).toEqual([0, 0, 0, 2, 2]);
+});
+
+describe('a pretend Deployment whose new Pods cannot start', () => {
+  async function stuck() {
+    const world = new GuestWorld({ nodes: [32] });
+    const shop = world.run(Deployment, 'plain/shop', 10);
+    shop.strategy = { maxSurge: 3, maxUnavailable: 2 };
+    await world.until(() => shop.running.length === 10);
+    shop.rollOut(guestTemplate('shop', { cpus: 64 }));
+    await world.pass(60);
+    expect([shop.running.length, shop.pods.length]).toEqual([8, 13]);
+    return { world, shop };
+  }
+
+  // Source: Kubernetes documentation, "Deployments", section "Proportional scaling".
+  test('scales both ReplicaSets in proportion', async () => {
+    const { world, shop } = await stuck();
+    shop.scale(15);
+    await world.pass(60);
+    expect([shop.running.length, shop.pods.length]).toEqual([11, 18]);
+  });
+
+  test('keeps its old Pods after an undo', async () => {
+    const { world, shop } = await stuck();
+    shop.undo();
+    await world.pass(60);
+    expect([shop.running.length, shop.pods.length, shop.created]).toEqual([10, 10, 17]);
+  });
 });
