@@ -169,6 +169,8 @@ export interface Pod extends KubeObject {
   readonly guest?: Guest | undefined;
   /** Derived too: the role that pays for a task whose recorded role excludes its namespace. */
   readonly payer?: RolePath | undefined;
+  /** Derived too: the node on which this Pod of a DaemonSet waits for room. */
+  readonly awaitedNode?: string | undefined;
   readonly spec: Omit<PodRules, 'containers' | 'initContainers'> & {
     readonly nodeName?: string;
     readonly containers: readonly Container[];
@@ -425,6 +427,11 @@ export interface Node extends KubeObject {
      * them that Mezzo's tasks are not charged for but that is in use.
      */
     readonly devicesByClaim?: { readonly total: Resources; readonly foreign: Resources };
+    /**
+     * Set only in the operator's cache, while Pods of DaemonSets may be about to be created: whether
+     * the node has just become usable, and the room that is held for replacements.
+     */
+    readonly daemons?: { readonly isOpening: boolean; readonly held: Resources };
     readonly addresses?: readonly { readonly type: string; readonly address: string }[];
     readonly conditions?: readonly {
       readonly type: string;

@@ -63,10 +63,11 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   const capacity = nodeCapacity(input.node);
   const lost = input.ledger.lost.get(id) ?? [];
   const byClaim = input.node.status?.devicesByClaim;
-  const foreign = add(
+  const foreign = sumOf([
     input.ledger.foreign.get(id) ?? NO_RESOURCES,
     byClaim?.foreign ?? NO_RESOURCES,
-  );
+    input.node.status?.daemons?.held ?? NO_RESOURCES,
+  ]);
   const total = subtract(capacity, sumOf([foreign, ...lost.map((task) => task.resources)]));
   const reason = unschedulableReason(input, id);
   return {
@@ -215,6 +216,7 @@ function unschedulableReason(input: AgentInput, id: AgentId): string | undefined
   if (fault !== undefined && !isTolerable(fault)) return fault;
   if (input.inMaintenance) return 'InMaintenance';
   if (input.isSuspect === true) return 'AgentSuspect';
+  if (input.node.status?.daemons?.isOpening) return 'AwaitingDaemonSets';
   const isFull = (input.ledger.podCount.get(id) ?? 0) >= podLimitOf(input.node);
   return isFull ? 'PodLimitReached' : fault;
 }

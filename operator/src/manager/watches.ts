@@ -24,6 +24,7 @@ import type {
 } from '../../../common/schema/kubeObjects.ts';
 import * as kinds from '../../../common/schema/mezzoKinds.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
+import { DAEMON_INDEXERS, DaemonBook } from '../capacity/daemonBook.ts';
 import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/deviceBook.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
 import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
@@ -194,15 +195,21 @@ export class Watches {
 
   #nodesAndPods(): Pick<World, 'nodes' | 'devices'> & { readonly pods: Cache<Pod> } {
     const podCache = podCacheIn(() => this.world);
-    const { deviceResources: byClass = {}, log } = this.#options;
-    if (Object.keys(byClass).length === 0)
-      return { nodes: this.#cache<Node>(NODES), pods: this.#cache<Pod>(PODS, podCache) };
-    const nodes = this.#cache<Node>(NODES, { decode: (raw) => devices.withCapacity(raw) });
+    const { deviceResources: byClass = {}, log, clock } = this.#options;
+    let devices: DeviceBook | undefined;
+    const nodes = this.#cache<Node>(NODES, {
+      decode: (raw) => daemons.withDaemons(devices?.withCapacity(raw) ?? raw),
+    });
     const pods = this.#cache<Pod>(PODS, {
       ...podCache,
-      decode: (raw, former) => devices.withCharge(podCache.decode(raw, former)),
+      decode(raw, former) {
+        const pod = daemons.withAwaitedNode(podCache.decode(raw, former));
+        return devices?.withCharge(pod) ?? pod;
+      },
     });
-    const devices: DeviceBook = new DeviceBook({
+    const daemons: DaemonBook = new DaemonBook({ nodes, pods, clock });
+    if (Object.keys(byClass).length === 0) return { nodes, pods };
+    devices = new DeviceBook({
       byClass,
       log,
       nodes,
@@ -291,6 +298,7 @@ const keyOf = (ref: ResourceRef): string => `${ref.group}/${ref.plural}`;
 /** Indexes of Pods. */
 export const POD_INDEXERS = {
   ...GUEST_INDEXERS,
+  ...DAEMON_INDEXERS,
   node: (pod: Pod) => valuesOf(agentOfPod(pod)),
   jobUid: (pod: Pod) => valuesOf(jobOfPod(pod)?.uid),
   /** Index by job key, so that the Pods of a deleted job can still be found. */

@@ -24,6 +24,10 @@ const CLOSED = {
     'may be down, since its node agent has stopped reporting',
     'may be down, since their node agents have stopped reporting',
   ],
+  AwaitingDaemonSets: [
+    'has just become usable, and the Pods of DaemonSets go first',
+    'have just become usable, and the Pods of DaemonSets go first',
+  ],
   NodeTainted: [
     'has the taint %, which the job does not tolerate',
     'have the taint %, which the job does not tolerate',

@@ -7,12 +7,12 @@ import { ownerOf } from './jobOfPod.ts';
  * Returns the agent that a Pod is charged to: the node it is bound to. Before binding, a Mezzo task
  * is charged to the agent that Mezzo chose, and any other Pod to the node that kube-scheduler
  * nominated. Mezzo's tasks have a nominated node too, but Mezzo's choice takes precedence, so each
- * Pod counts once. A gated guest is charged nowhere.
+ * Pod counts once. A waiting Pod of a DaemonSet is charged to its node, and a gated guest nowhere.
  */
 export const agentOfPod = (pod: Pod): string | undefined =>
   pod.guest?.isGated
     ? undefined
-    : pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || undefined;
+    : pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || pod.awaitedNode;
 
 /**
  * Returns the agent that Mezzo chose. Applies only to Pods that a job owns, because the job stops

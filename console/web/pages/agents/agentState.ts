@@ -7,6 +7,7 @@ export type AgentRow = FeedRows['agents'];
 const CLOSED: { readonly [reason: string]: Shown } = {
   NodeNotReady: { mark: 'lost', label: 'Does not answer' },
   AgentSuspect: { mark: 'pending', label: 'May be down' },
+  AwaitingDaemonSets: { mark: 'pending', label: 'Starting' },
   NodeDeleting: { mark: 'stopping', label: 'Being deleted' },
   InMaintenance: { mark: 'stopping', label: 'In maintenance' },
   AgentFrozen: { mark: 'stopping', label: 'Frozen' },

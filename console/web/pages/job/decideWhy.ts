@@ -60,6 +60,7 @@ const CHECKS: { readonly [check: string]: string } = {
   TaskRefused: 'The node refused it: %',
   NodeNotReady: 'Node is not ready',
   AgentSuspect: 'Node may be down',
+  AwaitingDaemonSets: 'Node is starting',
   NodeCordoned: 'Node is cordoned',
   NodeTainted: 'Taint %',
   NodeSelector: 'Not selected by the template',

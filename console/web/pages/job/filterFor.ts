@@ -6,6 +6,7 @@ import { mezzoNameOf } from '../../../../common/schema/quantity.ts';
 const CLOSED: ReadonlySet<string> = new Set([
   'NodeNotReady',
   'AgentSuspect',
+  'AwaitingDaemonSets',
   'NodeDeleting',
   'NodeCordoned',
   'NodeTainted',

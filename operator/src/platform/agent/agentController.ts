@@ -272,6 +272,8 @@ const FAULT_SENTENCES: { readonly [reason: string]: string } = {
     'a MaintenanceWindow blocks new tasks; run kubectl get maintenancewindows to see when it ends',
   AgentSuspect:
     'the node agent has stopped reporting, so the node may be down: running tasks are left alone, and no new tasks start until the node agent reports again or the node has stayed ready for 2 minutes',
+  AwaitingDaemonSets:
+    'the node has just become usable: it is offered in a few seconds, so that the Pods of DaemonSets get their room first',
   NodeAgentSilent:
     'the node agent has not reported for 2 minutes, so usage is unknown and no revocable capacity is lent; free capacity is still offered. See the log of its Pod on this node',
   UsageNotReported:
