@@ -3,7 +3,7 @@ import type { Container, ContainerStatus, Pod } from '../../../common/schema/kub
 import { formatQuantity, parseQuantity } from '../../../common/schema/quantity.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { agentOfPod, neverRuns } from '../tasks/agentOfPod.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../tasks/taskView.ts';
+import { DEFAULT_LENT_MILLIS, REVOCABLE_CPU, REVOCABLE_MEMORY } from '../tasks/taskView.ts';
 
 /**
  * Recomputes the ledger with independent code, from the Pods as the API server stores them. The
@@ -150,7 +150,12 @@ function creditPod(sums: Sums, pod: Pod): void {
   for (const [name, amount] of asked) credit(sums, agent, modelName(name), amount);
   for (const [name, text] of annotatedAmounts(pod))
     credit(sums, agent, name, parseQuantity(name, text) ?? 0);
+  if (isChargedGuest(pod) && pod.guest?.tier === 'revocable' && !asked.get(REVOCABLE_CPU))
+    credit(sums, agent, REVOCABLE_CPU, DEFAULT_LENT_MILLIS);
 }
+
+const isChargedGuest = ({ guest, spec }: Pod): boolean =>
+  guest !== undefined && (guest.releasedAtMs !== undefined || Boolean(spec.nodeName));
 
 /** Returns the amount that a container requests or, during a resize, still holds. */
 function countedOf(
@@ -196,12 +201,13 @@ function largest({ status }: Pod, wanted: number, held: number | undefined): num
 }
 
 /**
- * Returns the non-revocable resources of a revocable task. They come from an annotation, because
- * the task's Pod cannot request them.
+ * Returns the resources that a Pod cannot request, and that an annotation has instead: devices by
+ * claim, and the non-revocable resources of a revocable task.
  */
-function annotatedAmounts({ metadata }: Pod): readonly (readonly [string, string])[] {
-  const text =
-    metadata.labels?.['mezzo.dev/framework'] && metadata.annotations?.[ANNOTATION.resources];
+function annotatedAmounts(pod: Pod): readonly (readonly [string, string])[] {
+  const { labels, annotations } = pod.metadata;
+  const isTask = pod.guest === undefined ? labels?.['mezzo.dev/framework'] : isChargedGuest(pod);
+  const text = isTask ? annotations?.[ANNOTATION.resources] : undefined;
   if (text === undefined || text === '') return [];
   try {
     const value: unknown = JSON.parse(text);

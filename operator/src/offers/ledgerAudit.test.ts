@@ -1,4 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { UNOWNED } from '../../../common/model/guest.ts';
+import { rolePath } from '../../../common/model/ids.ts';
+import type { Tier } from '../../../common/model/job.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -21,11 +24,23 @@ const container = (cpu: string, more: object = {}) => ({
   ...more,
 });
 
+function guest(tier: Tier, annotations: Record<string, string> = {}): Pod {
+  const { metadata, spec } = foreign('guest', {});
+  const terms = { role: rolePath('web'), tier, priority: 0, owner: UNOWNED, set: 's', instance: 0 };
+  const state = { isGated: false, hasOwnNode: false, isEvictable: true, isLost: false };
+  return { metadata: { ...metadata, annotations }, spec, guest: { ...terms, ...state } };
+}
+
 describe('the ledger and the independent recount agree', () => {
   test.each<[string, Pod]>([
     ['for a task', taskPod({ cpus: '1500m', mem: '1Gi' })],
     ['for a task that has ended', taskPod({ status: ended(0) })],
     ['for a Pod without a node', { ...taskPod(), spec: { containers: [container('1')] } }],
+    [
+      'for a guest with a device claim',
+      guest('preemptible', { [ANNOTATION.resources]: '{"gpus":"1"}' }),
+    ],
+    ['for a revocable guest that names no amount', guest('revocable')],
     ['for a non-Mezzo Pod', foreign('a', { containers: [container('100m'), container('2')] })],
     [
       'for a Pod with sidecars, init containers and overhead',

@@ -100,7 +100,7 @@ export function taskViewOf(pod: Pod): TaskView {
 }
 
 /** The lent CPU that a revocable guest is charged if it does not request `REVOCABLE_CPU`. */
-const DEFAULT_LENT: Resources = { cpus: 100 };
+export const DEFAULT_LENT_MILLIS = 100;
 
 /** Pods of different namespaces may have the same name, so the task id has both. */
 const asGuest = (task: TaskView, { role, tier, priority }: Guest): TaskView => ({
@@ -110,7 +110,8 @@ const asGuest = (task: TaskView, { role, tier, priority }: Guest): TaskView => (
   role,
   tier,
   priority,
-  revocable: tier === 'revocable' ? { ...DEFAULT_LENT, ...task.revocable } : task.revocable,
+  revocable:
+    tier === 'revocable' ? { cpus: DEFAULT_LENT_MILLIS, ...task.revocable } : task.revocable,
 });
 
 function readTask(pod: Pod): TaskView {
