@@ -9,7 +9,7 @@ import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import type { GuestGangPlan } from './decideGuestGang.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
-import { guestGangExcess, podExcess } from './rules/excess.ts';
+import { guestGangExcess, podExcess, uncheckedLimit } from './rules/excess.ts';
 import type { GuestPod } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
 import { readSettings } from './rules/settings.ts';
@@ -72,7 +72,7 @@ function ofSinglePods({ tickets, gang, claims, policy }: DemandFacts): PodSetDem
     const verdict = claims.get(shape);
     const own = withClaims(needsOf((alike[0] as Ticket).pod).group, verdict);
     const group = gang?.gang ? { ...own, gang: gang.gang } : own;
-    const excess = podExcess(group, policy);
+    const excess = podExcess(group, policy) ?? uncheckedLimit(group, verdict, policy);
     // A gang cannot start one by one, so kube-scheduler sorts out the claims of its members.
     const starts = (group.gang ? undefined : startsOf(verdict).starts) ?? alike.length;
     const most = pending.length + starts;

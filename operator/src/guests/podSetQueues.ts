@@ -58,7 +58,10 @@ export class PodSetQueues {
   readonly #options: QueueOptions;
   readonly #tickets = new Map<string, Tickets['tickets']>();
   readonly #vacated: ExpiringCache<number[]>;
-  readonly #claims: ExpiringCache<{ readonly verdict: ClaimsVerdict | undefined }>;
+  readonly #claims: ExpiringCache<{
+    readonly verdict: ClaimsVerdict | undefined;
+    readonly staying: number;
+  }>;
   #firstUpdateMs: number | undefined;
 
   constructor(options: QueueOptions) {
@@ -183,9 +186,14 @@ export class PodSetQueues {
       );
       const id = JSON.stringify([key, shape, users, spec.resourceClaims && staying.length]);
       let known = this.#claims.get(id);
-      if (known === undefined) {
+      if (known === undefined || (known.verdict?.replaced && known.staying !== staying.length)) {
         const template = { podTemplate: { spec } } as unknown as RevisionSpec;
-        known = { verdict: await gatherClaims(this.#options, namespace, template) };
+        const verdict = await gatherClaims(
+          { ...this.#options, isGuest: true },
+          namespace,
+          template,
+        );
+        known = { verdict, staying: staying.length };
         this.#claims.set(id, known, Math.max(CLAIMS_MS, shapes.size * CLAIMS_MS_PER_SHAPE));
       }
       verdicts.set(shape, known.verdict);

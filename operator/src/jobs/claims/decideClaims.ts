@@ -32,6 +32,8 @@ export interface ClaimsVerdict {
   readonly onePod?: string;
   /** The resources that one task is charged for its devices. */
   readonly devices?: Resources;
+  /** The requested resources that no agent has, because kube-scheduler serves them with a claim. */
+  readonly replaced?: readonly string[];
   /** Maximum number of tasks that can get free devices. If unset, there is no limit. */
   readonly most?: number;
   /** True if kube-scheduler must bind a claim or volume together with the Pod. */
@@ -128,10 +130,15 @@ function whyNotMade({ name, claim, storageClass }: ClaimUse): string | undefined
  */
 export function withClaims(group: TaskGroup, claims: ClaimsVerdict | undefined): TaskGroup {
   if (claims === undefined) return group;
-  const { devices, constraints } = claims;
-  const limited = { ...group, constraints: [...group.constraints, ...constraints] };
+  const { devices, constraints, replaced } = claims;
+  const resources = replaced
+    ? Object.fromEntries(
+        Object.entries(group.resources).filter(([name]) => !replaced.includes(name)),
+      )
+    : group.resources;
+  const limited = { ...group, resources, constraints: [...group.constraints, ...constraints] };
   if (devices === undefined || group.devices !== undefined) return limited;
-  return { ...limited, devices, resources: add(group.resources, devices) };
+  return { ...limited, devices, resources: add(resources, devices) };
 }
 
 /** Like `withClaims`, but for a task that starts after another task of the job has ended. */

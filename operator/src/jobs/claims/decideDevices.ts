@@ -11,10 +11,11 @@ import { type DeviceNode, DeviceRoom } from './deviceRoom.ts';
 
 /**
  * The devices that a job's template requests, through either a ResourceClaim or a
- * ResourceClaimTemplate. With a ResourceClaimTemplate, each Pod gets its own claim.
+ * ResourceClaimTemplate. With a ResourceClaimTemplate, each Pod gets its own claim, and so it does
+ * for a guest's request of an extended resource that a DeviceClass provides.
  */
 export interface RequestedDevices {
-  readonly kind: 'ResourceClaim' | 'ResourceClaimTemplate';
+  readonly kind: 'ResourceClaim' | 'ResourceClaimTemplate' | 'the request';
   readonly name: string;
   readonly requests: readonly DeviceRequest[];
   /** The claim that all Pods share. If unset, each Pod gets its own claim. */

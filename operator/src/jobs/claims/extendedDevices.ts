@@ -23,16 +23,11 @@ export async function whyNoExtendedResource(
   { kube, world }: { readonly kube: Pick<KubeApi, 'list'>; readonly world: Pick<World, 'nodes'> },
   template: RevisionSpec,
 ): Promise<ClaimsVerdict | undefined> {
-  const unknown = extendedResourcesOf(template).filter((name) =>
-    world.nodes.list().every(({ status }) => status?.allocatable?.[name] === undefined),
-  );
+  const unknown = extendedResourcesOf(template).filter((name) => !isAdvertised(world, name));
   if (unknown.length === 0) return undefined;
   const classes = await listClasses(kube);
   for (const name of unknown) {
-    const found = classes.find(
-      ({ metadata, spec }) =>
-        spec.extendedResourceName === name || `${DEVICE_CLASS_PREFIX}${metadata.name}` === name,
-    )?.metadata.name;
+    const found = classProviding(classes, name);
     if (found === undefined) continue;
     const fault =
       `${name} is provided by DeviceClass ${found}, whose devices a job must request with a claim: remove this resource and ` +
@@ -42,16 +37,58 @@ export async function whyNoExtendedResource(
   return undefined;
 }
 
+/** An extended resource that a guest requests, and that kube-scheduler serves from a DeviceClass. */
+export interface ServedResource {
+  /** The name as in the Pod. */
+  readonly name: string;
+  readonly className: string;
+  /** True if the agents count the devices of the class under this name, like any other resource. */
+  readonly isCounted: boolean;
+}
+
+/**
+ * Returns the resources of a guest that a DeviceClass provides. A name that some node advertises is
+ * left out, unless the devices of the class count under the same name.
+ * Source: Kubernetes KEP-5004, `DRAExtendedResource`.
+ */
+export async function gatherServedResources(
+  { kube, world }: { readonly kube: Pick<KubeApi, 'list'>; readonly world: World },
+  template: RevisionSpec,
+): Promise<readonly ServedResource[]> {
+  const { byClass = {} } = world.devices ?? {};
+  const names = extendedResourcesOf(template).filter(
+    (name) => Object.values(byClass).includes(mesosNameOf(name)) || !isAdvertised(world, name),
+  );
+  const classes = names.length === 0 ? [] : await listClasses(kube);
+  return names.flatMap((name) => {
+    const className = classProviding(classes, name);
+    if (className === undefined) return [];
+    const isCounted = byClass[className] === mesosNameOf(name);
+    return isCounted || !isAdvertised(world, name) ? [{ name, className, isCounted }] : [];
+  });
+}
+
+const isAdvertised = ({ nodes }: Pick<World, 'nodes'>, name: string): boolean =>
+  nodes.list().some(({ status }) => status?.allocatable?.[name] !== undefined);
+
+const classProviding = (classes: readonly DeviceClass[], name: string): string | undefined =>
+  classes.find(
+    ({ metadata, spec }) =>
+      spec.extendedResourceName === name || `${DEVICE_CLASS_PREFIX}${metadata.name}` === name,
+  )?.metadata.name;
+
 /**
  * Keeps a task that requests a resource directly off the agents that provide it only to claims. The
- * task would get no device there.
+ * task would get no device there, unless kube-scheduler makes a claim for it (`served`).
  */
 export function withoutClaimOnlyAgents(
   { devices }: Pick<World, 'devices'>,
   template: RevisionSpec,
+  served: readonly ServedResource[],
 ): ClaimsVerdict | undefined {
   if (devices === undefined) return undefined;
   const constraints = extendedResourcesOf(template)
+    .filter((name) => !served.some((resource) => resource.name === name))
     .map(mesosNameOf)
     .filter((name) => Object.values(devices.byClass).includes(name))
     .map((name) => ({

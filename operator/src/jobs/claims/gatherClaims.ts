@@ -20,7 +20,11 @@ import type { RevisionSpec } from '../shared/revision.ts';
 import { nodesFullFor } from './attachLimits.ts';
 import { type ClaimUse, isStatic } from './claimUse.ts';
 import { bothClaims, type ClaimsVerdict, decideClaims } from './decideClaims.ts';
-import { whyNoExtendedResource, withoutClaimOnlyAgents } from './extendedDevices.ts';
+import {
+  gatherServedResources,
+  whyNoExtendedResource,
+  withoutClaimOnlyAgents,
+} from './extendedDevices.ts';
 import { freeVolumes } from './freeVolumes.ts';
 import { gatherDevices } from './gatherDevices.ts';
 import { isReachedFrom, isReachedFromAll } from './volumeReach.ts';
@@ -28,6 +32,8 @@ import { isReachedFrom, isReachedFromAll } from './volumeReach.ts';
 interface GatherClaimsOptions {
   readonly kube: KubeApi;
   readonly world: World;
+  /** True for a guest, whose extended resources kube-scheduler can turn into a claim. */
+  readonly isGuest?: boolean;
 }
 
 interface ReadClaimsOptions {
@@ -50,14 +56,18 @@ export async function gatherClaims(
   isStarting = true,
 ): Promise<ClaimsVerdict | undefined> {
   try {
+    const served = options.isGuest ? await gatherServedResources(options, template) : [];
     const [volumes, devices, extended] = await Promise.all([
       readClaims({ ...options, isStarting }, namespace, template),
-      gatherDevices(options, namespace, template, isStarting),
-      isStarting ? whyNoExtendedResource(options, template) : undefined,
+      gatherDevices({ ...options, served }, namespace, template, isStarting),
+      isStarting && !options.isGuest ? whyNoExtendedResource(options, template) : undefined,
     ]);
-    return [volumes, devices, extended, withoutClaimOnlyAgents(options.world, template)].reduce(
-      bothClaims,
-    );
+    return [
+      volumes,
+      devices,
+      extended,
+      withoutClaimOnlyAgents(options.world, template, served),
+    ].reduce(bothClaims);
   } catch (error) {
     if (!isKubeError(error, 'forbidden')) throw error;
     const fault = missingRight(error.message);

@@ -1,3 +1,4 @@
+import { amountOf } from '../../../../common/model/resources.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import {
   DEVICE_CLASSES,
@@ -13,20 +14,25 @@ import type {
   ResourceClaimTemplate,
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
+import { mesosNameOf } from '../../../../common/schema/quantity.ts';
+import { ONE_DEVICE } from '../../capacity/devices/devices.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { findObject } from '../../runtime/findObject.ts';
 import type { World } from '../../runtime/world.ts';
 import { WAITS_FOR_DEVICES } from '../../tasks/agentOfPod.ts';
+import { podRequests, requestsAsked } from '../../tasks/podRequests.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { hostnameOf } from '../shared/hostnameOf.ts';
 import type { RevisionSpec } from '../shared/revision.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 import { decideDeviceCharge } from './decideDeviceCharge.ts';
 import { decideDevices, type RequestedDevices } from './decideDevices.ts';
+import type { ServedResource } from './extendedDevices.ts';
 
 interface GatherDevicesOptions {
   readonly kube: Pick<KubeApi, 'get' | 'list'>;
   readonly world: World;
+  readonly served?: readonly ServedResource[];
 }
 
 const FIELD = 'spec.podTemplate.spec.resourceClaims';
@@ -51,28 +57,49 @@ export async function gatherDevices(
   template: RevisionSpec,
   isStarting: boolean,
 ): Promise<ClaimsVerdict | undefined> {
-  const { resourceClaims = [] } = podTemplateOf(template).spec;
-  if (resourceClaims.length === 0) return undefined;
+  const { spec } = podTemplateOf(template);
+  const { resourceClaims = [] } = spec;
+  const implied = (options.served ?? [])
+    .filter(({ isCounted }) => !isCounted)
+    .map((resource) => claimFor(resource, spec));
+  if (resourceClaims.length + implied.length === 0) return undefined;
   const idle = { boundLater: true, oneByOne: false, constraints: [] };
   if (!isStarting && options.world.devices === undefined) return idle;
-  const verdict = await readDevices(options, namespace, resourceClaims);
+  const verdict = await readDevices(options, namespace, resourceClaims, implied);
+  if (implied.length > 0)
+    return { ...verdict, replaced: implied.map(({ name }) => mesosNameOf(name)) };
   // A task may end during these reads, and its successor must be charged as well.
   return isStarting || verdict.devices !== undefined ? verdict : idle;
 }
 
-const waitingIn = ({ pods }: World): readonly Pod[] =>
-  pods.byIndex(WAITS_FOR_DEVICES, WAITS_FOR_DEVICES).filter((pod) => !hasEnded(pod));
+/** Returns the claim that kube-scheduler will make for an extended resource. */
+function claimFor({ name, className }: ServedResource, spec: Pod['spec']): RequestedDevices {
+  const count = amountOf(requestsAsked(spec), mesosNameOf(name)) / ONE_DEVICE;
+  const requests = [{ name, exactly: { deviceClassName: className, count } }];
+  return { kind: 'the request', name, requests };
+}
+
+function waitingIn({ pods }: World, implied: readonly RequestedDevices[]): readonly Pod[] {
+  const released = implied.flatMap(({ name }) =>
+    pods
+      .byIndex('unboundGuest', 'released')
+      .filter((pod) => amountOf(podRequests(pod), mesosNameOf(name)) > 0),
+  );
+  const claiming = pods.byIndex(WAITS_FOR_DEVICES, WAITS_FOR_DEVICES);
+  return [...claiming, ...released].filter((pod) => !hasEnded(pod));
+}
 
 async function readDevices(
   { kube, world }: GatherDevicesOptions,
   namespace: string,
   resourceClaims: readonly PodResourceClaim[],
+  implied: readonly RequestedDevices[],
 ): Promise<ClaimsVerdict> {
-  const waiting = waitingIn(world);
+  const waiting = waitingIn(world, implied);
   const found = await Promise.all(
     resourceClaims.map((entry) => findRequestedDevices(kube, { namespace, waiting }, entry)),
   );
-  const asked = found.filter((result) => typeof result === 'object');
+  const asked = [...found.filter((result) => typeof result === 'object'), ...implied];
   const missing = found.find((result) => typeof result === 'string');
   if (missing !== undefined) return faulty(missing);
   const classes = new Map<string, DeviceClass>();
@@ -103,7 +130,8 @@ async function readDevices(
     claims: claims.items,
     nodes,
     // A task that was created during the reads will take a device that they show as free.
-    waiting: new Set([...waiting, ...waitingIn(world)].map(({ metadata }) => metadata.uid)).size,
+    waiting: new Set([...waiting, ...waitingIn(world, implied)].map(({ metadata }) => metadata.uid))
+      .size,
   };
   const verdict = decideDevices(facts);
   return devices ? decideDeviceCharge(verdict, facts, devices) : verdict;
