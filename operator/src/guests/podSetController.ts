@@ -183,7 +183,7 @@ export class PodSetController implements Controller {
 
   /** Evicts the released part of a gang whose other members have got no room in time. */
   readonly #stopIncomplete = async ({ gang }: PodSetQueue): Promise<void> => {
-    const { kube, clock } = this.#options;
+    const { kube, clock, recorder } = this.#options;
     const nowMs = clock.nowMs();
     if (gang?.incomplete === undefined || nowMs < gang.incomplete.untilMs) return;
     const why = `its gang has had fewer than ${gang.gang?.minCount} members since ${isoTime(gang.incomplete.sinceMs)}`;
@@ -192,11 +192,13 @@ export class PodSetController implements Controller {
       this.#reports.events.report(gang.head, { reason: 'GangIncomplete', message }, 'gang');
     }
     await tryEach(gang.incomplete.victims, async (pod) => {
-      const outcome = await killTask(kube, taskViewOf(pod), { intent: 'preempt', why, nowMs });
-      const message =
-        outcome.kind === 'stopped'
-          ? `the Pod is evicted, because ${why}; the gang waits again as a whole`
-          : `${why}, but the Pod cannot be evicted: ${outcome.message}`;
+      const note = `the Pod is evicted, because ${why}; the gang waits again as a whole`;
+      // The event comes first, because the reply to the eviction may be lost.
+      const onAllowed = () => recorder.event(pod, 'Warning', 'GangIncomplete', note);
+      const order = { intent: 'preempt', why, nowMs, onAllowed } as const;
+      const outcome = await killTask(kube, taskViewOf(pod), order);
+      if (outcome.kind === 'stopped') return;
+      const message = `${why}, but the Pod cannot be evicted: ${outcome.message}`;
       this.#reports.events.report(pod, { reason: 'GangIncomplete', message }, 'gang');
     });
   };

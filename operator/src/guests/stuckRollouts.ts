@@ -61,11 +61,11 @@ export class StuckRollouts {
       intent: 'preempt',
       why,
       nowMs: clock.nowMs(),
+      // The event comes first, because the reply to the eviction may be lost.
+      onAllowed: () =>
+        recorder.event(found.task.pod, 'Normal', 'Replaced', `the Pod is evicted, because ${why}`),
     });
-    if (outcome.kind === 'stopped') {
-      recorder.event(found.task.pod, 'Normal', 'Replaced', `the Pod is evicted, because ${why}`);
-      return;
-    }
+    if (outcome.kind === 'stopped') return;
     successors.release(vacancy);
     const message = `the rollout needs the room of Pod ${found.task.pod.metadata.name}, which cannot be evicted: ${outcome.message}`;
     recorder.event(pod, 'Warning', 'RolloutBlocked', message);

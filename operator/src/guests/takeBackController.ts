@@ -192,12 +192,14 @@ export class TakeBackController implements Controller {
   ): Promise<void> {
     const { kube, clock, recorder } = this.#options;
     const { uid = '', name } = pod.metadata;
+    const note = `the Pod is evicted, because it ${why}; raise the Quota, or have an administrator annotate such a Pod with ${ABOVE_LIMIT}=true`;
     try {
       await kube.evict(keyOf(pod), { uid, gracePeriodSeconds: graceSeconds });
       suspect.dueMs = Number.POSITIVE_INFINITY;
-      const message = `the Pod is evicted, because it ${why}; raise the Quota, or have an administrator annotate such a Pod with ${ABOVE_LIMIT}=true`;
-      recorder.event(pod, 'Warning', 'OverLimit', message);
+      recorder.event(pod, 'Warning', 'OverLimit', note);
     } catch (error) {
+      // The Pod may be gone before the next try.
+      if (isKubeError(error, 'unknownOutcome')) recorder.event(pod, 'Warning', 'OverLimit', note);
       if (isKubeError(error, 'notFound', 'conflict')) return;
       if (!isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided')) throw error;
       suspect.dueMs = clock.nowMs() + CHECK_MS;

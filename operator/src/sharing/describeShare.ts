@@ -7,9 +7,14 @@ const MAX_NAMED_ROLES = 3;
 
 /**
  * Names the roles that borrow the room which a waiting instance is owed, and the setting that
- * decides when it comes back. Returns undefined if the instance is owed nothing.
+ * decides when it comes back. Returns undefined if the instance is owed nothing. `canHelp` is
+ * false for a role whose tasks all run where their room is of no use to the instance.
  */
-export function describeShare(book: ShareBook, waiting: TaskClass): string | undefined {
+export function describeShare(
+  book: ShareBook,
+  waiting: TaskClass,
+  canHelp: (role: string) => boolean,
+): string | undefined {
   if (waiting.tier !== 'preemptible') return undefined;
   const taker = new Taker(book, waiting);
   if (!taker.levels.some(({ isGuaranteed, isEntitled }) => isGuaranteed || isEntitled))
@@ -18,7 +23,8 @@ export function describeShare(book: ShareBook, waiting: TaskClass): string | und
     (taskClass) =>
       taskClass.role !== waiting.role &&
       taker.ruleFor(taskClass, 'FairShare') &&
-      taker.isBorrowed(taskClass),
+      taker.isBorrowed(taskClass) &&
+      canHelp(taskClass.role),
   );
   const first = borrowed.find((taskClass) => taker.ruleFor(taskClass) !== undefined) ?? borrowed[0];
   if (first === undefined) return undefined;

@@ -173,7 +173,7 @@ describe('a waiting job is told', () => {
     ['the times', {}, /after a wait of 30 s from tasks that have run 300 s$/],
   ])('%s', (_name, situation, sentence) => {
     const { book, first } = situationOf(situation);
-    expect(describeShare(book, first)).toMatch(sentence);
+    expect(describeShare(book, first, () => true)).toMatch(sentence);
   });
 });
 

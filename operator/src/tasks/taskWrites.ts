@@ -69,7 +69,7 @@ export interface KillTaskOrder {
   /** Lets a drain take the task's job below `sla.minAvailable`. A preemption always may. */
   readonly overridesSla?: boolean;
   /** Called when the task may be stopped, before any change. */
-  readonly onAllowed?: () => Promise<void>;
+  readonly onAllowed?: () => Promise<void> | void;
 }
 
 export type KillOutcome =

@@ -10,6 +10,8 @@ export class ScriptedNetwork {
   readonly writes: string[] = [];
   /** Chooses the fault of a call. */
   faultOf: (what: string) => 'requestLost' | 'replyLost' | undefined = () => undefined;
+  /** Decides after a call has taken effect whether its reply is lost. */
+  losesReply: () => boolean = () => false;
   /** The time that each call takes. */
   delayMs = 0;
   #connection = new AbortController();
@@ -46,7 +48,10 @@ export class ScriptedNetwork {
       throw kubeError('unavailable', `${what}: connection refused`);
     if (kind === 'write') this.writes.push(what);
     const fault = this.faultOf(what);
-    if (fault === undefined) return perform();
+    if (fault === undefined) {
+      const reply = perform();
+      if (!this.losesReply()) return reply;
+    }
     if (fault === 'replyLost') perform();
     throw kubeError('unknownOutcome', `${what}: connection reset`);
   }

@@ -31,16 +31,25 @@ export const refusalCause = ({ metadata }: Pod, answer: string): string =>
 export class Budgets {
   readonly #byNamespace: ReadonlyMap<string | undefined, readonly DisruptionBudget[]>;
   readonly #refused: ReadonlyMap<string, string>;
+  readonly #gated: () => readonly Pod[];
   readonly #limits = new Map<DisruptionBudget, EvictionLimit>();
   readonly #byPod = new Map<Pod, EvictionLimit | undefined>();
 
-  /** `refused` has the messages of the recently refused evictions, by Pod uid. */
-  constructor(budgets: readonly DisruptionBudget[], refused: ReadonlyMap<string, string>) {
+  /**
+   * `refused` has the messages of the recently refused evictions, by Pod uid. `gated` returns the Pods
+   * behind Mezzo's gate, and is called only to explain a limit.
+   */
+  constructor(
+    budgets: readonly DisruptionBudget[],
+    refused: ReadonlyMap<string, string>,
+    gated: () => readonly Pod[] = () => [],
+  ) {
     this.#byNamespace = Map.groupBy(
       budgets.filter(isUserBudget),
       ({ metadata }) => metadata.namespace,
     );
     this.#refused = refused;
+    this.#gated = gated;
   }
 
   /** Returns the limit that an eviction of the Pod counts against, if any. */
@@ -76,20 +85,39 @@ export class Budgets {
         cause: `by ${nameOf(budget)} and ${nameOf(other)}: Kubernetes evicts no Pod that more than one PodDisruptionBudget selects, so correct their selectors`,
       };
     if (!isReady(pod) && releasesUnready(budget)) return undefined;
-    const limit = this.#limits.get(budget) ?? limitOfBudget(budget);
+    const limit = this.#limits.get(budget) ?? limitOfBudget(budget, this.#gated);
     this.#limits.set(budget, limit);
     return limit;
   }
 }
 
-function limitOfBudget(budget: DisruptionBudget): EvictionLimit {
+function limitOfBudget(budget: DisruptionBudget, gated: () => readonly Pod[]): EvictionLimit {
   const { observedGeneration = 0, disruptionsAllowed = 0 } = budget.status ?? {};
   const left = observedGeneration < (budget.metadata.generation ?? 0) ? 0 : disruptionsAllowed;
   const allows = left <= 0 ? 'no eviction' : `only ${left} eviction${left === 1 ? '' : 's'}`;
+  let because: string | undefined;
   return {
     left: Math.max(0, left),
-    cause: `by ${nameOf(budget)}, which allows ${allows} now; relax that budget or add capacity`,
+    get cause() {
+      because ??= describeGated(budget, gated());
+      return `by ${nameOf(budget)}, which allows ${allows} now${because}; relax that budget or add capacity`;
+    },
   };
+}
+
+/** Names the gated Pods of a budget, if it would allow more evictions once they run. */
+function describeGated(
+  { metadata, spec, status }: DisruptionBudget,
+  gated: readonly Pod[],
+): string {
+  const { currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0 } = status ?? {};
+  const { length: count } = gated.filter(
+    ({ metadata: { namespace, labels = {} } }) =>
+      namespace === metadata.namespace && selects(spec?.selector, labels),
+  );
+  if (count === 0 || currentHealthy + count - desiredHealthy <= disruptionsAllowed) return '';
+  const [replicas, use] = count === 1 ? ['replica', 'uses'] : ['replicas', 'use'];
+  return `, because ${count} ${replicas} that Mezzo keeps waiting ${use} up ${disruptionsAllowed === 0 ? 'the' : 'part of the'} budget`;
 }
 
 function releasesUnready({ spec, status }: DisruptionBudget): boolean {

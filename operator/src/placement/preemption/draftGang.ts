@@ -3,12 +3,13 @@ import { times } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { leftOver } from '../jobPlaces.ts';
-import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
-import { roomWhenEmpty } from '../roomWhenEmpty.ts';
+import { quotaVeto } from '../quotaChecks.ts';
+import { fitsWhenEmpty, roomWhenEmpty } from '../roomWhenEmpty.ts';
+import { countedSentence } from '../vetoes.ts';
 import { draftMembers } from './draftMembers.ts';
 import { type Drafted, undraft, type Wanted, type Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
-import { obstacleOn } from './obstacle.ts';
+import { type Obstacle, obstacleOn } from './obstacle.ts';
 import { hasVictims } from './rights.ts';
 import type { Draft } from './spareVictims.ts';
 import type { PreemptionState } from './state.ts';
@@ -63,8 +64,11 @@ export function draftGang(
   );
   domains.sort((left, right) => Number(tooSmall.has(left)) - Number(tooSmall.has(right)));
   const nothing = { rules: new Map(), noPlan: undefined, changesAtMs: Number.POSITIVE_INFINITY };
+  let nearest: FreeRoom = { drafts: [], obstacles: new Map() };
   const draftIn = (agents: readonly AllocatorAgent[], preempts: boolean): Drafted => {
-    const free = draftFreeRoom(state.forecast, group, wanted.tasks, agents);
+    const room = draftFreeRoom(state.forecast, group, wanted.tasks, agents);
+    const { drafts: free } = room;
+    if (free.length > nearest.drafts.length) nearest = room;
     if (!preempts) return { ...nothing, drafts: free };
     const tasks = wanted.tasks - free.length;
     const rest = draftMembers(state, group, { ...wanted, tasks }, agents);
@@ -93,7 +97,29 @@ export function draftGang(
   );
   const all = { ...group, resources: times(group.resources, wanted.tasks) };
   const veto = quotaVeto(state.forecast.quota, all);
-  return { ...nothing, drafts: [], noPlan: whyNoGang(wanted, tried, veto), changesAtMs };
+  const lack =
+    veto?.limitOf === undefined
+      ? describeLack(state.forecast, group, nearest)
+      : `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource} now`;
+  return { ...nothing, drafts: [], noPlan: whyNoGang(wanted, tried, lack), changesAtMs };
+}
+
+/**
+ * Names the most common obstacle for the first member that has no room. It is empty if no member
+ * fits, because the pending report then names the obstacles.
+ */
+function describeLack(forecast: Forecast, group: TaskGroup, { obstacles }: FreeRoom): string {
+  const context = forecast.contextOf(group);
+  const ofUsable = [...obstacles].flatMap(([agent, obstacle]) =>
+    fitsWhenEmpty(agent, context) ? [obstacle] : [],
+  );
+  const [same = []] = [...Map.groupBy(ofUsable, ({ id }) => id)]
+    .sort(
+      ([left, first], [right, other]) => other.length - first.length || comparePaths(left, right),
+    )
+    .map(([, alike]) => alike);
+  if (same[0] === undefined) return '';
+  return `: beside the instances that fit, ${countedSentence(same[0].veto, same[0].sentence, same.length)}`;
 }
 
 /**
@@ -103,19 +129,21 @@ export function draftGang(
 function whyNoGang(
   { tasks, whole }: Wanted,
   tried: readonly Drafted[],
-  veto: QuotaVeto | undefined,
+  lack: string,
 ): Drafted['noPlan'] {
   const blocked = tried.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan;
   const instances = `${tasks}${whole?.members.length ? ' more' : ''} ${tasks === 1 ? 'instance' : 'instances'}`;
   const where = whole?.topologyKey === undefined ? '' : ` within one ${whole.topologyKey}`;
-  const limit =
-    veto?.limitOf === undefined
-      ? ''
-      : `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource} now`;
-  const why = `the gang waits until there is room and quota for ${instances}${where}${limit}`;
+  const why = `the gang waits until there is room and quota for ${instances}${where}${lack}`;
   return blocked === undefined
     ? { kind: 'waiting', why }
     : { kind: 'blocked', why: `${why}; ${blocked.why}` };
+}
+
+interface FreeRoom {
+  readonly drafts: readonly Draft[];
+  /** Why each agent takes no further task. */
+  readonly obstacles: ReadonlyMap<AllocatorAgent, Obstacle>;
 }
 
 /**
@@ -127,7 +155,7 @@ function draftFreeRoom(
   group: TaskGroup,
   count: number,
   agents: readonly AllocatorAgent[],
-): Draft[] {
+): FreeRoom {
   const { rules } = forecast.contextOf(group);
   const rankOf = (agent: AllocatorAgent): readonly number[] => [
     -(rules?.nodePoints(agent.id) ?? 0),
@@ -148,9 +176,10 @@ function draftFreeRoom(
     forecast.unusedDevicesOn(agent.id, group) === 0;
   const firstPlain = ranked.findIndex(isPlain);
   const best = ranked.filter((agent, at) => at < firstPlain || isPlain(agent));
-  const drafts = fill(forecast, group, count, best);
-  if (best.length === ranked.length) return drafts;
-  return [...drafts, ...fill(forecast, group, count - drafts.length, ranked)];
+  const first = fill(forecast, group, count, best);
+  if (best.length === ranked.length) return first;
+  const { drafts, obstacles } = fill(forecast, group, count - first.drafts.length, ranked);
+  return { drafts: [...first.drafts, ...drafts], obstacles };
 }
 
 function fill(
@@ -158,8 +187,9 @@ function fill(
   group: TaskGroup,
   count: number,
   agents: readonly AllocatorAgent[],
-): Draft[] {
+): FreeRoom {
   let open = agents;
+  const obstacles = new Map<AllocatorAgent, Obstacle>();
   const drafts: Draft[] = [];
   // An agent that fails a spread rule may pass it once tasks are placed elsewhere, so the loop
   // repeats while it makes progress.
@@ -169,12 +199,15 @@ function fill(
     open = open.filter((agent) => {
       while (drafts.length < count) {
         const obstacle = obstacleOn(forecast, group, agent);
-        if (obstacle !== undefined) return typeof obstacle.reach === 'object';
+        if (obstacle !== undefined) {
+          obstacles.set(agent, obstacle);
+          return typeof obstacle.reach === 'object';
+        }
         drafts.push({ placed: forecast.place(group, agent), victims: [] });
         if (group.spread === true) break;
       }
       return true;
     });
   }
-  return drafts;
+  return { drafts, obstacles };
 }

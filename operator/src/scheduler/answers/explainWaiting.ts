@@ -1,7 +1,9 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AllocatorSnapshot } from '../../allocator/types.ts';
+import { liveTaskOf } from '../../capacity/ledger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { withoutCharged } from '../../capacity/rollbackQuota.ts';
 import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
@@ -12,12 +14,14 @@ import {
   MAX_SUMMARY,
   type PendingReport,
 } from '../../placement/decidePendingReport.ts';
+import { failedCheck } from '../../placement/fitChecks.ts';
 import {
   gatherSimulation,
   type SimulationSources,
 } from '../../placement/gather/gatherSimulation.ts';
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
-import { quotaVeto } from '../../placement/quotaChecks.ts';
+import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
+import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import type { Simulation } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
 import { describeShare } from '../../sharing/describeShare.ts';
@@ -92,11 +96,34 @@ export function explainWaiting(
     quotaVeto(simulation.quota, group)?.limitOf === group.role ||
     exceedsAllowedAgents(simulation, group);
   const shares = isServed || isHindered ? undefined : preemption?.shares();
-  const owed = shares && describeShare(shares, classOf(group, group));
+  const owed =
+    shares && describeShare(shares, classOf(group, group), canHelp(world, simulation, group));
   const first = report.fits ? undefined : report.summary;
   const sentences = [first, ofGang && first?.includes(ofGang) ? undefined : ofGang, held, owed];
   const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
   return { ...report, fits: false, summary: summary.slice(0, MAX_SUMMARY) };
+}
+
+/**
+ * Returns a test of whether stopping preemptible tasks of a role could let a task of the group start.
+ * Quota is freed on any agent, but room only on the agents that the group may use.
+ */
+function canHelp({ pods }: World, simulation: Simulation, group: TaskGroup) {
+  const gatherTest = lazy(() => {
+    const { hosts, quota } = simulation;
+    const context = simulation.contextOf(group);
+    const usable = hosts.filter(({ agent }) => fitsWhenEmpty(agent, context));
+    const lacksQuota = usable.some(
+      (host) => !failedCheck(host, context) && quotaVeto(quota, requestOn(host, group)),
+    );
+    if (lacksQuota || usable.length === hosts.length) return () => true;
+    const tasks = usable.flatMap(({ agent }) => pods.byIndex('node', agent.id).map(liveTaskOf));
+    const roles = new Set<string>(
+      tasks.flatMap((task) => (task?.tier === 'preemptible' ? task.role : [])),
+    );
+    return (role: string) => roles.has(role);
+  });
+  return (role: string): boolean => gatherTest()(role);
 }
 
 const SAMPLED_AGENTS = 8;

@@ -54,7 +54,9 @@ export function gatherPreemption(
     : undefined;
   const forecast = forecastOf(sources, roles, shares);
   const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
-  const state = { forecast, order, budgets: new Budgets(world.budgets.list(), refusals.answers) };
+  const gated = () => world.pods.byIndex('unboundGuest', 'gated');
+  const budgets = new Budgets(world.budgets.list(), refusals.answers, gated);
+  const state = { forecast, order, budgets };
   const requests = allocation.unspent(holds.requests());
   const victims = requests.flatMap((request) => request.victims);
   for (const task of [...leavingTasks(world, nowMs), ...victims])

@@ -39,3 +39,15 @@ test('a revocable guest with a limit is refused, because the actuator would take
   });
   expect(all.world.pods.list()[0]?.guest?.fault?.reason).toBe('RevocableHasRequests');
 });
+
+test('a revoked guest gets an event with the cause, even before its PodSet is known', async () => {
+  const clock = new FakeClock();
+  const all = new OperatorWorld(clock);
+  all.api.create(NAMESPACES, namespaceIn('*', { name: 'apps', admits: true }));
+  const pod = ownedPod('crunch', { labels: { [GUEST_SETTING.tier]: 'revocable' } });
+  all.pod({ ...pod, spec: { ...pod.spec, containers: [{ name: 'task', image: 'app:1' }] } });
+  const { set, events } = new ControllersByHand(all, clock);
+  set.revoker.answer({ node: 'node-1', need: { kind: 'memory', availableBytes: 0 } });
+  await clock.advance(100);
+  expect(events.lines).toEqual([expect.stringMatching(/TaskRevoked: Pod crunch.* memory/)]);
+});

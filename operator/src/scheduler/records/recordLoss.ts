@@ -22,17 +22,20 @@ export async function recordLoss(
   { task, record, event }: Loss,
 ): Promise<void> {
   const workload = task.jobKey === undefined ? undefined : workloads.get(task.jobKey);
-  if (workload === undefined) return;
-  const { preempted } = workload.records;
-  if (preempted.some(({ id, pod }) => id === record.id && pod === task.key)) return;
-  await workload
-    .saveRecords({ preempted: withPreempted(preempted, { ...record, pod: task.key }) })
-    .catch((error: unknown) => {
-      // A workload whose status cannot be written must not be immune to preemption.
-      if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;
-    });
+  const preempted = workload?.records.preempted ?? [];
+  const isNew = !preempted.some(({ id, pod }) => id === record.id && pod === task.key);
+  if (isNew)
+    await workload
+      ?.saveRecords({ preempted: withPreempted(preempted, { ...record, pod: task.key }) })
+      .catch((error: unknown) => {
+        // A workload whose status cannot be written must not be immune to preemption.
+        if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;
+      });
+  // An earlier attempt may have stored the record, and failed before the event. A guest's Pod shows
+  // the cause nowhere else, so its event is repeated.
   const [object, subject] = task.pod.guest
     ? [task.pod, `Pod ${task.pod.metadata.name}`]
-    : [workload.object, `instance ${task.instance}`];
+    : [isNew ? workload?.object : undefined, `instance ${task.instance}`];
+  if (object === undefined) return;
   recorder.event(object, 'Warning', event.reason, `${subject} on ${task.agent} was ${event.why}`);
 }

@@ -1,0 +1,126 @@
+import { describe, expect, test } from '@jest/globals';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { BatchJob, Deployment } from './controllers.ts';
+import { isEvicted } from './guestFacts.ts';
+import type { GuestPlan } from './guestPlan.ts';
+import { GuestWorld } from './guestWorld.ts';
+
+const sharing = { reclaim: 'FairShare', afterMs: 2000, minRunMs: 0 } as const;
+const GANG = { annotations: { 'mezzo.dev/gang-size': '4' } };
+const on = (node: string) => ({ podSpec: { nodeSelector: { 'kubernetes.io/hostname': node } } });
+
+describe('a waiting Pod is told', () => {
+  test('which resource its gang lacks, if some members fit', async () => {
+    const world = await GuestWorld.start({ nodes: [8] });
+    await world.deploy('web/shop', 3, { tier: 'production' });
+    const train = world.run(BatchJob, 'batch/train', 4, { cpus: 2, ...GANG });
+    const lack = /for 4 instances: beside the instances that fit, 1 agent has too little cpus free/;
+    await world.untilEvent(() => train.gated[0], lack, 15);
+  });
+
+  test.each([
+    { node: 'node-1', isNamed: false },
+    { node: 'node-2', isNamed: true },
+  ])('of a borrower only if it runs where the Pod can ($node)', async ({ node, isNamed }) => {
+    const world = await GuestWorld.start({
+      nodes: [2, 10],
+      roles: { db: {}, web: {}, batch: {} },
+      config: { sharing: { ...sharing, afterMs: 300_000 } },
+    });
+    await world.deploy('db/db', 2, { tier: 'production', ...on('node-1') });
+    await world.deploy('batch/sum', 10, on('node-2'));
+    const shop = world.run(Deployment, 'web/shop', 2, on(node));
+    await world.pass(20);
+    const summary = world.podSets('web')[0]?.pending?.summary ?? '';
+    expect([shop.gated.length, summary]).toEqual([2, expect.stringContaining('too little cpus')]);
+    expect(summary.includes('role batch borrows')).toBe(isNamed);
+  });
+
+  test.each([
+    { minAvailable: 4, cause: ', because 2 replicas that Mezzo keeps waiting use up the budget' },
+    { minAvailable: 6, cause: '' },
+  ])(
+    'of gated replicas only if the budget would allow more with them (minAvailable $minAvailable)',
+    async ({ minAvailable, cause }) => {
+      const world = await GuestWorld.start({ nodes: [4] });
+      world.namespace('apps', 'batch', 'admitted');
+      const cache = world.run(Deployment, 'apps/cache', 6);
+      await world.until(() => cache.running.length === 4);
+      const spec = { selector: { matchLabels: { app: 'cache' } }, minAvailable };
+      world.apply({ kind: 'create', of: 'budget', name: 'cache', spec });
+      const urgent = world.run(BatchJob, 'web/urgent', 1, { tier: 'production' });
+      await world.untilEvent(() => urgent.gated[0], RegExp(`no eviction now${cause}; relax`), 20);
+    },
+  );
+});
+
+interface Eviction {
+  readonly path: string;
+  readonly event: RegExp;
+  /** The Pods of `batch/old`, of which three run on a node of 3 CPUs. */
+  readonly plan?: GuestPlan;
+  readonly cause: (world: GuestWorld, old: Deployment) => unknown;
+}
+
+const EVICTIONS: readonly Eviction[] = [
+  {
+    path: 'a preemption',
+    event: /TaskPreempted: .*preempted by .*web\/shop/,
+    cause: (world) => world.run(Deployment, 'web/shop', 1, { tier: 'production' }),
+  },
+  {
+    path: 'reclaim',
+    event: /TaskPreempted: .*ReclaimFairShare/,
+    cause: (world) => world.run(Deployment, 'web/shop', 1),
+  },
+  {
+    path: 'a rollout',
+    event: /Replaced: .*the rollout of its Deployment/,
+    cause(_world, old) {
+      old.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
+      old.rollOut();
+    },
+  },
+  {
+    path: 'a broken gang',
+    event: /GangIncomplete: the Pod is evicted, because its gang has had fewer than 3/,
+    plan: { annotations: { 'mezzo.dev/gang': 'old', 'mezzo.dev/gang-size': '3' } },
+    async cause(world, old) {
+      world.quota('batch', { limits: { cpus: 2 }, force: true });
+      await world.pass(2);
+      for (const pod of old.running.slice(0, 1)) old.deletePod(pod);
+    },
+  },
+  {
+    path: 'a limit',
+    event: /OverLimit: the Pod is evicted, because it did not pass Mezzo's gate/,
+    plan: { cpus: 0.5, podSpec: { nodeName: 'node-1', terminationGracePeriodSeconds: 0 } },
+    async cause(world, old) {
+      world.quota('batch', { limits: { cpus: '1500m' } });
+      await world.pass(2);
+      old.scale(4);
+    },
+  },
+];
+
+test.each(EVICTIONS)(
+  'a Pod that is evicted for $path has an event with the cause, even if replies are lost',
+  async ({ event, plan, cause }) => {
+    const world = await GuestWorld.start({ nodes: [3], config: { sharing } });
+    const old = await world.deploy('batch/old', 3, plan);
+    const victims = new Map<string | undefined, Pod>();
+    world.api.onCommit(({ ref, change }) => {
+      const pod = change.object as Pod;
+      if (ref.plural === 'pods' && isEvicted(pod)) victims.set(pod.metadata.uid, pod);
+    });
+    // Only the replies to an eviction and to the record of a victim are lost.
+    const progress = () =>
+      victims.size + world.podSets('batch').flatMap(({ preempted }) => preempted ?? []).length;
+    let known = 0;
+    world.network.losesReply = () => known < (known = progress());
+    await cause(world, old);
+    await world.until(() => victims.size > 0, 120);
+    await world.pass(20);
+    for (const pod of victims.values()) expect(world.events(pod)).toMatch(event);
+  },
+);
