@@ -27,6 +27,8 @@ export interface MatchOffer {
 export interface MatchInput extends Omit<SimulationInput<Host>, 'hosts' | 'quota'> {
   readonly offers: readonly MatchOffer[];
   readonly pending: readonly PendingTask[];
+  /** All waiting tasks, if only some of them are matched now. The others keep their nominations. */
+  readonly queued?: readonly PendingTask[];
   /** Maximum number of tasks to place. If unset, there is no limit. */
   readonly most?: number;
   readonly holds: readonly Hold[];
@@ -186,10 +188,14 @@ export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Ra
  * Maps each pending task that has a hold to the hold's agent. On that agent, no other task may take
  * the Pod slot or the host ports that the task needs, or block the task through anti-affinity.
  */
-function nominationsOf({ holds, pending }: MatchInput): ReadonlyMap<PendingTask, AgentId> {
+function nominationsOf({
+  holds,
+  pending,
+  queued = pending,
+}: MatchInput): ReadonlyMap<PendingTask, AgentId> {
   const agents = new Map(holds.map((hold) => [holdKey(hold), hold.agent]));
   const nominations = new Map<PendingTask, AgentId>();
-  for (const task of agents.size === 0 ? [] : pending) {
+  for (const task of agents.size === 0 ? [] : queued) {
     const agent = agents.get(holdKey({ jobKey: task.group.jobKey, instance: task.instance }));
     if (agent !== undefined) nominations.set(task, agent);
   }
@@ -201,10 +207,15 @@ function nominationsOf({ holds, pending }: MatchInput): ReadonlyMap<PendingTask,
  * not pending yet. For example, a successor is not pending until its job has seen the old task end.
  * Holds of pending tasks are not subtracted here, because `Simulation.nominate` counts them.
  */
-function slotsOf({ podSlots, holds, pending }: MatchInput): MatchInput['podSlots'] {
+function slotsOf({
+  podSlots,
+  holds,
+  pending,
+  queued = pending,
+}: MatchInput): MatchInput['podSlots'] {
   if (podSlots === undefined || holds.length === 0) return podSlots;
   const keys = new Set(
-    pending.map(({ group: { jobKey }, instance }) => holdKey({ jobKey, instance })),
+    queued.map(({ group: { jobKey }, instance }) => holdKey({ jobKey, instance })),
   );
   const others = holds.filter((hold) => hold.podSlots > 0 && !keys.has(holdKey(hold)));
   const heldOn = Map.groupBy(others, ({ agent }) => agent);

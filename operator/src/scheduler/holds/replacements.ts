@@ -166,7 +166,12 @@ export class Replacements {
     if (leavesRoom(pod)) this.addGuest(old, old.agent);
     else if (this.#isOld(pod))
       this.#add({ jobKey, old, successor: successorOf(old), hasFailed: !isReplaced(pod) });
-    else if (!old.terminal) this.byInstance.delete(holdKey({ jobKey, instance: old.instance }));
+    else {
+      const key = holdKey({ jobKey, instance: old.instance });
+      // A new leader may see the successor only after it has ended too.
+      const isSuccessor = old.generation > (this.byInstance.get(key)?.old.generation ?? 0);
+      if (!old.terminal || isSuccessor) this.byInstance.delete(key);
+    }
   }
 
   #add(facts: Pick<Replacement, 'jobKey' | 'old' | 'successor' | 'hasFailed'>): void {

@@ -18,6 +18,7 @@ export interface OldTask
   extends Pick<TaskView, 'instance' | 'agent' | 'role' | 'tier' | 'jobUid'>,
     Pick<TaskView, 'resources' | 'revocable' | 'terminal' | 'terminalAtMs'> {
   readonly reserved?: TaskView['reserved'];
+  readonly generation?: number;
   readonly pod: {
     readonly metadata: TaskView['pod']['metadata'];
     readonly guest?: Pick<Guest, 'set' | 'owner'> | undefined;

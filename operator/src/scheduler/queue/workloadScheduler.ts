@@ -293,6 +293,7 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
     const input: Parameters<typeof decideAnswer>[0] = {
       offers,
       pending,
+      queued: pending,
       most: capacity,
       holds,
       shares: this.#options.shareTree(),
