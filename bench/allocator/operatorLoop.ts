@@ -245,6 +245,7 @@ class Bench {
       assumed: (agent) => assumed.list(agent),
       coming: () => assumed.list(),
       waiting: () => 0,
+      withoutAgent: () => 0,
       launch: ({ pod }, done) => {
         assumed.add(pod);
         setImmediate(() => {

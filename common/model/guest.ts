@@ -33,6 +33,9 @@ export const ABOVE_LIMIT = 'mezzo.dev/above-limit';
 /** The annotation of a Job's Pod that Mezzo is about to evict: when the Job stopped counting it. */
 export const UNTRACKED_AT = 'mezzo.dev/untracked-at';
 
+/** The agent of a released guest that counts in its role, but holds no room. No node has this name. */
+export const NO_AGENT = '-';
+
 /** The `instance` of a guest that has no number, because Mezzo did not place it. */
 export const NO_INSTANCE = -1;
 
@@ -65,8 +68,11 @@ export interface Guest {
   readonly set: string;
   /** Its number in the PodSet, by which room is held for it. Users never see it. */
   readonly instance: number;
-  /** True while it has `ADMISSION_GATE`. It is then charged nowhere. */
-  readonly isGated: boolean;
+  /**
+   * True while it waits for Mezzo to give it room. It is then charged nowhere. Most such Pods have
+   * `ADMISSION_GATE`. The others were pending before their namespace was admitted, or lost their room.
+   */
+  readonly isWaiting: boolean;
   /** When Mezzo released it; undefined if it started without Mezzo. */
   readonly releasedAtMs?: number | undefined;
   /** True if this process saw it being created with a node. Its replacement would have no gate. */

@@ -66,6 +66,8 @@ export interface TaskGroup {
   readonly onlyReclaims?: boolean;
   /** Set if the group stops no task at all. The text says why, and follows the word "but". */
   readonly neverPreempts?: string;
+  /** The PodDisruptionBudget that could keep the tasks from being reclaimed. They borrow no guarantee. */
+  readonly protectedBy?: string | undefined;
   /** Set for the successor of one task that an update stops. */
   readonly replaces?: Replaced | undefined;
   /** Set if `minCount` tasks must be live together. Finished instances are already subtracted. */
@@ -95,7 +97,7 @@ export interface PendingTask {
   /** Name of its Pod: deterministic, so that it is created only once. */
   readonly podName: string;
   readonly sinceMs: number;
-  /** Set if the Pod exists and waits behind a gate: its uid. */
+  /** Set if the Pod exists and waits for its release: its uid. */
   readonly gatedUid?: string;
   /** True for a member of a gang that another program has yet to create. It is never placed. */
   readonly isExpected?: boolean;

@@ -80,6 +80,8 @@ export interface PodPlacement {
   /** At least one term must match. If absent, any node matches. */
   readonly nodeAffinity?: readonly NodeSelectorTerm[];
   readonly tolerations: readonly Toleration[];
+  /** True if kube-scheduler must agree. It counts the Pods of dead nodes for affinity too. */
+  readonly countsLostPods?: boolean;
   readonly podAffinity: readonly PodTerm[];
   readonly podAntiAffinity: readonly PodTerm[];
   readonly spread: readonly SpreadRule[];

@@ -171,6 +171,8 @@ export interface Pod extends KubeObject {
   readonly payer?: RolePath | undefined;
   /** Derived too: the node on which this Pod of a DaemonSet waits for room. */
   readonly awaitedNode?: string | undefined;
+  /** Derived too: why reclaim may not get the room of this preemptible Pod back. */
+  readonly protectedBy?: string | undefined;
   readonly spec: Omit<PodRules, 'containers' | 'initContainers'> & {
     readonly nodeName?: string;
     readonly containers: readonly Container[];
@@ -407,6 +409,7 @@ export interface DisruptionBudget extends KubeObject {
   readonly spec?: {
     readonly selector?: LabelSelector;
     readonly minAvailable?: number | string;
+    readonly maxUnavailable?: string | number;
     readonly unhealthyPodEvictionPolicy?: string;
   };
   readonly status?: {

@@ -61,8 +61,8 @@ export function preemptibleUse({
 }: Pick<AllocatorSnapshot, 'agents' | 'allocations'>): ReadonlyMap<string, Resources> {
   const sums = new RoleSums();
   const backings = new Map(agents.map((agent) => [agent.id, backingOf(agent)]));
-  for (const { kind, tier, role, agent, resources, reserved = {} } of allocations) {
-    if (kind !== 'task' || tier !== 'preemptible') continue;
+  for (const { kind, tier, isProtected, role, agent, resources, reserved = {} } of allocations) {
+    if (kind !== 'task' || tier !== 'preemptible' || isProtected === true) continue;
     const unreserved = isEmpty(reserved) ? resources : subtract(resources, reserved);
     sums.add(role, reclaimableOn(backings.get(agent) ?? 'untainted', unreserved));
   }

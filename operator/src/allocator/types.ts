@@ -198,6 +198,8 @@ export interface Allocation {
   readonly yieldsToHolds?: boolean;
   /** The tier of a task. Default: production. */
   readonly tier?: Tier;
+  /** True for a preemptible task whose room reclaim may not get back. */
+  readonly isProtected?: boolean;
 }
 
 /** One agent with its allocations, as in a snapshot. */

@@ -90,7 +90,7 @@ export function liveTaskOf(pod: Pod): TaskView | undefined {
  */
 export function launchKeyOf({ guest, metadata }: Pod): string {
   const { namespace = '', name, uid, annotations } = metadata;
-  if (guest !== undefined) return `${uid}/${guest.isGated}`;
+  if (guest !== undefined) return `${uid}/${guest.isWaiting}`;
   return `${namespace}/${name}/${annotations?.[ANNOTATION.launch] ?? ''}`;
 }
 

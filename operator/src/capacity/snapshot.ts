@@ -159,6 +159,7 @@ export function taskAllocation(task: TaskView): Allocation {
     reserved: task.reserved,
     ...(task.volumes.length === 0 ? {} : { volumes: task.volumes }),
     tier: task.tier,
+    ...(task.protectedBy !== undefined && { isProtected: true }),
     kind: 'task',
   };
   allocationCache.set(task, read);

@@ -6,6 +6,7 @@ import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
 import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
+import { hasOtherScheduler } from '../tasks/unschedulable.ts';
 import type { GuestGangPlan } from './decideGuestGang.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
@@ -77,7 +78,7 @@ function ofSinglePods({ tickets, gang, claims, policy }: DemandFacts): PodSetDem
     const starts = (group.gang ? undefined : startsOf(verdict).starts) ?? alike.length;
     const most = pending.length + starts;
     for (const ticket of alike) {
-      const fault = whyBlocked(ticket.pod, verdict) ?? excess;
+      const fault = whyBlocked(ticket.pod, verdict) ?? excess ?? whyNotPlaced(ticket.pod);
       if (fault === undefined && pending.length < most)
         pending.push(demandOf(ticket, group, shape));
       else blocked.set(ticket.pod, fault ?? AWAITS_CLAIMS);
@@ -165,6 +166,16 @@ const AWAITS_CLAIMS: JobFault = {
   reason: PENDING,
   message: 'earlier Pods of its owner get their volumes and devices first',
 };
+
+/** A Pod of another scheduler needs no offer. It waits only while its role has no quota left. */
+export const AWAITS_QUOTA: JobFault = {
+  reason: PENDING,
+  message:
+    'it names another scheduler than kube-scheduler, so Mezzo chooses no node for it, and releases it once the limits of its role leave enough; see kubectl get mquota',
+};
+
+const whyNotPlaced = (pod: GuestPod): JobFault | undefined =>
+  hasOtherScheduler(pod) ? AWAITS_QUOTA : undefined;
 
 function whyBlocked(pod: GuestPod, claims: ClaimsVerdict | undefined): JobFault | undefined {
   if (pod.guest.fault !== undefined) return pod.guest.fault;

@@ -1,6 +1,7 @@
 import { type Guest, isSystemPod, NO_INSTANCE } from '../../../common/model/guest.ts';
 import { shortHash, stableJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import { controllerOf, guestOwnerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -10,6 +11,7 @@ import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { hasNode } from '../tasks/agentOfPod.ts';
 import { requestsAsked } from '../tasks/podRequests.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
+import { hasOtherScheduler, isUnschedulable } from '../tasks/unschedulable.ts';
 import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
 import { ordinalOf } from './rules/owners.ts';
 import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
@@ -53,14 +55,11 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
         fault: undefined,
       }
     : decideTerms(pod, settings, { ...facts, isManaged, isGated });
-  const isReplaceable =
-    controllerOf(pod) === undefined
-      ? tier !== 'production'
-      : !facts.hasOwnNode || tier === 'revocable';
   const priority = own === 0 && isManaged && !fault ? classPriorityOf(pod, settings) : own;
   // A rollout may change the PriorityClass, and its Pods must still take each other's place.
   const terms = { role, tier, priority: controllerOf(pod) === undefined ? priority : own };
-  const joinsGang = isGated || admitted?.set.startsWith(GANG_PREFIX) === true;
+  const isInGang = isGated || admitted?.set.startsWith(GANG_PREFIX) === true;
+  const joinsGang = isInGang && !hasOtherScheduler(pod);
   return {
     role,
     tier,
@@ -68,15 +67,28 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     owner: guestOwnerOf(pod),
     set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
     instance: admitted?.instance ?? ordinalOf(pod) ?? NO_INSTANCE,
-    isGated,
+    isWaiting: isGated || (isManaged && !fault && lacksRoom(pod, admitted !== undefined)),
     releasedAtMs: admitted && parseTime(admitted.at),
     hasOwnNode: facts.hasOwnNode,
-    isEvictable: isManaged && !fault && isReplaceable && hasNode(pod) && !isSystemPod(pod),
+    isEvictable:
+      isManaged && !fault && mayEvict(pod, tier, facts) && hasNode(pod) && !isSystemPod(pod),
     isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
     gang: joinsGang ? settings.gang : undefined,
     fault,
   };
 }
+
+function mayEvict(pod: Pod, tier: Guest['tier'], { hasOwnNode }: GuestFacts): boolean {
+  if (controllerOf(pod) === undefined) return tier !== 'production';
+  // Mezzo could not keep the replacement of such a Pod out of the freed room.
+  return !(hasOwnNode || hasOtherScheduler(pod)) || tier === 'revocable';
+}
+
+/** True for a Pod without a gate for which neither Mezzo nor kube-scheduler has room. */
+const lacksRoom = (pod: Pod, isReleased: boolean): boolean =>
+  isUnschedulable(pod) &&
+  !pod.status?.nominatedNodeName &&
+  !(isReleased && pod.metadata.annotations?.[ANNOTATION.agent]);
 
 /** Mezzo's own setting takes precedence, even if it is 0. */
 const classPriorityOf = ({ spec }: Pod, settings: Settings): number =>
@@ -92,7 +104,7 @@ const payerFacts = ({ metadata }: Pod, { roles, namespaceRole }: GuestFacts): Pa
 function decideTerms(
   pod: Pod,
   settings: Settings,
-  facts: GuestFacts & Pick<Guest, 'isGated'> & { readonly isManaged: boolean },
+  facts: GuestFacts & { readonly isGated: boolean; readonly isManaged: boolean },
 ): Terms & Pick<Guest, 'fault'> {
   const payers = payerFacts(pod, facts);
   const { roles } = payers;

@@ -7,8 +7,8 @@ import { disruptionTargetOf } from '../tasks/endCause.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
+import { isUnschedulable } from '../tasks/unschedulable.ts';
 import type { GuestPod, Members } from './rules/members.ts';
-import { isUnschedulable } from './rules/nominations.ts';
 
 /** How long a part of a gang may run while members wait, unless the Pods name a time-out. */
 const INCOMPLETE_MS = 60_000;

@@ -51,6 +51,10 @@ export const fitsLimits = (consumption: RoleConsumption, task: TierTask): boolea
     ({ limit, added }) => limit.used + added <= limit.amount,
   );
 
+/** True if any limit applies to the resources of the task. */
+export const isLimited = (consumption: RoleConsumption, task: TierTask): boolean =>
+  addedParts(consumption, { after: task }).length > 0;
+
 const addedParts = (consumption: RoleConsumption, { before, after }: Growth) =>
   limitsOn(consumption, after)
     .map((limit) => ({ limit, added: chargeOf(after, limit) - chargeOf(before, limit) }))

@@ -3,29 +3,35 @@ import {
   GUEST_SETTING,
   type Guest,
   NAMESPACE_ADMIT,
+  NO_AGENT,
   podSetKeyOf,
 } from '../../../common/model/guest.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import { keyOf } from '../../../common/model/keys.ts';
-import { ANNOTATION } from '../../../common/model/labels.ts';
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isNodeReady } from '../capacity/agents.ts';
 import { gatherRoles, namedRoleOf } from '../capacity/namespaceRoles.ts';
+import { protectingBudget } from '../placement/protectingBudget.ts';
 import type { Cache } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import { cacheKey } from '../runtime/objectIndex.ts';
 import type { World } from '../runtime/world.ts';
+import { hasAdmissionGate } from '../tasks/admittedAs.ts';
+import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { roleLabel } from '../tasks/buildTaskPod.ts';
 import { leavesRoom } from '../tasks/ownerKinds.ts';
+import { isUserBudget } from '../tasks/rules/jobBudget.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
+import { hasOtherScheduler } from '../tasks/unschedulable.ts';
 import { decideGuest } from './decideGuest.ts';
 import { ordinalOf, parentNameOf } from './rules/owners.ts';
 import { decidePayer } from './rules/payer.ts';
 import { settingOf } from './rules/settings.ts';
 import { ownerKeyOfPod } from './shownJob.ts';
 
-type Sources = Pick<World, 'namespaces' | 'roles' | 'quotas' | 'nodes' | 'pods'>;
+type Sources = Pick<World, 'namespaces' | 'roles' | 'quotas' | 'nodes' | 'pods' | 'budgets'>;
 
 /** Returns the key of a guest's PodSet, or no key for any other Pod. */
 export const podSetKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
@@ -37,7 +43,7 @@ export const GUEST_INDEXERS = {
   /** Guests without a node, as `gated` or `released`. */
   unboundGuest: ({ guest, spec, metadata }: Pod) => {
     if (guest === undefined || spec.nodeName || metadata.deletionTimestamp) return [];
-    if (guest.isGated) return ['gated'];
+    if (guest.isWaiting) return ['gated'];
     return guest.releasedAtMs === undefined ? [] : ['released'];
   },
   /** The objects whose changes may change the terms of a Pod. */
@@ -68,7 +74,13 @@ export const isInAdmittedNamespace = (
  * Returns the same object if nothing changed.
  */
 export function withGuest(world: Sources, pod: Pod, former?: Pod): Pod {
-  if (isCreatedByMezzo(pod)) return withPayer(world, pod);
+  return withProtection(
+    world,
+    isCreatedByMezzo(pod) ? withPayer(world, pod) : withTerms(world, pod, former),
+  );
+}
+
+function withTerms(world: Sources, pod: Pod, former: Pod | undefined): Pod {
   const { namespace = '' } = pod.metadata;
   const parent = parentNameOf(pod);
   const node = world.nodes.get({ name: pod.spec.nodeName ?? '' });
@@ -82,6 +94,21 @@ export function withGuest(world: Sources, pod: Pod, former?: Pod): Pod {
   if (equalJson(guest, pod.guest)) return pod;
   if (guest === undefined) return { ...pod, guest };
   return { ...pod, guest, metadata: { ...pod.metadata, annotations: annotationsOf(pod, guest) } };
+}
+
+/** Returns the Pod with a current `protectedBy`, so that no guarantee counts on its room. */
+function withProtection(world: Sources, pod: Pod): Pod {
+  const { guest, metadata } = pod;
+  const isPreemptible = (guest?.tier ?? metadata.labels?.[LABEL.tier]) === 'preemptible';
+  const protectedBy = isPreemptible ? protectionOf(world, pod) : undefined;
+  return protectedBy === pod.protectedBy ? pod : { ...pod, protectedBy };
+}
+
+function protectionOf(world: Sources, pod: Pod): string | undefined {
+  const { guest, metadata } = pod;
+  if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod))) return 'its template';
+  if (agentOfPod(pod) === NO_AGENT) return 'the lack of a node';
+  return protectingBudget(world, metadata.namespace ?? '', metadata.labels);
 }
 
 /** Returns one of Mezzo's own Pods with a current `payer`. */
@@ -116,7 +143,7 @@ const OF_RELEASED = [...OF_COUNTED, ADMITTED_AS, ANNOTATION.agent, ANNOTATION.re
 function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
   const { annotations = {} } = pod.metadata;
   const ungated = guest.releasedAtMs === undefined ? OF_COUNTED : OF_RELEASED;
-  const valid = guest.isGated ? OF_GATED : ungated;
+  const valid = hasAdmissionGate(pod) ? OF_GATED : ungated;
   const kept = Object.entries(annotations).filter(
     ([key]) => !OF_TASKS.has(key) || valid.includes(key),
   );
@@ -148,6 +175,10 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
     for (const namespace of world.namespaces.list())
       if (isListChange || names.includes(settingsOf(namespace).namespaceRole))
         revise('dependsOn', `Namespace/${namespace.metadata.name}`);
+  });
+  world.budgets.subscribe((event) => {
+    if (isSpecChange(event) && isUserBudget(event.object))
+      revise('dependsOn', `Namespace/${event.object.metadata.namespace}`);
   });
   world.nodes.subscribe((event) => {
     const wasReady = event.kind !== 'modified' || isNodeReady(event.previous);

@@ -11,11 +11,14 @@ import { type Controller, type Watch, watch } from '../runtime/controller.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
+import { hasAdmissionGate } from '../tasks/admittedAs.ts';
+import { isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate } from '../tasks/handOver.ts';
 import { trackAgain, trackedAgainAtMs } from '../tasks/jobTracking.ts';
 import { leavesRoom } from '../tasks/ownerKinds.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
+import { hasOtherScheduler } from '../tasks/unschedulable.ts';
 import { FIRST_REPORT_MS } from './explainGated.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import {
@@ -26,17 +29,24 @@ import {
   waitingStatus,
 } from './podSetObjects.ts';
 import { type PodSetQueue, PodSetQueues, type QueueOptions } from './podSetQueues.ts';
-import { describeHold, PodSetReports, type ReportOptions } from './podSetReports.ts';
+import {
+  describeHold,
+  OTHER_SCHEDULER_MS,
+  PodSetReports,
+  type ReportOptions,
+} from './podSetReports.ts';
 import { keyOfPodSet } from './podSetWorkloads.ts';
 import { isRefusal } from './refusals.ts';
-import { isGuestPod, stateOf } from './rules/members.ts';
+import { type GuestPod, isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
 import { ownerKeyOfPod } from './shownJob.ts';
 import { type RolloutOptions, StuckRollouts } from './stuckRollouts.ts';
+import { UnboundGuests, type UnboundOptions } from './unboundGuests.ts';
 
 type Options = QueueOptions &
   ReportOptions &
-  RolloutOptions & {
+  RolloutOptions &
+  UnboundOptions & {
     readonly log: Logger;
     readonly metrics: Pick<Metrics, 'gatedPodDeleted'>;
     readonly successors: Pick<SuccessorHolds, 'storedFor'>;
@@ -60,6 +70,7 @@ export class PodSetController implements Controller {
   readonly #queues: PodSetQueues;
   readonly #reports: PodSetReports;
   readonly #rollouts: StuckRollouts;
+  readonly #unbound: UnboundGuests;
   readonly #justReported: ExpiringCache<true>;
 
   constructor(options: Options) {
@@ -68,6 +79,7 @@ export class PodSetController implements Controller {
     this.#queues = new PodSetQueues(options);
     this.#reports = new PodSetReports(options);
     this.#rollouts = new StuckRollouts(options);
+    this.#unbound = new UnboundGuests(options);
     this.#justReported = new ExpiringCache(clock, MAX_SETS);
     this.watches = [
       watch(world.pods, (event) => this.#see(event)),
@@ -80,6 +92,8 @@ export class PodSetController implements Controller {
     const queue = await this.#queues.update(key);
     const steps = [
       this.#clearNominations,
+      this.#unbound.freeRoom,
+      this.#unbound.passOn,
       this.#trackAgain,
       this.#rollouts.makeRoom,
       this.#report,
@@ -116,7 +130,8 @@ export class PodSetController implements Controller {
         this.#options.metrics.gatedPodDeleted(before.guest.owner.kind);
       }
     }
-    if (!isDeleted && before.guest?.isGated) this.#reports.reportGateRemoved(pod);
+    if (!isDeleted && before.guest && hasAdmissionGate(before))
+      this.#reports.reportGateRemoved(pod);
     // The successor may be in another PodSet, which must then take the room over.
     const isVacancy = leavesRoom(pod) && !leavesRoom(before);
     const related = isVacancy
@@ -124,16 +139,14 @@ export class PodSetController implements Controller {
       : [];
     return [
       ...new Set(
-        [before, pod, ...related.filter(({ guest }) => guest?.isGated)].flatMap(podSetKeysOf),
+        [before, pod, ...related.filter(({ guest }) => guest?.isWaiting)].flatMap(podSetKeysOf),
       ),
     ];
   }
 
   readonly #clearNominations = async ({ members }: PodSetQueue): Promise<void> => {
     const { world, kube, coming } = this.#options;
-    const stale = [...members.gated, ...members.staying].filter((pod) =>
-      hasStaleNomination(pod, (node) => world.pods.byIndex('node', node)),
-    );
+    const stale = members.gated.filter(hasStaleNomination);
     await tryEach(stale, async (pod) => {
       const isReleasing = coming().some(({ metadata }) => metadata.uid === pod.metadata.uid);
       if (!isReleasing && world.pods.get(pod.metadata) === pod)
@@ -203,6 +216,14 @@ export class PodSetController implements Controller {
     });
   };
 
+  /** Returns when a released Pod without a node is examined again, or reported. */
+  #unboundCheckMs(pod: GuestPod): readonly number[] {
+    const step = this.#unbound.stepOf(pod);
+    if (step?.kind === 'keep') return [step.untilMs];
+    const reportMs = (pod.guest.releasedAtMs ?? 0) + OTHER_SCHEDULER_MS;
+    return hasOtherScheduler(pod) && reportMs > this.#options.clock.nowMs() ? [reportMs] : [];
+  }
+
   #nextCheckMs({ key, members, tickets, pending, gang }: PodSetQueue): number {
     const { world, clock, successors } = this.#options;
     const nowMs = clock.nowMs();
@@ -217,6 +238,7 @@ export class PodSetController implements Controller {
       successors.storedFor(key) !== undefined && nowMs + OWNER_CHECK_MS,
       stored?.status?.successors !== undefined && nowMs + longestMs,
       ...[...members.staying, ...members.ended].flatMap((pod) => trackedAgainAtMs(pod) ?? []),
+      ...members.staying.filter(isUnbound).flatMap((pod) => this.#unboundCheckMs(pod)),
       tickets.size === 0 && stored !== undefined && neededUntilMs(stored.status ?? {}),
     ];
     return Math.max(REFRESH_MS.min, Math.min(...times.filter((ms) => ms !== false)) - nowMs);

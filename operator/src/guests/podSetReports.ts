@@ -1,4 +1,4 @@
-import { ADMISSION_GATE, GUEST_SETTING } from '../../../common/model/guest.ts';
+import { ADMISSION_GATE, GUEST_SETTING, NO_AGENT } from '../../../common/model/guest.ts';
 import type { JobFault } from '../../../common/model/job.ts';
 import { roundedPosition } from '../../../common/model/queuePosition.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
@@ -14,13 +14,14 @@ import { turnBudgetOf } from '../runtime/turnBudget.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
+import { agentOfPod, isUnbound } from '../tasks/agentOfPod.ts';
 import { timeOf } from '../tasks/podTimes.ts';
+import { hasOtherScheduler, isUnschedulable } from '../tasks/unschedulable.ts';
 import { type ExplainSources, explainGated, withNearestRoles } from './explainGated.ts';
 import { PodEvents } from './podEvents.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import type { GuestPod } from './rules/members.ts';
-import { isUnschedulable } from './rules/nominations.ts';
 
 export interface ReportOptions
   extends Pick<ExplainSources, 'world' | 'snapshot' | 'coming' | 'preemption'> {
@@ -37,6 +38,8 @@ interface BatchJob extends KubeObject {
 
 /** A Pod that has room is reported only after this time, and not while releases are under way. */
 const OFFER_PATIENCE_MS = 10_000;
+/** A Pod is reported once another scheduler has not bound it for this long. */
+export const OTHER_SCHEDULER_MS = 10_000;
 const DEADLINE_CACHE_MS = 300_000;
 const MAX_JOBS = 10_000;
 
@@ -118,11 +121,10 @@ export class PodSetReports {
       const message = `the Pod counts as production in role \`${guest.role}\`, because ${fault.message}`;
       for (const pod of pods) this.events.report(pod, { ...fault, message });
     }
-    for (const pod of staying.filter(isUnschedulable))
-      this.events.report(pod, {
-        reason: 'NotBound',
-        message: `Mezzo has released the Pod, but kube-scheduler finds no node for it (see FailedScheduling); it counts in role \`${pod.guest.role}\` while kube-scheduler keeps trying`,
-      });
+    for (const pod of staying.filter(isUnbound)) {
+      const message = whyNotBound(pod, clock.nowMs());
+      if (message !== undefined) this.events.report(pod, { reason: 'NotBound', message });
+    }
     if (gang && gathering && gang.expected > 0 && clock.nowMs() >= gang.holdUntilMs) {
       const count = Math.min(gang.expected, placesOf(gathering).length);
       const message = `${count} of the expected members were not created by ${isoTime(gang.holdUntilMs)}, so their room is no longer held; expect fewer, or raise ${GUEST_SETTING.gangTimeout}`;
@@ -143,6 +145,18 @@ export class PodSetReports {
     this.#deadlines.set(uid, { warning }, DEADLINE_CACHE_MS);
     return warning;
   }
+}
+
+function whyNotBound(pod: GuestPod, nowMs: number): string | undefined {
+  const { role, releasedAtMs = 0 } = pod.guest;
+  const counts = `it counts in role \`${role}\``;
+  if (hasOtherScheduler(pod))
+    return nowMs < releasedAtMs + OTHER_SCHEDULER_MS
+      ? undefined
+      : `Mezzo has released the Pod, but its scheduler ${pod.spec.schedulerName} has not bound it; check that this scheduler runs; ${counts}, and holds no room`;
+  if (!isUnschedulable(pod)) return undefined;
+  const room = agentOfPod(pod) === NO_AGENT ? ', and has given up its room' : '';
+  return `Mezzo has released the Pod, but kube-scheduler finds no node for it (see FailedScheduling); ${counts} while kube-scheduler keeps trying${room}`;
 }
 
 /** Describes the room that a started gang holds for members that do not exist yet. */

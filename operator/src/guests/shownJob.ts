@@ -13,7 +13,7 @@ export const shownJobOf = ({ pod, jobKey }: TaskView): string | undefined =>
 /** True for a guest that Mezzo starts, ranks by tier or may evict; false if Mezzo only counts it. */
 export const isAdmittedGuest = ({ guest }: Pod): boolean =>
   guest !== undefined &&
-  (guest.isGated ||
+  (guest.isWaiting ||
     guest.isEvictable ||
     guest.tier !== 'production' ||
     guest.releasedAtMs !== undefined);

@@ -15,6 +15,7 @@ import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
 import { hasNode } from '../tasks/agentOfPod.ts';
+import { untrack } from '../tasks/jobTracking.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
@@ -26,6 +27,7 @@ import {
   avoidsGate,
   hasGrown,
   hasStarted,
+  isBoundAfterLoss,
   isHeldToLimits,
   isRelabelled,
 } from './rules/unchecked.ts';
@@ -53,6 +55,7 @@ interface Suspect {
 
 /** Limits span namespaces, so one reconcile judges all suspects. */
 const KEY = 'all';
+const BOUND_LATE = 'was bound while it waited for quota';
 const CHECK_MS = 5_000;
 const REST_MS = 50;
 const STOPS_AT_ONCE = 16;
@@ -114,6 +117,8 @@ export class TakeBackController implements Controller {
       return event.kind === 'added' ? this.#seeStart(event.object) : [];
     const { previous, object: pod } = event;
     if (hasNode(pod) && !hasNode(previous) && avoidsGate(pod)) return this.#seeStart(pod);
+    if (isBoundAfterLoss(previous, pod))
+      return this.#suspect({ pod, before: undefined, cause: BOUND_LATE });
     const before = liveTaskOf(previous);
     if (before === undefined) return [];
     if (hasGrown(previous, pod)) return this.#suspect({ pod, before, cause: 'was resized' });
@@ -160,6 +165,8 @@ export class TakeBackController implements Controller {
     suspect.dueMs ??= isGuestPod(pod) ? await this.#refuseReplacements(pod, task, why) : 0;
     if (clock.nowMs() < suspect.dueMs) return;
     const graceSeconds = Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, MAX_GRACE_SECONDS);
+    // The author of this Pod has done nothing wrong, so its Job must not count a failure.
+    if (suspect.cause === BOUND_LATE) await untrack(kube, pod, clock.nowMs());
     if (isGuestPod(pod)) return this.#evict(suspect, pod, { why, graceSeconds });
     if (task.deleting) return;
     const order = { why: `its Pod ${why}`, nowMs: clock.nowMs(), graceSeconds };

@@ -278,6 +278,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'schedulerVictim',
     'serviceJob',
     'stage',
+    'standIn',
     'takeBack',
     'taskEnd',
     'volume',

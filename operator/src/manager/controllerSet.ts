@@ -9,10 +9,7 @@ import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { withGuest } from '../guests/guestBook.ts';
-import { PodSetController } from '../guests/podSetController.ts';
 import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWorkloads.ts';
-import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
-import { TakeBackController } from '../guests/takeBackController.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
@@ -55,11 +52,13 @@ import { Revoker } from '../scheduler/passes/revoker.ts';
 import { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
 import { wireScheduler } from '../scheduler/queue/wireScheduler.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
+import { StandIns } from '../scheduler/standIns/standIns.ts';
 import type { WorkloadSource, Workloads } from '../scheduler/workload.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { Feed } from '../views/feed/feed.ts';
 import { inViewSlices, roleViewSteps, type ViewInput } from '../views/gatherViews.ts';
+import { guestControllers } from './guestControllers.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 import { shownShares } from './shownShares.ts';
 
@@ -125,10 +124,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
   const podSets = new PodSetWorkloads(options);
   const workloads = combineWorkloads([jobs, podSets]);
-  const { loop, launcher, suspects, scheduler, preemption, placeholders, holds } = createAllocation(
-    options,
-    [jobs, podSets],
-  );
+  const { standIns, ...allocating } = createAllocation(options, [jobs, podSets]);
+  const { loop, launcher, suspects, scheduler, preemption, placeholders, holds } = allocating;
   const { scheduling, state: allocation } = loop;
   const sizing = new SizingBook({
     world,
@@ -175,10 +172,11 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
         retentionMs: config.retentionMs,
         updateWebhooks: config.updateWebhooks,
       }),
-      ...guestControllers(options, { ...parts, holds }, podSets, workloads),
+      ...guestControllers(options, { ...parts, holds, standIns }, podSets, workloads),
       ...platformControllers(options, parts, shares),
       noticeController(options),
       preemption,
+      standIns,
       ...(placeholders ? [placeholders] : []),
     ],
     audit: wireAudit(options, loop),
@@ -214,7 +212,7 @@ function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerA
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
 function createAllocation(options: ControllerSetOptions, ownSources: readonly WorkloadSource[]) {
   const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
-  const launcher = wireLauncher(options, () => placeholders);
+  const launcher = wireLauncher(options, () => ({ placeholders, standIns }));
   const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
   const allocation = (): AllocationState => loop.state;
   const frameworks = new FrameworkWorkloads({ world, kube, clock, allocation });
@@ -233,7 +231,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     mayAct: options.mayAct,
     launcher,
     holds: () => holds.list(),
-    holdApprovals: () => holds.approvals,
+    otherCharges: () => holds.approvals + launcher.withoutAgent(),
     frameworkReservations,
     reservations: reservedNow(() => frameworkReservations.current()),
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
@@ -258,14 +256,20 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     priorityClasses: config.priorityClasses,
     onUnusable: (hold) => holds.successors.release(hold),
   });
+  const parts = { holds, workloads: takers, allocation: loop.state };
+  const standIns: StandIns = new StandIns({
+    ...options,
+    ...parts,
+    coming: () => launcher.assumed(),
+    settings: { ...config, image: config.volumes.image },
+  });
   const preemption = createPreemptionController({
     ...options,
-    allocation: loop.state,
+    protectHolds: standIns.sync,
+    ...parts,
     rescind: (offers) => loop.rescind(offers),
     scheduler,
-    workloads: takers,
     frameworks: frameworkParts(options, { loop, launcher }, { workloads: frameworks, warnings }),
-    holds,
     watches: [
       ...watchOpenPreemptions(world),
       frameworks.watch(),
@@ -275,27 +279,33 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     sliceMs: config.workSliceMs,
     fairnessExclude: config.fairnessExclude,
   });
-  const placeholders: PlaceholderController | undefined =
-    config.placeholders &&
-    new PlaceholderController({
-      ...options,
-      scheduler,
-      holds,
-      workloads: takers,
-      allocation: loop.state,
-      priorityClasses: config.priorityClasses,
-      knowsWaiting: options.knowsWaiting ?? options.mayAct,
-      settings: { ...config.placeholders, namespace: config.namespace },
-    });
-  return { loop, launcher, suspects, scheduler, preemption, placeholders, holds };
+  const placeholders = wirePlaceholders(options, { ...parts, scheduler });
+  return { loop, launcher, suspects, scheduler, preemption, placeholders, holds, standIns };
 }
+
+const wirePlaceholders = (
+  { config, ...options }: ControllerSetOptions,
+  parts: Pick<ControllerSet, 'scheduler' | 'holds' | 'allocation'> & { workloads: Workloads },
+): PlaceholderController | undefined =>
+  config.placeholders &&
+  new PlaceholderController({
+    ...options,
+    ...parts,
+    priorityClasses: config.priorityClasses,
+    knowsWaiting: options.knowsWaiting ?? options.mayAct,
+    settings: { ...config.placeholders, namespace: config.namespace },
+  });
 
 function wireLauncher(
   options: ControllerSetOptions,
-  placeholders: () => PlaceholderController | undefined,
+  later: () => { placeholders: PlaceholderController | undefined; standIns: StandIns },
 ): LaunchQueue {
   const { world, kube, clock, log, metrics, config, epoch, signal } = options;
-  const prepare = async (pod: Pod): Promise<Pod> => (await placeholders()?.prepare(pod)) ?? pod;
+  const prepare = async (pod: Pod): Promise<Pod> => {
+    const { standIns, placeholders } = later();
+    await standIns.untilRoomShows(pod);
+    return (await placeholders?.prepare(pod)) ?? pod;
+  };
   return createLauncher({
     kube,
     clock,
@@ -306,7 +316,8 @@ function wireLauncher(
     observe: options.observePod,
     onReleased: (tookMs) => metrics.podReleased(tookMs),
     cached: (pod) => world.pods.get(pod.metadata),
-    prepare: config.placeholders && prepare,
+    prepare,
+    onNominated: () => later().standIns.sync(),
   });
 }
 
@@ -328,30 +339,6 @@ const noticeController = ({ config, ...options }: ControllerSetOptions): Control
     allowed: config.noticeWebhooks,
     namespace: config.namespace,
   });
-
-const guestControllers = (
-  options: ControllerSetOptions,
-  parts: Pick<ControllerSet, 'allocation' | 'launcher' | 'scheduler' | 'preemption' | 'holds'>,
-  podSets: PodSetWorkloads,
-  workloads: Workloads,
-): readonly Controller[] => [
-  new PodSetController({
-    ...options,
-    workloads: podSets,
-    preempting: () => workloads.preempting(),
-    scheduler: parts.scheduler,
-    preemption: parts.preemption,
-    successors: parts.holds.successors,
-    snapshot: () => parts.allocation.snapshot(),
-    coming: () => parts.launcher.assumed(),
-  }),
-  createSchedulerVictimRecorder({ ...options, workloads }),
-  new TakeBackController({
-    ...options,
-    ownNamespace: options.config.namespace,
-    consumption: () => consumptionWithoutOffers(parts.allocation.snapshot().snapshot),
-  }),
-];
 
 function platformControllers(
   { world, kube, clock, log, recorder, usage, config }: ControllerSetOptions,

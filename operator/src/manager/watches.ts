@@ -38,11 +38,13 @@ import { Reflector } from '../runtime/reflector.ts';
 import { createPartSharing } from '../runtime/shareParts.ts';
 import { whereAllowed } from '../runtime/whereAllowed.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
+import { STAND_INS, standInKeysOf } from '../scheduler/standIns/standIns.ts';
 import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../tasks/agentOfPod.ts';
 import { withEarlierEnds } from '../tasks/endedFirst.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { isUserBudget, USER_BUDGETS } from '../tasks/rules/jobBudget.ts';
 import { TERMINATING } from '../tasks/terminating.ts';
+import { isUnschedulable, UNSCHEDULABLE } from '../tasks/unschedulable.ts';
 
 export interface WatchesOptions extends Pick<World, 'canGrow'> {
   /**
@@ -315,6 +317,8 @@ export const POD_INDEXERS = {
   [WITH_PORTS]: (pod: Pod) => (mayHavePorts(pod) ? valuesOf(agentOfPod(pod)) : []),
   [AVOIDING]: (pod: Pod) => (isAvoiding(pod) ? [AVOIDING] : []),
   [TERMINATING]: (pod: Pod) => (pod.metadata.deletionTimestamp === undefined ? [] : [TERMINATING]),
+  [UNSCHEDULABLE]: (pod: Pod) => (isUnschedulable(pod) ? [UNSCHEDULABLE] : []),
+  [STAND_INS]: standInKeysOf,
   [WAITS_FOR_DEVICES]: (pod: Pod) => (waitsForDevices(pod) ? [WAITS_FOR_DEVICES] : []),
 };
 

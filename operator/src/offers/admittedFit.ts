@@ -26,7 +26,7 @@ interface AdmittedFitOptions {
   readonly addFilter: (filter: OfferFilter) => void;
   /** Called when a task gets more than it took from its offer. */
   readonly onAddition: () => void;
-  readonly holdApprovals: () => number;
+  readonly otherCharges: () => number;
 }
 
 /**
@@ -43,8 +43,8 @@ export class AdmittedFit {
   readonly #options: AdmittedFitOptions;
   readonly #consumption: ConsumptionCache;
   #additions = 0;
-  /** How many additions and approved holds a cycle has compared with all outstanding offers. */
-  #checked = { additions: 0, approvals: 0 };
+  /** How many additions and other charges a cycle has compared with all outstanding offers. */
+  #checked = { additions: 0, charges: 0 };
 
   constructor(options: AdmittedFitOptions) {
     this.#options = options;
@@ -72,22 +72,22 @@ export class AdmittedFit {
    * offers that no longer fit.
    */
   beginCheck(): () => void {
-    const counts = { additions: this.#additions, approvals: this.#options.holdApprovals() };
+    const counts = { additions: this.#additions, charges: this.#options.otherCharges() };
     return () => {
       this.#checked = counts;
     };
   }
 
   /**
-   * Returns the offers of one accept call that no longer fit because of an addition or a usable hold
+   * Returns the offers of one accept call that no longer fit because of an addition or another charge
    * that no cycle has seen yet. A cycle that was under way may even have made them afterwards.
    */
   overdrawn(offers: readonly OutstandingOffer[]): readonly Rescind[] {
     const [first] = offers;
-    const { world, agentCache, holdApprovals } = this.#options;
+    const { world, agentCache, otherCharges } = this.#options;
     const isChecked =
       this.#checked.additions === this.#additions &&
-      (world.quotas.size === 0 || this.#checked.approvals === holdApprovals());
+      (world.quotas.size === 0 || this.#checked.charges === otherCharges());
     if (first === undefined || isChecked) return [];
     const consumed = this.#consumption.now();
     const { specs: roles } = roleTableOf(world.roles.list(), world.quotas.list());

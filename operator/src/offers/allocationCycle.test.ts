@@ -40,7 +40,7 @@ function pausingLoop(
     epoch: () => 1,
     mayAct: () => true,
     holds: () => [...holds],
-    holdApprovals: () => holds.length,
+    otherCharges: () => holds.length,
     reservations: () => new Map(),
     inMaintenance: () => new Set(),
     unavailable: () => new Map(),

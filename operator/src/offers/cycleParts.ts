@@ -79,7 +79,7 @@ export class CycleParts {
       tiers: this.tiers,
       addFilter: (filter) => this.updater.refuse(filter),
       onAddition: trigger,
-      holdApprovals: () => options.holdApprovals?.() ?? 0,
+      otherCharges: () => options.otherCharges?.() ?? 0,
     });
     this.holdWatch = new HoldWatch(world.pods);
     this.#snapshots = new SnapshotCache(this.agentCache);

@@ -27,7 +27,7 @@ const container = (cpu: string, more: object = {}) => ({
 function guest(tier: Tier, annotations: Record<string, string> = {}): Pod {
   const { metadata, spec } = foreign('guest', {});
   const terms = { role: rolePath('web'), tier, priority: 0, owner: UNOWNED, set: 's', instance: 0 };
-  const state = { isGated: false, hasOwnNode: false, isEvictable: true, isLost: false };
+  const state = { isWaiting: false, hasOwnNode: false, isEvictable: true, isLost: false };
   return { metadata: { ...metadata, annotations }, spec, guest: { ...terms, ...state } };
 }
 

@@ -23,8 +23,8 @@ export interface SchedulingOptions {
   /** Returns false while this process is not allowed to act. No cycle runs during that time. */
   readonly mayAct: () => boolean;
   readonly holds: () => readonly Hold[];
-  /** Counts the holds that have become usable. */
-  readonly holdApprovals?: () => number;
+  /** Counts how often quota was given out without an offer, as for a hold that became usable. */
+  readonly otherCharges?: () => number;
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
   /** Executes the reservation operations of frameworks. */
   readonly frameworkReservations: FrameworkReservations;

@@ -171,6 +171,17 @@ function reservedRemark(
   return shares.length === 0 ? undefined : shares.map(({ message }) => message).join('; ');
 }
 
+/** Names the budget, if the task could borrow the guaranteed room without it. */
+function budgetRemark(
+  { quota }: Simulation,
+  group: TaskGroup,
+  host: AgentHost,
+): string | undefined {
+  const { protectedBy, ...unprotected } = group;
+  if (protectedBy === undefined || quotaVeto(quota, requestOn(host, unprotected))) return undefined;
+  return `that capacity is lent only to tasks that can be evicted at any time, and PodDisruptionBudget ${protectedBy} protects these; remove the budget, or give role ${group.role} a guarantee`;
+}
+
 /** Returns a verdict for each agent that does not take the task. */
 function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean): Verdict[] {
   const context = simulation.contextOf(group);
@@ -186,7 +197,8 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
         verdicts.push({
           host,
           veto: quota,
-          details: () => reservedRemark(simulation.hosts, quota),
+          details: () =>
+            reservedRemark(simulation.hosts, quota) ?? budgetRemark(simulation, group, host),
         });
       continue;
     }

@@ -6,6 +6,7 @@ import { agentsById } from './clusterFigures.ts';
 import {
   type ChargedTask,
   GUARANTEE_CHECKS,
+  mayBorrow,
   type QuotaUse,
   quotaUseOf,
   quotaVeto,
@@ -28,7 +29,7 @@ export interface GuaranteeInput {
 /**
  * Checks that a task which starts on an offer leaves enough room for the guarantees of other roles.
  * The allocator already does so for most offers, but it misses two cases:
- * 1. If reclaim is on, only preemptible tasks may borrow the room of an unused guarantee. But the
+ * 1. If reclaim is on, only tasks that can be reclaimed may borrow the room of an unused guarantee. But the
  *    allocator offers that room without knowing the tier of the task that will use it.
  * 2. A victim of preemption counts towards its role's guarantee until it has ended. After that, the
  *    victim's role needs other room to meet its guarantee. The allocator does not keep that room
@@ -53,7 +54,7 @@ export class GuaranteeGuard {
 
   allows(group: TaskGroup, id: OfferId): boolean {
     const { snapshot, victims } = this.#input;
-    if (group.tier === 'preemptible' && victims.length === 0) return true;
+    if (mayBorrow(group) && victims.length === 0) return true;
     this.#use ??= victims.reduce(withoutVictim, quotaUseOf(snapshot(), []));
     for (const task of this.#uncharged.splice(0)) this.#use = withTask(this.#use, task, 1);
     this.#agents ??= agentsById(snapshot().agents);

@@ -60,6 +60,7 @@ export interface QuotaVeto extends Veto {
 interface QuotaRequest
   extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable' | 'replaces'> {
   readonly priority?: number;
+  readonly protectedBy?: string | undefined;
   /**
    * The agent on which the task would run. If unset, only vetoes that apply on every agent are
    * found.
@@ -92,6 +93,13 @@ export function replacedBy(
   const inTier = tier === old.tier ? add(old.resources, old.revocable) : undefined;
   return { unreserved: unreserved(old), inRole: unreserved(old), inTier };
 }
+
+/** True if a task may use the guarantee of another role, because reclaim can get the room back. */
+export const mayBorrow = ({
+  tier,
+  protectedBy,
+}: Pick<TaskGroup, 'tier' | 'protectedBy'>): boolean =>
+  tier === 'preemptible' && protectedBy === undefined;
 
 /** True for a successor that adds nothing to the consumption of its role. */
 const needsNoMore = (request: QuotaRequest): boolean =>
@@ -179,7 +187,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       if (needsNoMore(request)) return undefined;
       const { free = NO_RESOURCES, tainted, anywhere } = use;
       const consumption = withRollbackQuotas(use, rollbackQuotasAgainst(use, request));
-      const room = { consumption, free, tainted, isPreemptible: request.tier === 'preemptible' };
+      const room = { consumption, free, tainted, isPreemptible: mayBorrow(request) };
       const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
       const hold = blockingGuarantee(room, request.role, unreserved(request), backing);
       if (hold === null) return undefined;
@@ -313,6 +321,7 @@ export function describeLimits(use: QuotaUse, request: QuotaRequest): string {
 /** The properties of a task that the quota checks read. */
 export interface ChargedTask extends TierTask {
   readonly jobUid: string | undefined;
+  readonly protectedBy?: string | undefined;
   readonly agent?: AgentId;
   /** The part of `resources` that is charged to reservations. */
   readonly reserved?: Resources;
@@ -328,7 +337,7 @@ export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse
   const consumed = patched(use.consumed, paths, (sum = {}) => charge(sum, charged));
   const preemptible =
     use.preemptible &&
-    task.tier === 'preemptible' &&
+    mayBorrow(task) &&
     patched(use.preemptible, paths, (sum = {}) => charge(sum, reclaimableOn(backing, charged)));
   const tierUse = patched(use.tierUse, paths, (tiers = {}) => ({
     ...tiers,

@@ -1,5 +1,6 @@
 import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { AGENT_GATE, ANNOTATION } from '../../../common/model/labels.ts';
+import { isStandIn } from '../../../common/model/standIn.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ownerOf } from './jobOfPod.ts';
 
@@ -7,10 +8,11 @@ import { ownerOf } from './jobOfPod.ts';
  * Returns the agent that a Pod is charged to: the node it is bound to. Before binding, a Mezzo task
  * is charged to the agent that Mezzo chose, and any other Pod to the node that kube-scheduler
  * nominated. Mezzo's tasks have a nominated node too, but Mezzo's choice takes precedence, so each
- * Pod counts once. A waiting Pod of a DaemonSet is charged to its node, and a gated guest nowhere.
+ * Pod counts once. A waiting Pod of a DaemonSet is charged to its node. A waiting guest is charged
+ * nowhere, and neither is a stand-in, whose hold counts.
  */
 export const agentOfPod = (pod: Pod): string | undefined =>
-  pod.guest?.isGated
+  pod.guest?.isWaiting || isStandIn(pod)
     ? undefined
     : pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || pod.awaitedNode;
 

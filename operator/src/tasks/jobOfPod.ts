@@ -26,9 +26,9 @@ const SLOT = /-(\d+)-(\d+)$/;
 export function jobOfPod(pod: Pod): JobOfPod | undefined {
   const { name: podName, namespace = '', labels = {} } = pod.metadata;
   if (pod.guest !== undefined) {
-    const { set, instance, releasedAtMs } = pod.guest;
+    const { set, instance, releasedAtMs, isWaiting } = pod.guest;
     const key = podSetKeyOf(namespace, set);
-    const isPlaced = releasedAtMs !== undefined || Boolean(pod.spec.nodeName);
+    const isPlaced = (releasedAtMs !== undefined && !isWaiting) || Boolean(pod.spec.nodeName);
     return isPlaced ? { key, uid: key, instance, generation: 0 } : undefined;
   }
   const owner = ownerOf(pod);

@@ -1,4 +1,5 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
+import { NO_AGENT } from '../../../common/model/guest.ts';
 import type { TaskId } from '../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import { add, isEmpty, type Resources } from '../../../common/model/resources.ts';
@@ -12,6 +13,7 @@ import { formatResources } from '../../../common/schema/quantity.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import { Semaphore } from '../../../common/system/semaphore.ts';
 import { type AdmissionEffect, AdmissionEffects } from './admissionEffects.ts';
+import { agentOfPod } from './agentOfPod.ts';
 import { AssumedPods, jobUidOf } from './assumedPods.ts';
 import { dryRunPod } from './dryRunPod.ts';
 import { isNodeRefused } from './isNodeRefused.ts';
@@ -63,6 +65,8 @@ export interface LaunchQueue extends Launcher {
    * effect. If `jobUid` is given, returns only that job's Pods.
    */
   coming(jobUid?: string): readonly Pod[];
+  /** Counts the launches that were charged to a role without an offer. */
+  withoutAgent(): number;
 }
 
 export interface LauncherOptions {
@@ -84,6 +88,8 @@ export interface LauncherOptions {
   readonly retentionMs: number;
   /** Called when a guest was released, with the time since its launch. */
   readonly onReleased?: (tookMs: number) => void;
+  /** Called once a guest is nominated. Its gate is removed afterwards. */
+  readonly onNominated?: (() => Promise<void>) | undefined;
   /** Returns the Pod to create or release, once it may start. The ledger counts it meanwhile. */
   readonly prepare?: ((pod: Pod) => Promise<Pod>) | undefined;
 }
@@ -115,12 +121,14 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
   const assumed = new AssumedPods();
   const unanswered = new UnansweredCreates(options);
   const places = new Semaphore(CONCURRENT_CREATIONS);
+  let withoutAgent = 0;
   const queue = { assumed, places, effects: new AdmissionEffects(options.clock) };
   return {
     launch(launch, done) {
       const pod = stamped(launch.pod, options.epoch());
       const key = `${pod.metadata.namespace ?? ''}/${pod.metadata.name}`;
       assumed.add(withAdded(pod, launch.added));
+      if (agentOfPod(pod) === NO_AGENT) withoutAgent += 1;
       const finish = (result: LaunchResult): void => {
         if (result.kind !== 'stopped') assumed.delete(pod);
         done(result);
@@ -141,6 +149,7 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
             ...unanswered.pods().filter((pod) => jobUidOf(pod) === jobUid),
           ],
     waiting: () => places.waiting,
+    withoutAgent: () => withoutAgent,
   };
 }
 

@@ -1,5 +1,5 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
-import { ADMISSION_GATE } from '../../../common/model/guest.ts';
+import { ADMISSION_GATE, NO_AGENT } from '../../../common/model/guest.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { RELEASE_RECORD } from '../../../common/model/releaseRecord.ts';
 import { equal } from '../../../common/model/resources.ts';
@@ -9,6 +9,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import type { Semaphore } from '../../../common/system/semaphore.ts';
+import { hasAdmissionGate } from './admittedAs.ts';
 import { agentOfPod } from './agentOfPod.ts';
 import { nominate, versionOf } from './handOver.ts';
 import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
@@ -20,6 +21,8 @@ interface ReleaseOptions {
   readonly signal: AbortSignal;
   readonly observe: (pod: Pod) => void;
   readonly cached: (pod: Pod) => Pod | undefined;
+  /** Called once the Pod is nominated, so that the stand-in of its hold can go. */
+  readonly onNominated?: (() => Promise<void>) | undefined;
 }
 
 type Outcome = 'released' | 'stopped' | LaunchFailure;
@@ -48,17 +51,27 @@ export async function releaseGuest(
     if (isRetry) observe(await kube.get<Pod>(PODS, keyOf(placed)));
     const pod = cached(placed);
     if (pod === undefined || pod.metadata.uid !== placed.metadata.uid) return CHANGED;
-    if (pod.guest?.isGated !== true) return 'released';
+    if (pod.guest?.isWaiting !== true) return 'released';
     if (!isAsPlaced(pod, placed)) return CHANGED;
-    const nominated = await nominate(kube, pod, agentOfPod(placed));
-    await kube
-      .patch(PODS, keyOf(pod), 'merge', releasePatch(nominated, placed))
+    // A Pod without a gate would count twice if it were nominated before it is recorded.
+    await (hasAdmissionGate(pod)
+      ? record(await nominateAgent(pod))
+      : nominateAgent(await record(pod)));
+    return 'released';
+  }
+  async function nominateAgent(pod: Pod): Promise<Pod> {
+    const agent = agentOfPod(placed);
+    const nominated = await nominate(kube, pod, agent === NO_AGENT ? undefined : agent);
+    await options.onNominated?.();
+    return nominated;
+  }
+  const record = (pod: Pod): Promise<Pod> =>
+    kube
+      .patch<Pod>(PODS, keyOf(pod), 'merge', releasePatch(pod, placed))
       .catch((error: unknown) => {
         isInDoubt ||= isKubeError(error, 'unknownOutcome');
         throw error;
       });
-    return 'released';
-  }
   for (let tries = 1; !signal.aborted; tries += 1) {
     const leave = await places.acquire();
     try {

@@ -41,6 +41,8 @@ export interface TaskView {
   readonly role: RolePath;
   readonly tier: Tier;
   readonly priority: number;
+  /** Set if reclaim may not get the task's room back, although the task is preemptible. */
+  readonly protectedBy?: string | undefined;
   readonly resources: Resources;
   readonly revocable: Resources;
   /** The part of `resources` that is charged to reservations. */
@@ -133,6 +135,7 @@ function readTask(pod: Pod): TaskView {
     role: pod.payer ?? recordedRoleOf(pod),
     tier: tierOf(labels[LABEL.tier]),
     priority: Number(annotations[ANNOTATION.priority] ?? 0) || 0,
+    protectedBy: pod.protectedBy,
     resources: amounts.resources,
     revocable: amounts.revocable,
     // The reservations belong to the recorded role.

@@ -28,7 +28,7 @@ export function gatedGuests(
   pods = world.pods.byIndex('unboundGuest', 'gated'),
 ): readonly GatedGuest[] {
   const faultySets = new Set(
-    pods.filter(({ guest }) => guest?.isGated && guest.fault).flatMap(podSetKeysOf),
+    pods.filter(({ guest }) => guest?.isWaiting && guest.fault).flatMap(podSetKeysOf),
   );
   // A PodSet reports the fault of one member first, which does not apply to the other members.
   const statusOf = (pod: Pod) =>
@@ -49,7 +49,7 @@ const faultIn = (status: PodSetObject['status']) =>
 function gatedGuestOf(pod: Pod, status: PodSetObject['status']): GatedGuest | undefined {
   const { guest } = pod;
   const { creationTimestamp, deletionTimestamp } = pod.metadata;
-  if (guest?.isGated !== true || deletionTimestamp !== undefined) return undefined;
+  if (guest?.isWaiting !== true || deletionTimestamp !== undefined) return undefined;
   const fault = guest.fault ?? faultIn(status);
   const gate = foreignGateOf(pod);
   const otherGate = gate && `the scheduling gate ${gate} must be removed first`;

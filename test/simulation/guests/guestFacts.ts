@@ -5,7 +5,7 @@ import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
-import { isMezzo, isTerminal, roleOf } from '../podFacts.ts';
+import { isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
 
 // How the simulation reads guests. Names are spelled as users write them, and no code is shared
 // with the operator.
@@ -68,9 +68,19 @@ export const overLimitPolicy =
 export const isReleased = (pod: Pod): boolean =>
   !isGated(pod) && pod.metadata.labels?.['mezzo.dev/admitted'] === 'true';
 
-/** Whether a change of a Pod removes its gate. */
-export const isRelease = ({ object, previous }: Commit['change']): boolean =>
-  previous?.kind === PODS.kind && isGated(previous as Pod) && !isGated(object as Pod);
+/** Whether a change removes a Pod's gate, or chooses an agent for a Pod that waited without one. */
+export function isRelease({ object, previous }: Commit['change']): boolean {
+  if (previous?.kind !== PODS.kind || isGated(object as Pod)) return false;
+  const [before, after] = [previous as Pod, object as Pod];
+  const isChosen = placeOf(before) === '' && placeOf(after) !== '' && !after.spec.nodeName;
+  return isGated(before) || (isChosen && !isMezzo(after));
+}
+
+export const isStandIn = ({ spec }: Pod): boolean =>
+  spec.schedulingGates?.some(({ name }) => name === 'mezzo.dev/stand-in') === true;
+
+export const hasOtherScheduler = ({ spec }: Pod): boolean =>
+  (spec.schedulerName ?? 'default-scheduler') !== 'default-scheduler';
 
 export const isEvicted = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ reason }) => reason === 'EvictionByEvictionAPI') === true;

@@ -3,19 +3,21 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 import { equalJson } from '../../support/fakeApi/json.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
-import { isMezzo, isTerminal, podKey } from '../podFacts.ts';
+import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
 import type { Books } from '../safety/check.ts';
 import { isOperator } from '../safety/facts/podRecord.ts';
 import { isOverLimit } from '../safety/limits.ts';
 import type { Finding } from '../untidy/finding.ts';
 import {
   eventsAbout,
+  hasOtherScheduler,
   isEvicted,
   isExempt,
   isGated,
   isInAdmittedNamespace,
   isRelease,
   isReleased,
+  isStandIn,
   isTracked,
   JOB_TRACKING,
 } from './guestFacts.ts';
@@ -34,6 +36,7 @@ interface Write {
 
 const RECORD = /^mezzo\.dev\/(admitted|admitted-as|agent|reserved|resources)$/;
 
+const TERMS = 'mezzo.dev/admitted-as';
 const UNTRACKED = 'mezzo.dev/untracked-at';
 
 /** A Job's finalizer counts as present while the annotation says that Mezzo will restore it. */
@@ -69,17 +72,36 @@ function isProtected(books: Books, pod: Pod): boolean {
   );
 }
 
+/** A Pod without a gate is recorded first, and nominated afterwards. */
+const needsNomination = (pod: Pod): boolean => isGated(pod) && !hasOtherScheduler(pod);
+
+/** Whether a Pod that kube-scheduler has refused loses its agent, and keeps its other terms. */
+const givesUpRoom = ({ before, after }: Write): boolean =>
+  !before.spec.nodeName &&
+  before.status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true &&
+  ['', '-'].includes(placeOf(after)) &&
+  before.metadata.annotations?.[TERMS] === after.metadata.annotations?.[TERMS];
+
 const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => boolean])[] = [
   [
     'release',
     'a Pod is released twice',
-    ({ before, after, releases }) =>
-      !releases && !equalJson(entriesOf(before, true), entriesOf(after, true)),
+    (write) =>
+      !write.releases &&
+      !givesUpRoom(write) &&
+      !equalJson(entriesOf(write.before, true), entriesOf(write.after, true)),
   ],
   [
     'release',
     'a Pod is released without a node or a record',
-    ({ after, releases }) => releases && !(isReleased(after) && after.status?.nominatedNodeName),
+    ({ before, after, releases }) =>
+      releases &&
+      !(isReleased(after) && (!needsNomination(before) || after.status?.nominatedNodeName)),
+  ],
+  [
+    'release',
+    'a Pod of another scheduler is nominated',
+    ({ after }) => hasOtherScheduler(after) && Boolean(after.status?.nominatedNodeName),
   ],
   [
     'release',
@@ -121,7 +143,7 @@ export function watchGuestWrites(books: Books, report: (finding: Finding) => voi
     if (ref.plural === EVENTS.plural) judgeEvent(books, change.object).forEach(report);
     const [after, before] = [change.object as Pod, change.previous as Pod | undefined];
     if (ref.plural !== PODS.plural || !before || isMezzo(after)) return;
-    if (isPlaceholder(after)) return;
+    if (isPlaceholder(after) || isStandIn(after)) return;
     const stops =
       change.type === 'deleted' ||
       after.metadata.deletionTimestamp !== before.metadata.deletionTimestamp;
@@ -146,6 +168,7 @@ export function judgeGuests(api: FakeApiServer): readonly Finding[] {
     ...waiting
       .filter(({ status }) => status?.nominatedNodeName)
       .map(about('release', 'a gated Pod stays nominated')),
+    ...pods.filter(isStandIn).map(about('release', 'a stand-in outlasts its hold')),
     ...pods
       .filter(({ metadata }) => !metadata.deletionTimestamp && metadata.annotations?.[UNTRACKED])
       .map(about('untouched', 'a Job no longer counts a Pod that was not evicted')),

@@ -7,7 +7,7 @@ const range = (count: number): number[] => [...Array(count).keys()];
 // `npm run sim -- --scenario NAME --seed S --verbose` prints the history of a seed that fails.
 // The single seeds have found faults.
 test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
-  { scenario: 'faults', seeds: [1, 3, 64_000_142] },
+  { scenario: 'faults', seeds: [1, 3, 64_000_142, 66_000_915] },
   {
     scenario: 'untidy-guests',
     seeds: [
@@ -16,7 +16,9 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       61_001_327,
       61_001_448,
       62_000_277,
+      65_000_426,
       65_000_856,
+      65_001_238,
       65_001_227,
       65_001_780,
     ],

@@ -372,8 +372,8 @@ export const FAULTS: readonly Fault[] = [
     name: 'barePodsAreEvicted',
     bug: 'production Pods without a controller are evicted',
     file: 'guests/decideGuest.ts',
-    text: "tier !== 'production'\n      : !facts",
-    replacement: 'true\n      : !facts',
+    text: "=== undefined) return tier !== 'production';",
+    replacement: '=== undefined) return true;',
     scenario: 'faults',
   },
   {

@@ -65,10 +65,11 @@ export const reclaim: SharingOracle = {
     // The room of borrowers comes back, so it backs a guarantee as free room does.
     const reclaimed = dropping(
       view,
-      ({ task, state }) =>
+      ({ task, state, labels }) =>
         state === 'terminating' ||
         view.quotas.some(
-          ({ role, guarantees }) => task && guarantees.cpus && mayBorrow(view, task, role),
+          ({ role, guarantees }) =>
+            task && guarantees.cpus && mayBorrow(view, { ...task, labels }, role),
         ),
     );
     const isKept = [view, reclaimed].every((cluster) =>

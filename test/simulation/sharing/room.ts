@@ -3,6 +3,8 @@ import {
   type Agent,
   type Cluster,
   isWithin,
+  type Labels,
+  matches,
   perResource,
   sum,
   waitingCount,
@@ -22,13 +24,14 @@ import {
 
 // Extends the untidy scenario's answer to "does a task fit?" to lent guarantees and to gangs.
 
-/** A guarantee is lent as far up the tree as reclaim is on without a gap. */
+/** A guarantee is lent as far up the tree as reclaim is on without a gap, but not against a budget. */
 export const mayBorrow = (
   scene: Scene,
-  task: { role: string; tier: string },
+  task: { role: string; tier: string; labels: Labels },
   lender: string,
 ): boolean =>
   task.tier === 'preemptible' &&
+  !scene.budgets.some((budget) => !budget.allowsAll && matches(budget.labels, task.labels)) &&
   !isWithin(task.role, lender) &&
   policyBetween(scene, task.role, lender).reclaim !== 'Never' &&
   branch(lender, task.role)
@@ -106,11 +109,11 @@ export function withGatheredRoom(scene: Scene, job: SharedJob): Scene {
 export function backedByBorrowers(scene: Scene): Scene {
   const lenders = scene.quotas.filter(({ guarantees }) => guarantees.cpus);
   const borrowers = scene.pods.filter(
-    ({ task, node, state }) =>
+    ({ task, node, state, labels }) =>
       task !== undefined &&
       state === 'running' &&
       scene.agents.some(({ name, isCordoned }) => name === node && !isCordoned) &&
-      lenders.every(({ role }) => mayBorrow(scene, task, role)),
+      lenders.every(({ role }) => mayBorrow(scene, { ...task, labels }, role)),
   );
   const allocatable = perResource((name) => sum(borrowers, ({ amounts }) => amounts[name]));
   const lent = { name: '', labels: {}, allocatable, isReady: true, isCordoned: false, taints: [] };

@@ -17,7 +17,7 @@ import {
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isGated, isLostGuest } from '../guests/guestFacts.ts';
 import { guestJobs, instanceOf, jobNameOf } from '../guests/guestJobs.ts';
-import { isLost, isTerminal, placeOf, roleOf } from '../podFacts.ts';
+import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
 import { readAmounts } from '../safety/facts/amounts.ts';
 import { type Quota, readQuota } from '../safety/facts/quotaRules.ts';
 import type { BudgetObject } from './disruptionController.ts';
@@ -119,6 +119,8 @@ export interface Budget {
   readonly name: string;
   readonly labels: Labels;
   readonly allowed: number;
+  /** True if the spec can never refuse an eviction. */
+  readonly allowsAll?: boolean;
 }
 
 export interface Cluster {
@@ -166,7 +168,7 @@ export function readCluster(api: FakeApiServer): Cluster {
   return {
     agents: all<Node>(NODES).map(readAgent),
     pods: all<Pod>(PODS)
-      .filter((pod) => !isTerminal(pod) && !isGated(pod))
+      .filter((pod) => !isTerminal(pod) && !isGated(pod) && (isMezzo(pod) || placeOf(pod) !== ''))
       .map((pod) => readPod(pod, api)),
     jobs: [...all<ServiceJobObject>(SERVICE_JOBS), ...all<ServiceJobObject>(ADHOC_JOBS)]
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
@@ -182,6 +184,7 @@ export function readCluster(api: FakeApiServer): Cluster {
         name: `${metadata.namespace}/${metadata.name}`,
         labels: spec.selector.matchLabels,
         allowed: status?.disruptionsAllowed ?? 0,
+        allowsAll: spec.minAvailable === 0,
       })),
   };
 }

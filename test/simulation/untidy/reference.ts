@@ -32,15 +32,25 @@ const requested = (job: Job): readonly Resource[] => RESOURCES.filter((name) => 
 
 /**
  * Returns the Pods on all nodes that have the same value of a label as the agent. Lost tasks do not
- * count, because they would keep their own replacements away.
+ * count, because they would keep their own replacements away. kube-scheduler counts them all the same
+ * for a guest.
  */
-function podsNear({ agents, pods }: Cluster, agent: Agent, label: string): readonly LivePod[] {
+function podsNear(
+  { agents, pods }: Cluster,
+  agent: Agent,
+  label: string,
+  withLost = false,
+): readonly LivePod[] {
   const near = agents.filter((other) => other.labels[label] === agent.labels[label]);
-  return pods.filter((pod) => pod.state !== 'lost' && near.some(({ name }) => name === pod.node));
+  return pods.filter(
+    (pod) => (withLost || pod.state !== 'lost') && near.some(({ name }) => name === pod.node),
+  );
 }
 
-const hasMatchNear = (cluster: Cluster, agent: Agent, term: Term): boolean =>
-  podsNear(cluster, agent, term.topologyKey).some((pod) => matches(term.labels, pod.labels));
+const hasMatchNear = (cluster: Cluster, agent: Agent, term: Term, withLost = false): boolean =>
+  podsNear(cluster, agent, term.topologyKey, withLost).some((pod) =>
+    matches(term.labels, pod.labels),
+  );
 
 /** Reasons that no preemption removes. */
 const nodeFaults = (job: Job, agent: Agent): readonly string[] => [
@@ -73,19 +83,22 @@ const AGENT_RULES: readonly Rule[] = [
       // As in Kubernetes, the first Pod of a group that requires itself may start anywhere.
       const isFirst =
         matches(term.labels, job.labels) &&
-        !cluster.pods.some((pod) => pod.state !== 'lost' && matches(term.labels, pod.labels));
-      const isBroken = !isFirst && !hasMatchNear(cluster, agent, term);
+        !cluster.pods.some(
+          (pod) => (job.isGuest || pod.state !== 'lost') && matches(term.labels, pod.labels),
+        );
+      const isBroken = !isFirst && !hasMatchNear(cluster, agent, term, job.isGuest);
       return when(isBroken, `PodAffinity:${term.topologyKey}`);
     }),
   (cluster, job, agent) =>
     job.antiAffinity.flatMap((term) =>
-      when(hasMatchNear(cluster, agent, term), `PodAntiAffinity:${term.topologyKey}`),
+      when(hasMatchNear(cluster, agent, term, job.isGuest), `PodAntiAffinity:${term.topologyKey}`),
     ),
   (cluster, job, agent) =>
     cluster.pods.flatMap((pod) =>
       pod.antiAffinity.flatMap(({ labels, topologyKey }) =>
         when(
-          matches(labels, job.labels) && podsNear(cluster, agent, topologyKey).includes(pod),
+          matches(labels, job.labels) &&
+            podsNear(cluster, agent, topologyKey, job.isGuest).includes(pod),
           `AvoidedByPods:${topologyKey}`,
         ),
       ),

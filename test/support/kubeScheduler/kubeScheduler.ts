@@ -1,6 +1,5 @@
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
-import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 import { conditionsWith } from '../fakeApi/podSubresources.ts';
 import type { Commit, FakeApiServer } from '../fakeApiServer.ts';
 import { provisionAndBind } from '../pretendScheduler.ts';
@@ -24,6 +23,8 @@ const keyOf = ({ metadata: { name, namespace = '' } }: Pod) => ({ name, namespac
 export class KubeScheduler {
   /** While true, no Pod is scheduled. */
   isPaused = false;
+  /** Selects the Pods that a plugin refuses on every node. */
+  refuses: (pod: Pod) => boolean = () => false;
   /** The names of the Pods that it has preempted. */
   readonly victims: string[] = [];
   readonly #api: FakeApiServer;
@@ -44,7 +45,7 @@ export class KubeScheduler {
 
   #podChanged({ type, object, previous }: Commit['change']): void {
     const pod = object as Pod;
-    if (isPlaceholder(pod)) return;
+    if ((pod.spec.schedulerName ?? 'default-scheduler') !== 'default-scheduler') return;
     const { uid = '', deletionTimestamp } = pod.metadata;
     const isLive = type !== 'deleted' && !/Succeeded|Failed/.test(pod.status?.phase ?? '');
     if (previous !== undefined) this.#occupants.get(placeOf(previous as Pod))?.delete(uid);
@@ -95,6 +96,7 @@ export class KubeScheduler {
   }
 
   #reasonAgainst(attempt: Attempt): string | undefined {
+    if (this.refuses(attempt.pod)) return 'node(s) were refused by a plugin';
     return reasonAgainst(attempt, [...this.#avoiders.values()]);
   }
 

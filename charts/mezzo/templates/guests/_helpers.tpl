@@ -47,6 +47,11 @@ defaults are repeated here.
 {{ . }}.spec.?schedulingGates.orValue([]).exists(g, g.name == 'mezzo.dev/admission')
 {{- end -}}
 
+{{/* CEL: the Pod that the argument names keeps held room from other Pods. It cannot run while it has this gate. */}}
+{{- define "mezzo.isStandIn" -}}
+{{ . }}.spec.?schedulingGates.orValue([]).exists(g, g.name == 'mezzo.dev/stand-in')
+{{- end -}}
+
 {{/* The label alone does not make a task: any user may copy it, but the policy task-metadata guards the annotation. */}}
 {{- define "mezzo.isTask" -}}
 ('mezzo.dev/framework' in {{ . }}.metadata.?labels.orValue({}) && 'mezzo.dev/role-path' in {{ . }}.metadata.?annotations.orValue({}))
@@ -61,9 +66,9 @@ defaults are repeated here.
 (('batch.kubernetes.io/job-tracking' in object.metadata.?finalizers.orValue([])) != ('batch.kubernetes.io/job-tracking' in oldObject.metadata.?finalizers.orValue([])))
 {{- end -}}
 
-{{/* CEL: the request changes a guest that waits for Mezzo or that Mezzo has released, or the tracking of any Job's Pod. */}}
+{{/* CEL: the request changes a guest that has the gate or that Mezzo releases or has released, or the tracking of any Job's Pod. */}}
 {{- define "mezzo.guests.isUpdate" -}}
-(request.operation == 'UPDATE' && !{{ include "mezzo.isTask" "oldObject" }} && ('mezzo.dev/admitted' in oldObject.metadata.?labels.orValue({}) || {{ include "mezzo.guests.isGated" "oldObject" }} || {{ include "mezzo.guests.changesTracking" . }}))
+(request.operation == 'UPDATE' && !{{ include "mezzo.isTask" "oldObject" }} && ([oldObject, object].exists(p, 'mezzo.dev/admitted' in p.metadata.?labels.orValue({})) || {{ include "mezzo.guests.isGated" "oldObject" }} || {{ include "mezzo.guests.changesTracking" . }}))
 {{- end -}}
 
 {{/*

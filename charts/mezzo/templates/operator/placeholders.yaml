@@ -12,37 +12,29 @@ value: {{ .priority }}
 preemptionPolicy: Never
 description: Pods of Mezzo that ask a node autoscaler for room, and never run.
 {{- if $.Values.rbac.create }}
-{{- $rules := dict
-  "ClusterRole" (dict "apiGroups" (list "scheduling.k8s.io") "resources" (list "priorityclasses") "resourceNames" (list .class) "verbs" (list "get"))
-  "Role" (dict "apiGroups" (list "") "resources" (list "pods/status") "verbs" (list "patch")) }}
-{{- range $kind, $rule := $rules }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
-kind: {{ $kind }}
+kind: ClusterRole
 metadata:
   name: {{ $name }}
-  {{- if eq $kind "Role" }}
-  namespace: {{ $.Release.Namespace }}
-  {{- end }}
   labels:
     {{- $labels | nindent 4 }}
 rules:
-  {{- list $rule | toYaml | nindent 2 }}
+  - apiGroups: [scheduling.k8s.io]
+    resources: [priorityclasses]
+    resourceNames: [{{ .class }}]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
-kind: {{ $kind }}Binding
+kind: ClusterRoleBinding
 metadata:
   name: {{ $name }}
-  {{- if eq $kind "Role" }}
-  namespace: {{ $.Release.Namespace }}
-  {{- end }}
   labels:
     {{- $labels | nindent 4 }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $name }}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }}}
 subjects:
   - kind: ServiceAccount
     name: {{ include "mezzo.operator.serviceAccount" $ }}
     namespace: {{ $.Release.Namespace }}
-{{- end }}
 {{- end }}
 {{- end }}

@@ -36,12 +36,22 @@ spec:
       expression: request.?subResource.orValue('') == 'status'
     - name: wasGated
       expression: {{ include "mezzo.guests.isGated" "oldObject" }}
-    - name: isRelease
-      expression: variables.wasGated && !{{ include "mezzo.guests.isGated" "object" }}
+    - name: isAdmitted
+      expression: >-
+        'mezzo.dev/admitted' in oldObject.metadata.?labels.orValue({}) || namespaceObject.metadata.?labels[?'mezzo.dev/admit'].orValue('') == 'true'
+    - name: freesStandIn
+      expression: >-
+        request.namespace == '{{ .Release.Namespace }}' && variables.isStatus && {{ include "mezzo.isStandIn" "oldObject" }} &&
+        object.status.?nominatedNodeName.orValue('') == ''
     - name: isTracking
       expression: >-
         {{ $isOperator }} && request.?subResource.orValue('') == '' && !variables.wasGated &&
         {{ include "mezzo.guests.changesTracking" . }}
+    # A Pod without a gate gets a record if it was pending before its namespace was admitted, and a new one if it has lost its room.
+    - name: isRelease
+      expression: >-
+        variables.wasGated ? !{{ include "mezzo.guests.isGated" "object" }} :
+        {{ $isOperator }} && !variables.isStatus && !variables.isTracking && variables.isAdmitted
     - name: ownMetadata
       expression: "['labels', 'annotations', 'generation', 'managedFields'] + (variables.isTracking ? ['finalizers'] : [])"
     - name: ownLabels
@@ -50,7 +60,7 @@ spec:
       expression: "variables.isRelease ? {{ include "mezzo.guests.record" . }} : variables.isTracking ? ['mezzo.dev/untracked-at'] : []"
   validations:
     - expression: >-
-        !request.namespace.startsWith('kube-') && request.namespace != '{{ .Release.Namespace }}'
+        variables.freesStandIn || !request.namespace.startsWith('kube-') && request.namespace != '{{ .Release.Namespace }}'
         {{- with .Values.operator.watchNamespaces }} && request.namespace in {{ toJson . }}{{ end }}
       reason: Forbidden
       message: Mezzo may not release Pods in its own namespace, in kube-* namespaces or outside the chart value operator.watchNamespaces
@@ -62,9 +72,7 @@ spec:
         object.metadata.?finalizers.orValue([]).filter(f, f != 'batch.kubernetes.io/job-tracking') ==
         oldObject.metadata.?finalizers.orValue([]).filter(f, f != 'batch.kubernetes.io/job-tracking') &&
         ('batch.kubernetes.io/job-tracking' in object.metadata.?finalizers.orValue([]) ?
-        'mezzo.dev/untracked-at' in oldObject.metadata.?annotations.orValue({}) :
-        'mezzo.dev/admitted' in oldObject.metadata.?labels.orValue({}) ||
-        namespaceObject.metadata.?labels[?'mezzo.dev/admit'].orValue('') == 'true')
+        'mezzo.dev/untracked-at' in oldObject.metadata.?annotations.orValue({}) : variables.isAdmitted)
       reason: Forbidden
       message: Mezzo may only remove a Job's finalizer from a Pod that it may evict, and restore it
     - expression: >-
@@ -77,13 +85,13 @@ spec:
         {{ include "mezzo.equalExcept" (list "object.metadata.?labels.orValue({})" "oldObject.metadata.?labels.orValue({})" "variables.ownLabels") }} &&
         {{ include "mezzo.equalExcept" (list "object.metadata.?annotations.orValue({})" "oldObject.metadata.?annotations.orValue({})" "variables.ownAnnotations") }}
       reason: Forbidden
-      message: in the metadata of another controller's Pod, Mezzo may only record the release, when it removes its gate
+      message: in the metadata of another controller's Pod, Mezzo may only record the release
     - expression: >-
         !variables.isStatus || {{ include "mezzo.equalExcept" (list "object.status" "oldObject.status" "['nominatedNodeName']") }}
       reason: Forbidden
       message: in the status of another controller's Pod, Mezzo may only write nominatedNodeName
     - expression: >-
-        {{ $isOperator }} || (variables.wasGated && object.status.?nominatedNodeName.orValue('') == '' &&
+        {{ $isOperator }} || variables.freesStandIn || (variables.wasGated && object.status.?nominatedNodeName.orValue('') == '' &&
         !(variables.isRelease && {{ include "mezzo.guests.hasRecord" "object" }}))
       reason: Forbidden
       message: the watchdog may only remove Mezzo's nomination, gate and record from a gated Pod

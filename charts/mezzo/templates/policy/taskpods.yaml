@@ -3,7 +3,7 @@
 {{- /* Whether the operator has one of the privileges in the namespace of the Pod: a list of names. */ -}}
 {{- $isGiven := "(variables.ofJob && %s.exists(p, authorizer.group('mezzo.dev').resource('taskprivileges').name(p).namespace(request.namespace).check('use').allowed()))" -}}
 {{- $unless := ", unless the chart value rbac.taskPrivileges gives %s to the jobs of their namespace" -}}
-{{- $orPlaceholder := ternary "" " || variables.placeholder" (empty (include "mezzo.placeholders" .)) -}}
+{{- $orNeverRuns := ternary " || variables.standIn" " || variables.standIn || variables.placeholder" (empty (include "mezzo.placeholders" .)) -}}
 # Restricts the operator's account: even if the operator is compromised, it can create no Pod with access to its node, and change no
 # Pod that is neither a task nor a guest. Jobs with a podTemplate may have more privileges where the platform team has granted them
 # to this account; the operator cannot grant them itself.
@@ -41,7 +41,11 @@ spec:
         request.namespace == '{{ .Release.Namespace }}' &&
         'mezzo.dev/volume' in variables.pod.metadata.?labels.orValue({}) &&
         !('mezzo.dev/framework' in variables.pod.metadata.?labels.orValue({}))
-    {{- if $orPlaceholder }}
+    # A Pod that keeps held room. It cannot run, because its gate must be there before and after each write.
+    - name: standIn
+      expression: >-
+        request.namespace == '{{ .Release.Namespace }}' && {{ include "mezzo.isStandIn" "variables.pod" }}
+    {{- if include "mezzo.placeholders" . }}
     # A Pod that asks for a node. It cannot run, because no scheduler has this name.
     - name: placeholder
       expression: >-
@@ -70,19 +74,19 @@ spec:
         request.operation == 'CREATE' || (request.operation == 'UPDATE' && variables.containers.map(c, c.image) !=
         (oldObject.spec.containers + oldObject.spec.?initContainers.orValue([])).map(c, c.image))
   validations:
-    - expression: "'mezzo.dev/framework' in variables.pod.metadata.?labels.orValue({}) || variables.folderPod{{ $orPlaceholder }}"
+    - expression: "'mezzo.dev/framework' in variables.pod.metadata.?labels.orValue({}) || variables.folderPod{{ $orNeverRuns }}"
       reason: Forbidden
       message: the operator may create, change and delete only task Pods, which carry the label mezzo.dev/framework
-    - expression: "request.operation != 'UPDATE' || 'mezzo.dev/framework' in oldObject.metadata.?labels.orValue({}){{ $orPlaceholder }}"
+    - expression: "request.operation != 'UPDATE' || 'mezzo.dev/framework' in oldObject.metadata.?labels.orValue({}){{ $orNeverRuns }}"
       reason: Forbidden
       message: the operator may not turn another Pod into a task
     - expression: >-
-        variables.folderPod{{ $orPlaceholder }} ||
+        variables.folderPod{{ $orNeverRuns }} ||
         (!request.namespace.startsWith('kube-') && request.namespace != '{{ .Release.Namespace }}')
       reason: Forbidden
       message: tasks may not run in the operator's namespace nor in kube-* namespaces
     {{- with .Values.operator.watchNamespaces }}
-    - expression: variables.folderPod{{ $orPlaceholder }} || request.namespace in [{{ range $i, $namespace := . }}{{ if $i }}, {{ end }}'{{ $namespace }}'{{ end }}]
+    - expression: variables.folderPod{{ $orNeverRuns }} || request.namespace in [{{ range $i, $namespace := . }}{{ if $i }}, {{ end }}'{{ $namespace }}'{{ end }}]
       reason: Forbidden
       message: tasks may run only in the namespaces of the chart value operator.watchNamespaces
     {{- end }}

@@ -351,7 +351,7 @@ subjects:
 {{- end }}
 {{- end }}
 ---
-# Leader election, and the Pods that create and remove folders of volumes.
+# Leader election, and Mezzo's own Pods: stand-ins, placeholders, and those that create and remove folders of volumes.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -366,6 +366,9 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [create, delete]
+  - apiGroups: [""]
+    resources: [pods/status]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -38,7 +38,7 @@ subjects:
     name: {{ $account }}
     namespace: {{ .Release.Namespace }}
 ---
-# To see whether Mezzo is being removed.
+# To see whether Mezzo is being removed, and to free the room that stand-ins keep.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -50,6 +50,9 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]
+  - apiGroups: [""]
+    resources: [pods/status]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

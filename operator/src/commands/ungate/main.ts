@@ -11,7 +11,11 @@ import { runWatchdog, ungateIfRemoved } from './watchdog.ts';
 // This is a program of its own, so that it stays small and starts even if the operator cannot.
 
 async function run(flags: UngateFlags): Promise<number> {
-  const { kubeconfig: path, afterSeconds, namespaces, releaseNamespace } = flags;
+  const { kubeconfig: path, afterSeconds, releaseNamespace } = flags;
+  // The stand-ins are in Mezzo's own namespace.
+  const namespaces = flags.namespaces && [
+    ...new Set([flags.namespaces, releaseNamespace ?? []].flat()),
+  ];
   const clock = createSystemClock();
   const log = createLogger('info');
   const api = createKubeApi({

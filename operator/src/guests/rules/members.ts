@@ -14,7 +14,7 @@ export const isGuestPod = (pod: Pod): pod is GuestPod => pod.guest !== undefined
 export function stateOf(pod: GuestPod): keyof Members {
   if (hasEnded(pod)) return 'ended';
   if (pod.metadata.deletionTimestamp !== undefined) return 'leaving';
-  return pod.guest.isGated ? 'gated' : 'staying';
+  return pod.guest.isWaiting ? 'gated' : 'staying';
 }
 
 export const membersAmong = (pods: readonly Pod[]): Members => ({

@@ -39,7 +39,7 @@ function readNeeds(pod: GuestPod): Needs {
   const { namespace = '' } = pod.metadata;
   const { role, tier, priority, resources, revocable } = taskViewOf(pod);
   const jobKey = podSetKeyOf(namespace, pod.guest.set);
-  const placement = readPlacement(pod, namespace);
+  const placement = { ...readPlacement(pod, namespace), countsLostPods: true };
   const terms = {
     role,
     tier,
@@ -47,6 +47,7 @@ function readNeeds(pod: GuestPod): Needs {
     resources,
     revocable,
     spread: isService(pod),
+    ...(pod.protectedBy && { protectedBy: pod.protectedBy }),
     ...rightsOf(pod),
   };
   const claims = pod.spec.volumes?.flatMap(
@@ -72,7 +73,11 @@ function rightsOf(pod: GuestPod): Pick<TaskGroup, 'onlyReclaims' | 'neverPreempt
 }
 
 /** Returns the guest as it will be after its release, except for its agent. */
-export function releasedPod(pod: GuestPod, { instance, group }: PendingTask, nowMs: number): Pod {
+export function releasedPod(
+  pod: GuestPod,
+  { instance, group }: Pick<PendingTask, 'instance' | 'group'>,
+  nowMs: number,
+): Pod {
   const { role, tier, set } = pod.guest;
   // The value of a PriorityClass needs no record, because it cannot change.
   const priority = readSettings(pod).priority ?? 0;
@@ -81,7 +86,7 @@ export function releasedPod(pod: GuestPod, { instance, group }: PendingTask, now
   const devices = group.devices && JSON.stringify(formatResources(group.devices));
   return {
     ...pod,
-    guest: { ...pod.guest, instance, isGated: false, releasedAtMs: nowMs },
+    guest: { ...pod.guest, instance, isWaiting: false, releasedAtMs: nowMs },
     metadata: {
       ...pod.metadata,
       labels: { ...labels, [ADMITTED_LABEL]: 'true' },

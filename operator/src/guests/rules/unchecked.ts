@@ -24,6 +24,12 @@ export const avoidsGate = (pod: Pod): boolean =>
   pod.guest.releasedAtMs === undefined &&
   (pod.guest.hasOwnNode || isSystemPod(pod));
 
+/** True if kube-scheduler has bound a guest that had lost its room, and with it its quota. */
+export const isBoundAfterLoss = (before: Pod, after: Pod): boolean =>
+  before.guest?.isWaiting === true &&
+  before.guest.releasedAtMs !== undefined &&
+  Boolean(after.spec.nodeName);
+
 export const hasStarted = ({ status }: Pod): boolean =>
   (status?.phase ?? 'Pending') !== 'Pending' ||
   [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(

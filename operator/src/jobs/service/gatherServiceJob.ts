@@ -3,6 +3,7 @@ import { lazy } from '../../../../common/model/memo.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { decideReplaceable } from '../../placement/decideReplaceable.ts';
+import { withBudget } from '../../placement/protectingBudget.ts';
 import { type ClusterSources, explainWaiting } from '../../scheduler/answers/explainWaiting.ts';
 import { hasRoomOnlyFor, roomForUpdate } from '../../scheduler/answers/roomForUpdate.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -67,7 +68,7 @@ export function gatherServiceJob(
       if (claims?.fault !== undefined) return { tasks: [], held: claims.fault };
       const unclaimed = groupOf('ServiceJob', { ...job, spec }, { hash: templateHash, trial });
       const successor = withDomain(
-        withFreedClaims(unclaimed, claims),
+        withFreedClaims(withBudget(world, unclaimed), claims),
         gatherDomain(world, spec, facts.tasks, nowMs),
       );
       const { startedAt, finishedAt } = facts.status.update ?? {};

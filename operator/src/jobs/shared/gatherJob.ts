@@ -8,6 +8,7 @@ import {
   FIRST_PENDING_REPORT_MS,
   type PendingReport,
 } from '../../placement/decidePendingReport.ts';
+import { withBudget } from '../../placement/protectingBudget.ts';
 import type { World } from '../../runtime/world.ts';
 import type { WaitingGroup } from '../../scheduler/answers/explainWaiting.ts';
 import { recentReport } from '../../scheduler/answers/recentReports.ts';
@@ -98,9 +99,10 @@ export function gatherJob<T extends JobObject>(
   const object = templates === undefined ? stored : withTemplate(stored, templates.target.spec);
   const formerAnywhere =
     templates?.former &&
-    templateOf(kind, stored, templates.former, { claims: formerClaims, trial: formerTrial });
+    templateOf(kind, stored, templates.former, { world, claims: formerClaims, trial: formerTrial });
   const templateHash = templates?.target.hash ?? templateHashOf(object);
-  const anywhere = withClaims(groupOf(kind, object, { hash: templateHash, trial }), claims);
+  const unclaimed = withBudget(world, groupOf(kind, object, { hash: templateHash, trial }));
+  const anywhere = withClaims(unclaimed, claims);
   const own = prepared.waiting?.claims;
   const stopping = object.metadata.deletionTimestamp !== undefined;
   const tasks = tasksOf(options.world, anywhere.jobUid)
@@ -263,12 +265,16 @@ const templateOf = (
   job: JobObject,
   { hash, spec }: Revision,
   {
+    world,
     claims,
     trial,
-  }: { readonly claims: ClaimsVerdict | undefined; readonly trial: Trial | undefined },
+  }: { world: World; claims: ClaimsVerdict | undefined; trial: Trial | undefined },
 ): JobTemplate => ({
   hash,
-  group: withClaims(groupOf(kind, withTemplate(job, spec), { hash, trial }), claims),
+  group: withClaims(
+    withBudget(world, groupOf(kind, withTemplate(job, spec), { hash, trial })),
+    claims,
+  ),
   spec,
   ...startsOf(claims),
   ...boundLater(spec, trial),

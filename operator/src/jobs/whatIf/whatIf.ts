@@ -19,6 +19,7 @@ import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
 import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
 import type { Decision } from '../../placement/preemption/decidePreemption.ts';
+import { withBudget } from '../../placement/protectingBudget.ts';
 import type { Simulation } from '../../placement/simulation.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
@@ -85,7 +86,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     ? await gatherClaims(options, namespace, withoutClaimedVolumes(job.spec, job))
     : undefined;
   const trial = await tryImagined(options, imagined);
-  const group = withClaims(groupOf(kind, job, { trial }), claims);
+  const group = withClaims(withBudget(world, groupOf(kind, job, { trial })), claims);
   // The caller chooses the uid, but was authorized only for this namespace.
   const tasks = tasksOf(world, uid ?? '').filter(({ pod }) => pod.metadata.namespace === namespace);
   const live = tasks.filter((task) => !task.terminal);

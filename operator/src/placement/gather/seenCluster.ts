@@ -8,6 +8,7 @@ import { taintsOf } from '../../capacity/taintsOf.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
+import { TERMINATING } from '../../tasks/terminating.ts';
 import type { SeenCluster, SeenNode, SeenPod } from '../podRules/seen.ts';
 import { decideScarceDevices, type ScarceDevices } from '../scarceDevices.ts';
 import { seenPodOf } from '../seenPod.ts';
@@ -30,6 +31,7 @@ export class CachedCluster implements SeenCluster {
   readonly #assumed: () => Iterable<Pod>;
   #comingTo: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;
   #pods: readonly SeenPod[] | undefined;
+  #lost: readonly SeenPod[] | undefined;
   #avoiding: readonly SeenPod[] | undefined;
 
   /** `assumed` returns the Pods that are being created and may not be in the cache yet. */
@@ -64,6 +66,14 @@ export class CachedCluster implements SeenCluster {
       ...this.#notCached([...this.#assumed()].filter(isAvoiding)),
     ]);
     return this.#avoiding;
+  }
+
+  lostPods(): readonly SeenPod[] {
+    this.#lost ??= this.#world.pods
+      .byIndex(TERMINATING, TERMINATING)
+      .filter((pod) => !hasEnded(pod) && !this.#isPresent(pod))
+      .map(seenPodOf);
+    return this.#lost;
   }
 
   scarceDevices(): ScarceDevices {
@@ -132,7 +142,7 @@ function haveSameCapacity(before: readonly Node[], now: readonly Node[]): boolea
  */
 const nodes = attached<Node, SeenNode>();
 
-function seenNodeOf(node: Node): SeenNode {
+export function seenNodeOf(node: Node): SeenNode {
   const known = nodes.get(node);
   if (known !== undefined) return known;
   const { name, labels = {} } = node.metadata;

@@ -19,6 +19,9 @@ export function termMatchesPod(term: PodTerm, pod: Neighbour, cluster: Namespace
   return isInNamespaces && selects(term.selector, pod.labels);
 }
 
+export const lostPodsFor = (placement: PodPlacement, cluster: SeenCluster): readonly SeenPod[] =>
+  placement.countsLostPods === true ? (cluster.lostPods?.() ?? []) : [];
+
 /**
  * Checks the required Pod affinity and anti-affinity for a Pod that is to be placed. It checks both
  * the Pod's own terms and the anti-affinity terms of the existing Pods.
@@ -40,6 +43,7 @@ export class PodAffinity {
     const hasTerms = placement.podAffinity.length + placement.podAntiAffinity.length > 0;
     for (const pod of hasTerms ? cluster.pods() : []) this.#countForOwnTerms(pod, 1);
     for (const pod of cluster.podsThatAvoid()) this.#countForTheirTerms(pod, 1);
+    for (const pod of lostPodsFor(placement, cluster)) this.change(pod, 1);
   }
 
   /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */

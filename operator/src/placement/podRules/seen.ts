@@ -36,6 +36,8 @@ export interface SeenCluster {
   podsOn(node: string): readonly SeenPod[];
   /** Returns the Pods that have required anti-affinity. */
   podsThatAvoid(): readonly SeenPod[];
+  /** Returns the Pods that were lost with their node. The lists above leave them out. */
+  lostPods?(): readonly SeenPod[];
   /** Returns the scarce devices of each node. If the method is absent, no device is scarce. */
   scarceDevices?(): ScarceDevices;
   labelsOfNamespace(name: string): Readonly<Record<string, string>>;

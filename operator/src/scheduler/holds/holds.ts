@@ -99,6 +99,13 @@ export class Holds {
     return this.#read().requests;
   }
 
+  /** Like `requests`, but includes the requests for gathered room. */
+  allRequests(): readonly HoldRequest[] {
+    const book = this.#read();
+    this.gathered.addTo(book);
+    return book.requests;
+  }
+
   /**
    * Stores the hold states that a pass has decided, and forgets all earlier ones. Returns the roles
    * of the holds for which the decided state has changed.

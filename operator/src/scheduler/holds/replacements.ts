@@ -190,7 +190,7 @@ const byGeneration = (left: Pod, right: Pod): number =>
 function isNews(event: CacheEvent<Pod>): boolean {
   if (event.kind !== 'modified') return event.kind === 'added';
   const { object, previous } = event;
-  if (previous.guest?.isGated === true) return true;
+  if (previous.guest?.isWaiting === true) return true;
   if (object.guest !== undefined)
     return leavesRoom(object) && !leavesRoom(previous) && !previous.metadata.deletionTimestamp;
   if (isReplaced(object) !== isReplaced(previous)) return true;

@@ -43,6 +43,8 @@ export interface PreemptionOptions
    * evictions.
    */
   readonly frameworks?: FrameworkParts;
+  /** Keeps the room of all holds from kube-scheduler. It is awaited before evictions. */
+  readonly protectHolds?: () => Promise<void>;
   /** Watches that enqueue the workloads with an open preemption. */
   readonly watches: readonly Watch[];
 }
@@ -188,7 +190,7 @@ function isUntouched(world: PlanTools['world'], record: Preemption): boolean {
  * in one write.
  */
 async function drive(
-  tools: PlanTools & Pick<PreemptionOptions, 'frameworks'>,
+  tools: PlanTools & Pick<PreemptionOptions, 'frameworks' | 'protectHolds'>,
   key: string,
   inherited: ReadonlySet<string>,
 ): Promise<WorkResult> {
@@ -229,6 +231,7 @@ async function drive(
         isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
         victims: liveVictims(world, record),
       });
+      if (evict.length > 0) await tools.protectHolds?.();
       const refusal = await evictAll(tools, workload, record, evict);
       steps.push(
         refusal === undefined ? next : finished(record, 'Abandoned', refusal, clock.nowMs()),

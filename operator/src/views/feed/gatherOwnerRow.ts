@@ -78,7 +78,7 @@ const setsOf = (
 function stateOf(pod: Pod) {
   if (hasEnded(pod)) return 'ended';
   if (pod.metadata.deletionTimestamp !== undefined) return 'killing';
-  if (pod.guest?.isGated) return 'pending';
+  if (pod.guest?.isWaiting) return 'pending';
   if (!hasNode(pod)) return 'unscheduled';
   return taskViewOf(pod).state.state === 'RUNNING' ? 'running' : 'starting';
 }

@@ -43,7 +43,10 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('ended-first program-ended killing', of('main', 'task')),
   ...each('acknowledged acknowledged-health', of('TASK_FINISHED')),
   ...each('task-info task-group executor-info volumes applied processes', of('[]', '{}', '[')),
-  ...each('origin placeholder-for placeholder-lane stage stage-owner', of('CronJob/web', 'web')),
+  ...each(
+    'origin placeholder-for placeholder-lane stand-in-for stage stage-owner',
+    of('CronJob/web', 'web'),
+  ),
   ...each('agent', of('nowhere')),
   ...each('successor', of('{"agent":"nowhere","resources":{"cpus":"8"}}')),
   ...each('admitted-as', ({ metadata }) => [forgedRecord(metadata.uid)]),
@@ -98,7 +101,7 @@ export const OTHER_KEYS = {
     'node.kubernetes.io/unreachable',
     'node.kubernetes.io/unschedulable',
   ],
-  'a field, which a move sets': mezzo('admission task revocable-cpu revocable-memory'),
+  'a field, which a move sets': mezzo('admission stand-in task revocable-cpu revocable-memory'),
   'no key of an object': [
     ...mezzo('operator ungate webhook'),
     'authentication.kubernetes.io/node-name',

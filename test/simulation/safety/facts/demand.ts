@@ -2,7 +2,14 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type Amounts, perResource, readAmounts, readRequests } from './amounts.ts';
 import type { Facts } from './facts.ts';
-import { hasFinished, instanceOf, type PodRecord, settingOf, stopIntent } from './podRecord.ts';
+import {
+  hasFinished,
+  instanceOf,
+  type PodRecord,
+  settingOf,
+  stopIntent,
+  withPresentTerms,
+} from './podRecord.ts';
 import type { Versions } from './versions.ts';
 
 export interface Rank {
@@ -107,10 +114,14 @@ function takersOf(facts: Facts, record: PodRecord, sinceMs: number): readonly Ra
 }
 
 function guestWaiters(facts: Facts, sinceMs: number): readonly Waiter[] {
-  const gated = facts.pods.filter(
-    ({ kind, placed, endedMs = Infinity }) =>
-      kind === 'guest' && Math.min(placed?.atMs ?? Infinity, endedMs) >= sinceMs,
-  );
+  const gated = facts.pods
+    .filter(
+      ({ node, placed, endedMs = Infinity }) =>
+        Math.min(node === '' ? Infinity : (placed?.atMs ?? 0), endedMs) >= sinceMs,
+    )
+    // A Pod may have become a guest since its last write, through the label of its namespace.
+    .map((record) => (record.kind === 'foreign' ? withPresentTerms(facts.api, record) : record))
+    .filter(({ kind }) => kind === 'guest');
   return [...Map.groupBy(gated, (record) => record.owner ?? record).values()].map((records) => {
     const { pod, owner, createdMs } = records[0] as PodRecord;
     const children = Number(settingOf(pod, 'children') ?? 0);

@@ -83,6 +83,13 @@ function readOwner(pod: Pod): string | undefined {
   return name === undefined ? ownerReferences?.[0]?.uid : `${namespace}/${name}`;
 }
 
+/** Returns the record of a Pod that Mezzo did not create, by the present state of its namespace. */
+export function withPresentTerms(api: FakeApiServer, record: PodRecord): PodRecord {
+  const role = guestRoleOf(api, record.pod);
+  if (role === undefined) return record;
+  return { ...record, kind: 'guest', role, tier: readTier(api, record.pod) };
+}
+
 interface PodWrite extends Stamp {
   readonly pod: Pod;
   readonly isRemoved: boolean;

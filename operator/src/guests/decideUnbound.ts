@@ -1,0 +1,56 @@
+import { NO_AGENT } from '../../../common/model/guest.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isUnbound } from '../tasks/agentOfPod.ts';
+import { isStuckTerminating } from '../tasks/terminating.ts';
+import { hasOtherScheduler, isUnschedulable } from '../tasks/unschedulable.ts';
+import type { GuestPod } from './rules/members.ts';
+import { isIrreplaceable, isSchedulersVictim } from './rules/nominations.ts';
+
+/** The state of the node on which a released Pod is charged. */
+export interface NodeFacts {
+  readonly pods: readonly Pod[];
+  /** True if a stand-in makes the node look fuller to kube-scheduler than it will be. */
+  readonly hasStandIn: boolean;
+  /** False if the node is gone or closed to the Pod, or other Pods have taken the room. */
+  readonly hasRoom: boolean;
+}
+
+export interface UnboundFacts {
+  readonly node: () => NodeFacts;
+  /** True if a limit applies to the Pod's role. */
+  readonly isLimited: () => boolean;
+  readonly nowMs: number;
+}
+
+/**
+ * - `keep`: the Pod keeps its room, and is examined again at `untilMs`.
+ * - `waitAgain`: the Pod is charged nowhere, and waits for room like a gated Pod.
+ * - `leaveNode`: the Pod counts in its role but on no node, until it is bound.
+ */
+export type UnboundStep =
+  | { readonly kind: 'keep'; readonly untilMs: number }
+  | { readonly kind: 'waitAgain' | 'leaveNode' };
+
+/** kube-scheduler may first have to see a claim, or the end of another Pod. */
+const BIND_PATIENCE_MS = 30_000;
+const CHECK_MS = 2_000;
+
+/** Decides what becomes of the room of a released guest that has no node. The first rule wins. */
+export function decideUnbound(pod: GuestPod, facts: UnboundFacts): UnboundStep | undefined {
+  const { nowMs } = facts;
+  if (!isUnbound(pod) || pod.metadata.annotations?.[ANNOTATION.agent] === NO_AGENT)
+    return undefined;
+  if (hasOtherScheduler(pod)) return { kind: 'leaveNode' };
+  if (!isUnschedulable(pod)) return undefined;
+  const { pods, hasStandIn, hasRoom } = facts.node();
+  const keep = { kind: 'keep', untilMs: nowMs + CHECK_MS } as const;
+  if (pods.some((other) => isSchedulersVictim(other) && !isStuckTerminating(other, nowMs)))
+    return keep;
+  // kube-scheduler may bind a waiting Pod above a limit, and only an eviction could undo that.
+  if (!hasRoom)
+    return { kind: isIrreplaceable(pod) && facts.isLimited() ? 'leaveNode' : 'waitAgain' };
+  if (hasStandIn || nowMs < (pod.guest.releasedAtMs ?? 0) + BIND_PATIENCE_MS) return keep;
+  // Mezzo does not know the obstacle, so it would only choose the same node or victims again.
+  return { kind: 'leaveNode' };
+}

@@ -1,0 +1,118 @@
+import { NO_AGENT } from '../../../common/model/guest.ts';
+import { taskId } from '../../../common/model/ids.ts';
+import { keyOf } from '../../../common/model/keys.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { amountOf, sumOf } from '../../../common/model/resources.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { RoleConsumption } from '../allocator/types.ts';
+import type { AllocationState } from '../offers/allocationState.ts';
+import { seenNodeOf } from '../placement/gather/seenCluster.ts';
+import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
+import { seenPodOf } from '../placement/seenPod.ts';
+import type { Recorder } from '../runtime/recorder.ts';
+import { tryEach } from '../runtime/tryEach.ts';
+import type { World } from '../runtime/world.ts';
+import { STAND_INS } from '../scheduler/standIns/standIns.ts';
+import { nominate, versionOf } from '../tasks/handOver.ts';
+import type { Launcher } from '../tasks/launcher.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
+import { AWAITS_QUOTA } from './decideDemand.ts';
+import { fitsLimits, isLimited } from './decideOverruns.ts';
+import { decideUnbound, type NodeFacts, type UnboundStep } from './decideUnbound.ts';
+import type { PodSetQueue } from './podSetQueues.ts';
+import type { GuestPod } from './rules/members.ts';
+import { needsOf, releasedPod } from './rules/needs.ts';
+
+export interface UnboundOptions {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+  readonly launcher: Pick<Launcher, 'launch' | 'assumed'>;
+  readonly allocation: Pick<AllocationState, 'agent'>;
+  readonly consumption: () => RoleConsumption;
+}
+
+/** Looks after the guests that kube-scheduler does not bind where Mezzo has made room for them. */
+export class UnboundGuests {
+  readonly #options: UnboundOptions;
+
+  constructor(options: UnboundOptions) {
+    this.#options = options;
+  }
+
+  stepOf(pod: GuestPod): UnboundStep | undefined {
+    const { clock, consumption } = this.#options;
+    return decideUnbound(pod, {
+      node: () => this.#nodeOf(pod),
+      isLimited: () => isLimited(consumption(), taskViewOf(pod)),
+      nowMs: clock.nowMs(),
+    });
+  }
+
+  /** Takes the room from the released Pods that will not be bound there. */
+  readonly freeRoom = async ({ members }: PodSetQueue): Promise<void> => {
+    const { kube, recorder } = this.#options;
+    const due = members.staying.filter((pod) => (this.stepOf(pod)?.kind ?? 'keep') !== 'keep');
+    await tryEach(due, async (pod) => {
+      // The room that one Pod gives up may be enough for the next.
+      const { kind = 'keep' } = this.stepOf(pod) ?? {};
+      if (kind === 'keep') return;
+      const chosen = pod.metadata.annotations?.[ANNOTATION.agent];
+      // Node autoscalers ignore a nominated Pod. The nomination of another node is kube-scheduler's.
+      const isOurs = pod.status?.nominatedNodeName === chosen;
+      const current = isOurs ? await nominate(kube, pod, undefined) : pod;
+      const annotations = {
+        [ANNOTATION.agent]: kind === 'leaveNode' ? NO_AGENT : null,
+        [ANNOTATION.reserved]: null,
+      };
+      const metadata = { ...versionOf(current), annotations };
+      await kube.patch(PODS, keyOf(pod), 'merge', { metadata });
+      const message = `its room on ${chosen} was lost before kube-scheduler bound it, so it waits for other room`;
+      if (kind === 'waitAgain') recorder.event(pod, 'Normal', 'RoomLost', message);
+    });
+  };
+
+  /** Releases the Pods of other schedulers without an agent, as far as their role's limits allow. */
+  readonly passOn = ({ blocked, tickets }: PodSetQueue): Promise<void> => {
+    const { launcher, clock, consumption } = this.#options;
+    const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
+    const releasing = new Set(due.length === 0 ? [] : launcher.assumed().map(uidOf));
+    const before = due.length === 0 ? undefined : consumption();
+    const released: GuestPod[] = [];
+    for (const pod of due.filter((candidate) => !releasing.has(uidOf(candidate)))) {
+      const tasks = [...released, pod].map(taskViewOf);
+      const resources = sumOf(tasks.map((task) => task.resources));
+      const revocable = sumOf(tasks.map((task) => task.revocable));
+      if (!before || !fitsLimits(before, { ...taskViewOf(pod), resources, revocable })) break;
+      released.push(pod);
+      const { instance = 0 } = tickets.get(uidOf(pod)) ?? {};
+      const placed = releasedPod(pod, { instance, group: needsOf(pod).group }, clock.nowMs());
+      const annotations = { ...placed.metadata.annotations, [ANNOTATION.agent]: NO_AGENT };
+      const launch = { ...placed, metadata: { ...placed.metadata, annotations } };
+      // A failed release leaves the Pod gated, so the next reconcile tries again.
+      launcher.launch({ task: taskId(uidOf(pod)), pod: launch }, () => undefined);
+    }
+    return Promise.resolve();
+  };
+
+  #nodeOf(pod: GuestPod): NodeFacts {
+    const { world, allocation } = this.#options;
+    const { agent: name, resources } = taskViewOf(pod);
+    const node = world.nodes.get({ name });
+    if (node === undefined) return { pods: [], hasStandIn: false, hasRoom: false };
+    const { agent, ledger } = allocation.agent(node);
+    const used = sumOf(ledger.tasks.map((task) => task.resources));
+    return {
+      pods: world.pods.byIndex('node', name),
+      hasStandIn: world.pods.byIndex(STAND_INS, name).length > 0,
+      hasRoom:
+        nodeFaultFor(seenPodOf(pod).placement, seenNodeOf(node)) === undefined &&
+        Object.keys(resources).every((key) => amountOf(used, key) <= amountOf(agent.total, key)),
+    };
+  }
+}
+
+const uidOf = ({ metadata }: Pick<GuestPod, 'metadata'>): string => metadata.uid ?? '';

@@ -1,0 +1,57 @@
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
+import { PodSetController } from '../guests/podSetController.ts';
+import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
+import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
+import { TakeBackController } from '../guests/takeBackController.ts';
+import type { AllocationState } from '../offers/allocationState.ts';
+import type { Controller } from '../runtime/controller.ts';
+import type { Holds } from '../scheduler/holds/holds.ts';
+import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
+import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
+import type { StandIns } from '../scheduler/standIns/standIns.ts';
+import type { Workloads } from '../scheduler/workload.ts';
+import type { Launcher } from '../tasks/launcher.ts';
+import type { OperatorConfig } from './operatorConfig.ts';
+
+type Options = Pick<
+  ConstructorParameters<typeof PodSetController>[0],
+  'world' | 'kube' | 'clock' | 'log' | 'recorder'
+> & { readonly metrics: Metrics; readonly config: Pick<OperatorConfig, 'namespace'> };
+
+interface Parts {
+  readonly allocation: AllocationState;
+  readonly launcher: Launcher;
+  readonly scheduler: WorkloadScheduler;
+  readonly preemption: PreemptionController;
+  readonly holds: Holds;
+  readonly standIns: StandIns;
+}
+
+/** Builds the controllers of the Pods that other controllers create. */
+export function guestControllers(
+  options: Options,
+  { allocation, launcher, scheduler, preemption, holds, standIns }: Parts,
+  podSets: PodSetWorkloads,
+  workloads: Workloads,
+): readonly Controller[] {
+  const consumption = () => consumptionWithoutOffers(allocation.snapshot().snapshot);
+  return [
+    new PodSetController({
+      ...options,
+      allocation,
+      launcher,
+      scheduler,
+      preemption,
+      consumption,
+      workloads: podSets,
+      preempting: () => workloads.preempting(),
+      successors: holds.successors,
+      protectHolds: standIns.sync,
+      snapshot: () => allocation.snapshot(),
+      coming: () => launcher.assumed(),
+    }),
+    createSchedulerVictimRecorder({ ...options, workloads }),
+    new TakeBackController({ ...options, ownNamespace: options.config.namespace, consumption }),
+  ];
+}

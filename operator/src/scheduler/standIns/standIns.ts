@@ -1,0 +1,235 @@
+/**
+ * kube-scheduler knows nothing of holds, and gives free room to any Pod that waits for it. But it
+ * keeps the room of a *nominated* Pod free, even of one that has a gate. So while such Pods wait, each
+ * hold gets a *stand-in*: a gated Pod of its size that is nominated for its node. ADR 19 has the reasons.
+ *
+ * 1. A preemption creates its stand-in before it evicts (`sync`).
+ * 2. The victims end. Their room stays free, because the stand-in is counted there.
+ * 3. The task gets its node, or the guest its own nomination. Then the stand-in is deleted.
+ */
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
+import type { PriorityClasses } from '../../../../common/model/job.ts';
+import { keyOf } from '../../../../common/model/keys.ts';
+import { amountOf, sumOf } from '../../../../common/model/resources.ts';
+import { isStandIn, STAND_IN_FOR } from '../../../../common/model/standIn.ts';
+import { type Clock, sleep } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import { holdKey } from '../../capacity/hold.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
+import { type Controller, type Watch, watch } from '../../runtime/controller.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
+import type { World } from '../../runtime/world.ts';
+import { hasNode, isGated } from '../../tasks/agentOfPod.ts';
+import { nominate } from '../../tasks/handOver.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
+import type { HoldRequest } from '../holds/holdBook.ts';
+import type { Holds } from '../holds/holds.ts';
+import type { Workloads } from '../workload.ts';
+import { decideStandIns, type StandInFacts, standInPod } from './decideStandIns.ts';
+
+interface Options {
+  readonly world: Pick<World, 'pods' | 'nodes'>;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly log: Logger;
+  readonly holds: Pick<Holds, 'allRequests'>;
+  readonly workloads: Pick<Workloads, 'get'>;
+  readonly allocation: Pick<AllocationState, 'unspent'>;
+  /** Returns the Pods that are being created or released. */
+  readonly coming: () => readonly Pod[];
+  /** `identity` is the name of the operator's own Pod, if it runs in one. */
+  readonly settings: {
+    readonly namespace: string;
+    readonly identity: string;
+    readonly image: string;
+    readonly priorityClasses?: PriorityClasses | undefined;
+  };
+}
+
+/** The name of the index of stand-ins by the node that they are nominated for, and by `ALL`. */
+export const STAND_INS = 'standIns';
+const ALL = '*';
+export const standInKeysOf = (pod: Pod): readonly string[] =>
+  isStandIn(pod) ? [ALL, pod.status?.nominatedNodeName ?? []].flat() : [];
+
+/** No event reports that a hold has begun or ended. */
+const CHECK_MS = 1_000;
+const REST_MS = 50;
+const POLL_MS = 200;
+const CONCURRENT_WRITES = 8;
+
+export class StandIns implements Controller {
+  readonly name = 'standIn';
+  readonly watches: readonly Watch[];
+  readonly #options: Options;
+  #running: Promise<unknown> = Promise.resolve();
+  /** The pass that begins after the running one. All callers until then share it. */
+  #next: Promise<void> | undefined;
+  /** The last refusal that was logged. */
+  #refusal: string | undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+    const matters = (pod: Pod): boolean =>
+      isUnschedulable(pod) ||
+      this.#existing().length > 0 ||
+      (pod.metadata.deletionTimestamp !== undefined && !this.isIdle);
+    this.watches = [watch(options.world.pods, ({ object }) => (matters(object) ? [ALL] : []))];
+  }
+
+  /** True if no Pod waits for kube-scheduler, and no stand-in exists. */
+  get isIdle(): boolean {
+    return this.#rivals().length + this.#existing().length === 0;
+  }
+
+  async reconcile(): Promise<WorkResult> {
+    await this.sync();
+    return this.isIdle
+      ? { kind: 'awaitChange' }
+      : { kind: 'requeueAfter', delayMs: CHECK_MS, restMs: REST_MS };
+  }
+
+  /**
+   * Brings the stand-ins into line with the holds of this moment.
+   * Errors: failed writes, except refusals. Preemption must go on in a cluster that refuses stand-ins.
+   */
+  readonly sync = (): Promise<void> => {
+    if (this.#next !== undefined) return this.#next;
+    const next = this.#running.then(() => {
+      this.#next = undefined;
+      return this.#pass();
+    });
+    this.#next = next;
+    this.#running = next.catch(() => undefined);
+    return next;
+  };
+
+  /**
+   * Resolves once kube-scheduler can see room for a placed Pod. It counts the other stand-ins of the
+   * node *and* their victims, and it would take the nomination from a Pod that it tries too early.
+   */
+  async untilRoomShows(pod: Pod): Promise<void> {
+    const { clock, signal } = this.#options;
+    while (!hasNode(pod) && !signal.aborted && this.#looksFull(taskViewOf(pod)))
+      await sleep(clock, POLL_MS, signal).catch(() => undefined);
+  }
+
+  #looksFull(task: TaskView): boolean {
+    const { pods, nodes } = this.#options.world;
+    const others = pods
+      .byIndex(STAND_INS, task.agent)
+      .filter(({ metadata }) => metadata.annotations?.[STAND_IN_FOR] !== holdKeyOf(task));
+    const node = others.length === 0 ? undefined : nodes.get({ name: task.agent });
+    if (node === undefined) return false;
+    const counted = [
+      ...pods.byIndex('node', task.agent).filter((pod) => !hasEnded(pod)),
+      ...others,
+    ];
+    const used = sumOf([task, ...counted.map(taskViewOf)].map(({ resources }) => resources));
+    const capacity = nodeCapacity(node);
+    return Object.keys(task.resources).some(
+      (name) => amountOf(used, name) > amountOf(capacity, name),
+    );
+  }
+
+  async #pass(): Promise<void> {
+    const { kube, log } = this.#options;
+    if (this.isIdle) return;
+    const { missing, surplus } = decideStandIns(this.#gather());
+    // A hold that changes its size or owner gets the new stand-in before it loses the old one.
+    const steps = [
+      () => tryEach(missing, (request) => this.#create(request), CONCURRENT_WRITES),
+      () => tryEach(surplus, (pod) => withdraw(kube, pod), CONCURRENT_WRITES),
+    ];
+    await tryEach(steps, (step) => step()).catch((error: unknown) => {
+      if (!isKubeError(error, 'forbidden', 'invalid', 'notFound')) throw error;
+      if (this.#refusal !== error.code)
+        log.warn('stand-ins are refused, so Pods outside Mezzo may take the room of victims', {
+          error: errorMessage(error),
+        });
+      this.#refusal = error.code;
+    });
+  }
+
+  #gather(): StandInFacts {
+    const { world, holds, allocation, coming } = this.#options;
+    const requests = allocation.unspent(holds.allRequests());
+    const kindOf = (pod: Pod) => controllerOf(pod)?.uid ?? pod.metadata.uid;
+    const rivals = requests.length === 0 ? [] : this.#rivals();
+    return {
+      requests,
+      rivals: [...new Map(rivals.map((pod) => [kindOf(pod), pod])).values()],
+      nodeOf: (name) => {
+        const node = world.nodes.get({ name });
+        return node && { ...seenNodeOf(node), capacity: nodeCapacity(node) };
+      },
+      existing: this.#existing(),
+      isArriving: (key) =>
+        [...coming(), ...world.pods.byIndex('job', key.split('#')[0] ?? '').filter(isGated)]
+          .filter((pod) => holdKeyOf(taskViewOf(pod)) === key)
+          .some(({ metadata }) => !isCounted(world.pods.get(metadata))),
+    };
+  }
+
+  async #create(request: HoldRequest): Promise<void> {
+    const { world, kube, settings } = this.#options;
+    const own = world.pods.get({ namespace: settings.namespace, name: settings.identity });
+    const { apiVersion, kind, name, uid } = (own && controllerOf(own)) ?? {};
+    // The owner is the operator's ReplicaSet, so Kubernetes deletes the stand-ins with Mezzo.
+    const owner = apiVersion && kind && name && uid ? { apiVersion, kind, name, uid } : undefined;
+    const priorityClassName = this.#priorityClassOf(request);
+    const pod = standInPod(request, { ...settings, priorityClassName, owner });
+    const created =
+      world.pods.get(pod.metadata) ??
+      (await kube.create<Pod>(PODS, pod).catch((error: unknown) => {
+        if (!isKubeError(error, 'alreadyExists')) throw error;
+        return kube.get<Pod>(PODS, keyOf(pod));
+      }));
+    await nominate(kube, created, request.agent);
+  }
+
+  /** Returns the PriorityClass of the Pod that will take the room. */
+  #priorityClassOf({ jobKey, tier = 'preemptible', framework }: HoldRequest): string | undefined {
+    const { world, workloads, settings } = this.#options;
+    const workload = framework === undefined ? workloads.get(jobKey) : undefined;
+    const [demand] = workload?.pending ?? [];
+    const pod = demand ? workload?.buildPod(demand) : world.pods.byIndex('job', jobKey)[0];
+    const ofTier = pod?.guest === undefined ? settings.priorityClasses?.[tier] : undefined;
+    const name = pod?.spec.priorityClassName ?? ofTier;
+    return name?.startsWith('system-') ? undefined : name;
+  }
+
+  #rivals(): readonly Pod[] {
+    return this.#options.world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE);
+  }
+
+  #existing(): readonly Pod[] {
+    const { world, settings } = this.#options;
+    return world.pods
+      .byIndex(STAND_INS, ALL)
+      .filter(({ metadata }) => metadata.namespace === settings.namespace);
+  }
+}
+
+const holdKeyOf = ({ jobKey = '', instance }: TaskView): string => holdKey({ jobKey, instance });
+
+/** True if kube-scheduler counts the Pod on a node. */
+const isCounted = (pod: Pod | undefined): boolean =>
+  pod !== undefined && (hasNode(pod) || Boolean(pod.status?.nominatedNodeName));
+
+async function withdraw(kube: KubeApi, pod: Pod): Promise<void> {
+  const { uid = '' } = pod.metadata;
+  await kube.delete(PODS, keyOf(pod), { uid, gracePeriodSeconds: 0 }).catch((error: unknown) => {
+    if (!isKubeError(error, 'notFound', 'conflict')) throw error;
+  });
+}

@@ -1,0 +1,173 @@
+import { describe, expect, test } from '@jest/globals';
+import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import { kubeError } from '../../support/fakeApi/errors.ts';
+import { placeOf } from '../podFacts.ts';
+import { BatchJob, Buildbot, DaemonSet, Deployment } from './controllers.ts';
+import { isReleased, isStandIn } from './guestFacts.ts';
+import { GuestWorld } from './guestWorld.ts';
+
+const AT_ONCE = { reclaim: 'FairShare', afterSeconds: 0, minRunSeconds: 0 };
+
+/** The roles `team/a` and `team/b` take their shares back at once. `plain` is outside Mezzo. */
+const sharing = (...nodes: number[]): Promise<GuestWorld> =>
+  GuestWorld.start({ nodes, roles: { team: { sharing: AT_ONCE }, 'team/a': {}, 'team/b': {} } });
+
+const standIns = (world: GuestWorld) => world.pods.filter(isStandIn);
+const counts = (...owners: readonly { running: readonly unknown[] }[]) =>
+  owners.map(({ running }) => running.length);
+
+describe('beside a backlog outside Mezzo', () => {
+  async function contested() {
+    const world = await sharing(6);
+    const first = await world.deploy('team-a/first', 6);
+    const backlog = world.run(Deployment, 'plain/backlog', 6);
+    await world.pass(3);
+    return { world, first, backlog };
+  }
+
+  test('the room of victims reaches the guests that it was made for', async () => {
+    const { world, first, backlog } = await contested();
+    const second = world.run(Deployment, 'team-b/second', 6);
+    await world.pass(60);
+    expect(counts(first, second, backlog)).toEqual([3, 3, 0]);
+    expect([first.created, standIns(world)]).toEqual([9, []]);
+  });
+
+  test('the room of victims reaches a task, although the operator is killed', async () => {
+    const { world, first, backlog } = await contested();
+    world.service('api', 'team/b', 1, { tier: 'production', cpus: 2 });
+    await world.killAfter(({ object }) => object.metadata.deletionTimestamp !== undefined);
+    await world.pass(40);
+    world.startOperator();
+    await world.until(() => world.runningTasks('api').length === 1, 60);
+    await world.pass(5);
+    expect([counts(first, backlog), standIns(world)]).toEqual([[4, 0], []]);
+  });
+
+  test('a rollout keeps its room', async () => {
+    const { world, first, backlog } = await contested();
+    first.rollOut();
+    await world.pass(90);
+    expect([first.created, counts(first, backlog)]).toEqual([12, [6, 0]]);
+  });
+
+  test('the backlog gets the room of a preemption that is no longer needed', async () => {
+    const { world, backlog } = await contested();
+    world.service('api', 'team/b', 1, { tier: 'production' });
+    await world.killAfter(({ object }) => object.metadata.deletionTimestamp !== undefined);
+    world.apply({ kind: 'delete', of: 'service', name: 'api' });
+    await world.pass(40);
+    expect([backlog.running.length, standIns(world).length]).toEqual([0, 1]);
+    world.startOperator();
+    await world.until(() => standIns(world).length === 0, 30);
+  });
+
+  test('preemption goes on in a cluster that refuses stand-ins', async () => {
+    const { world, backlog } = await contested();
+    world.api.admissions.add((object) => {
+      if (object.metadata.name.startsWith('stand-in-')) throw kubeError('forbidden', 'not here');
+      return object;
+    });
+    world.service('api', 'team/b', 1, { tier: 'production' });
+    await world.until(() => backlog.running.length + world.runningTasks('api').length > 0, 60);
+  });
+});
+
+describe('Pods that were pending before their namespace was admitted', () => {
+  test.each([
+    { kind: 'a Deployment', Owner: Deployment },
+    { kind: 'a Job', Owner: BatchJob },
+    { kind: 'no controller', Owner: Buildbot },
+  ])('get their share, if they have $kind', async ({ Owner }) => {
+    const world = await sharing(4);
+    const first = await world.deploy('team-a/first', 4);
+    world.namespace('early', undefined, 'counted');
+    const early = world.run<Deployment | BatchJob | Buildbot>(Owner, 'early/work', 4);
+    await world.pass(5);
+    world.namespace('early', 'team/b', 'admitted');
+    await world.pass(60);
+    expect([counts(first, early), early.created]).toEqual([[2, 2], 4]);
+  });
+});
+
+describe('a released Pod that is not bound', () => {
+  test('gets other room if another Pod has taken its own', async () => {
+    const world = await sharing(2, 1);
+    await world.deploy('team-a/first', 2, {
+      podSpec: { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } },
+    });
+    world.scheduler.isPaused = true;
+    const second = world.run(Deployment, 'team-b/second', 1);
+    await world.until(() => second.pods.some(isReleased));
+    world.run(DaemonSet, 'plain/logs', 1, { podSpec: { nodeName: 'node-2' } });
+    world.scheduler.isPaused = false;
+    await world.until(() => second.running.length === 1, 60);
+    expect([second.created, second.pods.map(placeOf)]).toEqual([1, ['node-1']]);
+    expect(world.events(second.pods[0])).toContain('RoomLost: its room on node-2 was lost');
+  });
+
+  test('gives up its room after 30 s if Mezzo does not know the obstacle', async () => {
+    const world = await sharing(1);
+    world.scheduler.refuses = ({ metadata }) => metadata.namespace === 'team-a';
+    const stuck = world.run(Deployment, 'team-a/stuck', 1);
+    await world.pass(2);
+    const other = world.run(Deployment, 'team-b/other', 1);
+    await world.pass(25);
+    expect(other.running).toEqual([]);
+    await world.until(() => other.running.length === 1, 10);
+    await world.untilEvent(() => stuck.pods[0], /NotBound: .* has given up its room/, 30);
+    await world.untilAllocated('team/a', 1);
+  });
+
+  test('holds no node if it names another scheduler, and waits only for quota', async () => {
+    const world = await sharing(2);
+    world.quota('team/a', { limits: { cpus: 3 } });
+    await world.pass(2);
+    const train = world.run(Deployment, 'team-a/train', 4, {
+      podSpec: { schedulerName: 'volcano' },
+    });
+    await world.pass(2);
+    await world.deploy('team-b/web', 2);
+    expect([train.pods.filter(isReleased).length, train.gated.length]).toEqual([3, 1]);
+    await world.untilEvent(() => train.gated[0], /names another scheduler/);
+    await world.untilEvent(() => train.pods.find(isReleased), /scheduler volcano has not/, 15);
+  });
+});
+
+describe('a guarantee', () => {
+  async function lending(budget: object) {
+    const world = await sharing(8);
+    world.quota('team', { guarantees: { cpus: 8 } });
+    world.quota('team/b', { guarantees: { cpus: 6 } });
+    const spec = { selector: { matchLabels: { app: 'web' } }, ...budget };
+    for (const namespace of ['team-a', 'apps']) {
+      const object = { metadata: { namespace, name: 'web' }, spec };
+      world.api.create(DISRUPTION_BUDGETS, object);
+    }
+    await world.pass(3);
+    return world;
+  }
+
+  test('is not lent to Pods under a budget, which are told so', async () => {
+    const world = await lending({ maxUnavailable: 1 });
+    const web = world.run(Deployment, 'team-a/web', 8);
+    await world.pass(10);
+    expect(web.running).toHaveLength(2);
+    await world.untilEvent(() => web.gated[0], /PodDisruptionBudget web protects these/);
+    world.api.delete(DISRUPTION_BUDGETS, { namespace: 'team-a', name: 'web' });
+    await world.until(() => web.running.length === 8, 20);
+  });
+
+  test('is not lent to the tasks of a job under a budget', async () => {
+    const world = await lending({ maxUnavailable: 1 });
+    world.service('web', 'team/a', 8);
+    await world.pass(10);
+    expect(world.runningTasks('web')).toHaveLength(2);
+    await world.deploy('team-b/owner', 6);
+  });
+
+  test('is lent under a budget that refuses nothing', async () => {
+    const world = await lending({ minAvailable: 0 });
+    expect((await world.deploy('team-a/web', 8)).running).toHaveLength(8);
+  });
+});
