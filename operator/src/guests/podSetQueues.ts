@@ -11,7 +11,7 @@ import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { podNameOf } from '../scheduler/records/decidePause.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
-import { isOpen } from '../scheduler/records/preemptionRecords.ts';
+import { isOpen, openVictimsOf } from '../scheduler/records/preemptionRecords.ts';
 import type { Workloads } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { decideDemand, type PodSetDemand } from './decideDemand.ts';
@@ -139,12 +139,7 @@ export class PodSetQueues {
       incompleteSinceMs: timeOf(gang?.incompleteSince),
       promised: certain.size,
       vacated: own.flatMap(({ old, isRoomless }) => (isRoomless ? [] : old.pod)),
-      victims: () =>
-        new Set(
-          preempting()
-            .flatMap(({ records }) => records.preemptions.filter(isOpen))
-            .flatMap(({ victims }) => victims.map(({ uid }) => uid)),
-        ),
+      victims: () => openVictimsOf(preempting()),
       budgets: () => new Budgets(world.budgets.list(), new Map()),
       leadsSinceMs: this.#firstUpdateMs,
       nowMs,

@@ -1,3 +1,4 @@
+import { lazy } from '../../../../common/model/memo.ts';
 import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
@@ -13,6 +14,7 @@ import type { World } from '../../runtime/world.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
+import { openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 import { isOverCommitted, type Replacement, Replacements } from './replacements.ts';
@@ -60,7 +62,7 @@ export interface Vacancy extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomles
 
 interface Options {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'quotas'>;
-  readonly workloads: Pick<Workloads, 'get'>;
+  readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
   readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
 }
@@ -89,6 +91,7 @@ export class SuccessorHolds implements HoldSource {
   /** The cost depends only on the number of updates in progress. */
   addTo(book: HoldBook): void {
     const byJob = Map.groupBy(this.#replacements.byInstance.values(), ({ jobKey }) => jobKey);
+    const victims = lazy(() => openVictimsOf(this.#options.workloads.preempting()));
     for (const [jobKey, replacements] of byJob) {
       const workload = this.#options.workloads.get(jobKey);
       const pending = new Map(workload?.pending.map((demand) => [demand.task.instance, demand]));
@@ -100,7 +103,11 @@ export class SuccessorHolds implements HoldSource {
         replacement.dueMs = pending.get(instance)?.notBeforeMs ?? replacement.dueMs;
         if (live === undefined && pending.has(instance))
           replacement.claimedMs ??= this.#options.clock.monotonicMs();
-        if (this.#isOver(replacement, workload, pending.get(instance))) {
+        // A preemptor already counts on the room and the quota of its victim.
+        const isVictim = victims().has(old.pod.metadata.uid);
+        replacement.hasLapsed ||= isVictim;
+        const isGuest = old.pod.guest !== undefined;
+        if ((isVictim && isGuest) || this.#isOver(replacement, workload, pending.get(instance))) {
           this.release({ jobKey, instance });
           continue;
         }
@@ -108,11 +115,11 @@ export class SuccessorHolds implements HoldSource {
         const { resources, revocable } = pending.get(instance)?.task.group ?? successor;
         const { role, tier } = workload ?? old;
         const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
-        const victims = live === undefined ? [] : [live];
+        const ending = live === undefined ? [] : [live];
         const quota = replacedBy({ tier }, old);
         const keepsQuota = this.#keepsQuota(replacement, pending.get(instance));
         const replaces = quota && !keepsQuota ? { unreserved: quota.unreserved } : quota;
-        const whole = { ...target, instance, resources, revocable, victims, replaces };
+        const whole = { ...target, instance, resources, revocable, victims: ending, replaces };
         const request = this.#requestOf(whole, replacement, keepsQuota);
         replacement.isRoomless = request === undefined;
         if (request === undefined || !isWhole(request)) replacement.hasGap = true;

@@ -4,7 +4,7 @@ import type { Metrics } from '../../../../common/ports/metrics.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import type { Preempted, Preemption, Workloads } from '../workload.ts';
+import type { Preempted, Preemption, Workload, Workloads } from '../workload.ts';
 import { podNameOf } from './decidePause.ts';
 import { finished, subjectOf } from './decideStep.ts';
 
@@ -136,3 +136,11 @@ export function withPreempted(
   const number = (records?.at(-1)?.number ?? records?.length ?? 0) + 1;
   return [...(records ?? []), { ...record, number }].slice(-MAX_RECORDS);
 }
+
+/** Returns the uids of the victims of all unfinished preemptions of these workloads. */
+export const openVictimsOf = (workloads: readonly Workload[]): ReadonlySet<string | undefined> =>
+  new Set(
+    workloads
+      .flatMap(({ records }) => records.preemptions.filter(isOpen))
+      .flatMap(({ victims }) => victims.map(({ uid }) => uid)),
+  );
