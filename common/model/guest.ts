@@ -33,6 +33,9 @@ export const ABOVE_LIMIT = 'mezzo.dev/above-limit';
 /** The annotation of a Job's Pod that Mezzo is about to evict: when the Job stopped counting it. */
 export const UNTRACKED_AT = 'mezzo.dev/untracked-at';
 
+/** The annotation of a Job: the time up to which the wait of its Pods was added to its deadline. */
+export const DEADLINE_EXTENDED_UNTIL = 'mezzo.dev/deadline-extended-until';
+
 /** The agent of a released guest that counts in its role, but holds no room. No node has this name. */
 export const NO_AGENT = '-';
 

@@ -8,7 +8,7 @@ import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import { hasOtherScheduler } from '../tasks/unschedulable.ts';
 import type { GuestGangPlan } from './decideGuestGang.ts';
-import type { SuccessionPlan } from './decideSuccession.ts';
+import { fitsIn, type SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
 import { guestGangExcess, podExcess, uncheckedLimit } from './rules/excess.ts';
 import type { GuestPod } from './rules/members.ts';
@@ -101,7 +101,10 @@ function withExtraPods(
   const neverPreempts = 'the rollout of its Deployment uses the room of its old Pods instead';
   const groups = new Map(
     [...Map.groupBy(extra, ({ task }) => task.group)]
-      .filter(([, [first]]) => first !== undefined && rollout.predecessorsOf(first.pod).length > 0)
+      .filter(
+        ([, [first]]) =>
+          first && rollout.predecessorsOf(first.pod).some((old) => fitsIn(first.pod, old)),
+      )
       .map(([group]) => [group, { ...group, neverPreempts }]),
   );
   const isExtra = new Set(extra);

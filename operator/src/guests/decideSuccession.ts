@@ -1,5 +1,6 @@
 import { fits } from '../../../common/model/resources.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { revisionOf } from '../scheduler/holds/storedReplacements.ts';
 import type { Vacancy } from '../scheduler/holds/successorHolds.ts';
 import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
@@ -21,16 +22,21 @@ export interface SuccessionPlan {
   /** The vacancies for which no successor will come. */
   readonly unneeded: readonly Vacancy[];
   /** The vacancies for the Pods of this PodSet. Some may have to move here from another PodSet. */
-  readonly own: readonly Vacancy[];
+  readonly own: readonly OfferedVacancy[];
   /** Set during a rollout that can go on in the room of the Deployment's old Pods. */
   readonly rollout?: Rollout | undefined;
+}
+
+export interface OfferedVacancy extends Vacancy {
+  /** The waiting Pods that may take the room, the first choice first. A numbered vacancy has none. */
+  readonly takers: readonly GuestPod[];
 }
 
 export interface Rollout {
   readonly deployment: OwnerObject;
   /** The number of replicas that have neither a place nor a vacancy. Further Pods are extra. */
   readonly missing: number;
-  /** Returns the live Pods of other revisions whose room would suffice for a gated Pod. */
+  /** Returns the live Pods of other revisions whose room a gated Pod may take. */
   readonly predecessorsOf: (pod: GuestPod) => readonly TaskView[];
 }
 
@@ -43,13 +49,12 @@ export interface Rollout {
 export function decideSuccession(facts: SuccessionFacts): SuccessionPlan {
   const { key, ofOwner, vacancies } = facts;
   const due = dueVacancies(facts);
-  const isOwn = (vacancy: Vacancy): boolean => {
-    const sets = ofOwner.gated.filter((pod) => mayTake(pod, vacancy)).flatMap(podSetKeysOf);
-    return (sets.includes(vacancy.jobKey) ? vacancy.jobKey : (sets[0] ?? vacancy.jobKey)) === key;
-  };
+  const offered = due.map((vacancy) => ({ ...vacancy, takers: takersOf(vacancy, ofOwner) }));
+  const isOwn = ({ jobKey, takers: [first] }: OfferedVacancy): boolean =>
+    ((first && podSetKeysOf(first)[0]) ?? jobKey) === key;
   return {
     unneeded: vacancies.filter((vacancy) => !due.includes(vacancy)),
-    own: due.filter(isOwn),
+    own: offered.filter(isOwn),
     rollout: rolloutOf(facts, due.length),
   };
 }
@@ -67,15 +72,26 @@ function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly 
   return vacancies.filter(({ instance }) => instance >= first && instance < first + wanted);
 }
 
-function mayTake(pod: GuestPod, { old }: Vacancy): boolean {
-  return ownerKindOf(pod.guest.owner).succession?.isNumbered === false && fitsIn(pod, old);
+/**
+ * The Pods of a new revision come first, or a rollout would get nowhere. If they cannot start in the
+ * room, it goes back to the revision that had it.
+ */
+function takersOf({ old, isUnusable }: Vacancy, { gated }: Members): readonly GuestPod[] {
+  if (ownerKindOf(old.pod.guest?.owner).succession?.isNumbered !== false) return [];
+  const { same = [], other = [] } = Object.groupBy(
+    gated.filter((pod) => hasSameRank(pod, old) && pod.guest.fault === undefined),
+    (pod) => (revisionOf(pod) === revisionOf(old.pod) ? 'same' : 'other'),
+  );
+  return isUnusable === true && same.length > 0 ? same : [...other, ...same];
 }
 
+const hasSameRank = ({ guest }: GuestPod, { role, tier }: Vacancy['old']): boolean =>
+  guest.role === role && guest.tier === tier;
+
 /** True if a gated Pod needs nothing that the old Pod does not have. */
-function fitsIn(pod: GuestPod, old: Vacancy['old']): boolean {
-  const { role, tier, resources, revocable } = taskViewOf(pod);
-  const isSameRank = role === old.role && tier === old.tier;
-  return isSameRank && fits(resources, old.resources) && fits(revocable, old.revocable);
+export function fitsIn(pod: GuestPod, old: Vacancy['old']): boolean {
+  const { resources, revocable } = taskViewOf(pod);
+  return hasSameRank(pod, old) && fits(resources, old.resources) && fits(revocable, old.revocable);
 }
 
 /** True while a Deployment has Pods of several ReplicaSets, and some of them wait. */
@@ -103,6 +119,6 @@ function rolloutOf({ owner, ofOwner }: SuccessionFacts, vacancies: number): Roll
       [...gated, ...staying, ...leaving]
         .filter((other) => replicaSetOf(other) !== replicaSetOf(pod))
         .map(taskViewOf)
-        .filter((old) => fitsIn(pod, old)),
+        .filter((old) => hasSameRank(pod, old)),
   };
 }

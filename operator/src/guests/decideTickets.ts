@@ -1,6 +1,7 @@
 import { NO_INSTANCE } from '../../../common/model/guest.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
 import { timeOf } from '../tasks/podTimes.ts';
+import type { OfferedVacancy } from './decideSuccession.ts';
 import type { GuestPod, Members } from './rules/members.ts';
 
 /** The place of a gated Pod in the queue. */
@@ -20,8 +21,8 @@ export interface TicketFacts {
   readonly former: ReadonlyMap<string, Ticket>;
   /** The numbers for which stored records hold room, each with its Pod's name if that is stored. */
   readonly promised: ReadonlyMap<number, string | undefined>;
-  /** The numbers by which the room of old Pods is held for their successors. */
-  readonly vacancies: readonly number[];
+  /** The room of old Pods, which is held for their successors by these numbers. */
+  readonly vacancies: readonly Pick<OfferedVacancy, 'instance' | 'takers'>[];
   /** The uids of the Pods that are being released. They keep their numbers. */
   readonly releasing: ReadonlySet<string | undefined>;
   /** The `sinceMs` of Pods that were deleted while they waited, oldest first. */
@@ -69,18 +70,24 @@ export function decideTickets(facts: TicketFacts): Tickets {
   return { tickets, vacated: vacated.slice(heirs.length), unused };
 }
 
-/** Gives the room of old Pods to the first Pods in the queue for which no room is held yet. */
+/** Gives the room of old Pods to the first Pods in the queue that may take it, and have no room yet. */
 function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Ticket[] {
   const { vacancies, promised, releasing } = facts;
   if (vacancies.length === 0) return queue;
-  const [held, taken] = [new Set(vacancies), new Set(queue.map(({ instance }) => instance))];
-  const open = vacancies.filter((instance) => !taken.has(instance));
-  return queue.map((ticket) => {
-    const { pod, instance } = ticket;
-    const hasOrdinal = pod.guest.instance !== NO_INSTANCE;
-    const hasRoom = held.has(instance) || promised.has(instance) || releasing.has(pod.metadata.uid);
-    if (hasOrdinal || hasRoom || pod.guest.fault !== undefined) return ticket;
-    return { ...ticket, instance: open.shift() ?? instance };
+  const takers = new Map(vacancies.map((vacancy) => [vacancy.instance, new Set(vacancy.takers)]));
+  const isFixed = ({ pod, instance }: Ticket): boolean =>
+    pod.guest.instance !== NO_INSTANCE || promised.has(instance) || releasing.has(pod.metadata.uid);
+  const checked = queue.map((ticket) =>
+    !isFixed(ticket) && takers.get(ticket.instance)?.has(ticket.pod) === false
+      ? { ...ticket, instance: NO_INSTANCE }
+      : ticket,
+  );
+  const taken = new Set(checked.map(({ instance }) => instance));
+  const open = [...takers.keys()].filter((instance) => !taken.has(instance));
+  return checked.map((ticket) => {
+    if (isFixed(ticket) || takers.has(ticket.instance)) return ticket;
+    const at = open.findIndex((instance) => takers.get(instance)?.has(ticket.pod));
+    return at < 0 ? ticket : { ...ticket, instance: open.splice(at, 1)[0] as number };
   });
 }
 

@@ -3,16 +3,20 @@ import type { JobFault } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { nearestNames } from '../../../common/model/nearestNames.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
-import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { namespaceFault } from '../capacity/rolePermissions.ts';
 import { MAX_SUMMARY, type PendingReport } from '../placement/decidePendingReport.ts';
+import { seenNodeOf } from '../placement/gather/seenCluster.ts';
+import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
+import { seenPodOf } from '../placement/seenPod.ts';
 import type { World } from '../runtime/world.ts';
 import type { ClusterSources } from '../scheduler/answers/explainWaiting.ts';
 import { recentReport } from '../scheduler/answers/recentReports.ts';
 import { inOneGroup } from '../scheduler/passes/gangs.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
 import { type GuestDemand, PENDING } from './decideDemand.ts';
+import { fitsIn, replicaSetOf } from './decideSuccession.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
@@ -106,7 +110,7 @@ function explainShape(
   const message = [
     summary,
     ...notesOn(queue, sources.nowMs),
-    ...(fits || group.neverPreempts ? [] : rolloutNote(world, pod)),
+    ...(fits || queue.rollout ? [] : rolloutNote(world, pod)),
   ]
     .join('; ')
     .slice(0, MAX_SUMMARY);
@@ -122,13 +126,19 @@ function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<stri
 }
 
 /** A Deployment that may stop no Pod before a new one runs needs room for both. */
-function rolloutNote({ pods }: World, pod: GuestPod): readonly string[] {
+function rolloutNote({ pods, nodes }: World, pod: GuestPod): readonly string[] {
   if (pod.guest.owner.kind !== 'Deployment') return [];
   const { staying, leaving } = membersAmong(pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? ''));
-  const isOld = (other: GuestPod): boolean => controllerOf(other)?.name !== controllerOf(pod)?.name;
-  return leaving.length === 0 && staying.length > 0 && staying.every(isOld)
-    ? [
-        'Pods of another revision still run; a higher maxUnavailable of the Deployment lets them make room',
-      ]
-    : [];
+  const couldMakeRoom = (old: GuestPod): boolean => {
+    const node = nodes.get({ name: old.spec.nodeName ?? '' });
+    const isOpen = node && nodeFaultFor(seenPodOf(pod).placement, seenNodeOf(node)) === undefined;
+    return (
+      replicaSetOf(old) !== replicaSetOf(pod) && isOpen === true && fitsIn(pod, taskViewOf(old))
+    );
+  };
+  if (leaving.length > 0 || staying.length === 0 || !staying.every(couldMakeRoom)) return [];
+  const cost = staying.length === 1 ? ', but the service is then down until this Pod is ready' : '';
+  return [
+    `Pods of another revision still run; a higher maxUnavailable of the Deployment lets them make room${cost}`,
+  ];
 }

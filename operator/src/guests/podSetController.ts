@@ -21,6 +21,7 @@ import { killTask } from '../tasks/taskWrites.ts';
 import { hasOtherScheduler } from '../tasks/unschedulable.ts';
 import { FIRST_REPORT_MS } from './explainGated.ts';
 import { podSetKeysOf } from './guestBook.ts';
+import { JobDeadlines } from './jobDeadlines.ts';
 import {
   deletePodSet,
   isBeingCreated,
@@ -70,6 +71,7 @@ export class PodSetController implements Controller {
   readonly #queues: PodSetQueues;
   readonly #reports: PodSetReports;
   readonly #rollouts: StuckRollouts;
+  readonly #deadlines: JobDeadlines;
   readonly #unbound: UnboundGuests;
   readonly #justReported: ExpiringCache<true>;
 
@@ -79,6 +81,7 @@ export class PodSetController implements Controller {
     this.#queues = new PodSetQueues(options);
     this.#reports = new PodSetReports(options);
     this.#rollouts = new StuckRollouts(options);
+    this.#deadlines = new JobDeadlines(options, this.#reports.events);
     this.#unbound = new UnboundGuests(options);
     this.#justReported = new ExpiringCache(clock, MAX_SETS);
     this.watches = [
@@ -98,6 +101,7 @@ export class PodSetController implements Controller {
       this.#rollouts.makeRoom,
       this.#report,
       this.#stopIncomplete,
+      this.#deadlines.extend,
     ];
     // A refused write must not put the set into a back-off, in which its reasons would grow old.
     const hasFailed = await tryEach(steps, (step) => step(queue)).catch((error: unknown) => {
@@ -172,7 +176,7 @@ export class PodSetController implements Controller {
       if (this.#justReported.get(key)) return;
       this.#justReported.set(key, true, REFRESH_MS.min);
     }
-    const waiting = await this.#reports.reportGated(queue, status);
+    const waiting = this.#reports.reportGated(queue, status);
     const object = workloads.objectOf(key);
     if (object === undefined) return;
     // Gated Pods keep their stored reason until they have another.

@@ -93,7 +93,7 @@ export class PodSetQueues {
       members,
       former,
       promised,
-      vacancies: succession.own.map(({ instance }) => instance),
+      vacancies: succession.own,
       releasing: new Set(
         succession.own.length === 0 ? [] : coming().map(({ metadata }) => metadata.uid),
       ),

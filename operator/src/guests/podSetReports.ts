@@ -1,13 +1,9 @@
 import { ADMISSION_GATE, GUEST_SETTING, NO_AGENT } from '../../../common/model/guest.ts';
-import type { JobFault } from '../../../common/model/job.ts';
 import { roundedPosition } from '../../../common/model/queuePosition.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
-import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { turnBudgetOf } from '../runtime/turnBudget.ts';
@@ -15,7 +11,6 @@ import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts'
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod, isUnbound } from '../tasks/agentOfPod.ts';
-import { timeOf } from '../tasks/podTimes.ts';
 import { hasOtherScheduler, isUnschedulable } from '../tasks/unschedulable.ts';
 import { type ExplainSources, explainGated, withNearestRoles } from './explainGated.ts';
 import { PodEvents } from './podEvents.ts';
@@ -25,39 +20,29 @@ import type { GuestPod } from './rules/members.ts';
 
 export interface ReportOptions
   extends Pick<ExplainSources, 'world' | 'snapshot' | 'coming' | 'preemption'> {
-  readonly kube: KubeApi;
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly scheduler: Pick<WorkloadScheduler, 'rejectionOf' | 'positionOf'>;
-}
-
-interface BatchJob extends KubeObject {
-  readonly spec?: { readonly activeDeadlineSeconds?: number };
-  readonly status?: { readonly startTime?: string };
 }
 
 /** A Pod that has room is reported only after this time, and not while releases are under way. */
 const OFFER_PATIENCE_MS = 10_000;
 /** A Pod is reported once another scheduler has not bound it for this long. */
 export const OTHER_SCHEDULER_MS = 10_000;
-const DEADLINE_CACHE_MS = 300_000;
-const MAX_JOBS = 10_000;
 
 /** Reports in events on the Pods of a PodSet why they do not run. */
 export class PodSetReports {
   readonly events: PodEvents;
   readonly #options: ReportOptions;
-  readonly #deadlines: ExpiringCache<{ readonly warning: JobFault | undefined }>;
   #busyAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ReportOptions) {
     this.#options = options;
     this.events = new PodEvents(options);
-    this.#deadlines = new ExpiringCache(options.clock, MAX_JOBS);
   }
 
   /** Returns the first reason in the form of the status; undefined if no Pod is held back. */
-  async reportGated(queue: PodSetQueue, status: PodSetStatus) {
+  reportGated(queue: PodSetQueue, status: PodSetStatus) {
     const { scheduler, clock, coming } = this.#options;
     const [oldest] = queue.tickets.values();
     if (oldest === undefined) return undefined;
@@ -68,13 +53,8 @@ export class PodSetReports {
     const isOverloaded = turnBudgetOf(clock).isOverloaded();
     const all = explainGated({ ...this.#options, rejection, status, nowMs, isOverloaded }, queue);
     const reported = all.filter(({ fits }) => fits !== true || isOverdue);
-    for (const explanation of reported) {
-      const warning = await this.#deadlineOf(explanation.pods[0] as GuestPod);
-      for (const pod of explanation.pods) {
-        this.events.report(pod, explanation);
-        if (warning !== undefined) this.events.report(pod, warning, 'deadline');
-      }
-    }
+    for (const explanation of reported)
+      for (const pod of explanation.pods) this.events.report(pod, explanation);
     if (reported[0] === undefined) return undefined;
     const { reason, message, heldBack, pods } = reported[0];
     // The status has one reason, so it names a Pod unless the reason holds for the whole owner.
@@ -131,20 +111,6 @@ export class PodSetReports {
       this.events.report(gang.head, { reason: 'GangHoldExpired', message }, 'gang');
     }
   }
-
-  /** Source: Kubernetes `pkg/controller/job/job_controller.go`, `pastActiveDeadline`. */
-  async #deadlineOf(pod: GuestPod): Promise<JobFault | undefined> {
-    const { apiVersion, kind, name = '', uid = '' } = controllerOf(pod) ?? {};
-    if (apiVersion !== 'batch/v1' || kind !== BATCH_JOBS.kind) return undefined;
-    const known = this.#deadlines.get(uid);
-    if (known !== undefined) return known.warning;
-    const key = { namespace: pod.metadata.namespace ?? '', name };
-    // The warning is advice, so a failed read must not delay the Pods.
-    const job = await this.#options.kube.get<BatchJob>(BATCH_JOBS, key).catch(() => undefined);
-    const warning = job && deadlineWarning(job);
-    this.#deadlines.set(uid, { warning }, DEADLINE_CACHE_MS);
-    return warning;
-  }
 }
 
 function whyNotBound(pod: GuestPod, nowMs: number): string | undefined {
@@ -164,13 +130,4 @@ export function describeHold({ gang, pending }: PodSetQueue): string | undefined
   const count = pending.filter(({ task }) => task.isExpected).length;
   if (gang === undefined || gang.isForming || count === 0) return undefined;
   return `room is held until ${isoTime(gang.holdUntilMs)} for ${count} expected ${count === 1 ? 'member' : 'members'} of the gang of Pod ${gang.head.metadata.name}`;
-}
-
-function deadlineWarning({ metadata, spec, status }: BatchJob): JobFault | undefined {
-  const startMs = timeOf(status?.startTime ?? metadata.creationTimestamp);
-  if (startMs === undefined || spec?.activeDeadlineSeconds === undefined) return undefined;
-  return {
-    reason: 'JobDeadline',
-    message: `the deadline of Job ${metadata.name} ends at ${isoTime(startMs + spec.activeDeadlineSeconds * 1000)}, and waiting counts; to limit only the run time, move activeDeadlineSeconds into the Job's Pod template`,
-  };
 }

@@ -254,7 +254,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     workloads: combineWorkloads(ownSources),
     holds: () => holds.list(),
     priorityClasses: config.priorityClasses,
-    onUnusable: (hold) => holds.successors.release(hold),
+    onUnusable: (hold) => holds.successors.noteUnusable(hold),
   });
   const parts = { holds, workloads: takers, allocation: loop.state };
   const standIns: StandIns = new StandIns({

@@ -6,10 +6,11 @@
 import { UNTRACKED_AT } from '../../../common/model/guest.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { FailureRule, OwnerObject } from './ownerKinds.ts';
 import { timeOf } from './podTimes.ts';
 
 const JOB_TRACKING = 'batch.kubernetes.io/job-tracking';
@@ -37,8 +38,42 @@ export function trackedAgainAtMs(pod: Pod): number | undefined {
   if (sinceMs === undefined || isTracked(pod) || pod.metadata.deletionTimestamp !== undefined)
     return undefined;
   // Users can write the annotation, and only a Job would ever remove the finalizer again.
+  return isOfJob(pod) ? sinceMs + EVICTION_MS : undefined;
+}
+
+function isOfJob(pod: Pod): boolean {
   const { apiVersion, kind } = controllerOf(pod) ?? {};
-  return apiVersion === 'batch/v1' && kind === BATCH_JOBS.kind ? sinceMs + EVICTION_MS : undefined;
+  return apiVersion === 'batch/v1' && kind === BATCH_JOBS.kind;
+}
+
+/** Returns the Job that owns the Pod; undefined if there is none, or if the operator may not read it. */
+export async function readJobOf(kube: Pick<KubeApi, 'get'>, pod: Pod) {
+  if (!isOfJob(pod)) return undefined;
+  const key = { namespace: pod.metadata.namespace ?? '', name: controllerOf(pod)?.name ?? '' };
+  return await kube.get<OwnerObject>(BATCH_JOBS, key).catch((error: unknown) => {
+    if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
+    return undefined;
+  });
+}
+
+/** The exit codes of a container that ends by SIGKILL or SIGTERM. */
+const SIGNAL_CODES = [137, 143];
+
+const matchesEviction = ({ onExitCodes, onPodConditions = [] }: FailureRule, code: number) =>
+  onExitCodes === undefined
+    ? onPodConditions.some(({ type, status }) => type === 'DisruptionTarget' && status !== 'False')
+    : onExitCodes.values.includes(code) === (onExitCodes.operator === 'In');
+
+/**
+ * Returns why an eviction would fail the Job, if it would. The rule `FailJob` applies to Pods without
+ * the finalizer too. Source: Kubernetes `pkg/controller/job/job_controller.go`, `getFailJobMessage`.
+ */
+export function whyJobWouldFail(job: OwnerObject | undefined): string | undefined {
+  const rules = job?.spec?.podFailurePolicy?.rules ?? [];
+  const actions = SIGNAL_CODES.map((code) => rules.find((rule) => matchesEviction(rule, code)));
+  return actions.some((rule) => rule?.action === 'FailJob')
+    ? `a rule FailJob in the podFailurePolicy of Job ${job?.metadata.name} would fail that Job; begin such a policy with a rule that ignores the condition DisruptionTarget`
+    : undefined;
 }
 
 /** Reverts `untrack`, so that the Job counts the Pod's success or failure again. */

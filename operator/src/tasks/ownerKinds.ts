@@ -19,12 +19,21 @@ export interface OwnerObject extends KubeObject {
     readonly parallelism?: number;
     readonly completions?: number;
     readonly suspend?: boolean;
+    readonly activeDeadlineSeconds?: number;
+    readonly podFailurePolicy?: { readonly rules?: readonly FailureRule[] };
   };
   readonly status?: {
     readonly availableReplicas?: number;
     readonly succeeded?: number;
+    readonly startTime?: string;
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
   };
+}
+
+export interface FailureRule {
+  readonly action: string;
+  readonly onExitCodes?: { readonly operator: string; readonly values: readonly number[] };
+  readonly onPodConditions?: readonly { readonly type: string; readonly status?: string }[];
 }
 
 export interface OwnerKind {

@@ -11,7 +11,7 @@ import { hasLeft } from './discovery.ts';
 import { disruptionOf } from './endCause.ts';
 import { type EvictionApi, evictPod } from './evictPod.ts';
 import { jobOfPod } from './jobOfPod.ts';
-import { trackAgain, untrack } from './jobTracking.ts';
+import { readJobOf, trackAgain, untrack, whyJobWouldFail } from './jobTracking.ts';
 import { programEndOf } from './program.ts';
 import type { Intent } from './rules/podState.ts';
 import { DELETED_BY_OTHERS, type TaskView } from './taskView.ts';
@@ -181,6 +181,8 @@ export async function evictionRefusal(
   { pod }: TaskView,
 ): Promise<string | undefined> {
   if (pod.guest?.isEvictable === false) return NOT_EVICTABLE;
+  const harm = pod.guest && whyJobWouldFail(await readJobOf(kube, pod));
+  if (harm !== undefined) return harm;
   try {
     await evictPod(kube, pod, { overridesSla: pod.guest === undefined, dryRun: true });
     return undefined;

@@ -212,6 +212,8 @@ export class StatefulSet extends RollingOwner {
 export class BatchJob extends PodOwner {
   completions: number | undefined;
   activeDeadlineSeconds: number | undefined;
+  /** It is only published. */
+  podFailurePolicy: object | undefined;
   /** The defaults of Kubernetes are 6, and 10 s that double with each failure. */
   backoffLimit = Number.POSITIVE_INFINITY;
   backOffMs = 0;
@@ -232,14 +234,19 @@ export class BatchJob extends PodOwner {
   protected sync(): void {
     const { api, name, replicas, completions = replicas, activeDeadlineSeconds } = this;
     if (this.created === 0 && activeDeadlineSeconds !== undefined)
-      api.clock.setTimer(activeDeadlineSeconds * 1000, () => this.remove());
+      this.#endAtDeadline(api.clock.nowMs(), activeDeadlineSeconds);
     for (const pod of this.pods.filter((each) => isTracked(each) && !isActive(each))) {
       if (pod.status?.phase !== 'Succeeded') this.#countFailure();
       this.#untrack(pod);
     }
     const conditions = this.hasFailed ? [{ type: 'Failed', status: 'True' }] : [];
     const owner = this.publish(BATCH_JOBS, name, {
-      spec: { parallelism: replicas, completions, activeDeadlineSeconds },
+      spec: {
+        parallelism: replicas,
+        completions,
+        podFailurePolicy: this.podFailurePolicy,
+        ...(this.created === 0 && { activeDeadlineSeconds }),
+      },
       status: {
         ...(this.created === 0 && { startTime: timestamp(api.clock.nowMs()) }),
         succeeded: this.succeeded,
@@ -250,6 +257,19 @@ export class BatchJob extends PodOwner {
     this.keepActive(this.pods, wanted, () => {
       const labels = { 'batch.kubernetes.io/job-name': name };
       if (!this.#isBackingOff) this.createPod(`${name}-${this.created}`, owner, labels);
+    });
+  }
+
+  /** Another client may have raised the deadline in the meantime. */
+  #endAtDeadline(startMs: number, seconds: number): void {
+    const { api, name, namespace } = this;
+    api.clock.setTimer(startMs + seconds * 1000 - api.clock.nowMs(), () => {
+      const job = api.peek(BATCH_JOBS, { name, namespace }) as
+        | { spec?: Partial<BatchJob> }
+        | undefined;
+      const current = job?.spec?.activeDeadlineSeconds ?? seconds;
+      if (current > seconds) this.#endAtDeadline(startMs, current);
+      else this.remove();
     });
   }
 

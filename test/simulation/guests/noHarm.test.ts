@@ -38,6 +38,28 @@ describe('a Job', () => {
     expect([report.running.length, report.failures]).toEqual([8, 0]);
   });
 
+  const IGNORE = { action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget' }] };
+  const failOn = (operator: string, ...values: number[]) => ({
+    action: 'FailJob',
+    onExitCodes: { operator, values },
+  });
+
+  test.each([
+    { what: 'on any exit code', rules: [failOn('NotIn', 0)], evictions: 0 },
+    { what: 'on SIGKILL', rules: [failOn('In', 137)], evictions: 0 },
+    { what: 'on a code of its own', rules: [failOn('In', 42)], evictions: 1 },
+    { what: 'unless it is disrupted', rules: [IGNORE, failOn('NotIn', 0)], evictions: 1 },
+  ])('that fails $what has $evictions evictions', async ({ rules, evictions }) => {
+    const world = await GuestWorld.start({ nodes: [1] });
+    const report = world.run(BatchJob, 'batch/report', 1);
+    report.podFailurePolicy = { rules };
+    await world.until(() => report.running.length === 1);
+    const urgent = world.run(Deployment, 'web/urgent', 1, { tier: 'production' });
+    await world.pass(20);
+    const isTold = world.events(urgent.pods[0]).includes('a rule FailJob');
+    expect([report.created - 1, isTold]).toEqual([evictions, evictions === 0]);
+  });
+
   test('counts its Pod again if the operator is killed just before the eviction', async () => {
     const world = await GuestWorld.start({ nodes: [1] });
     const report = world.run(BatchJob, 'batch/report', 1);

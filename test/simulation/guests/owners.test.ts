@@ -1,17 +1,41 @@
 import { describe, expect, test } from '@jest/globals';
 import { createMetrics } from '../../../operator/src/views/metrics.ts';
+import { kubeError } from '../../support/fakeApi/errors.ts';
 import { BatchJob, Buildbot, Deployment, SparkApplication, StatefulSet } from './controllers.ts';
 import { isRelease } from './guestFacts.ts';
 import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 describe('controllers with their own clocks and counters', () => {
-  test("a waiting Pod names the end of its Job's deadline", async () => {
+  async function jobWithDeadline() {
     const world = await GuestWorld.start({ nodes: [1] });
-    await world.deploy('batch/filler', 1);
+    const filler = await world.deploy('batch/filler', 1);
     const sum = world.run(BatchJob, 'batch/sum', 1);
-    sum.activeDeadlineSeconds = 300;
-    await world.untilEvent(() => sum.gated[0], /deadline.*00:05/i);
+    sum.activeDeadlineSeconds = 60;
+    return { world, filler, sum };
+  }
+
+  test("a Job's deadline does not run out while its Pod waits, and still ends the run", async () => {
+    const { world, filler, sum } = await jobWithDeadline();
+    await world.pass(100);
+    world.leader.clock.kill();
+    world.startOperator();
+    await world.pass(100);
+    filler.remove();
+    await world.until(() => sum.running.length === 1);
+    await world.pass(55);
+    expect(sum.running).toHaveLength(1);
+    await world.until(() => sum.running.length === 0, 60);
+  });
+
+  test('a waiting Pod names the end of a deadline that Mezzo may not extend', async () => {
+    const { world, sum } = await jobWithDeadline();
+    world.api.admissions.add((object) => {
+      if (object.kind === 'Job' && object.metadata.annotations) throw kubeError('forbidden', 'no');
+      return object;
+    });
+    await world.untilEvent(() => sum.gated[0], /deadline.*00:01.*Mezzo cannot extend it/);
+    expect(sum.gated).toHaveLength(1);
   });
 
   test('a Deployment above its limit keeps its waiting Pods, which start when the limit is raised', async () => {

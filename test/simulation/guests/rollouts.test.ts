@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
 import { type GuestPlan, guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
@@ -54,10 +55,44 @@ describe('the rollout of a Deployment on a full cluster', () => {
     expect(rival.gated).toHaveLength(2);
   });
 
-  test('keeps the room for smaller Pods, which are in another PodSet', async () => {
-    const { world, web, rival } = await onFullNode(4);
-    expect(await rollOut(world, web, { tier: 'production', cpus: 0.9 })).toBe(3);
+  test.each([3, 4])('keeps the room of %i replicas for smaller Pods', async (count) => {
+    const { world, web, rival } = await onFullNode(count);
+    expect(await rollOut(world, web, { tier: 'production', cpus: 0.9 })).toBe(count - 1);
     expect(rival.gated).toHaveLength(2);
+  });
+
+  test.each([3, 4])(
+    'keeps the room of %i replicas for Pods that need more memory',
+    async (count) => {
+      const { world, web, rival } = await onFullNode(count);
+      expect(await rollOut(world, web, { tier: 'production', memGi: 1 })).toBe(count - 1);
+      expect(rival.gated).toHaveLength(2);
+    },
+  );
+
+  test.each([
+    { what: 'no node accepts', plan: { podSpec: { nodeSelector: { a: 'b' } } } },
+    { what: 'is too large', plan: { cpus: 3 } },
+  ])('keeps the room for an undo if the new Pod $what', async ({ plan }) => {
+    const { world, web, rival } = await onFullNode(4);
+    web.rollOut(guestTemplate('web', { tier: 'production', ...plan }));
+    await world.pass(120);
+    expect(web.running).toHaveLength(3);
+    expect(world.events(web.gated[0])).not.toContain('maxUnavailable');
+    web.deletePod(web.running[0] as Pod);
+    await world.pass(20);
+    expect(web.running).toHaveLength(3);
+    web.undo();
+    await world.until(() => web.running.length === 4, 20);
+    expect(rival.gated).toHaveLength(2);
+  });
+
+  test('gives up the room of a stuck rollout after ten minutes', async () => {
+    const { world, web, rival } = await onFullNode(4);
+    web.rollOut(guestTemplate('web', { tier: 'production', cpus: 3 }));
+    await world.pass(590);
+    expect(rival.running).toEqual([]);
+    await world.until(() => rival.running.length === 1, 30);
   });
 
   test('keeps the room of Pods that ran before their namespace was admitted', async () => {
@@ -106,6 +141,13 @@ describe("the rollout of a Deployment at its role's limit", () => {
   test.each([3, 2])('of %i CPUs ends, and lacks one of three replicas at most', async (limit) => {
     const { world, web } = await atLimit(3, limit);
     expect(await rollOut(world, web)).toBe(2);
+  });
+
+  test('moves its Pods to other nodes', async () => {
+    const { world, web } = await atLimit(4);
+    world.apply({ kind: 'node', name: 'node-2', cpus: 8 });
+    const podSpec = { nodeSelector: { 'kubernetes.io/hostname': 'node-2' } };
+    expect(await rollOut(world, web, { podSpec })).toBe(3);
   });
 
   test('uses the extra Pod if the limit allows it', async () => {

@@ -193,10 +193,10 @@ rules:
   - apiGroups: [mezzo.dev]
     resources: [podsets]
     verbs: [create, update, patch, delete, admit]
-  # For the deadline of a Job whose Pod waits, and to learn whether a successor of a Pod will come.
+  # To extend the deadline of a Job whose Pod waits, and to learn whether a successor of a Pod will come.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get]
+    verbs: [get, patch]
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets]
     verbs: [get]

@@ -31,6 +31,10 @@ export interface Replacement {
   endedMs?: number;
   /** The monotonic time since which a guest's successor has waited for the room of the ended Pod. */
   claimedMs?: number;
+  /** True once a Pod of another revision has waited for the room of this guest. */
+  isForRollout?: boolean;
+  /** True if that Pod cannot start in the room. The room is then kept so that the rollout can be undone. */
+  isUnusable?: boolean;
   /** True if the last reading of the holds found no room to hold. */
   isRoomless?: boolean;
   /** The time at which the back-off of the successor ends, if it has one. */

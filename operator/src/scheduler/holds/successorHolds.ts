@@ -30,6 +30,9 @@ const MAX_PREEMPTING_VACANT_MS = 40_000;
  */
 const MAX_STOPPING_MS = 60_000;
 
+/** Maximum time for a rollout that is stuck: the default `progressDeadlineSeconds` of a Deployment. */
+const MAX_ROLLOUT_MS = 600_000;
+
 /**
  * The reasons for which an agent may be closed and still take a successor; `undefined` means that it
  * is open. The old task frees its Pod slot, and the successor usually tolerates the same taints.
@@ -56,7 +59,7 @@ const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boo
   isEmpty(resources) && isEmpty(revocable);
 
 /** The room that a guest has left to its successor. */
-export interface Vacancy extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomless'> {
+export interface Vacancy extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomless' | 'isUnusable'> {
   readonly instance: number;
 }
 
@@ -101,8 +104,7 @@ export class SuccessorHolds implements HoldSource {
         const live = this.#liveTask(replacement);
         if (live === undefined) replacement.endedMs ??= this.#options.clock.monotonicMs();
         replacement.dueMs = pending.get(instance)?.notBeforeMs ?? replacement.dueMs;
-        if (live === undefined && pending.has(instance))
-          replacement.claimedMs ??= this.#options.clock.monotonicMs();
+        this.#noteClaim(replacement, pending.get(instance));
         // A preemptor already counts on the room and the quota of its victim.
         const isVictim = victims().has(old.pod.metadata.uid);
         replacement.hasLapsed ||= isVictim;
@@ -144,10 +146,11 @@ export class SuccessorHolds implements HoldSource {
   vacancies(): readonly Vacancy[] {
     return [...this.#replacements.byInstance.values()]
       .filter(({ old }) => old.pod.guest !== undefined)
-      .map(({ jobKey, old, isRoomless = false }) => ({
+      .map(({ jobKey, old, isRoomless = false, isUnusable = false }) => ({
         jobKey,
         old,
         isRoomless,
+        isUnusable,
         instance: old.instance,
       }));
   }
@@ -166,9 +169,29 @@ export class SuccessorHolds implements HoldSource {
     byInstance.set(holdKey({ ...vacancy, jobKey }), { ...replacement, jobKey });
   }
 
+  /** Ends a hold whose instance cannot start in it, unless a rollout may have to go back there. */
+  noteUnusable(hold: Pick<Hold, 'jobKey' | 'instance'>): void {
+    const replacement = this.#replacements.byInstance.get(holdKey(hold));
+    if (replacement?.isForRollout === true) replacement.isUnusable = true;
+    else this.release(hold);
+  }
+
   /** Ends the hold of an instance. */
   release({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>): void {
     this.#replacements.byInstance.delete(holdKey({ jobKey, instance }));
+  }
+
+  #noteClaim(replacement: Replacement, pending: Demand | undefined): void {
+    const { world, clock } = this.#options;
+    const { old, endedMs } = replacement;
+    if (pending === undefined) return;
+    const next =
+      old.pod.guest && world.pods.get({ ...old.pod.metadata, name: pending.task.podName });
+    if (next !== undefined && revisionOf(next) !== revisionOf(old.pod))
+      replacement.isForRollout = true;
+    if (endedMs === undefined) return;
+    replacement.claimedMs ??= clock.monotonicMs();
+    if (clock.monotonicMs() - replacement.claimedMs >= MAX_VACANT_MS) replacement.isUnusable = true;
   }
 
   /** Returns the request for all room of the successor, or else for the room of the old task. */
@@ -180,10 +203,11 @@ export class SuccessorHolds implements HoldSource {
     const { old, successor, hasGap } = replacement;
     const [live] = whole.victims;
     const isLarger = !fits(whole.resources, old.resources);
-    // No update has checked the quota for a guest that has grown, so it waits like a new Pod.
-    if (old.pod.guest !== undefined && isLarger) return undefined;
+    // No update has checked the quota for a guest that has grown.
+    const isPartial = old.pod.guest !== undefined && (isLarger || replacement.isUnusable === true);
     // The update has checked the quota for the size that it noted, and only with its victims gone.
     const isChecked =
+      !isPartial &&
       successor.needsVictims !== true &&
       fits(whole.resources, max(successor.resources, old.resources));
     if (isChecked && this.#hasRoom(whole, replacement)) {
@@ -239,7 +263,7 @@ export class SuccessorHolds implements HoldSource {
   }
 
   #isOverForGuest(replacement: Replacement, vacantMs: number): boolean {
-    const { old, stoppedMs, claimedMs = Number.POSITIVE_INFINITY } = replacement;
+    const { old, stoppedMs, isForRollout, isUnusable = false } = replacement;
     const { holdMs = 0, isNumbered } = ownerKindOf(old.pod.guest?.owner).succession ?? {};
     const isLongAgo = (ms: number) => this.#options.clock.monotonicMs() - ms >= MAX_VACANT_MS;
     const live = this.#liveTask(replacement);
@@ -251,8 +275,7 @@ export class SuccessorHolds implements HoldSource {
     // A successor with another role or tier is in another PodSet, and cannot use the hold.
     const next = this.#options.world.pods.get(old.pod.metadata) ?? old.pod;
     if (isNumbered === true && next.guest?.set !== old.pod.guest?.set) return true;
-    // A successor that has long been waiting for the free room cannot use it either.
-    return isLongAgo(claimedMs) || vacantMs >= holdMs;
+    return isForRollout === true ? vacantMs >= MAX_ROLLOUT_MS : isUnusable || vacantMs >= holdMs;
   }
 
   /** False if the successor cannot start on the agent. A hold there would only use up its quota. */

@@ -37,7 +37,7 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('job-uid template-hash claim-template preempted-by left-pods', of('forged')),
   ...each('above-limit admitted has-state agent-drain placeholder volume', of('true', 'false')),
   ...each('lost killed-at cpu-limited not-bound scheduled-at change-cause-at', of(PAST)),
-  ...each('retry mark-succeeded deletion-notice untracked-at', of(PAST)),
+  ...each('retry mark-succeeded deletion-notice untracked-at deadline-extended-until', of(PAST)),
   ...each('intent', of('kill', 'preempt', 'restart')),
   ...each('kill-reason skip-cause parameter-fault changed-by taken-over-from', of('forged')),
   ...each('ended-first program-ended killing', of('main', 'task')),
