@@ -5,7 +5,8 @@ import { type RunningServer, startServer } from '../../../common/http/server.ts'
 import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { keyOf } from '../../../common/model/keys.ts';
-import { EVENTS, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import { STAND_IN_GATE } from '../../../common/model/standIn.ts';
+import { BATCH_JOBS, EVENTS, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
@@ -16,7 +17,7 @@ import { mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
 import { admitNamespace, installGate, webhookArgs } from '../../../local-cluster/up/gate.ts';
 import { renderChart } from '../../../local-cluster/up/renderChart.ts';
 import { createGateWebhook } from '../../../operator/src/api/gateWebhook.ts';
-import { isGated } from '../../../operator/src/commands/ungate/ungatePods.ts';
+import { isGated, ungatePods } from '../../../operator/src/commands/ungate/ungatePods.ts';
 import { runWatchdog, ungateIfRemoved } from '../../../operator/src/commands/ungate/watchdog.ts';
 import { uninstallCommand } from '../../../operator/src/commands/uninstall/command.ts';
 import { GateProbe } from '../../../operator/src/guests/gateProbe.ts';
@@ -110,6 +111,8 @@ const PODS_BY_STATE = {
   countedOfJob: { namespace: 'plain', metadata: { finalizers: [TRACKING] } },
   untracked: { metadata: { annotations: { [UNTRACKED]: 'now' } }, spec: { nodeName: 'node-1' } },
   system: { namespace: 'kube-extra', spec: { schedulingGates: [OURS, THEIRS] } },
+  pending: {},
+  standIn: { namespace: SYSTEM, spec: { schedulingGates: [{ name: STAND_IN_GATE }] } },
   own: { namespace: SYSTEM, metadata: RECORD, spec: { schedulingGates: [OURS, THEIRS] } },
 } as const satisfies Record<string, PodParts>;
 type State = keyof typeof PODS_BY_STATE;
@@ -159,7 +162,7 @@ describe('the admission policies', () => {
 
   test.each<Row>([
     ['nominates', 'counted', 'only task Pods', NOMINATE],
-    ['marks as admitted', 'counted', 'only task Pods', { metadata: RECORD }],
+    ['marks as admitted', 'counted', 'only record', { metadata: RECORD }],
     ['removes all gates of', 'gated', 'only remove the gate', { spec: { schedulingGates: null } }],
     [
       'sets a deadline for',
@@ -188,7 +191,35 @@ describe('the admission policies', () => {
     ['nominates', 'gated', ALLOWED, NOMINATE],
     ['nominates', 'released', ALLOWED, NOMINATE],
     ['releases', 'gated', ALLOWED, RELEASE],
+    ['marks as admitted', 'pending', 'only record', { metadata: RECORD }],
+    ['nominates', 'standIn', ALLOWED, NOMINATE],
+    ['ungates', 'standIn', 'only task Pods', { spec: { schedulingGates: null } }],
   ])('the operator %s a Pod (%s): %s', patchesOf(OPERATOR));
+
+  test.each<Row>([
+    ['records', 'pending', ALLOWED, { metadata: RECORD }],
+    ['takes the agent from', 'released', ALLOWED, annotate('mezzo.dev/agent')],
+    ['records', 'counted', 'only record', { metadata: RECORD }],
+  ])('the operator %s an unschedulable Pod (%s): %s', (_name, state, expected, body) =>
+    check(state, expected, async (pod) => {
+      const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }];
+      return patch(await patch(pod, { status: { conditions } }), body, dryRunAs(OPERATOR));
+    }),
+  );
+
+  test.each([
+    ['raises the deadline of', 'team', ALLOWED, { activeDeadlineSeconds: 90 }],
+    ['lowers the deadline of', 'team', 'may only raise', { activeDeadlineSeconds: 30 }],
+    ['suspends', 'team', 'may only raise', { suspend: true }],
+    ['raises the deadline of', 'plain', 'only in namespaces', { activeDeadlineSeconds: 90 }],
+  ])('the operator %s a Job in %s: %s', async (_name, namespace, expected, spec) => {
+    const { metadata, spec: podSpec } = podOf({ namespace });
+    const template = { spec: { ...podSpec, restartPolicy: 'Never' } };
+    const job = { metadata, spec: { activeDeadlineSeconds: 60, template } };
+    const key = keyOf(await admin.create(BATCH_JOBS, job));
+    const change = () => admin.patch(BATCH_JOBS, key, 'merge', { spec }, dryRunAs(OPERATOR));
+    await eventually(async () => expect(await verdict(change())).toContain(expected));
+  });
 
   test.each<State>(['gated', 'running'])('the operator may not delete a %s guest', (state) =>
     check(state, 'only task Pods', (pod) => admin.delete(PODS, keyOf(pod), dryRunAs(OPERATOR))),
@@ -215,6 +246,7 @@ describe('the admission policies', () => {
     ['admits', 'gated', 'the watchdog may only', RELEASE],
     ['nominates', 'gated', 'the watchdog may only', NOMINATE],
     ['labels', 'counted', 'only record', label('a', 'b')],
+    ['nominates', 'standIn', 'may not release Pods', NOMINATE],
   ])('the watchdog %s a Pod (%s): %s', patchesOf(WATCHDOG));
 
   test.each<Row>([
@@ -264,6 +296,15 @@ describe('without an operator', () => {
     const after = await read(pod);
     expect(after.spec.schedulingGates).toEqual([THEIRS]);
     expect(JSON.stringify(after)).not.toMatch(/mezzo\.dev|nominatedNodeName/);
+  });
+
+  test("the watchdog's account frees the room that a stand-in keeps", async () => {
+    const pod = await patch(await create(PODS_BY_STATE.standIn), NOMINATE);
+    const api = await clientAs('mezzo-watchdog');
+    await ungatePods({ api, clock, log }, { namespaces: [SYSTEM], cause: 'No operator leads' });
+    await api.close();
+    const { spec, status } = await read(pod);
+    expect([spec.schedulingGates?.length, status?.nominatedNodeName]).toEqual([1, undefined]);
   });
 
   test("the watchdog's account removes the gates when no other Pod of Mezzo remains", async () => {

@@ -51,7 +51,9 @@ spec:
     - name: isRelease
       expression: >-
         variables.wasGated ? !{{ include "mezzo.guests.isGated" "object" }} :
-        {{ $isOperator }} && !variables.isStatus && !variables.isTracking && variables.isAdmitted
+        {{ $isOperator }} && !variables.isStatus && !variables.isTracking && variables.isAdmitted &&
+        (oldObject.spec.?schedulerName.orValue('') != 'default-scheduler' ||
+        oldObject.status.?conditions.orValue([]).exists(c, c.?reason.orValue('') in ['Unschedulable', 'SchedulerError']))
     - name: ownMetadata
       expression: "['labels', 'annotations', 'generation', 'managedFields'] + (variables.isTracking ? ['finalizers'] : [])"
     - name: ownLabels
