@@ -319,7 +319,7 @@ class OperatorProcess implements Operator {
       sliceMs: config.workSliceMs ?? Number.POSITIVE_INFINITY,
     });
     if (this.#stopping.signal.aborted) return;
-    holds.successors.inherit();
+    holds.inherit(this.#election.formerRenewal());
     this.#acting = true;
     this.#electedMs = clock.nowMs();
     this.#journal?.start();

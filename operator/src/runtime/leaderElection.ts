@@ -108,6 +108,7 @@ export class LeaderElection implements Leadership {
   #annotations: Readonly<Record<string, string>> = {};
   #leaderAddress: string | undefined;
   #refusedRenewal = false;
+  #formerRenewal: string | undefined;
   #olderMezzo: string | undefined;
   #olderMezzoCheckMs = 0;
   #running: Promise<void> | undefined;
@@ -194,6 +195,11 @@ export class LeaderElection implements Leadership {
     return this.#annotations[annotation];
   }
 
+  /** The last time at which another process renewed or released the lease, by its own clock. */
+  formerRenewal(): string | undefined {
+    return this.#formerRenewal;
+  }
+
   /** The namespace of the older Mezzo that prevents this process from leading, if any. */
   olderMezzo(): string | undefined {
     return this.#olderMezzo;
@@ -266,6 +272,7 @@ export class LeaderElection implements Leadership {
     this.#olderMezzo = namespace;
     if (namespace !== undefined) return;
     const startMs = clock.monotonicMs();
+    this.#formerRenewal = held?.spec?.renewTime;
     const claimed = notedLease(acquiredLease(held, this.#claim, clock.nowMs()), this.#notes);
     if (held === undefined) this.#hold(await api.create(LEASES, claimed, { signal }), startMs);
     else if (this.#mayTake(held, startMs))

@@ -118,6 +118,19 @@ describe('the rollout of a Deployment on a full cluster', () => {
     expect(rival.gated).toHaveLength(2);
   });
 
+  test.each([
+    { what: 'a rollout begins', act: (web: Deployment) => web.rollOut() },
+    { what: 'a replica is deleted', act: (web: Deployment) => web.deletePod(web.pods[0] as Pod) },
+  ])('keeps the room if $what while no operator runs', async ({ act }) => {
+    const { world, web, rival } = await onFullNode(4);
+    world.leader.clock.kill();
+    act(web);
+    await world.pass(20);
+    world.startOperator();
+    await world.pass(60);
+    expect([web.running.length, web.gated.length, rival.gated.length]).toEqual([4, 0, 2]);
+  });
+
   test.each([3, 4])('of %i production replicas preempts nothing', async (replicas) => {
     const world = await GuestWorld.start({ nodes: [replicas + 2] });
     const web = await world.deploy('web/web', replicas, { tier: 'production' });

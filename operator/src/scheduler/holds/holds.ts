@@ -25,9 +25,11 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import type { Workloads } from '../workload.ts';
 import { ComingRoomHolds } from './comingRoomHolds.ts';
 import { GatheredHolds } from './gatheredHolds.ts';
+import { gatherMissedVacancies } from './gatherMissedVacancies.ts';
 import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
 import { SuccessorHolds } from './successorHolds.ts';
@@ -53,6 +55,7 @@ export class Holds {
    * add a hold for an instance that already has one.
    */
   readonly #sources: readonly HoldSource[];
+  readonly #options: HoldsOptions;
   #verdicts = new Map<string, Decided>();
   /** The requests of the last `list`, by `verdictKey`. */
   #listed: ReadonlySet<string> = new Set();
@@ -64,10 +67,26 @@ export class Holds {
    * volumes. Their precedence is below the scheduler's own sources, but above gathered room.
    */
   constructor(options: HoldsOptions, laterSources: readonly HoldSource[] = []) {
+    this.#options = options;
     this.comingRoom = new ComingRoomHolds(options.clock);
     this.successors = new SuccessorHolds(options);
     this.gathered = new GatheredHolds(options);
     this.#sources = [preemptionHolds(options), this.comingRoom, this.successors, ...laterSources];
+  }
+
+  /**
+   * A new leader calls this method once its caches are complete, before it offers anything.
+   * `formerRenewal` is the last sign of life of the former leader, if there was one.
+   */
+  inherit(formerRenewal: string | undefined): void {
+    const { successors } = this;
+    const { world, allocation } = this.#options;
+    successors.inherit();
+    const awayFromMs = timeOf(formerRenewal);
+    if (awayFromMs === undefined) return;
+    const known = { holds: this.#read().holds, vacancies: successors.vacancies() };
+    const sources = { ...known, world, allocation: allocation() };
+    for (const old of gatherMissedVacancies(sources, awayFromMs)) successors.presume(old);
   }
 
   /** Returns the room that is held now. */

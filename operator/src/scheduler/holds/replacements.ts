@@ -12,7 +12,7 @@ import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { isReplaced, type Successor, successorOf } from '../../tasks/successor.ts';
-import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
+import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
 /** A task that its job or owner replaces, and whose successor has no place yet. */
@@ -31,6 +31,8 @@ export interface Replacement {
   endedMs?: number;
   /** The monotonic time since which a guest's successor has waited for the room of the ended Pod. */
   claimedMs?: number;
+  /** True if no leader has seen the old Pod. Its successor must then pass all quota checks. */
+  isPresumed?: boolean;
   /** True once a Pod of another revision has waited for the room of this guest. */
   isForRollout?: boolean;
   /** True if that Pod cannot start in the room. The room is then kept so that the rollout can be undone. */
@@ -49,6 +51,8 @@ export interface Replacement {
     readonly slots: number;
   };
 }
+
+export type OldGuest = OldTask & { readonly jobKey: string | undefined };
 
 interface Sources {
   readonly world: Pick<World, 'pods' | 'podSets' | 'quotas'>;
@@ -133,7 +137,7 @@ export class Replacements {
   }
 
   /** Adds the replacement of a guest whose successor is to start on `agent`, and returns its key. */
-  addGuest(task: TaskView, agent: AgentId): Pick<Hold, 'jobKey' | 'instance'> {
+  addGuest(task: OldGuest, agent: AgentId): Pick<Hold, 'jobKey' | 'instance'> {
     const { resources, revocable } = task;
     const { jobKey, instance } = this.#keyFor(task);
     const old = { ...task, instance };
@@ -145,7 +149,7 @@ export class Replacements {
    * Returns the PodSet and the number by which a guest's successor takes the held room. If the owner
    * does not number its Pods, this is an unused number, unless a former leader has stored one.
    */
-  #keyFor({ pod, jobKey = '', instance }: TaskView): Pick<Hold, 'jobKey' | 'instance'> {
+  #keyFor({ pod, jobKey = '', instance }: OldGuest): Pick<Hold, 'jobKey' | 'instance'> {
     if (ownerKindOf(pod.guest?.owner).succession?.isNumbered === true) return { jobKey, instance };
     const { uid = '' } = pod.metadata;
     const stored = this.#stored.get(uid);
@@ -186,7 +190,7 @@ export class Replacements {
 }
 
 /** The numbers of successors start here, far above those that a PodSet gives to its other Pods. */
-const FIRST_SUCCESSOR = MAX_INDEX / 2;
+export const FIRST_SUCCESSOR = MAX_INDEX / 2;
 
 const byGeneration = (left: Pod, right: Pod): number =>
   (chargedTaskOf(left)?.generation ?? 0) - (chargedTaskOf(right)?.generation ?? 0);

@@ -17,7 +17,7 @@ import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
-import { isOverCommitted, type Replacement, Replacements } from './replacements.ts';
+import { isOverCommitted, type OldGuest, type Replacement, Replacements } from './replacements.ts';
 import { revisionOf, type StoredSuccessor, storedSuccessorOf } from './storedReplacements.ts';
 
 /** Maximum time for which room is held for the successor after the old task has ended. */
@@ -86,7 +86,6 @@ export class SuccessorHolds implements HoldSource {
     this.#replacements = new Replacements(options);
   }
 
-  /** A new leader calls this method once its caches are complete, before it offers anything. */
   inherit(): void {
     this.#replacements.inherit();
   }
@@ -118,7 +117,7 @@ export class SuccessorHolds implements HoldSource {
         const { role, tier } = workload ?? old;
         const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
         const ending = live === undefined ? [] : [live];
-        const quota = replacedBy({ tier }, old);
+        const quota = replacement.isPresumed ? undefined : replacedBy({ tier }, old);
         const keepsQuota = this.#keepsQuota(replacement, pending.get(instance));
         const replaces = quota && !keepsQuota ? { unreserved: quota.unreserved } : quota;
         const whole = { ...target, instance, resources, revocable, victims: ending, replaces };
@@ -158,6 +157,15 @@ export class SuccessorHolds implements HoldSource {
   /** Holds room on `agent` for the successor of a guest that Mezzo is about to evict for it. */
   expect(task: TaskView, agent: Hold['agent']): Pick<Hold, 'jobKey' | 'instance'> {
     return this.#replacements.addGuest(task, agent);
+  }
+
+  /** Holds the room of a guest that probably ended while no operator ran. */
+  presume(old: OldGuest): void {
+    const key = holdKey(this.#replacements.addGuest(old, old.agent));
+    Object.assign(this.#replacements.byInstance.get(key) ?? {}, {
+      isPresumed: true,
+      hasLapsed: true,
+    });
   }
 
   /** Gives a vacancy to another PodSet of the same owner. */
@@ -216,7 +224,7 @@ export class SuccessorHolds implements HoldSource {
       const isLate = (!keepsQuota || (isLarger && hasGap)) && this.#options.world.quotas.size > 0;
       return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
     }
-    if (whole.tier === 'revocable') return undefined;
+    if (whole.tier === 'revocable' || replacement.isPresumed) return undefined;
     const resources = min(whole.resources, old.resources);
     const part = { ...whole, purpose: PURPOSES.predecessor, agent: old.agent, resources };
     if (this.#hasRoom(part, replacement)) return part;

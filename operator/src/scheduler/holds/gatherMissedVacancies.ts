@@ -1,0 +1,69 @@
+import { podSetKeyOf } from '../../../../common/model/guest.ts';
+import { agentId } from '../../../../common/model/ids.ts';
+import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
+import { subtract, sumOf } from '../../../../common/model/resources.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { Hold } from '../../capacity/hold.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
+import type { World } from '../../runtime/world.ts';
+import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { hasOtherScheduler } from '../../tasks/unschedulable.ts';
+import { decideMissedVacancies, type FreeAgent } from './decideMissedVacancies.ts';
+import { FIRST_SUCCESSOR, type OldGuest } from './replacements.ts';
+import type { Vacancy } from './successorHolds.ts';
+
+interface Sources {
+  readonly world: Pick<World, 'pods' | 'podSets' | 'nodes'>;
+  readonly allocation: Pick<AllocationState, 'agent'>;
+  readonly holds: readonly Hold[];
+  readonly vacancies: readonly Vacancy[];
+}
+
+const ownerKey = ({ metadata, guest }: Vacancy['old']['pod']): string =>
+  guest === undefined ? '' : ownerKeyOf(metadata.namespace ?? '', guest.owner);
+
+function isOfService(pod: Pod): boolean {
+  const { isService, succession } = ownerKindOf(pod.guest?.owner);
+  return isService && succession !== undefined && !pod.guest?.fault && !hasOtherScheduler(pod);
+}
+
+/** Returns the old Pods that a new leader presumes, as `decideMissedVacancies` describes. */
+export function gatherMissedVacancies(sources: Sources, awayFromMs: number): readonly OldGuest[] {
+  const { pods, podSets } = sources.world;
+  const known = Map.groupBy(sources.vacancies, ({ old }) => ownerKey(old.pod));
+  const byOwner = Map.groupBy(pods.byIndex('unboundGuest', 'gated').filter(isOfService), ownerKey);
+  const services = [...byOwner].map(([owner, waiting]) => {
+    const placed = pods.byIndex('guestOwner', owner).filter(({ spec }) => spec.nodeName);
+    const successors = placed.filter(({ guest }) => (guest?.instance ?? 0) >= FIRST_SUCCESSOR);
+    const { metadata, guest } = waiting[0] as Pod;
+    const { status } = podSets.get({ ...metadata, name: guest?.set ?? '' }) ?? {};
+    return {
+      waiting,
+      lastSuccessionMs: Math.max(...successors.map((pod) => pod.guest?.releasedAtMs ?? 0)),
+      lastPreemptedMs: Math.max(...(status?.preempted ?? []).map(({ at }) => timeOf(at) ?? 0)),
+      hasPlacedPods: placed.length > 0,
+      vacancies: known.get(owner)?.length ?? 0,
+    };
+  });
+  return decideMissedVacancies(services, () => freeAgents(sources), awayFromMs).map((task) => {
+    const { guest, metadata } = task.pod;
+    const jobKey = podSetKeyOf(metadata.namespace ?? '', guest?.set ?? '');
+    // Another uid tells the old Pod from its successor.
+    const pod = { guest, metadata: { ...metadata, uid: `before-${metadata.uid}` } };
+    const instance = guest?.instance ?? 0;
+    return { ...task, pod, jobKey, jobUid: jobKey, instance, terminal: true, terminalAtMs: 0 };
+  });
+}
+
+function freeAgents({ world, allocation, holds }: Sources): readonly FreeAgent[] {
+  const heldOn = Map.groupBy(holds, ({ agent }) => agent);
+  return world.nodes.list().map((node) => {
+    const id = agentId(node.metadata.name);
+    const { agent, ledger } = allocation.agent(node);
+    const taken = [...ledger.tasks, ...agent.reservations, ...(heldOn.get(id) ?? [])];
+    const free = subtract(agent.total, sumOf(taken.map(({ resources }) => resources)));
+    return { id, node: seenNodeOf(node), free };
+  });
+}
