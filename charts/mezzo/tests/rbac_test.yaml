@@ -34,7 +34,7 @@ tests:
       - contains:
           path: rules
           content: {apiGroups: [''], resources: [groups], verbs: [impersonate], resourceNames: [dev]}
-  - it: lets the operator hold Leases and make Pods for volumes in its own namespace and nothing else there
+  - it: lets the operator hold Leases and write its own Pods in its own namespace and nothing else there
     template: templates/rbac/operator.yaml
     documentSelector: {path: kind, value: Role}
     asserts:
@@ -44,6 +44,7 @@ tests:
           value:
             - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch, create, update, patch]}
             - {apiGroups: [''], resources: [pods], verbs: [create, delete]}
+            - {apiGroups: [''], resources: [pods/status], verbs: [patch]}
   - it: never lets a cluster role of the operator read Secrets
     template: templates/rbac/operator.yaml
     documentSelector: {path: kind, value: ClusterRole, matchMany: true}

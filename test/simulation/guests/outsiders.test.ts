@@ -51,7 +51,7 @@ describe('beside a backlog outside Mezzo', () => {
     expect([first.created, counts(first, backlog)]).toEqual([12, [6, 0]]);
   });
 
-  test('the backlog gets the room of a preemption that is no longer needed', async () => {
+  test('a new leader deletes the stand-in of a preemption that is no longer needed', async () => {
     const { world, backlog } = await contested();
     world.service('api', 'team/b', 1, { tier: 'production' });
     await world.killAfter(({ object }) => object.metadata.deletionTimestamp !== undefined);
@@ -63,13 +63,14 @@ describe('beside a backlog outside Mezzo', () => {
   });
 
   test('preemption goes on in a cluster that refuses stand-ins', async () => {
-    const { world, backlog } = await contested();
+    const { world, first } = await contested();
     world.api.admissions.add((object) => {
       if (object.metadata.name.startsWith('stand-in-')) throw kubeError('forbidden', 'not here');
       return object;
     });
     world.service('api', 'team/b', 1, { tier: 'production' });
-    await world.until(() => backlog.running.length + world.runningTasks('api').length > 0, 60);
+    await world.until(() => first.created > 6);
+    expect(standIns(world)).toEqual([]);
   });
 });
 

@@ -4,7 +4,7 @@ import { hasEnded } from '../../capacity/ledger.ts';
 
 export type GuestPod = Pod & { readonly guest: Guest };
 
-/** The Pods of a PodSet by state. */
+/** The Pods of a PodSet by state. `gated` has all waiting Pods, also the few that have no gate. */
 export type Members = Readonly<
   Record<'gated' | 'staying' | 'leaving' | 'ended', readonly GuestPod[]>
 >;

@@ -65,6 +65,7 @@ export const standInKeysOf = (pod: Pod): readonly string[] =>
 /** No event reports that a hold has begun or ended. */
 const CHECK_MS = 1_000;
 const REST_MS = 50;
+const RETRY_MS = 10_000;
 const POLL_MS = 200;
 const CONCURRENT_WRITES = 8;
 
@@ -75,8 +76,8 @@ export class StandIns implements Controller {
   #running: Promise<unknown> = Promise.resolve();
   /** The pass that begins after the running one. All callers until then share it. */
   #next: Promise<void> | undefined;
-  /** The last refusal that was logged. */
-  #refusal: string | undefined;
+  /** After a refusal, no stand-in is created before this monotonic time. */
+  #retryAtMs = 0;
 
   constructor(options: Options) {
     this.#options = options;
@@ -143,21 +144,21 @@ export class StandIns implements Controller {
   }
 
   async #pass(): Promise<void> {
-    const { kube, log } = this.#options;
+    const { kube, clock, log } = this.#options;
     if (this.isIdle) return;
     const { missing, surplus } = decideStandIns(this.#gather());
+    const due = clock.monotonicMs() < this.#retryAtMs ? [] : missing;
     // A hold that changes its size or owner gets the new stand-in before it loses the old one.
     const steps = [
-      () => tryEach(missing, (request) => this.#create(request), CONCURRENT_WRITES),
+      () => tryEach(due, (request) => this.#create(request), CONCURRENT_WRITES),
       () => tryEach(surplus, (pod) => withdraw(kube, pod), CONCURRENT_WRITES),
     ];
     await tryEach(steps, (step) => step()).catch((error: unknown) => {
-      if (!isKubeError(error, 'forbidden', 'invalid', 'notFound')) throw error;
-      if (this.#refusal !== error.code)
-        log.warn('stand-ins are refused, so Pods outside Mezzo may take the room of victims', {
-          error: errorMessage(error),
-        });
-      this.#refusal = error.code;
+      if (!isKubeError(error, 'forbidden', 'invalid', 'notFound', 'undecided')) throw error;
+      this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
+      log.warn('a stand-in was refused, so Pods outside Mezzo may take the room of victims', {
+        error: errorMessage(error),
+      });
     });
   }
 
@@ -183,10 +184,10 @@ export class StandIns implements Controller {
 
   async #create(request: HoldRequest): Promise<void> {
     const { world, kube, settings } = this.#options;
-    const own = world.pods.get({ namespace: settings.namespace, name: settings.identity });
-    const { apiVersion, kind, name, uid } = (own && controllerOf(own)) ?? {};
-    // The owner is the operator's ReplicaSet, so Kubernetes deletes the stand-ins with Mezzo.
-    const owner = apiVersion && kind && name && uid ? { apiVersion, kind, name, uid } : undefined;
+    const { namespace, identity: name } = settings;
+    const uid = world.pods.get({ namespace, name })?.metadata.uid;
+    // Kubernetes deletes the stand-ins with the operator's Pod, also in a rollback or an uninstall.
+    const owner = uid === undefined ? undefined : { apiVersion: 'v1', kind: 'Pod', name, uid };
     const priorityClassName = this.#priorityClassOf(request);
     const pod = standInPod(request, { ...settings, priorityClassName, owner });
     const created =
