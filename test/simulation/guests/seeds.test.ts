@@ -21,6 +21,7 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       65_001_238,
       65_001_227,
       65_001_780,
+      67_000_068,
     ],
   },
   {

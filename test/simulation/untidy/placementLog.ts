@@ -3,7 +3,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit } from '../../support/fakeApiServer.ts';
 import { isLaunch } from '../guests/guestJobs.ts';
-import type { Cluster, Job } from './cluster.ts';
+import { type Cluster, isWithin, type Job, type LivePod } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { withPreemptionHolds } from './gathered.ts';
 import { judgeBinding } from './judgeReservations.ts';
@@ -37,6 +37,7 @@ export function faultsOfPod(cluster: Cluster, uid: string | undefined): readonly
 export class PlacementLog {
   readonly findings: Finding[] = [];
   readonly #observer: Observer;
+  readonly #launchedMs = new Map<string | undefined, number>();
 
   constructor(observer: Observer) {
     this.#observer = observer;
@@ -48,10 +49,13 @@ export class PlacementLog {
 
   /** A launch is wrong if it breaks a rule both before and after the others of its decision. */
   #judgeLaunch({ metadata: { uid, name } }: Pod): void {
+    this.#launchedMs.set(uid, this.#observer.api.clock.nowMs());
     const faults = faultsOfPod(this.#observer.cluster, uid);
     if (faults.length === 0) return;
     this.#observer.api.clock.setTimer(SAME_DECISION_MS, () => {
-      const fault = faultsOfPod(this.#observer.cluster, uid).find((code) => faults.includes(code));
+      const fault = faultsOfPod(this.#afterDecision(uid), uid).find((code) =>
+        faults.includes(code),
+      );
       if (fault === undefined) return;
       const kind = `a task starts in spite of ${fault.split(':')[0]}`;
       this.findings.push({
@@ -60,6 +64,27 @@ export class PlacementLog {
         message: `${name} starts in spite of ${fault}`,
       });
     });
+  }
+
+  /**
+   * A role may use its own guarantee on the untainted agents, and then take more on tainted ones. So
+   * the Pods that the same decision has put on tainted agents count as later.
+   */
+  #afterDecision(uid: string | undefined): Cluster {
+    const { cluster } = this.#observer;
+    const isOnTainted = ({ node }: LivePod): boolean =>
+      cluster.agents.some(({ name, taints }) => name === node && taints.length > 0);
+    if (cluster.pods.some((pod) => pod.uid === uid && isOnTainted(pod))) return cluster;
+    const sinceMs = (this.#launchedMs.get(uid) ?? 0) - SAME_DECISION_MS;
+    const isOfDecision = (pod: LivePod) => (this.#launchedMs.get(pod.uid) ?? 0) >= sinceMs;
+    const hasGuarantee = (pod: LivePod) =>
+      cluster.quotas.some(
+        ({ role, guarantees }) => guarantees.cpus && isWithin(pod.task?.role ?? '', role),
+      );
+    return without(
+      cluster,
+      cluster.pods.filter((pod) => isOnTainted(pod) && isOfDecision(pod) && hasGuarantee(pod)),
+    );
   }
 
   #judgeBinding({ object, previous }: Commit['change']): void {

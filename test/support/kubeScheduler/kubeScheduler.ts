@@ -16,7 +16,7 @@ const keyOf = ({ metadata: { name, namespace = '' } }: Pod) => ({ name, namespac
  * Simulates kube-scheduler. A Pod without gates is bound to its nominated node if it fits there,
  * else to the node with the most free CPU. A nominated Pod, even a gated one, keeps its room against
  * Pods of equal or lower priority. A Pod that fits nowhere becomes Unschedulable, preempts Pods of
- * lower priority, and is tried again after each back-off.
+ * lower priority, and is tried again after each back-off and whenever a Pod ends.
  * Source: Kubernetes `pkg/scheduler/schedule_one.go` and `framework/preemption`.
  * Does not: consider disruption budgets when it chooses victims.
  */
@@ -50,6 +50,8 @@ export class KubeScheduler {
     const isLive = type !== 'deleted' && !/Succeeded|Failed/.test(pod.status?.phase ?? '');
     if (previous !== undefined) this.#occupants.get(placeOf(previous as Pod))?.delete(uid);
     this.#avoiders.delete(uid);
+    // The end of a Pod wakes the Pods that wait, and they are faster than any other controller.
+    if (!isLive && this.#queue.size > 0) this.#planPass(0);
     if (isLive && placeOf(pod) !== '') {
       const occupants = this.#occupants.get(placeOf(pod)) ?? new Map<string, Pod>();
       this.#occupants.set(placeOf(pod), occupants.set(uid, pod));
