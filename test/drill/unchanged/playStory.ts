@@ -11,7 +11,7 @@ import { Users } from './users.ts';
 
 /** A step ends when all its promises have been kept for this long. */
 const STEADY_MS = 5_000;
-/** Covers the back-off of a Job after three crashes, which is 40 s, and a kill of the operator. */
+/** Covers the back-off of a Job after four crashes, which is 80 s. Outages do not count. */
 const PATIENCE_MS = 100_000;
 /** All stories share one limit of victims per minute for fair shares; a CronJob runs once a minute. */
 const LONG_PATIENCE_MS = 180_000;
@@ -34,6 +34,8 @@ export interface Outcome {
   readonly report: readonly string[];
 }
 
+export const timeOfDay = (): string => new Date().toISOString().slice(11, 19);
+
 export async function playStory(stage: Stage, story: Story): Promise<Outcome> {
   const cluster = new StoryCluster(stage.kube, stage.watch, story);
   const users = new Users(stage.kube, stage.watch, story, cluster);
@@ -44,7 +46,7 @@ export async function playStory(stage: Stage, story: Story): Promise<Outcome> {
   try {
     await cluster.setUp();
     for (const [index, step] of story.steps.entries()) {
-      lines.push(`${new Date().toISOString().slice(11, 19)} ${describeStep(step)}`);
+      lines.push(`${timeOfDay()} ${describeStep(step)}`);
       verdicts.push(...(await playStep(stage, users, story, index)));
       lines.push(`           ready: ${describeStatuses(users.statuses)}`);
       if (faults().length > 0) break;
@@ -79,8 +81,9 @@ async function playStep(
   });
   await users.take(step);
   const isSlow = step.kind === 'relief' || story.reclaim === 'FairShare';
-  const deadlineMs = performance.now() + (isSlow ? LONG_PATIENCE_MS : PATIENCE_MS);
+  let deadlineMs = performance.now() + (isSlow ? LONG_PATIENCE_MS : PATIENCE_MS);
   for (let keptSinceMs = performance.now(); ; await sleep(TICK_MS)) {
+    if (stage.isOperatorAway()) deadlineMs += TICK_MS;
     await users.work();
     const verdicts = judgeChapter(chapter());
     const broken = verdicts.filter(({ fault }) => fault !== undefined);

@@ -8,7 +8,7 @@ import { type Drill, type Finding, none } from '../drill.ts';
 import { ClusterWatch } from './clusterWatch.ts';
 import { drawStory } from './drawStory.ts';
 import { PROMISES } from './judgeChapter.ts';
-import { type Outcome, playStory, type Stage } from './playStory.ts';
+import { type Outcome, playStory, type Stage, timeOfDay } from './playStory.ts';
 
 const OPTIONS = {
   stories: { type: 'string', default: '20' },
@@ -45,7 +45,7 @@ export const unchanged: Drill = {
       const seeds = Array.from({ length: count }, (_, index) => from + index);
       const outcomes = await Promise.race([
         playAll({ kube: all.kube, watch, isOperatorAway }, seeds, say),
-        keepKilling(all, operator, over.signal),
+        keepKilling(all, operator, say, over.signal),
       ]);
       say(`${count} stories from seed ${from}; the operator was killed ${operator.kills} times`);
       return findingsOf(outcomes);
@@ -61,6 +61,7 @@ export const unchanged: Drill = {
 async function keepKilling(
   all: OperatorCluster,
   state: { awayUntilMs: number; kills: number },
+  say: (line: string) => void,
   signal: AbortSignal,
 ): Promise<never> {
   // A bundle starts faster than the sources.
@@ -70,11 +71,13 @@ async function keepKilling(
     signal.throwIfAborted();
     const operator = await all.startOperator('operator', [], { program: bundled?.path ?? '' });
     await eventually('the operator to lead', async () => (await operator.isLeading()) || undefined);
+    say(`${timeOfDay()} an operator leads`);
     state.awayUntilMs = performance.now() + STATUS_DELAY_MS;
     await sleep(KILL_AFTER_MS, undefined, { signal });
     if (operator.process.ended() !== undefined)
       throw new Error(await describeEnd(operator.process));
     state.awayUntilMs = Infinity;
+    say(`${timeOfDay()} the operator is killed`);
     await all.kill(operator);
   }
 }
