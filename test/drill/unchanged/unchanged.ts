@@ -18,7 +18,11 @@ const OPTIONS = {
 const SIDE_BY_SIDE = 34;
 /** The stories begin one after another, so that they are in different steps at each kill. */
 const STAGGER_MS = 1_000;
-const KILL_AFTER_MS = 50_000;
+/**
+ * The times for which the operators lead, in turn. The long one lets timers of a minute run out.
+ * The short ones speed up fair shares, because each leader may reclaim ten Pods in its first minute.
+ */
+const TERMS_MS = [25_000, 80_000, 25_000];
 /** The time in which a Pod that was bound during an outage appears in its owner's status. */
 const STATUS_DELAY_MS = 3_000;
 
@@ -73,7 +77,7 @@ async function keepKilling(
     await eventually('the operator to lead', async () => (await operator.isLeading()) || undefined);
     say(`${timeOfDay()} an operator leads`);
     state.awayUntilMs = performance.now() + STATUS_DELAY_MS;
-    await sleep(KILL_AFTER_MS, undefined, { signal });
+    await sleep(TERMS_MS[state.kills % TERMS_MS.length], undefined, { signal });
     if (operator.process.ended() !== undefined)
       throw new Error(await describeEnd(operator.process));
     state.awayUntilMs = Infinity;
