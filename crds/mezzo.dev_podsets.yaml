@@ -616,6 +616,17 @@ spec:
                         description: Agent on which room is held.
                         type: string
                         maxLength: 253
+                      role:
+                        description: 'Role of the old Pod. Default: that of the PodSet.'
+                        type: string
+                        maxLength: 253
+                      tier:
+                        description: 'Tier of the old Pod. Default: that of the PodSet.'
+                        type: string
+                        enum:
+                          - production
+                          - preemptible
+                          - revocable
                       resources:
                         description: Resources of the old Pod.
                         type: object

@@ -80,6 +80,8 @@ export interface Guest {
   readonly releasedAtMs?: number | undefined;
   /** True if this process saw it being created with a node. Its replacement would have no gate. */
   readonly hasOwnNode: boolean;
+  /** True if this process saw another client remove its gate. Limits do not apply to its start. */
+  readonly isUngated?: true | undefined;
   readonly isEvictable: boolean;
   /** True if it was deleted while its node is not ready, so that nothing will report its end. */
   readonly isLost: boolean;

@@ -66,6 +66,8 @@ export interface TaskGroup {
   readonly onlyReclaims?: boolean;
   /** Set if the group stops no task at all. The text says why, and follows the word "but". */
   readonly neverPreempts?: string;
+  /** The `ownerKeyOf` a guest's service. Its other Pods are no victims, whatever their rank is. */
+  readonly service?: string;
   /** The PodDisruptionBudget that could keep the tasks from being reclaimed. They borrow no guarantee. */
   readonly protectedBy?: string | undefined;
   /** Set for the successor of one task that an update stops. */

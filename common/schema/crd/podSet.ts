@@ -40,6 +40,8 @@ export const SuccessorRecord = z.object({
   ),
   revision: text(253, 'Revision of its owner that the old Pod ran.').optional(),
   agent: text(253, 'Agent on which room is held.'),
+  role: text(253, 'Role of the old Pod. Default: that of the PodSet.').optional(),
+  tier: Tier.optional().describe('Tier of the old Pod. Default: that of the PodSet.'),
   resources: ResourceAmounts.describe('Resources of the old Pod.'),
   revocable: ResourceAmounts.describe('Revocable resources of the old Pod.'),
 });

@@ -68,6 +68,8 @@ export interface HoldPurpose {
   readonly endsWith: 'anyTask' | 'stayingTask';
   /** True if the instance has already waited for the delays of preemption and reclaim. */
   readonly hasWaited: boolean;
+  /** Set if the instance never starts in this hold. A pass may give the room to another hold of it. */
+  readonly isOnlyKept?: true;
 }
 
 // biome-ignore format: one row per purpose
@@ -84,6 +86,8 @@ export const PURPOSES = {
   lateSuccessor:     { source: 'successor',  covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
   /** A successor keeps the room of the old task while it preempts for the rest. */
   predecessor:       { source: 'successor',  covers: 'part',    unchecked: 'usable',  yieldsTo: 'nothing',     endsWith: 'anyTask',     hasWaited: true },
+  /** A guest's successor may not take over the old quota. The old role and tier pay for the room. */
+  keptRoom:          { source: 'successor',  covers: 'part',    unchecked: 'usable',  yieldsTo: 'nothing',     endsWith: 'anyTask',     hasWaited: true, isOnlyKept: true },
   /** An instance can run only on the agent that has its volume (`status.localVolumes`). */
   volume:            { source: 'volume',     covers: 'part',    unchecked: 'waiting', yieldsTo: 'higherRanks', endsWith: 'stayingTask', hasWaited: false },
   /** A large task or a gang collects room as other tasks end (`status.gathering`). */

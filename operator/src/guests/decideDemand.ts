@@ -174,7 +174,7 @@ const AWAITS_CLAIMS: JobFault = {
 export const AWAITS_QUOTA: JobFault = {
   reason: PENDING,
   message:
-    'it names another scheduler than kube-scheduler, so Mezzo chooses no node for it, and releases it once the limits of its role leave enough; see kubectl get mquota',
+    'its role is at a limit (see kubectl get mquota); its schedulerName names another scheduler than kube-scheduler, so it waits for nothing else, and preempts nothing',
 };
 
 const whyNotPlaced = (pod: GuestPod): JobFault | undefined =>

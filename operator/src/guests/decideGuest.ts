@@ -28,6 +28,8 @@ export interface GuestFacts {
   readonly parent: Pod | undefined;
   readonly isNodeDown: boolean;
   readonly hasOwnNode: boolean;
+  /** True if this process has seen the Pod with Mezzo's gate. */
+  readonly hadGate?: boolean;
 }
 
 const GANG_PREFIX = 'gang-';
@@ -70,6 +72,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     isWaiting: isGated || (isManaged && !fault && lacksRoom(pod, admitted !== undefined)),
     releasedAtMs: admitted && parseTime(admitted.at),
     hasOwnNode: facts.hasOwnNode,
+    ...ungatedMark(pod, facts),
     isEvictable:
       isManaged && !fault && mayEvict(pod, tier, facts) && hasNode(pod) && !isSystemPod(pod),
     isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
@@ -77,6 +80,9 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     fault,
   };
 }
+
+const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'> =>
+  hadGate && !hasAdmissionGate(pod) && admittedAsOf(pod) === undefined ? { isUngated: true } : {};
 
 function mayEvict(pod: Pod, tier: Guest['tier'], { hasOwnNode }: GuestFacts): boolean {
   if (controllerOf(pod) === undefined) return tier !== 'production';

@@ -1,9 +1,12 @@
+import { NO_AGENT } from '../../../common/model/guest.ts';
 import { fits } from '../../../common/model/resources.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { revisionOf } from '../scheduler/holds/storedReplacements.ts';
 import type { Vacancy } from '../scheduler/holds/successorHolds.ts';
+import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { hasOtherScheduler } from '../tasks/unschedulable.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { GuestPod, Members } from './rules/members.ts';
 
@@ -21,6 +24,8 @@ export interface SuccessionFacts {
 export interface SuccessionPlan {
   /** The vacancies for which no successor will come. */
   readonly unneeded: readonly Vacancy[];
+  /** The vacancies that a rollout has left. */
+  readonly ofRollout: readonly Vacancy[];
   /** The vacancies for the Pods of this PodSet. Some may have to move here from another PodSet. */
   readonly own: readonly OfferedVacancy[];
   /** Set during a rollout that can go on in the room of the Deployment's old Pods. */
@@ -28,7 +33,7 @@ export interface SuccessionPlan {
 }
 
 export interface OfferedVacancy extends Vacancy {
-  /** The waiting Pods that may take the room, the first choice first. A numbered vacancy has none. */
+  /** The waiting Pods that may take the room, the first choice first. */
   readonly takers: readonly GuestPod[];
 }
 
@@ -54,6 +59,7 @@ export function decideSuccession(facts: SuccessionFacts): SuccessionPlan {
     ((first && podSetKeysOf(first)[0]) ?? jobKey) === key;
   return {
     unneeded: vacancies.filter((vacancy) => !due.includes(vacancy)),
+    ofRollout: due.filter((vacancy) => isLeftByRollout(vacancy, facts)),
     own: offered.filter(isOwn),
     rollout: rolloutOf(facts, due.length),
   };
@@ -66,10 +72,21 @@ function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly 
   const wanted = succession.wanted(owner);
   // The cache may not show yet that an old Pod was evicted for its successor.
   const old = new Set(vacancies.map((vacancy) => vacancy.old.pod.metadata.uid));
-  const staying = ofOwner.staying.filter(({ metadata }) => !old.has(metadata.uid));
+  const staying = ofOwner.staying.filter(
+    (pod) => !old.has(pod.metadata.uid) && agentOfPod(pod) !== NO_AGENT,
+  );
   if (!succession.isNumbered) return vacancies.slice(0, Math.max(0, wanted - staying.length));
   const first = owner.spec?.ordinals?.start ?? 0;
   return vacancies.filter(({ instance }) => instance >= first && instance < first + wanted);
+}
+
+/** The owner's status also shows a rollout whose new Pods cannot even be created. */
+function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts): boolean {
+  const { replicas = 0, updatedReplicas = 0 } = (owner !== 'gone' && owner?.status) || {};
+  return (
+    updatedReplicas < replicas ||
+    ofOwner.gated.some((pod) => revisionOf(pod) !== revisionOf(old.pod))
+  );
 }
 
 /**
@@ -77,21 +94,24 @@ function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly 
  * room, it goes back to the revision that had it.
  */
 function takersOf({ old, isUnusable }: Vacancy, { gated }: Members): readonly GuestPod[] {
-  if (ownerKindOf(old.pod.guest?.owner).succession?.isNumbered !== false) return [];
+  const isNumbered = ownerKindOf(old.pod.guest?.owner).succession?.isNumbered === true;
+  const mayFollow = (pod: GuestPod) => !isNumbered || pod.metadata.name === old.pod.metadata.name;
   const { same = [], other = [] } = Object.groupBy(
-    gated.filter((pod) => hasSameRank(pod, old) && pod.guest.fault === undefined),
+    gated.filter((pod) => mayFollow(pod) && !pod.guest.fault && !hasOtherScheduler(pod)),
     (pod) => (revisionOf(pod) === revisionOf(old.pod) ? 'same' : 'other'),
   );
   return isUnusable === true && same.length > 0 ? same : [...other, ...same];
 }
 
-const hasSameRank = ({ guest }: GuestPod, { role, tier }: Vacancy['old']): boolean =>
-  guest.role === role && guest.tier === tier;
-
 /** True if a gated Pod needs nothing that the old Pod does not have. */
 export function fitsIn(pod: GuestPod, old: Vacancy['old']): boolean {
-  const { resources, revocable } = taskViewOf(pod);
-  return hasSameRank(pod, old) && fits(resources, old.resources) && fits(revocable, old.revocable);
+  const { role, tier, resources, revocable } = taskViewOf(pod);
+  return (
+    role === old.role &&
+    tier === old.tier &&
+    fits(resources, old.resources) &&
+    fits(revocable, old.revocable)
+  );
 }
 
 /** True while a Deployment has Pods of several ReplicaSets, and some of them wait. */
@@ -118,7 +138,6 @@ function rolloutOf({ owner, ofOwner }: SuccessionFacts, vacancies: number): Roll
     predecessorsOf: (pod) =>
       [...gated, ...staying, ...leaving]
         .filter((other) => replicaSetOf(other) !== replicaSetOf(pod))
-        .map(taskViewOf)
-        .filter((old) => hasSameRank(pod, old)),
+        .map(taskViewOf),
   };
 }

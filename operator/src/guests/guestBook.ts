@@ -90,6 +90,7 @@ function withTerms(world: Sources, pod: Pod, former: Pod | undefined): Pod {
     parent: parent === undefined ? undefined : rootPod(world, { namespace, name: parent }),
     isNodeDown: node !== undefined && !isNodeReady(node),
     hasOwnNode: former?.guest?.hasOwnNode ?? isCreatedOnNode(pod),
+    hadGate: former !== undefined && (hasAdmissionGate(former) || former.guest?.isUngated === true),
   });
   if (equalJson(guest, pod.guest)) return pod;
   if (guest === undefined) return { ...pod, guest };

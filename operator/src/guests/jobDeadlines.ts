@@ -3,7 +3,7 @@
  * adds the time of the wait to that deadline, a little in advance. An annotation records up to when it has done so.
  * Source: Kubernetes `pkg/controller/job/job_controller.go`, `pastActiveDeadline`.
  */
-import { DEADLINE_EXTENDED_UNTIL } from '../../../common/model/guest.ts';
+import { DEADLINE_EXTENDED_UNTIL, UNTRACKED_AT } from '../../../common/model/guest.ts';
 import type { JobFault } from '../../../common/model/job.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
@@ -29,9 +29,10 @@ interface Options {
 }
 
 /** An extension covers a quarter of the wait so far, within these bounds. */
-const AHEAD_MS = { min: 30_000, max: 600_000 };
-/** The next extension is due this long before the last one is used up. */
-const MARGIN_MS = 15_000;
+const AHEAD_MS = { min: 120_000, max: 600_000 };
+/** The next extension is due this long before the last one is used up, which outlasts a change of leader. */
+const MARGIN_MS = 90_000;
+const CHECK_MS = 5_000;
 /** A Job that has no deadline, or whose deadline cannot be extended, is read again after this time. */
 const RECHECK_MS = 300_000;
 const MAX_JOBS = 10_000;
@@ -47,6 +48,10 @@ export function decideDeadline(job: OwnerObject, waitsSinceMs: number, nowMs: nu
   return { seconds: seconds + added, untilMs: fromMs + added * 1000 };
 }
 
+/** A Job may create the replacement only once this Pod has ended. */
+export const isPreempted = ({ metadata }: GuestPod): boolean =>
+  metadata.annotations?.[UNTRACKED_AT] !== undefined;
+
 export class JobDeadlines {
   readonly #options: Options;
   readonly #events: PodEvents;
@@ -59,13 +64,16 @@ export class JobDeadlines {
     this.#settled = new ExpiringCache(options.clock, MAX_JOBS);
   }
 
-  readonly extend = async ({ tickets }: PodSetQueue): Promise<void> => {
+  readonly extend = async ({ tickets, members }: PodSetQueue): Promise<void> => {
     const seenBy = this.#options.clock.nowMs() - FIRST_REPORT_MS;
     const waiting = [...tickets.values()].flatMap(({ pod, seenMs }) =>
       seenMs <= seenBy && controllerOf(pod)?.kind === BATCH_JOBS.kind ? pod : [],
     );
     await tryEach(
-      Map.groupBy(waiting, (pod) => controllerOf(pod)?.uid ?? ''),
+      Map.groupBy(
+        [...members.leaving.filter(isPreempted), ...waiting],
+        (pod) => controllerOf(pod)?.uid ?? '',
+      ),
       async ([uid, pods]) => {
         if (this.#settled.get(uid) === undefined) await this.#extend(uid, pods[0] as GuestPod);
         const { warning } = this.#settled.get(uid) ?? {};
@@ -83,9 +91,10 @@ export class JobDeadlines {
     const warn = (why: string, forMs: number) =>
       this.#settled.set(uid, { warning: deadlineWarning(job, why) }, forMs);
     // Such a Pod waits for its author, and the deadline may be all that ends its Job.
-    if (oldest.guest.fault !== undefined) return warn("the Pod's settings are refused", MARGIN_MS);
+    if (oldest.guest.fault !== undefined) return warn("the Pod's settings are refused", CHECK_MS);
+    // The work of a preempted Pod is lost, so all its life counts as a wait.
     const next = decideDeadline(job, timeOf(oldest.metadata.creationTimestamp) ?? nowMs, nowMs);
-    if (next === undefined) return this.#settled.set(uid, {}, MARGIN_MS / 3);
+    if (next === undefined) return this.#settled.set(uid, {}, CHECK_MS);
     const { resourceVersion, annotations: former } = job.metadata;
     const annotations = { [DEADLINE_EXTENDED_UNTIL]: isoTime(next.untilMs) };
     try {

@@ -21,7 +21,7 @@ import { killTask } from '../tasks/taskWrites.ts';
 import { hasOtherScheduler } from '../tasks/unschedulable.ts';
 import { FIRST_REPORT_MS } from './explainGated.ts';
 import { podSetKeysOf } from './guestBook.ts';
-import { JobDeadlines } from './jobDeadlines.ts';
+import { isPreempted, JobDeadlines } from './jobDeadlines.ts';
 import {
   deletePodSet,
   isBeingCreated,
@@ -241,6 +241,7 @@ export class PodSetController implements Controller {
       // No event reports that the hold of a successor has expired, or that its owner has changed.
       successors.storedFor(key) !== undefined && nowMs + OWNER_CHECK_MS,
       stored?.status?.successors !== undefined && nowMs + longestMs,
+      members.leaving.some(isPreempted) && nowMs + longestMs,
       ...[...members.staying, ...members.ended].flatMap((pod) => trackedAgainAtMs(pod) ?? []),
       ...members.staying.filter(isUnbound).flatMap((pod) => this.#unboundCheckMs(pod)),
       tickets.size === 0 && stored !== undefined && neededUntilMs(stored.status ?? {}),

@@ -120,9 +120,8 @@ function whyNotBound(pod: GuestPod, nowMs: number): string | undefined {
     return nowMs < releasedAtMs + OTHER_SCHEDULER_MS
       ? undefined
       : `Mezzo has released the Pod, but its scheduler ${pod.spec.schedulerName} has not bound it; check that this scheduler runs; ${counts}, and holds no room`;
-  if (!isUnschedulable(pod)) return undefined;
-  const room = agentOfPod(pod) === NO_AGENT ? ', and has given up its room' : '';
-  return `Mezzo has released the Pod, but kube-scheduler finds no node for it (see FailedScheduling); ${counts} while kube-scheduler keeps trying${room}`;
+  if (!isUnschedulable(pod) || agentOfPod(pod) !== NO_AGENT) return undefined;
+  return `Mezzo has released the Pod, but kube-scheduler finds no node for it (see FailedScheduling); ${counts} while kube-scheduler keeps trying, and has given up its room`;
 }
 
 /** Describes the room that a started gang holds for members that do not exist yet. */

@@ -3,6 +3,7 @@ import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
 import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { decideReplaceable } from '../placement/decideReplaceable.ts';
+import { Budgets } from '../placement/preemption/budgets.ts';
 import { isServing } from '../placement/preemption/victimOrder.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { type ClusterSources, explainWaiting } from '../scheduler/answers/explainWaiting.ts';
@@ -46,7 +47,7 @@ export class StuckRollouts {
   }
 
   readonly makeRoom = async (queue: PodSetQueue): Promise<void> => {
-    const { kube, clock, recorder, successors } = this.#options;
+    const { world, kube, clock, recorder, successors } = this.#options;
     const demand = this.#stuckDemand(queue);
     if (demand === undefined || this.#justTried.get(queue.key)) return;
     this.#justTried.set(queue.key, true, PATIENCE_MS);
@@ -69,7 +70,8 @@ export class StuckRollouts {
     });
     if (outcome.kind === 'stopped') return;
     successors.release(vacancy);
-    const message = `the rollout needs the room of Pod ${found.task.pod.metadata.name}, which cannot be evicted: ${outcome.message}`;
+    const { cause } = new Budgets(world.budgets.list(), new Map()).limitOf(found.task.pod) ?? {};
+    const message = `the rollout needs the room of Pod ${found.task.pod.metadata.name}, but its eviction is blocked ${cause ?? `by the API server: ${outcome.message}`}`;
     recorder.event(pod, 'Warning', 'RolloutBlocked', message);
   };
 

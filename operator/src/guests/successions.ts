@@ -16,7 +16,7 @@ import { membersAmong } from './rules/members.ts';
 export interface SuccessionOptions {
   readonly world: World;
   readonly kube: KubeApi;
-  readonly successors: Pick<SuccessorHolds, 'vacancies' | 'release' | 'move'>;
+  readonly successors: Pick<SuccessorHolds, 'vacancies' | 'release' | 'move' | 'noteRollout'>;
 }
 
 /** A PodSet's owner is read only while it has left room or rolls out, so no owner is watched. */
@@ -46,6 +46,7 @@ export function applySuccession(
 ): SuccessionPlan {
   const plan = decideSuccession({ ...readOwnerPods(options, key), key, owner });
   for (const vacancy of plan.unneeded) options.successors.release(vacancy);
+  for (const vacancy of plan.ofRollout) options.successors.noteRollout(vacancy);
   for (const vacancy of plan.own) options.successors.move(vacancy, key);
   return plan;
 }

@@ -27,7 +27,7 @@ import {
   avoidsGate,
   hasGrown,
   hasStarted,
-  isBoundAfterLoss,
+  isBoundWhileWaiting,
   isHeldToLimits,
   isRelabelled,
 } from './rules/unchecked.ts';
@@ -117,7 +117,7 @@ export class TakeBackController implements Controller {
       return event.kind === 'added' ? this.#seeStart(event.object) : [];
     const { previous, object: pod } = event;
     if (hasNode(pod) && !hasNode(previous) && avoidsGate(pod)) return this.#seeStart(pod);
-    if (isBoundAfterLoss(previous, pod))
+    if (isBoundWhileWaiting(previous, pod))
       return this.#suspect({ pod, before: undefined, cause: BOUND_LATE });
     const before = liveTaskOf(previous);
     if (before === undefined) return [];

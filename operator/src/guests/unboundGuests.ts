@@ -55,12 +55,14 @@ export class UnboundGuests {
   /** Takes the room from the released Pods that will not be bound there. */
   readonly freeRoom = async ({ members }: PodSetQueue): Promise<void> => {
     const { kube, recorder } = this.#options;
-    const due = members.staying.filter((pod) => (this.stepOf(pod)?.kind ?? 'keep') !== 'keep');
+    const due = members.staying.filter((pod) => this.stepOf(pod) !== undefined);
     await tryEach(due, async (pod) => {
       // The room that one Pod gives up may be enough for the next.
-      const { kind = 'keep' } = this.stepOf(pod) ?? {};
-      if (kind === 'keep') return;
+      const { kind } = this.stepOf(pod) ?? {};
       const chosen = pod.metadata.annotations?.[ANNOTATION.agent];
+      // kube-scheduler removes the nomination after a failed try, and would give the room to others.
+      if (kind === 'keep' && !pod.status?.nominatedNodeName) await nominate(kube, pod, chosen);
+      if (kind === 'keep' || kind === undefined) return;
       // Node autoscalers ignore a nominated Pod. The nomination of another node is kube-scheduler's.
       const isOurs = pod.status?.nominatedNodeName === chosen;
       const current = isOurs ? await nominate(kube, pod, undefined) : pod;

@@ -303,7 +303,7 @@ function wireLauncher(
   const { world, kube, clock, log, metrics, config, epoch, signal } = options;
   const prepare = async (pod: Pod): Promise<Pod> => {
     const { standIns, placeholders } = later();
-    await standIns.untilRoomShows(pod);
+    await standIns.awaitTurn(pod);
     return (await placeholders?.prepare(pod)) ?? pod;
   };
   return createLauncher({

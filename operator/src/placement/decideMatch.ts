@@ -232,9 +232,8 @@ function quotaOf(
   // tiers' use here.
   const { tierUse = tiers.use } = holds
     .filter((hold) => !served.has(hold))
-    // While some hold can be used on these offers (`served`), do not count the holds that are not
-    // usable yet and that give way to other holds. Otherwise two holds could block each other, each
-    // taking the part of the tier's limit that the other needs.
+    // Two holds could block each other, each taking the part of the tier's limit that the other needs.
+    // So if these offers serve any hold, skip each hold that yields to others and is not usable yet.
     .filter((hold) => isUsable(hold) || !yieldsToHolds(hold) || served.size === 0)
     .reduce<QuotaUse>((sum, hold) => {
       const { role, tier, revocable = {} } = hold;

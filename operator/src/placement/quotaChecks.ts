@@ -82,14 +82,14 @@ const unreserved = ({
 
 /**
  * Returns the quota that a successor takes over from the old task (`TaskGroup.replaces`). A
- * successor in a higher tier takes over nothing. The old task may have borrowed room that is
+ * successor in another role or a higher tier takes over nothing. The old task may have borrowed room that is
  * guaranteed to another role, and that role could not reclaim the room from the higher tier.
  */
 export function replacedBy(
-  { tier }: Pick<TaskGroup, 'tier'>,
+  { role, tier }: Pick<TaskGroup, 'role' | 'tier'>,
   old: ChargedTask,
 ): Replaced | undefined {
-  if (TIER_RANK[tier] > TIER_RANK[old.tier]) return undefined;
+  if (role !== old.role || TIER_RANK[tier] > TIER_RANK[old.tier]) return undefined;
   const inTier = tier === old.tier ? add(old.resources, old.revocable) : undefined;
   return { unreserved: unreserved(old), inRole: unreserved(old), inTier };
 }

@@ -23,6 +23,8 @@ export interface OwnerObject extends KubeObject {
     readonly podFailurePolicy?: { readonly rules?: readonly FailureRule[] };
   };
   readonly status?: {
+    readonly replicas?: number;
+    readonly updatedReplicas?: number;
     readonly availableReplicas?: number;
     readonly succeeded?: number;
     readonly startTime?: string;

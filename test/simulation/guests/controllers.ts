@@ -212,6 +212,8 @@ export class StatefulSet extends RollingOwner {
 export class BatchJob extends PodOwner {
   completions: number | undefined;
   activeDeadlineSeconds: number | undefined;
+  /** True for `podReplacementPolicy: Failed`. */
+  waitsForEnds = false;
   /** It is only published. */
   podFailurePolicy: object | undefined;
   /** The defaults of Kubernetes are 6, and 10 s that double with each failure. */
@@ -256,7 +258,10 @@ export class BatchJob extends PodOwner {
     const wanted = this.hasFailed ? 0 : Math.min(replicas, completions - this.succeeded);
     this.keepActive(this.pods, wanted, () => {
       const labels = { 'batch.kubernetes.io/job-name': name };
-      if (!this.#isBackingOff) this.createPod(`${name}-${this.created}`, owner, labels);
+      const isWaiting =
+        this.waitsForEnds && this.pods.some((pod) => !isActive(pod) && !isTerminal(pod));
+      if (!this.#isBackingOff && !isWaiting)
+        this.createPod(`${name}-${this.created}`, owner, labels);
     });
   }
 

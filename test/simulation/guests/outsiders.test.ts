@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import { placeOf } from '../podFacts.ts';
 import { BatchJob, Buildbot, DaemonSet, Deployment } from './controllers.ts';
@@ -42,6 +43,20 @@ describe('beside a backlog outside Mezzo', () => {
     await world.until(() => world.runningTasks('api').length === 1, 60);
     await world.pass(5);
     expect([counts(first, backlog), standIns(world)]).toEqual([[4, 0], []]);
+  });
+
+  test('no Pod is tried while a stand-in duplicates another', async () => {
+    const { world, first, backlog } = await contested();
+    const refused: string[] = [];
+    world.api.onCommit(({ change: { object }, by }) => {
+      const pod = object as Pod;
+      if (by === 'kube-scheduler' && isReleased(pod) && !pod.spec.nodeName) refused.push(by);
+    });
+    for (const pod of first.pods) first.deletePod(pod);
+    await world.pass(0.05);
+    world.network.delayMs = 80;
+    await world.pass(30);
+    expect([counts(first, backlog), refused]).toEqual([[6, 0], []]);
   });
 
   test('a rollout keeps its room', async () => {
@@ -89,6 +104,20 @@ describe('Pods that were pending before their namespace was admitted', () => {
     await world.pass(60);
     expect([counts(first, early), early.created]).toEqual([[2, 2], 4]);
   });
+});
+
+test('a Pod that was pending before the label is replaced if it is bound above a limit', async () => {
+  const world = await sharing(3);
+  const first = await world.deploy('plain/first', 3);
+  world.namespace('early', undefined, 'counted');
+  const early = world.run(BatchJob, 'early/work', 3);
+  world.quota('team/b', { limits: { cpus: 1 } });
+  await world.pass(5);
+  world.namespace('early', 'team/b', 'admitted');
+  await world.pass(5);
+  first.remove();
+  await world.pass(30);
+  expect([early.running.length, early.gated.length, early.failures]).toEqual([1, 2, 0]);
 });
 
 describe('a released Pod that is not bound', () => {

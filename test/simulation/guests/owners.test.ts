@@ -25,7 +25,21 @@ describe('controllers with their own clocks and counters', () => {
     await world.until(() => sum.running.length === 1);
     await world.pass(55);
     expect(sum.running).toHaveLength(1);
-    await world.until(() => sum.running.length === 0, 60);
+    await world.until(() => sum.running.length === 0, 130);
+  });
+
+  test('a preempted Pod extends the deadline before its replacement exists', async () => {
+    const world = await GuestWorld.start({ nodes: [1] });
+    const sum = world.run(BatchJob, 'batch/sum', 1, { stopSeconds: 25 });
+    sum.activeDeadlineSeconds = 20;
+    await world.until(() => sum.running.length === 1);
+    await world.pass(3);
+    sum.waitsForEnds = true;
+    const urgent = world.run(Deployment, 'web/urgent', 1, { tier: 'production' });
+    await world.until(() => urgent.running.length === 1, 40);
+    urgent.remove();
+    await world.until(() => sum.running.length === 1, 30);
+    expect(sum.created).toBe(2);
   });
 
   test('a waiting Pod names the end of a deadline that Mezzo may not extend', async () => {
@@ -68,7 +82,9 @@ describe('controllers with their own clocks and counters', () => {
     await world.until(() => db.created === 6 && db.running.length === 3, 30);
     expect(rival.gated).toHaveLength(2);
     db.scale(2);
-    await world.until(() => rival.running.length === 1, 70);
+    await world.pass(590);
+    expect(rival.running).toEqual([]);
+    await world.until(() => rival.running.length === 1, 20);
   });
 
   test.each([
@@ -133,11 +149,13 @@ describe('controllers with their own clocks and counters', () => {
     await world.until(() => world.podSets('web').length === 0, 15);
   });
 
-  test('a successor with the same name is judged by its own labels', async () => {
+  test('a successor with the same name is judged by its own labels, and its room waits ten minutes', async () => {
     const { world, db, rival } = await contendedStatefulSet();
     db.rollOut(guestTemplate('db', { role: 'wbe' }));
     await world.untilEvent(() => db.gated[0], /RoleNotFound/, 10);
-    await world.until(() => rival.running.length === 1, 70);
+    await world.pass(590);
+    expect(rival.running).toEqual([]);
+    await world.until(() => rival.running.length === 1, 20);
   });
 
   test('a Pod that its maker replaces keeps the place in the queue, and the deletion is counted', async () => {

@@ -73,6 +73,8 @@ describe('the rollout of a Deployment on a full cluster', () => {
   test.each([
     { what: 'no node accepts', plan: { podSpec: { nodeSelector: { a: 'b' } } } },
     { what: 'is too large', plan: { cpus: 3 } },
+    { what: 'has an unknown role', plan: { role: 'wep' } },
+    { what: 'has an unknown scheduler', plan: { podSpec: { schedulerName: 'vulcano' } } },
   ])('keeps the room for an undo if the new Pod $what', async ({ plan }) => {
     const { world, web, rival } = await onFullNode(4);
     web.rollOut(guestTemplate('web', { tier: 'production', ...plan }));
@@ -86,6 +88,31 @@ describe('the rollout of a Deployment on a full cluster', () => {
     await world.until(() => web.running.length === 4, 20);
     expect(rival.gated).toHaveLength(2);
   });
+
+  test.each([3, 4])('keeps the room of %i replicas for another role', async (count) => {
+    const { world, web, rival } = await onFullNode(count);
+    expect(await rollOut(world, web, { tier: 'production', role: 'batch' })).toBe(count - 1);
+    expect(rival.gated).toHaveLength(2);
+  });
+
+  test.each([
+    { replicas: 1, fewest: 1, renews: 0 },
+    { replicas: 3, fewest: 2, renews: 3 },
+  ])(
+    'to a higher tier preempts none of its $replicas old Pods',
+    async ({ replicas, fewest, renews }) => {
+      const world = await GuestWorld.start({ nodes: [replicas] });
+      const web = await world.deploy('web/web', replicas);
+      web.strategy = DEFAULT_STRATEGY;
+      web.rollOut(guestTemplate('web', { tier: 'production' }));
+      const counts: number[] = [];
+      for (let tick = 0; tick < 240; tick += 1) {
+        await world.pass(0.25);
+        counts.push(web.running.length);
+      }
+      expect([Math.min(...counts), renewed(web)]).toEqual([fewest, renews]);
+    },
+  );
 
   test('gives up the room of a stuck rollout after ten minutes', async () => {
     const { world, web, rival } = await onFullNode(4);
@@ -156,6 +183,15 @@ describe("the rollout of a Deployment at its role's limit", () => {
     expect(await rollOut(world, web)).toBe(2);
   });
 
+  test('takes no quota into another role', async () => {
+    const { world, web } = await atLimit(4);
+    world.quota('batch', { limits: { cpus: 2 } });
+    await world.pass(2);
+    web.rollOut(guestTemplate('web', { role: 'batch' }));
+    await world.pass(90);
+    expect(renewed(web)).toBe(2);
+  });
+
   test('moves its Pods to other nodes', async () => {
     const { world, web } = await atLimit(4);
     world.apply({ kind: 'node', name: 'node-2', cpus: 8 });
@@ -187,7 +223,11 @@ describe("the rollout of a Deployment at its role's limit", () => {
     const spec = { selector: { matchLabels: { app: 'web' } }, maxUnavailable: 0 };
     world.api.create(DISRUPTION_BUDGETS, { metadata: key, spec } as never);
     web.rollOut();
-    await world.untilEvent(() => web.gated[0], /RolloutBlocked: .*disruption budget/, 15);
+    await world.untilEvent(
+      () => web.gated[0],
+      /RolloutBlocked: .*PodDisruptionBudget web\/web/,
+      15,
+    );
     expect(web.running).toHaveLength(3);
     world.api.delete(DISRUPTION_BUDGETS, key);
     await world.until(() => renewed(web) === 3, 60);

@@ -7,12 +7,14 @@ import {
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import type { AdmittedAs } from '../../tasks/admittedAs.ts';
+import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from './members.ts';
 import { readSettings, settingOf } from './settings.ts';
@@ -38,6 +40,7 @@ export const isService = ({ spec }: Pod): boolean => (spec.restartPolicy ?? 'Alw
 function readNeeds(pod: GuestPod): Needs {
   const { namespace = '' } = pod.metadata;
   const { role, tier, priority, resources, revocable } = taskViewOf(pod);
+  const { owner } = pod.guest;
   const jobKey = podSetKeyOf(namespace, pod.guest.set);
   const placement = { ...readPlacement(pod, namespace), countsLostPods: true };
   const terms = {
@@ -48,6 +51,7 @@ function readNeeds(pod: GuestPod): Needs {
     revocable,
     spread: isService(pod),
     ...(pod.protectedBy && { protectedBy: pod.protectedBy }),
+    ...(ownerKindOf(owner).isService && { service: ownerKeyOf(namespace, owner) }),
     ...rightsOf(pod),
   };
   const claims = pod.spec.volumes?.flatMap(

@@ -3,6 +3,7 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { requestsAsked } from '../../tasks/podRequests.ts';
 import { readSettings } from './settings.ts';
 
@@ -24,11 +25,12 @@ export const avoidsGate = (pod: Pod): boolean =>
   pod.guest.releasedAtMs === undefined &&
   (pod.guest.hasOwnNode || isSystemPod(pod));
 
-/** True if kube-scheduler has bound a guest that had lost its room, and with it its quota. */
-export const isBoundAfterLoss = (before: Pod, after: Pod): boolean =>
+/** True if kube-scheduler has bound a guest that waited without a gate, and that its owner would replace. */
+export const isBoundWhileWaiting = (before: Pod, after: Pod): boolean =>
   before.guest?.isWaiting === true &&
-  before.guest.releasedAtMs !== undefined &&
-  Boolean(after.spec.nodeName);
+  !hasAdmissionGate(before) &&
+  after.guest?.isEvictable === true &&
+  after.guest.isUngated !== true;
 
 export const hasStarted = ({ status }: Pod): boolean =>
   (status?.phase ?? 'Pending') !== 'Pending' ||

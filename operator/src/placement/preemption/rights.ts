@@ -1,6 +1,7 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
+import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { type Level, Taker } from '../../sharing/taker.ts';
 import { classOf, type TaskClass } from '../../sharing/taskClasses.ts';
@@ -201,7 +202,7 @@ export class Rights {
     const { forecast, order } = this.#state;
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || task.deleting || task.jobKey === this.#group.jobKey) return undefined;
-    if (task.pod.guest?.isEvictable === false) return undefined;
+    if (task.pod.guest?.isEvictable === false || isOfService(task, this.#group)) return undefined;
     if (!forecast.isGone(task) && forecast.anchors?.has(task, this.#group)) return undefined;
     if (this.taker === undefined) return ruleFor(this.#group, order.standingOf(task));
     const rule = this.#ruleForClass(forecast.index.classOf(task));
@@ -254,6 +255,11 @@ export class Rights {
     return false;
   }
 }
+
+const isOfService = ({ pod: { guest, metadata } }: TaskView, { service }: TaskGroup): boolean =>
+  service !== undefined &&
+  guest !== undefined &&
+  ownerKeyOf(metadata.namespace ?? '', guest.owner) === service;
 
 const isOwedAt = ({ isGuaranteed, isEntitled, sharing: { reclaim } }: Level): boolean =>
   (isGuaranteed && reclaim !== 'Never') || (isEntitled && reclaim === 'FairShare');

@@ -178,7 +178,7 @@ function lowerBounds(
   };
 }
 
-/** A task that could be the next victim, with the damage of the set if it were added. */
+/** A task that could be the next victim. The damage includes that of the victims chosen so far. */
 export interface Option {
   readonly task: TaskView;
   readonly damage: Damage;

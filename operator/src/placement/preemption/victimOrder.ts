@@ -86,7 +86,7 @@ export class VictimOrder {
     return Math.max(startOf(task), isMember ? this.#gangOf(task).sinceMs : 0);
   }
 
-  /** Returns how many members the task's gang has left without the victims chosen so far. */
+  /** Returns how many members of the task's gang remain beside the victims chosen so far. */
   membersLeft(task: TaskView): number {
     return this.#gangOf(task).members - (this.#lostMembers.get(task.jobUid) ?? 0);
   }

@@ -24,6 +24,9 @@ interface Sources {
 const ownerKey = ({ metadata, guest }: Vacancy['old']['pod']): string =>
   guest === undefined ? '' : ownerKeyOf(metadata.namespace ?? '', guest.owner);
 
+const podSetOf = ({ metadata, guest }: Pod): string =>
+  podSetKeyOf(metadata.namespace ?? '', guest?.set ?? '');
+
 function isOfService(pod: Pod): boolean {
   const { isService, succession } = ownerKindOf(pod.guest?.owner);
   return isService && succession !== undefined && !pod.guest?.fault && !hasOtherScheduler(pod);
@@ -33,7 +36,13 @@ function isOfService(pod: Pod): boolean {
 export function gatherMissedVacancies(sources: Sources, awayFromMs: number): readonly OldGuest[] {
   const { pods, podSets } = sources.world;
   const known = Map.groupBy(sources.vacancies, ({ old }) => ownerKey(old.pod));
-  const byOwner = Map.groupBy(pods.byIndex('unboundGuest', 'gated').filter(isOfService), ownerKey);
+  const withHolds = new Set(sources.holds.map(({ jobKey }) => jobKey));
+  for (const { jobKey } of sources.vacancies) withHolds.delete(jobKey);
+  // A PodSet that is preempting or gathering has stored where its Pods will run.
+  const needy = pods
+    .byIndex('unboundGuest', 'gated')
+    .filter((pod) => isOfService(pod) && !withHolds.has(podSetOf(pod)));
+  const byOwner = Map.groupBy(needy, ownerKey);
   const services = [...byOwner].map(([owner, waiting]) => {
     const placed = pods.byIndex('guestOwner', owner).filter(({ spec }) => spec.nodeName);
     const successors = placed.filter(({ guest }) => (guest?.instance ?? 0) >= FIRST_SUCCESSOR);
@@ -49,7 +58,7 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
   });
   return decideMissedVacancies(services, () => freeAgents(sources), awayFromMs).map((task) => {
     const { guest, metadata } = task.pod;
-    const jobKey = podSetKeyOf(metadata.namespace ?? '', guest?.set ?? '');
+    const jobKey = podSetOf(task.pod);
     // Another uid tells the old Pod from its successor.
     const pod = { guest, metadata: { ...metadata, uid: `before-${metadata.uid}` } };
     const instance = guest?.instance ?? 0;

@@ -125,7 +125,7 @@ function awaitedFrom(
 function stateOf(request: HoldRequest, verdict: HoldState): HoldState {
   const { purpose, resources, needs = resources, victims } = request;
   if (verdict === 'idle' || (purpose.covers === 'part' && isEmpty(resources))) return 'idle';
-  if (victims.length > 0) return 'waiting';
+  if (victims.length > 0 || purpose.isOnlyKept) return 'waiting';
   if (purpose.covers === 'growing' && !fits(needs, resources)) return 'waiting';
   return verdict;
 }

@@ -84,7 +84,7 @@ export class Holds {
     successors.inherit();
     const awayFromMs = timeOf(formerRenewal);
     if (awayFromMs === undefined) return;
-    const known = { holds: this.#read().holds, vacancies: successors.vacancies() };
+    const known = { holds: this.list(), vacancies: successors.vacancies() };
     const sources = { ...known, world, allocation: allocation() };
     for (const old of gatherMissedVacancies(sources, awayFromMs)) successors.presume(old);
   }

@@ -33,9 +33,9 @@ export interface Replacement {
   claimedMs?: number;
   /** True if no leader has seen the old Pod. Its successor must then pass all quota checks. */
   isPresumed?: boolean;
-  /** True once a Pod of another revision has waited for the room of this guest. */
+  /** True if the guest's owner has been seen in a rollout. */
   isForRollout?: boolean;
-  /** True if that Pod cannot start in the room. The room is then kept so that the rollout can be undone. */
+  /** True if the successor has not been able to start in the room. */
   isUnusable?: boolean;
   /** True if the last reading of the holds found no room to hold. */
   isRoomless?: boolean;

@@ -117,7 +117,7 @@ export class SuccessorHolds implements HoldSource {
         const { role, tier } = workload ?? old;
         const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
         const ending = live === undefined ? [] : [live];
-        const quota = replacement.isPresumed ? undefined : replacedBy({ tier }, old);
+        const quota = replacement.isPresumed ? undefined : replacedBy({ role, tier }, old);
         const keepsQuota = this.#keepsQuota(replacement, pending.get(instance));
         const replaces = quota && !keepsQuota ? { unreserved: quota.unreserved } : quota;
         const whole = { ...target, instance, resources, revocable, victims: ending, replaces };
@@ -127,6 +127,8 @@ export class SuccessorHolds implements HoldSource {
         if (live === undefined && (request === undefined || holdsNothing(request)))
           replacement.hasLapsed = true;
         if (request !== undefined) book.add(request);
+        // Room that comes free later is meant for somebody else.
+        else if (isGuest && live === undefined) this.release({ jobKey, instance });
       }
     }
   }
@@ -177,6 +179,12 @@ export class SuccessorHolds implements HoldSource {
     byInstance.set(holdKey({ ...vacancy, jobKey }), { ...replacement, jobKey });
   }
 
+  /** Keeps a vacancy for as long as its owner's rollout may be undone. */
+  noteRollout(vacancy: Vacancy): void {
+    const replacement = this.#replacements.byInstance.get(holdKey(vacancy));
+    if (replacement !== undefined) replacement.isForRollout = true;
+  }
+
   /** Ends a hold whose instance cannot start in it, unless a rollout may have to go back there. */
   noteUnusable(hold: Pick<Hold, 'jobKey' | 'instance'>): void {
     const replacement = this.#replacements.byInstance.get(holdKey(hold));
@@ -190,16 +198,10 @@ export class SuccessorHolds implements HoldSource {
   }
 
   #noteClaim(replacement: Replacement, pending: Demand | undefined): void {
-    const { world, clock } = this.#options;
-    const { old, endedMs } = replacement;
-    if (pending === undefined) return;
-    const next =
-      old.pod.guest && world.pods.get({ ...old.pod.metadata, name: pending.task.podName });
-    if (next !== undefined && revisionOf(next) !== revisionOf(old.pod))
-      replacement.isForRollout = true;
-    if (endedMs === undefined) return;
-    replacement.claimedMs ??= clock.monotonicMs();
-    if (clock.monotonicMs() - replacement.claimedMs >= MAX_VACANT_MS) replacement.isUnusable = true;
+    if (pending === undefined || replacement.endedMs === undefined) return;
+    const nowMs = this.#options.clock.monotonicMs();
+    replacement.claimedMs ??= nowMs;
+    if (nowMs - replacement.claimedMs >= MAX_VACANT_MS) replacement.isUnusable = true;
   }
 
   /** Returns the request for all room of the successor, or else for the room of the old task. */
@@ -212,7 +214,9 @@ export class SuccessorHolds implements HoldSource {
     const [live] = whole.victims;
     const isLarger = !fits(whole.resources, old.resources);
     // No update has checked the quota for a guest that has grown.
-    const isPartial = old.pod.guest !== undefined && (isLarger || replacement.isUnusable === true);
+    const isGuest = old.pod.guest !== undefined;
+    const hasOtherRank = isGuest && (whole.role !== old.role || whole.tier !== old.tier);
+    const isPartial = hasOtherRank || (isGuest && (isLarger || replacement.isUnusable === true));
     // The update has checked the quota for the size that it noted, and only with its victims gone.
     const isChecked =
       !isPartial &&
@@ -226,7 +230,11 @@ export class SuccessorHolds implements HoldSource {
     }
     if (whole.tier === 'revocable' || replacement.isPresumed) return undefined;
     const resources = min(whole.resources, old.resources);
-    const part = { ...whole, purpose: PURPOSES.predecessor, agent: old.agent, resources };
+    const terms =
+      hasOtherRank || (isGuest && !keepsQuota)
+        ? { purpose: PURPOSES.keptRoom, role: old.role, tier: old.tier }
+        : { purpose: PURPOSES.predecessor };
+    const part = { ...whole, ...terms, agent: old.agent, resources };
     if (this.#hasRoom(part, replacement)) return part;
     if (live !== undefined || old.pod.guest !== undefined) return undefined;
     // This hold is idle. It only lets the successor preempt elsewhere without waiting again.
@@ -272,7 +280,8 @@ export class SuccessorHolds implements HoldSource {
 
   #isOverForGuest(replacement: Replacement, vacantMs: number): boolean {
     const { old, stoppedMs, isForRollout, isUnusable = false } = replacement;
-    const { holdMs = 0, isNumbered } = ownerKindOf(old.pod.guest?.owner).succession ?? {};
+    const { isService, succession } = ownerKindOf(old.pod.guest?.owner);
+    const { holdMs = 0, isNumbered } = succession ?? {};
     const isLongAgo = (ms: number) => this.#options.clock.monotonicMs() - ms >= MAX_VACANT_MS;
     const live = this.#liveTask(replacement);
     // The eviction that was to make room has failed.
@@ -280,10 +289,9 @@ export class SuccessorHolds implements HoldSource {
     // A successor with a name of its own need not wait for a stuck Pod, and looks for other room.
     const isStuck = live && isStuckTerminating(live.pod, this.#options.clock.nowMs());
     if (isStuck === true && isNumbered === false) return true;
-    // A successor with another role or tier is in another PodSet, and cannot use the hold.
-    const next = this.#options.world.pods.get(old.pod.metadata) ?? old.pod;
-    if (isNumbered === true && next.guest?.set !== old.pod.guest?.set) return true;
-    return isForRollout === true ? vacantMs >= MAX_ROLLOUT_MS : isUnusable || vacantMs >= holdMs;
+    // The time for a Job is long, and its gang must soon know whether it stays incomplete.
+    if (isUnusable && !isService) return true;
+    return vacantMs >= (isForRollout === true ? MAX_ROLLOUT_MS : holdMs);
   }
 
   /** False if the successor cannot start on the agent. A hold there would only use up its quota. */

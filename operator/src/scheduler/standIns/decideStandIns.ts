@@ -23,8 +23,8 @@ export interface StandInFacts {
   readonly nodeOf: (agent: string) => (SeenNode & { readonly capacity: Resources }) | undefined;
   /** The stand-ins that exist. */
   readonly existing: readonly Pod[];
-  /** True while the Pod of this hold is being launched, and kube-scheduler does not count it yet. */
-  readonly isArriving: (key: string) => boolean;
+  /** Returns the `holdKey` of each Pod that is being launched there, and that kube-scheduler does not count yet. */
+  readonly arrivingOn: (agent: string) => readonly string[];
 }
 
 export interface StandInPlan {
@@ -48,7 +48,7 @@ const isFirm = ({ purpose: { yieldsTo } }: HoldRequest): boolean =>
 
 /** Decides which holds need a stand-in: the firm ones on a node that a rival could get. */
 export function decideStandIns(facts: StandInFacts): StandInPlan {
-  const { requests, rivals, nodeOf, existing, isArriving } = facts;
+  const { requests, rivals, nodeOf, existing, arrivingOn } = facts;
   const isContested = (agent: string): boolean => {
     const node = nodeOf(agent);
     return rivals.some(
@@ -68,13 +68,24 @@ export function decideStandIns(facts: StandInFacts): StandInPlan {
   const nominated = new Set(
     existing.flatMap(({ metadata, status }) => (status?.nominatedNodeName ? metadata.name : [])),
   );
+  const unwanted = existing.filter(({ metadata }) => !wanted.has(metadata.name));
   return {
     missing: [...wanted].flatMap(([name, request]) => (nominated.has(name) ? [] : request)),
-    surplus: existing.filter(
-      ({ metadata: { name, annotations } }) =>
-        !wanted.has(name) && !isArriving(annotations?.[STAND_IN_FOR] ?? ''),
+    surplus: [...Map.groupBy(unwanted, ({ status }) => status?.nominatedNodeName ?? '')].flatMap(
+      ([agent, here]) => withoutAwaited(here, arrivingOn(agent)),
     ),
   };
+}
+
+export const standsFor = ({ metadata }: Pod): string => metadata.annotations?.[STAND_IN_FOR] ?? '';
+
+/**
+ * Leaves one stand-in for each arriving Pod: its own, or else any. A vacancy gets another key when it
+ * moves to the PodSet of its successor, which may be launched before the stand-in is renamed.
+ */
+function withoutAwaited(standIns: readonly Pod[], arriving: readonly string[]): readonly Pod[] {
+  const others = standIns.filter((pod) => !arriving.includes(standsFor(pod)));
+  return others.slice(Math.max(0, arriving.length - (standIns.length - others.length)));
 }
 
 export interface StandInSettings {

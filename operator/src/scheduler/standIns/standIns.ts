@@ -11,30 +11,32 @@ import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { PriorityClasses } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { amountOf, sumOf } from '../../../../common/model/resources.ts';
-import { isStandIn, STAND_IN_FOR } from '../../../../common/model/standIn.ts';
+import { isStandIn } from '../../../../common/model/standIn.ts';
 import { type Clock, sleep } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { nodeCapacity } from '../../capacity/agents.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
 import { type Controller, type Watch, watch } from '../../runtime/controller.ts';
+import { cacheKey } from '../../runtime/objectIndex.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
-import { hasNode, isGated } from '../../tasks/agentOfPod.ts';
+import { hasNode, isGated, isUnbound } from '../../tasks/agentOfPod.ts';
 import { nominate } from '../../tasks/handOver.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
 import type { Workloads } from '../workload.ts';
-import { decideStandIns, type StandInFacts, standInPod } from './decideStandIns.ts';
+import { decideStandIns, type StandInFacts, standInPod, standsFor } from './decideStandIns.ts';
 
 interface Options {
   readonly world: Pick<World, 'pods' | 'nodes'>;
@@ -66,13 +68,19 @@ export const standInKeysOf = (pod: Pod): readonly string[] =>
 const CHECK_MS = 1_000;
 const REST_MS = 50;
 const RETRY_MS = 10_000;
-const POLL_MS = 200;
+const POLL_MS = 50;
+const RETRIES_MS = 1_000;
+/** A turn ends after this time, which exceeds the longest back-off of kube-scheduler. */
+const MAX_TURN_MS = 12_000;
+const MAX_NODES = 10_000;
 const CONCURRENT_WRITES = 8;
 
 export class StandIns implements Controller {
   readonly name = 'standIn';
   readonly watches: readonly Watch[];
   readonly #options: Options;
+  /** The Pod whose turn it is, by node. */
+  readonly #turns: ExpiringCache<Pod>;
   #running: Promise<unknown> = Promise.resolve();
   /** The pass that begins after the running one. All callers until then share it. */
   #next: Promise<void> | undefined;
@@ -81,6 +89,7 @@ export class StandIns implements Controller {
 
   constructor(options: Options) {
     this.#options = options;
+    this.#turns = new ExpiringCache(options.clock, MAX_NODES);
     const matters = (pod: Pod): boolean =>
       isUnschedulable(pod) ||
       this.#existing().length > 0 ||
@@ -116,20 +125,42 @@ export class StandIns implements Controller {
   };
 
   /**
-   * Resolves once kube-scheduler can see room for a placed Pod. It counts the other stand-ins of the
-   * node *and* their victims, and it would take the nomination from a Pod that it tries too early.
+   * Resolves once a placed Pod may take over from its stand-in. If kube-scheduler tries a Pod while
+   * the node looks too full, it removes the Pod's nomination. The node looks so while other stand-ins
+   * are counted beside their victims, or beside their own Pods. So the Pods of a node take turns.
    */
-  async untilRoomShows(pod: Pod): Promise<void> {
-    const { clock, signal } = this.#options;
-    while (!hasNode(pod) && !signal.aborted && this.#looksFull(taskViewOf(pod)))
-      await sleep(clock, POLL_MS, signal).catch(() => undefined);
+  async awaitTurn(pod: Pod): Promise<void> {
+    const { world, clock, signal } = this.#options;
+    if (hasNode(pod) || this.isIdle) return;
+    const task = taskViewOf(pod);
+    const pause = (ms: number) => sleep(clock, ms, signal).catch(() => undefined);
+    const isContested = () => world.pods.byIndex(STAND_INS, task.agent).length > 0;
+    while (isContested() && !signal.aborted && (this.#isTaken(task.agent) || this.#looksFull(task)))
+      await pause(POLL_MS);
+    if (!isContested()) return;
+    this.#turns.set(task.agent, pod, MAX_TURN_MS);
+    // kube-scheduler is still retrying a Pod without a gate, because of the event that freed the room.
+    const cached = world.pods.get(pod.metadata);
+    if (cached !== undefined && isUnschedulable(cached)) await pause(RETRIES_MS);
+  }
+
+  /** True while the Pod whose turn it is on this node is being launched or bound. */
+  #isTaken(agent: string): boolean {
+    const { world, coming } = this.#options;
+    const { metadata } = this.#turns.get(agent) ?? {};
+    if (metadata === undefined) return false;
+    const cached = world.pods.get(metadata);
+    const isLaunching = coming().some((pod) => cacheKey(pod.metadata) === cacheKey(metadata));
+    return isLaunching || (cached !== undefined && isUnbound(cached) && !hasEnded(cached));
   }
 
   #looksFull(task: TaskView): boolean {
     const { pods, nodes } = this.#options.world;
-    const others = pods
-      .byIndex(STAND_INS, task.agent)
-      .filter(({ metadata }) => metadata.annotations?.[STAND_IN_FOR] !== holdKeyOf(task));
+    const standIns = pods.byIndex(STAND_INS, task.agent);
+    const own =
+      standIns.find((pod) => standsFor(pod) === holdKeyOf(task)) ??
+      standIns.find((pod) => standsFor(pod).endsWith(`#${task.instance}`));
+    const others = standIns.filter((pod) => pod !== own);
     const node = others.length === 0 ? undefined : nodes.get({ name: task.agent });
     if (node === undefined) return false;
     const counted = [
@@ -175,10 +206,12 @@ export class StandIns implements Controller {
         return node && { ...seenNodeOf(node), capacity: nodeCapacity(node) };
       },
       existing: this.#existing(),
-      isArriving: (key) =>
-        [...coming(), ...world.pods.byIndex('job', key.split('#')[0] ?? '').filter(isGated)]
-          .filter((pod) => holdKeyOf(taskViewOf(pod)) === key)
-          .some(({ metadata }) => !isCounted(world.pods.get(metadata))),
+      arrivingOn: (agent) =>
+        [...coming(), ...world.pods.byIndex('node', agent).filter(isGated)]
+          .filter(({ metadata }) => !isCounted(world.pods.get(metadata)))
+          .map(taskViewOf)
+          .filter((task) => task.agent === agent)
+          .map(holdKeyOf),
     };
   }
 
