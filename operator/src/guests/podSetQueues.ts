@@ -138,7 +138,9 @@ export class PodSetQueues {
       members,
       incompleteSinceMs: timeOf(gang?.incompleteSince),
       promised: certain.size,
-      vacated: own.flatMap(({ old, isRoomless }) => (isRoomless ? [] : old.pod)),
+      vacated: own.flatMap(({ old, isRoomless, isUnusable }) =>
+        isRoomless || isUnusable ? [] : old.pod,
+      ),
       victims: () => openVictimsOf(preempting()),
       budgets: () => new Budgets(world.budgets.list(), new Map()),
       leadsSinceMs: this.#firstUpdateMs,

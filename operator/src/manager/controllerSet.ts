@@ -317,7 +317,7 @@ function wireLauncher(
     onReleased: (tookMs) => metrics.podReleased(tookMs),
     cached: (pod) => world.pods.get(pod.metadata),
     prepare,
-    onNominated: () => later().standIns.sync(),
+    onNominated: (pod) => later().standIns.handOver(pod),
   });
 }
 

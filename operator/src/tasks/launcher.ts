@@ -89,7 +89,7 @@ export interface LauncherOptions {
   /** Called when a guest was released, with the time since its launch. */
   readonly onReleased?: (tookMs: number) => void;
   /** Called once a guest is nominated. Its gate is removed afterwards. */
-  readonly onNominated?: (() => Promise<void>) | undefined;
+  readonly onNominated?: ((placed: Pod) => Promise<void>) | undefined;
   /** Returns the Pod to create or release, once it may start. The ledger counts it meanwhile. */
   readonly prepare?: ((pod: Pod) => Promise<Pod>) | undefined;
 }

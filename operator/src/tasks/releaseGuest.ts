@@ -22,7 +22,7 @@ interface ReleaseOptions {
   readonly observe: (pod: Pod) => void;
   readonly cached: (pod: Pod) => Pod | undefined;
   /** Called once the Pod is nominated, so that the stand-in of its hold can go. */
-  readonly onNominated?: (() => Promise<void>) | undefined;
+  readonly onNominated?: ((placed: Pod) => Promise<void>) | undefined;
 }
 
 type Outcome = 'released' | 'stopped' | LaunchFailure;
@@ -62,7 +62,7 @@ export async function releaseGuest(
   async function nominateAgent(pod: Pod): Promise<Pod> {
     const agent = agentOfPod(placed);
     const nominated = await nominate(kube, pod, agent === NO_AGENT ? undefined : agent);
-    await options.onNominated?.();
+    await options.onNominated?.(placed);
     return nominated;
   }
   const record = (pod: Pod): Promise<Pod> =>

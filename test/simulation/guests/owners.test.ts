@@ -82,9 +82,7 @@ describe('controllers with their own clocks and counters', () => {
     await world.until(() => db.created === 6 && db.running.length === 3, 30);
     expect(rival.gated).toHaveLength(2);
     db.scale(2);
-    await world.pass(590);
-    expect(rival.running).toEqual([]);
-    await world.until(() => rival.running.length === 1, 20);
+    await world.until(() => rival.running.length === 1, 70);
   });
 
   test.each([

@@ -140,11 +140,16 @@ test.each<[string, Moment, string | undefined]>([
   ],
   [
     'a borrower, for production, while another borrower backs the guarantee',
+    moment([job('a', 4, '12'), job('b', 4, '', PRODUCTION)], guaranteeing('c', 4)),
+    'does not preempt',
+  ],
+  [
+    'no borrower, for production, if a budget protects the others',
     moment([job('a', 4, '12'), job('b', 4, '', PRODUCTION)], {
       ...guaranteeing('c', 4),
       ...budget('a-4', 1),
     }),
-    'does not preempt',
+    undefined,
   ],
   [
     'no borrower that a guarantee needs, for production',

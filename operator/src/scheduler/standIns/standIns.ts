@@ -35,6 +35,7 @@ import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
+import { FIRST_SUCCESSOR } from '../holds/replacements.ts';
 import type { Workloads } from '../workload.ts';
 import { decideStandIns, type StandInFacts, standInPod, standsFor } from './decideStandIns.ts';
 
@@ -132,6 +133,8 @@ export class StandIns implements Controller {
   async awaitTurn(pod: Pod): Promise<void> {
     const { world, clock, signal } = this.#options;
     if (hasNode(pod) || this.isIdle) return;
+    // The running pass may still be creating the Pod's stand-in.
+    await this.#running;
     const task = taskViewOf(pod);
     const pause = (ms: number) => sleep(clock, ms, signal).catch(() => undefined);
     const isContested = () => world.pods.byIndex(STAND_INS, task.agent).length > 0;
@@ -142,6 +145,20 @@ export class StandIns implements Controller {
     // kube-scheduler is still retrying a Pod without a gate, because of the event that freed the room.
     const cached = world.pods.get(pod.metadata);
     if (cached !== undefined && isUnschedulable(cached)) await pause(RETRIES_MS);
+  }
+
+  /** Deletes the stand-in of a Pod that has been nominated. Until then, the Pod's room counts twice. */
+  async handOver(pod: Pod): Promise<void> {
+    const own = this.#standInOf(taskViewOf(pod));
+    if (own !== undefined) await withdraw(this.#options.kube, own);
+  }
+
+  /** A vacancy keeps its number when it moves to the PodSet of its successor. */
+  #standInOf(task: TaskView): Pod | undefined {
+    const here = this.#options.world.pods.byIndex(STAND_INS, task.agent);
+    const isMoved = (pod: Pod): boolean =>
+      task.instance >= FIRST_SUCCESSOR && standsFor(pod).endsWith(`#${task.instance}`);
+    return here.find((pod) => standsFor(pod) === holdKeyOf(task)) ?? here.find(isMoved);
   }
 
   /** True while the Pod whose turn it is on this node is being launched or bound. */
@@ -156,11 +173,8 @@ export class StandIns implements Controller {
 
   #looksFull(task: TaskView): boolean {
     const { pods, nodes } = this.#options.world;
-    const standIns = pods.byIndex(STAND_INS, task.agent);
-    const own =
-      standIns.find((pod) => standsFor(pod) === holdKeyOf(task)) ??
-      standIns.find((pod) => standsFor(pod).endsWith(`#${task.instance}`));
-    const others = standIns.filter((pod) => pod !== own);
+    const own = this.#standInOf(task);
+    const others = pods.byIndex(STAND_INS, task.agent).filter((pod) => pod !== own);
     const node = others.length === 0 ? undefined : nodes.get({ name: task.agent });
     if (node === undefined) return false;
     const counted = [
