@@ -54,7 +54,11 @@ describe('beside a backlog outside Mezzo', () => {
     });
     for (const pod of first.pods) first.deletePod(pod);
     await world.pass(0.05);
-    world.network.delayMs = 80;
+    let calls = 0;
+    world.network.faultOf = () => {
+      world.network.delayMs = (calls++ % 4) * 100;
+      return undefined;
+    };
     await world.pass(30);
     expect([counts(first, backlog), refused]).toEqual([[6, 0], []]);
   });
