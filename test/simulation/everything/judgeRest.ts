@@ -59,12 +59,13 @@ const readyMessage = ({ status }: SharedJob): string =>
 
 /**
  * The update may take the instances in any order, so it is due only if each successor has room. The
- * room of the job's extra instances counts as free.
+ * room of the job's extra instances, which have the highest numbers, counts as free.
  */
 function judgeUpdate(scene: Scene, job: SharedJob): readonly Finding[] {
   const old = activeTasks(scene, job).filter((pod) => cpus(pod) !== cpus(job));
   const extra = activeTasks(scene, job)
     .filter((pod) => !old.includes(pod))
+    .toSorted((a, b) => (a.instance ?? 0) - (b.instance ?? 0))
     .slice(Math.max(0, job.instances - old.length));
   const rooms = old.map((replaced) =>
     roomFor(
