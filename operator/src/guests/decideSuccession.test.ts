@@ -6,7 +6,7 @@ import { type GuestPod, membersAmong } from './rules/members.ts';
 const KEY = 'PodSet/apps/web';
 
 const podOf = (kind: string, uid: string) =>
-  ({ metadata: { name: uid, uid }, guest: { owner: { kind, name: 'web' } } }) as GuestPod;
+  ({ metadata: { name: uid, uid }, spec: {}, guest: { owner: { kind, name: 'web' } } }) as GuestPod;
 const ownerOf = (spec: object, status = {}) => ({ metadata: { name: 'web' }, spec, status });
 const failed = { conditions: [{ type: 'FailureTarget', status: 'True' }] };
 
