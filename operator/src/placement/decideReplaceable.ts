@@ -1,6 +1,6 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
-import type { Resources } from '../../../common/model/resources.ts';
+import { fits, type Resources } from '../../../common/model/resources.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
 import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
 import { quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
@@ -50,9 +50,9 @@ export interface UnplacedSuccessor {
 
 /**
  * Decides which old tasks an update may stop. It first places the successors of the tasks that were
- * stopped earlier. It then removes one candidate after the other from the simulation, and chooses a
- * candidate if its successor fits on some agent. `scheduler/answers/roomForUpdate.ts` has the
- * overview.
+ * stopped earlier. One that has no room still takes its quota, because it may preempt. It then
+ * removes one candidate after the other from the simulation, and chooses a candidate if its
+ * successor fits on some agent. `scheduler/answers/roomForUpdate.ts` has the overview.
  * Does not: protect the successor's room from other jobs; `SuccessorHolds` does that.
  */
 export function decideReplaceable<Task extends ExistingTask>(
@@ -78,15 +78,23 @@ export function decideReplaceable<Task extends ExistingTask>(
   for (const task of dropped) simulation.remove(task);
   for (const old of leaving) {
     simulation.remove(old);
-    if (placeSuccessor(old) === undefined) simulation.undo();
+    if (placeSuccessor(old) !== undefined) continue;
+    simulation.undo();
+    simulation.setQuotaAside(groupOf?.(old) ?? group, old);
   }
-  for (let successor = 0; successor < owed; successor++) placeAny();
+  let isQuotaOwed = false;
+  for (let successor = 0; successor < owed; successor++)
+    if (placeAny() === undefined && !simulation.setQuotaAside(group)) isQuotaOwed = true;
   const reasons: { onOpenAgent?: string; onClosedAgent?: string } = {};
   for (const old of candidates) {
     if (agents.size >= count) break;
     simulation.remove(old);
     const agent = placeSuccessor(old);
-    if (agent !== undefined) agents.set(old, agent);
+    if (agent !== undefined && isQuotaOwed && !fits(group.resources, old.resources)) {
+      reasons.onOpenAgent ??= QUOTA_IS_OWED;
+      simulation.undo();
+      simulation.undo();
+    } else if (agent !== undefined) agents.set(old, agent);
     else {
       if (reasons.onOpenAgent === undefined) {
         const successor = groupOf?.(old) ?? group;
@@ -108,6 +116,12 @@ export function decideReplaceable<Task extends ExistingTask>(
     ? found
     : { ...found, held, unplaced: unplaced() };
 }
+
+/**
+ * A hold may charge only a part of a successor's quota. So while an earlier successor does not fit
+ * in the quota, no larger successor may take the rest.
+ */
+const QUOTA_IS_OWED = 'the quota that is left is kept for an instance that was stopped earlier';
 
 const AGENT_CHECKS = checksReading('agent');
 
@@ -139,14 +153,14 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
   let isFull = false;
   return (old?: ExistingTask): AgentId | undefined => {
     const successor = { ...group, replaces: old && replacedBy(group, old) };
-    const fits = (host: AgentHost): boolean =>
+    const accepts = (host: AgentHost): boolean =>
       failedCheck(host, context) === undefined &&
       quotaVeto(simulation.quota, requestOn(host, successor)) === undefined;
     const own = old && simulation.hostOn(old.agent);
     // Search all agents anyway if a placement rule depends on other tasks or Pods. Under such a
     // rule, removing one task can make other agents eligible too.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
-    const host = own && fits(own) ? own : maySearch ? simulation.hosts.find(fits) : undefined;
+    const host = own && accepts(own) ? own : maySearch ? simulation.hosts.find(accepts) : undefined;
     isFull = host === undefined && quotaVeto(simulation.quota, successor) === undefined;
     if (host !== undefined) simulation.place(group, host);
     return host?.agent.id;

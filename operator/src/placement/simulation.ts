@@ -7,7 +7,7 @@ import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChec
 import { groupPlacement } from './groupPlacement.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
 import type { SeenCluster, SeenPod } from './podRules/seen.ts';
-import { type ChargedTask, type QuotaUse, withTask } from './quotaChecks.ts';
+import { type ChargedTask, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
 import type { Refusal } from './refusals.ts';
 import type { ScarceDevices } from './scarceDevices.ts';
 import { seenPodOf } from './seenPod.ts';
@@ -179,6 +179,17 @@ export class Simulation<H extends Host = AgentHost> {
       resources: subtract(host.resources, resources),
       revocable: subtract(host.revocable, revocable),
     });
+  }
+
+  /**
+   * Charges one task of the group to its role, in place of `replaced`, without choosing an agent.
+   * Returns false if the quota does not allow the task. `undo` cannot revert it.
+   */
+  setQuotaAside(group: TaskGroup, replaced?: ChargedTask): boolean {
+    const quota = this.#quota && replaced ? withTask(this.#quota, replaced, -1) : this.#quota;
+    if (quotaVeto(quota, group) !== undefined) return false;
+    this.#quota = quota && withTask(quota, group, 1);
+    return true;
   }
 
   /**
