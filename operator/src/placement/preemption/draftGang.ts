@@ -11,6 +11,7 @@ import { type Drafted, undraft, type Wanted, type Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
 import { type Obstacle, obstacleOn } from './obstacle.ts';
 import { hasVictims } from './rights.ts';
+import type { NoPlan } from './searchAgents.ts';
 import type { Draft } from './spareVictims.ts';
 import type { PreemptionState } from './state.ts';
 import { compareDamage } from './victimOrder.ts';
@@ -97,11 +98,14 @@ export function draftGang(
   );
   const all = { ...group, resources: times(group.resources, wanted.tasks) };
   const veto = quotaVeto(state.forecast.quota, all);
-  const lack =
-    veto?.limitOf === undefined
-      ? describeLack(state.forecast, group, nearest)
-      : `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource} now`;
-  return { ...nothing, drafts: [], noPlan: whyNoGang(wanted, tried, lack), changesAtMs };
+  const ofQuota =
+    veto?.limitOf &&
+    `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource} now`;
+  const noPlan = {
+    ...whyNoGang(wanted, tried, ofQuota ?? describeLack(state.forecast, group, nearest)),
+    briefly: whyNoGang(wanted, tried, ofQuota ?? '').why,
+  };
+  return { ...nothing, drafts: [], noPlan, changesAtMs };
 }
 
 /**
@@ -126,11 +130,7 @@ function describeLack(forecast: Forecast, group: TaskGroup, { obstacles }: FreeR
  * Explains why a gang gets no room. The message omits how many members would fit now, because that
  * number would change the status whenever a task ends.
  */
-function whyNoGang(
-  { tasks, whole }: Wanted,
-  tried: readonly Drafted[],
-  lack: string,
-): Drafted['noPlan'] {
+function whyNoGang({ tasks, whole }: Wanted, tried: readonly Drafted[], lack: string): NoPlan {
   const blocked = tried.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan;
   const instances = `${tasks}${whole?.members.length ? ' more' : ''} ${tasks === 1 ? 'instance' : 'instances'}`;
   const where = whole?.topologyKey === undefined ? '' : ` within one ${whole.topologyKey}`;

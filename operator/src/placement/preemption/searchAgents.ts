@@ -18,6 +18,8 @@ export interface NoPlan {
   readonly kind: 'blocked' | 'noVictims' | 'noAgent' | 'waiting';
   /** The sentence for the workload's status. */
   readonly why: string;
+  /** Replaces `why` in a report that names the obstacles on the agents already. */
+  readonly briefly?: string;
 }
 
 /** Once the search has found room, it compares at most this many further agents. */

@@ -20,6 +20,7 @@ import {
   type SimulationSources,
 } from '../../placement/gather/gatherSimulation.ts';
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
+import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import type { Simulation } from '../../placement/simulation.ts';
@@ -78,13 +79,13 @@ export function explainWaiting(
   const report = decidePendingReport(simulation, group, {
     roomBeingMade: beingMade,
     whyNotPreempting: () => {
-      if (why === undefined) return noPlan?.why;
+      if (why === undefined) return sentenceOf(noPlan, { fits: false });
       return preemption?.propose(group, []).plans[0]?.victims.length ? why : undefined;
     },
   });
   const held = gathering && describeGathering(gathering);
   // A gang needs room for several members, so it can be blocked although one member fits.
-  const ofGang = group.gang && (noPlan?.why ?? beingMade);
+  const ofGang = group.gang && (sentenceOf(noPlan, report) ?? beingMade);
   if (report.fits && held === undefined && ofGang === undefined) return report;
   const isServed = beingMade !== undefined || gathering?.phase === 'Starting';
   // The summary mentions the role's fair share only if reclaiming tasks from other roles could let
@@ -103,6 +104,10 @@ export function explainWaiting(
   const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
   return { ...report, fits: false, summary: summary.slice(0, MAX_SUMMARY) };
 }
+
+/** If no instance fits, the report names the obstacles on the agents, so this sentence need not. */
+const sentenceOf = (noPlan: NoPlan | undefined, report: Pick<PendingReport, 'fits'>) =>
+  report.fits ? noPlan?.why : (noPlan?.briefly ?? noPlan?.why);
 
 /**
  * Returns a test of whether stopping preemptible tasks of a role could let a task of the group start.
