@@ -116,14 +116,17 @@ describe('guests', () => {
     expect(uids(await stage.pods('second', { Running: 5 }))).toEqual(uids(waiting));
   });
 
-  test("a waiting Pod names the end of its Job's deadline", async () => {
+  test('a Job outlives its deadline while its Pod waits', async () => {
     const tooLarge = podTemplate('late', { cpu: '2', ...inRole('shop') });
-    await stage.create(indexedJob(tooLarge, 1, { activeDeadlineSeconds: 300 }));
+    await stage.create(indexedJob(tooLarge, 1, { activeDeadlineSeconds: 10 }));
     const [pod] = await stage.pods('late', { Gated: 1 });
-    await stage.described(pod, /deadline/);
-    const start = await stage.kubectl('get', 'job/late', '-o=jsonpath={.status.startTime}');
-    const end = new Date(Date.parse(start) + 300_000).toISOString().slice(11, 16);
-    await stage.described(pod, new RegExp(`deadline.*${end}`));
+    const read = (path: string) => stage.kubectl('get', 'job/late', `-o=jsonpath={${path}}`);
+    await untilPasses(async () => {
+      expect(await stage.kubectl('describe', 'job/late')).toMatch(/DeadlineExtended.*was 10;/);
+      expect(Date.now() - Date.parse(await read('.status.startTime'))).toBeGreaterThan(13_000);
+    }, 1_000);
+    expect(await read('.status.conditions')).toBe('');
+    expect(uids(await stage.pods('late', { Gated: 1 }))).toEqual([pod?.metadata.uid]);
   });
 
   test('a Job without retries completes with the same Pod when its nominated node is filled', async () => {
