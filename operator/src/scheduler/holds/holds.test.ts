@@ -11,7 +11,7 @@ const REQUEST: HoldRequest = {
   purpose: PURPOSES.lateSuccessor,
   agent: agentId('node-1'),
   role: rolePath('web'),
-  jobKey: 'ServiceJob/apps/shop',
+  jobKey: 'Workload/apps/shop',
   instance: 0,
   resources: { cpus: 1000 },
   victims: [],

@@ -109,6 +109,7 @@ export const OTHER_KEYS = {
     'deviceclass.resource.kubernetes.io/',
     'docker.io/',
     'framework',
+    'gke.io/optimize-utilization-scheduler',
     'kubernetes.io/',
     'kubernetes.io/no-provisioner',
     'kubernetes.io/service-account-token',
