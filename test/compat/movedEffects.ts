@@ -43,6 +43,9 @@ const updatesGuest = (operator: string, otherwise: string): string =>
   `${isUser(operator)} ? (request.operation == 'UPDATE' && !(${hasLabel('oldObject', 'framework')}) && ` +
   `(${hasLabel('oldObject', 'admitted')} || ${isGated('oldObject')})) : ${otherwise}`;
 
+const IS_OF_TENANTS =
+  "!request.namespace.startsWith('kube-') && request.namespace != 'mezzo-system'";
+
 const WEBHOOK = 'MutatingWebhookConfiguration webhooks[]';
 
 const MOVED_SINCE_8C42A8D9: Reasons = {
@@ -91,6 +94,25 @@ const MOVED_SINCE_8C42A8D9: Reasons = {
         ),
       ),
     ],
+  ),
+  ...because(
+    "the same rules, which also allow the stand-ins in Mezzo's namespace",
+    [
+      "variables.folderPod || request.namespace in ['operator-watch-namespaces']",
+      "variables.folderPod || variables.placeholder || request.namespace in ['operator-watch-namespaces']",
+      `variables.folderPod || variables.placeholder || (${IS_OF_TENANTS})`,
+      `${hasLabel('variables.pod', 'framework')} || variables.folderPod || variables.placeholder`,
+      `request.operation != 'UPDATE' || ${hasLabel('oldObject', 'framework')} || variables.placeholder`,
+      `${IS_OF_TENANTS} && request.namespace in ["operator-watch-namespaces"]`,
+      `${isUser('operator-service-account-name')} || (variables.wasGated && object.status.?nominatedNodeName.orValue('') == '' && ` +
+        `!(variables.isRelease && ${hasRecord('object')}))`,
+    ].map(lostRule),
+  ),
+  ...because(
+    "the operator's own Role now always allows it to patch pods/status, also without placeholders",
+    ['Role metadata.name', 'RoleBinding metadata.name', 'RoleBinding roleRef.name'].map((path) =>
+      lost(path, 'mezzo-system-mezzo-name-override-placeholders'),
+    ),
   ),
 };
 
