@@ -3,6 +3,7 @@ import { amountOf, fits, type Resources, subtract } from '../../../../common/mod
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
 import type { SeenNode } from '../../placement/podRules/seen.ts';
+import { type QuotaUse, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
 import { seenPodOf } from '../../placement/seenPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
@@ -46,23 +47,30 @@ function successorsIn(service: WaitingService, awayFromMs: number): readonly Pod
 /**
  * A Pod that was deleted and ended while no operator ran has left no trace but free room. Returns the
  * probable successors of such Pods, each on an agent with that room, so that a backlog cannot take it.
- * A wrong guess only lets a new Pod of a service go first.
+ * A wrong guess only lets a new Pod of a service go first. A hold counts against the quota, so a Pod
+ * gets none if its role's quota does not allow it.
  */
 export function decideMissedVacancies(
   services: readonly WaitingService[],
-  agents: () => readonly FreeAgent[],
+  free: () => { readonly agents: readonly FreeAgent[]; readonly quota: QuotaUse },
   awayFromMs: number,
 ): readonly TaskView[] {
   const pods = services.flatMap((service) => successorsIn(service, awayFromMs));
-  const room = new Map((pods.length === 0 ? [] : agents()).map((agent) => [agent, agent.free]));
+  if (pods.length === 0) return [];
+  const { agents, quota: before } = free();
+  let quota = before;
+  const room = new Map(agents.map((agent) => [agent, agent.free]));
   const cpusOf = (agent: FreeAgent): number => amountOf(room.get(agent) ?? {}, 'cpus');
   return pods.slice(0, MAX_MISSED).flatMap((pod) => {
     const task = taskViewOf(pod);
+    const { role, tier, resources, revocable, protectedBy, jobUid = '' } = task;
+    const request = { role, tier, resources, revocable, protectedBy, jobUid };
     const [agent] = [...room]
-      .filter(([, free]) => fits(task.resources, free))
+      .filter(([, left]) => fits(task.resources, left))
       .flatMap(([each]) => (nodeFaultFor(seenPodOf(pod).placement, each.node) ? [] : each))
       .sort((left, right) => cpusOf(right) - cpusOf(left));
-    if (agent === undefined) return [];
+    if (agent === undefined || quotaVeto(quota, request)) return [];
+    quota = withTask(quota, { ...task, agent: agent.id }, 1);
     room.set(agent, subtract(room.get(agent) ?? {}, task.resources));
     return { ...task, agent: agent.id };
   });

@@ -6,6 +6,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
+import { quotaUseOf } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -16,7 +17,7 @@ import type { Vacancy } from './successorHolds.ts';
 
 interface Sources {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes'>;
-  readonly allocation: Pick<AllocationState, 'agent'>;
+  readonly allocation: Pick<AllocationState, 'agent' | 'snapshot'>;
   readonly holds: readonly Hold[];
   readonly vacancies: readonly Vacancy[];
 }
@@ -56,7 +57,11 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
       vacancies: known.get(owner)?.length ?? 0,
     };
   });
-  return decideMissedVacancies(services, () => freeAgents(sources), awayFromMs).map((task) => {
+  const free = () => ({
+    agents: freeAgents(sources),
+    quota: quotaUseOf(sources.allocation.snapshot().snapshot, []),
+  });
+  return decideMissedVacancies(services, free, awayFromMs).map((task) => {
     const { guest, metadata } = task.pod;
     const jobKey = podSetOf(task.pod);
     // Another uid tells the old Pod from its successor.

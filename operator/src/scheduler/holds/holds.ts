@@ -38,7 +38,10 @@ export interface HoldsOptions {
   readonly world: World;
   readonly clock: Clock;
   readonly workloads: Workloads;
-  readonly allocation: () => Pick<AllocationState, 'agent' | 'lastFigures' | 'unspent'>;
+  readonly allocation: () => Pick<
+    AllocationState,
+    'agent' | 'lastFigures' | 'snapshot' | 'unspent'
+  >;
 }
 
 export interface Verdict extends Decided {

@@ -150,8 +150,10 @@ function enterWhole(
     // Another hold on this agent already has free room. If this hold also counted room that is still
     // in use, the agent would seem too full, and the instance of that other hold could not start.
     if (!isEmpty(deferred)) return { ...verdict, target: request, state: 'waiting', deferred };
-    // A new leader cannot check an instance completely before it has read the pending tasks.
-    const isUnread = workloads.get(request.jobKey)?.isPendingKnown === false;
+    // A new leader cannot check an instance completely before it has read the pending tasks,
+    // or before the instance's PodSet exists.
+    const workload = workloads.get(request.jobKey);
+    const isUnread = workload === undefined || workload.isPendingKnown === false;
     const state =
       isUnread && verdict.state === 'usable' ? request.purpose.unchecked : verdict.state;
     return { ...verdict, target: request, state };
