@@ -73,7 +73,10 @@ async function twoManifests(): Promise<string> {
 }
 
 test('what-if predicts the placement of a job without creating it', async () => {
-  const small = await run('what-if', '-f', await manifest());
+  const small = await eventually('the end of the head start of DaemonSets', async () => {
+    const result = await run('what-if', '-f', await manifest());
+    return result.stdout.includes('just become usable') ? undefined : result;
+  });
   expect(small).toMatchObject({ code: 0, stderr: '' });
   expect(small.stdout).toMatch(/^web: 2 of 2 instances would start now\n {2}on mezzo-fake-/);
   const large = await run('what-if', '-f', await manifest({ resources: { cpus: '64' } }));
