@@ -14,7 +14,7 @@ import { CORDONED, taintsOf } from './taintsOf.ts';
 
 /** The DaemonSet controller creates its Pods only after a node has lost the taints that they do not tolerate. */
 const DAEMONS_FIRST_MS = 2_000;
-/** It replaces a Pod only after the kubelet has removed it, some seconds after its end. */
+/** A DaemonSet replaces a Pod only after the kubelet has removed it, some seconds after its end. */
 const REPLACEMENT_MS = 10_000;
 
 export const DAEMON_INDEXERS = { daemonTarget: (pod: Pod) => [targetOf(pod) ?? []].flat() };

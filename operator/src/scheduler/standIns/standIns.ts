@@ -65,7 +65,7 @@ const ALL = '*';
 export const standInKeysOf = (pod: Pod): readonly string[] =>
   isStandIn(pod) ? [ALL, pod.status?.nominatedNodeName ?? []].flat() : [];
 
-/** No event reports that a hold has begun or ended. */
+/** The holds are read at this interval, because no event reports that one has begun or ended. */
 const CHECK_MS = 1_000;
 const REST_MS = 50;
 const RETRY_MS = 10_000;
