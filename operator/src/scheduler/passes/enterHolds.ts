@@ -1,6 +1,8 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import {
+  fits,
   isEmpty,
+  max,
   min,
   NO_RESOURCES,
   type Resources,
@@ -134,7 +136,9 @@ function enterWhole(
   const verdicts = requests.map((request): CheckedHold => {
     const pending = pendingGroupOf(workloads, request);
     const { replaces } = request;
-    const needs = pending ?? standInFor(workloads, request, request.victims);
+    const needs = pending
+      ? fillingHold(pending, request)
+      : standInFor(workloads, request, request.victims);
     const group = replaces === undefined ? needs : { ...needs, replaces };
     groups.add(group);
     // Topology spread cannot be checked yet for a starting gang. The spread depends on the members
@@ -161,6 +165,15 @@ function enterWhole(
   for (const group of groups) forecast.forget(group);
   return verdicts;
 }
+
+/**
+ * Enlarges a group to the size of its hold. An update may change the size of a pending instance
+ * after the pass, and the task may then use the whole hold without another quota check.
+ */
+const fillingHold = (group: TaskGroup, { resources }: HoldRequest): TaskGroup =>
+  fits(resources, group.resources)
+    ? group
+    : { ...group, resources: max(resources, group.resources) };
 
 /** Returns the amounts that the instance needs from terminating tasks that are not `request.victims`. */
 function awaitedRoom(forecast: Forecast, request: HoldRequest, group: TaskGroup): Resources {
