@@ -1,4 +1,4 @@
-import { podSetKeyOf } from '../../../common/model/guest.ts';
+import { podSetKeyOf, UNOWNED } from '../../../common/model/guest.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
@@ -85,7 +85,7 @@ export class PodSetWorkloads implements WorkloadSource {
     const { preemptions = [], preempted = [], gathering } = object.status ?? {};
     return {
       key,
-      title: ownerKeyOf(object.metadata.namespace ?? '', object.spec.owner),
+      titleOf: (instance) => titleOf(object, view, instance),
       uid: key,
       object,
       role: rolePath(role),
@@ -103,4 +103,15 @@ export class PodSetWorkloads implements WorkloadSource {
       saveRecords: (records) => savePodSet(kube, object, records),
     };
   }
+}
+
+/** Names the owner of a PodSet, or the waiting Pod itself if it has no owner. */
+function titleOf(
+  { metadata, spec: { owner } }: PodSetObject,
+  view: PodSetView | undefined,
+  instance: number,
+): string {
+  const waiting = view?.pending.find(({ task }) => task.instance === instance);
+  const name = (owner.kind === UNOWNED.kind && waiting?.pod.metadata.name) || owner.name;
+  return ownerKeyOf(metadata.namespace ?? '', { ...owner, name });
 }

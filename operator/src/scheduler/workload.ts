@@ -16,8 +16,8 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 export interface Workload<Task extends Demand = Demand> {
   /** `kind/namespace/name`. */
   readonly key: string;
-  /** The name of this workload in the events that are recorded on its victims. Default: `key`. */
-  readonly title?: string;
+  /** Returns the name of an instance's workload in the events of its victims. Default: `key`. */
+  readonly titleOf?: (instance: number) => string;
   /** Tells this workload apart from an earlier workload that had the same key. */
   readonly uid: string;
   readonly createdAtMs?: number | undefined;

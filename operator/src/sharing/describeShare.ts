@@ -8,12 +8,14 @@ const MAX_NAMED_ROLES = 3;
 /**
  * Names the roles that borrow the room which a waiting instance is owed, and the setting that
  * decides when it comes back. Returns undefined if the instance is owed nothing. `canHelp` is
- * false for a role whose tasks all run where their room is of no use to the instance.
+ * false for a role whose tasks all run where their room is of no use to the instance. If evictions
+ * are blocked, as by a disruption budget, the sentence promises no time.
  */
 export function describeShare(
   book: ShareBook,
   waiting: TaskClass,
   canHelp: (role: string) => boolean,
+  { isBlocked = false } = {},
 ): string | undefined {
   if (waiting.tier !== 'preemptible') return undefined;
   const taker = new Taker(book, waiting);
@@ -34,8 +36,9 @@ export function describeShare(
   );
   const borrowers = `${nameRoles(roles)} ${roles.length === 1 ? 'borrows' : 'borrow'}`;
   const owed = level.isGuaranteed ? 'guarantee' : 'fair share';
-  const advice = taker.ruleFor(first) === undefined ? howToTurnOn(level) : whenItComes(level);
-  return `role ${waiting.role} is below its ${owed} while ${borrowers} capacity, ${advice}`;
+  const fact = `role ${waiting.role} is below its ${owed} while ${borrowers} capacity`;
+  if (taker.ruleFor(first) === undefined) return `${fact}, ${howToTurnOn(level)}`;
+  return isBlocked ? fact : `${fact}, ${whenItComes(level)}`;
 }
 
 const borrowedByBook = new WeakMap<ShareBook, readonly TaskClass[]>();

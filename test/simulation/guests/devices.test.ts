@@ -2,10 +2,12 @@ import { expect, test } from '@jest/globals';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import {
   DEVICE_CLASSES,
+  PODS,
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
 } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { bindPod } from '../../support/fakeApi/podSubresources.ts';
 import { keyOf } from '../jobs.ts';
 import { Deployment } from './controllers.ts';
@@ -72,6 +74,23 @@ test.each([
   async ({ name, mapped }) => {
     const { model, nominated } = await requesting(name, mapped);
     expect([nominated, model.running.length]).toEqual([['node-2', 'node-2'], 2]);
+  },
+);
+
+test.each([NAMED, IMPLICIT])(
+  'a Pod outside Mezzo that requests %s takes one device',
+  async (name) => {
+    const { world, model } = await requesting(name, NAMED, { [NAMED]: '0' });
+    const requests = { [name]: '1' };
+    const containers = [
+      { name: 'main', image: 'model:1', resources: { requests, limits: requests } },
+    ];
+    const outsider = { metadata: { namespace: 'outside', name: 'notebook' }, spec: { containers } };
+    serve(world, world.api.create(PODS, outsider) as Pod, '1');
+    await world.clock.advance(2_000);
+    world.api.delete(QUOTAS, { name: 'batch' });
+    await world.clock.advance(20_000);
+    expect(model.running).toHaveLength(1);
   },
 );
 

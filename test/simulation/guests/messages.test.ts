@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { BatchJob, Deployment } from './controllers.ts';
+import { BatchJob, Buildbot, Deployment } from './controllers.ts';
 import { isEvicted } from './guestFacts.ts';
 import type { GuestPlan } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
@@ -52,6 +52,17 @@ describe('a waiting Pod is told', () => {
       await world.untilEvent(() => urgent.gated[0], RegExp(`no eviction now${cause}; relax`), 20);
     },
   );
+
+  test('no time for a reclaim that a budget blocks', async () => {
+    const world = await GuestWorld.start({ nodes: [4], config: { sharing } });
+    world.namespace('apps', 'batch', 'admitted');
+    await world.deploy('apps/cache', 4);
+    const spec = { selector: { matchLabels: { app: 'cache' } }, minAvailable: 4 };
+    world.apply({ kind: 'create', of: 'budget', name: 'cache', spec });
+    const shop = world.run(Deployment, 'web/shop', 1);
+    await world.untilEvent(() => shop.gated[0], /no eviction now.*role batch borrows capacity/, 30);
+    expect(world.podSets('web')[0]?.pending?.summary).toMatch(/borrows capacity$/);
+  });
 });
 
 interface Eviction {
@@ -67,6 +78,11 @@ const EVICTIONS: readonly Eviction[] = [
     path: 'a preemption',
     event: /TaskPreempted: .*preempted by .*web\/shop/,
     cause: (world) => world.run(Deployment, 'web/shop', 1, { tier: 'production' }),
+  },
+  {
+    path: 'a Pod without a controller',
+    event: /TaskPreempted: .*preempted by Pod\/web\/build/,
+    cause: (world) => world.run(Buildbot, 'web/build', 1, { tier: 'production' }),
   },
   {
     path: 'reclaim',

@@ -15,6 +15,7 @@ import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { Cache, CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import type { CountedDevices } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { podRequests } from '../../tasks/podRequests.ts';
 import { annotatedResources, chargedTaskOf } from '../../tasks/taskView.ts';
 import { advertisedCapacity } from '../agents.ts';
 import { hasEnded } from '../ledger.ts';
@@ -85,7 +86,7 @@ export class DeviceBook implements CountedDevices {
     );
     const { devicesByClaim: before, ...status } = node.status ?? {};
     if (devices.length === 0) return before === undefined ? node : { ...node, status };
-    const foreign = devices.filter(({ claim }) => claim !== undefined && this.#isForeign(claim));
+    const foreign = devices.filter((device) => this.#isForeign(device));
     const devicesByClaim = { total: amountsOf(devices), foreign: amountsOf(foreign) };
     return equalJson(before, devicesByClaim)
       ? node
@@ -109,12 +110,17 @@ export class DeviceBook implements CountedDevices {
     return { ...pod, metadata: { ...metadata, annotations } };
   };
 
-  /** The claim of a Pod that has ended is about to be released, so its devices count as free. */
-  #isForeign(claim: ResourceClaim): boolean {
+  /**
+   * The claim of a Pod that has ended is about to be released, so its devices count as free. If a Pod
+   * names no claim, kube-scheduler made one for its request, and the ledger counts that request.
+   */
+  #isForeign({ claim, resource }: NodeDevice): boolean {
+    if (claim === undefined) return false;
     const owner = podKeyOf(claim);
     if (owner === undefined) return true;
     const pod = this.#sources.pods.get(owner);
-    return pod !== undefined && !hasEnded(pod) && chargedTaskOf(pod) === undefined;
+    if (pod === undefined || hasEnded(pod) || chargedTaskOf(pod) !== undefined) return false;
+    return pod.spec.resourceClaims !== undefined || amountOf(podRequests(pod), resource) === 0;
   }
 
   #devicesOn(node: string): readonly NodeDevice[] {

@@ -98,7 +98,10 @@ export function explainWaiting(
     exceedsAllowedAgents(simulation, group);
   const shares = isServed || isHindered ? undefined : preemption?.shares();
   const owed =
-    shares && describeShare(shares, classOf(group, group), canHelp(world, simulation, group));
+    shares &&
+    describeShare(shares, classOf(group, group), canHelp(world, simulation, group), {
+      isBlocked: noPlan?.kind === 'blocked',
+    });
   const first = report.fits ? undefined : report.summary;
   const sentences = [first, ofGang && first?.includes(ofGang) ? undefined : ofGang, held, owed];
   const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');

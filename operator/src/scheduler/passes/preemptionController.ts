@@ -263,10 +263,10 @@ function withShareAfter(
 async function evictAll(
   tools: PlanTools,
   preemptor: Workload,
-  { id, rule }: Preemption,
+  { id, rule, instance }: Preemption,
   victims: readonly TaskView[],
 ): Promise<string | undefined> {
-  const why = `preempted by ${preemptor.title ?? preemptor.key} (${rule}, record ${id})`;
+  const why = `preempted by ${preemptor.titleOf?.(instance) ?? preemptor.key} (${rule}, record ${id})`;
   for (const task of victims) {
     const nowMs = tools.clock.nowMs();
     const outcome = await killTask(tools.kube, task, {
